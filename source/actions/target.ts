@@ -2,6 +2,7 @@ import {containerAt, findContainerAt} from '../cluster/analysis/evidence.ts';
 import type {NodeAssessment} from '../cluster/assessment.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
+import {typedWord} from '../text/quoting.ts';
 import type {ActionKind, Request, Situation} from './action.ts';
 import {monitorPlace} from './checks/cluster-facts.ts';
 import {readUsage} from './usage.ts';
@@ -35,11 +36,11 @@ export function withTarget(
   if (only !== undefined && others.length === 0) return good({...request, node: only.name});
   if (only !== undefined)
     return bad('configuration', `${word} can mean ${targets.map(each => each.what).join(', or ')}`, {
-      remedy: `type one of ${targets.map(each => each.unique).join(', ')}`,
+      remedy: `type one of ${targets.map(each => typedWord(each.unique)).join(', ')}`,
     });
   const close = closestWord(word, allowsMonitor ? all : nodes);
   return bad('configuration', `no node, container or host is called ${word}`, {
-    remedy: close === undefined ? `the nodes are: ${nodes.join(', ') || 'none'}` : `did you mean ${close}?`,
+    remedy: close === undefined ? `the nodes are: ${nodes.join(', ') || 'none'}` : `did you mean ${typedWord(close)}?`,
   });
 }
 

@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
 import {momentOf} from '../text/moment.ts';
-import {quoteWord} from '../text/quoting.ts';
+import {typedWord} from '../text/quoting.ts';
 import type {ActionKind, Request} from './action.ts';
 
 /** A placeholder in the syntax of an action. */
@@ -50,7 +50,7 @@ export function requestWords({usage}: Pick<ActionKind, 'usage'>, request: Reques
     const taken = given(takes);
     return taken === undefined ? [] : [`--${name}`, taken];
   });
-  return [...words, ...chosen].map(word => quoteWord(word ?? '')).join(' ');
+  return [...words, ...chosen].map(word => typedWord(word ?? '')).join(' ');
 }
 
 /**

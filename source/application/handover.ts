@@ -7,6 +7,7 @@ import {
 } from '../bootstrap/files/application.ts';
 import {databasesOf, systemFolder} from '../bootstrap/files/desired-cluster.ts';
 import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
+import {typedWord} from '../text/quoting.ts';
 import type {ApplicationSettings} from './application-settings.ts';
 import type {ConnectionFacts} from './find-connection.ts';
 import type {NodeStorage} from './node-storage.ts';
@@ -90,7 +91,7 @@ export function handoverOf(configuration: ClusterConfiguration, facts: Connectio
       ...(file === undefined ? userNotes(described, facts, path) : []),
       ...(others.length === 0
         ? []
-        : [`Other databases: ${others.join(', ')}. Type \`pgaf connect --database ${others[0]}\`.`]),
+        : [`Other databases: ${others.join(', ')}. Type \`pgaf connect --database ${typedWord(others[0])}\`.`]),
       ...(sslMode.startsWith('verify') ? [certificateNote(configuration, uri?.rootCertificate)] : []),
       ...facts.hosts.flatMap(({host, unreachable}) => (unreachable ? [`${host}: ${unreachable.message}`] : [])),
     ],

@@ -4,6 +4,7 @@ import path from 'node:path';
 import type {Action} from '../actions/action.ts';
 import type {ActionRun} from '../actions/run/action-run.ts';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {jsonText} from '../text/json.ts';
 import {type AuditLine, type AuditPlace, auditLine, withoutPasswords} from './audit-line.ts';
 
 /** The file of a cluster's audit log in a folder. */
@@ -37,7 +38,7 @@ export function appendLine(file: string, line: AuditLine): Outcome<void> {
     const descriptor = openSync(file, 'a+', 0o600);
     try {
       // Start a new line if a full disk has cut off the last one. Otherwise this line would be unreadable too.
-      const bytes = Buffer.from(`${endsALine(descriptor) ? '' : '\n'}${JSON.stringify(withoutPasswords(line))}\n`);
+      const bytes = Buffer.from(`${endsALine(descriptor) ? '' : '\n'}${jsonText(withoutPasswords(line))}\n`);
       if (writeSync(descriptor, bytes) !== bytes.length)
         return bad('internal', `${file} could not be written completely: is its disk full?`);
       fsyncSync(descriptor);

@@ -7,6 +7,7 @@ import {ownRouter} from '../application/own-router.ts';
 import {bad} from '../cluster/problem.ts';
 import {latest} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import {jsonText} from '../text/json.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
@@ -46,8 +47,7 @@ export async function connectCommand(
       if (!json) return 0;
     }
     const newest = await newestKnown(configuration);
-    if (json)
-      io.stdout(`${JSON.stringify(handoverDocument(configuration, handover, showPassword, newest), null, 2)}\n`);
+    if (json) io.stdout(`${jsonText(handoverDocument(configuration, handover, showPassword, newest), 2)}\n`);
     else io.stdout(`${shownLines(configuration, handover, newest, showPassword).join('\n')}\n`);
     return isReached ? 0 : unreachableStatus;
   } finally {

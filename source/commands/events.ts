@@ -3,6 +3,7 @@ import {bad} from '../cluster/problem.ts';
 import {problemOf} from '../cluster/sample.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import {jsonText} from '../text/json.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
 import {unreachableStatus} from './command-line/exit-status.ts';
@@ -52,7 +53,7 @@ function eventText(event: ClusterEvent): string {
 
 /** Formats an event as one line of JSON, with the column names of `pgautofailover.event`. */
 function eventJson(event: ClusterEvent): string {
-  return JSON.stringify({
+  return jsonText({
     eventid: event.id,
     eventtime: new Date(event.at).toISOString(),
     groupid: event.group,

@@ -5,6 +5,7 @@ import {connectionsOf, sessionRows} from '../cluster/sessions/session-rows.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {sessionColumns} from '../screens/sessions/session-columns.ts';
 import {tableLines, tableWidth} from '../terminal/columns.ts';
+import {jsonText} from '../text/json.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
 import {currentSituation} from '../watch/situation.ts';
@@ -42,7 +43,7 @@ export async function sessions(
     for (const {name, problem} of away)
       io.stderr(`${safeLine(`pgaf: ${name}: ${problem?.message ?? 'no answer yet'}`)}\n`);
     io.stdout(
-      `${json ? JSON.stringify({cluster: cluster.name, nodes: servers.map(documentOf)}, null, 2) : textOf(servers, columns ?? 200)}\n`,
+      `${json ? jsonText({cluster: cluster.name, nodes: servers.map(documentOf)}, 2) : textOf(servers, columns ?? 200)}\n`,
     );
     return away.length === servers.length ? unreachableStatus : Math.min(1, away.length);
   } finally {

@@ -1,6 +1,7 @@
 import {access} from 'node:fs/promises';
 import path from 'node:path';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {typedWord} from '../text/quoting.ts';
 
 /** The places in which pgaf searches for the configuration. `file` is the value of --config. */
 export type ConfigurationPlaces = {
@@ -18,7 +19,7 @@ export async function findConfiguration(places: ConfigurationPlaces): Promise<Ou
   if (found.value !== undefined) return good(found.value);
   if (places.file !== undefined) {
     return bad('configuration', `there is no configuration at ${places.file}`, {
-      remedy: `check the path given with --config, or write one: pgaf config init --config ${places.file}`,
+      remedy: `check the path given with --config, or write one: pgaf config init --config ${typedWord(places.file)}`,
     });
   }
   return bad('configuration', `there is no configuration: neither ${candidates.join(' nor ')} exists`, {

@@ -1,4 +1,5 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {typedWord} from '../text/quoting.ts';
 import type {ClusterConfiguration} from './configuration.ts';
 import {closestWord} from './parsing/closest-word.ts';
 
@@ -29,7 +30,10 @@ export function selectCluster<Cluster extends Named>(
       'configuration',
       `${configuration.file} has no cluster \`${selection.cluster ?? ''}\`; it has ${listed}`,
       {
-        remedy: meant === undefined ? 'choose one of them with --cluster NAME' : `did you mean --cluster ${meant}?`,
+        remedy:
+          meant === undefined
+            ? 'choose one of them with --cluster NAME'
+            : `did you mean --cluster ${typedWord(meant)}?`,
       },
     );
   }

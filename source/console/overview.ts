@@ -2,6 +2,7 @@ import {createStore, type StoreApi} from 'zustand/vanilla';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
+import {typedWord} from '../text/quoting.ts';
 import type {ListedCluster} from '../watch/cluster-summary.ts';
 import {fittingLines, type TypedFilter} from './filters/line-filter.ts';
 import {lineFilterKeys} from './filters/line-filter-keys.ts';
@@ -166,11 +167,11 @@ export function clusterCommand(names: () => readonly string[], enter: (name: str
     parameters: 'CLUSTER...',
     help: 'go to another cluster of the configuration',
     complete: before => (before.length === 0 ? names() : []),
-    run(_words, text): Outcome<Record<string, never>> {
-      const name = names().find(each => each === text);
+    run(words, text): Outcome<Record<string, never>> {
+      const name = names().find(each => each === text || each === words.join(' '));
       if (name === undefined) {
         const close = closestWord(text, names());
-        const remedy = close === undefined ? 'esc lists all clusters' : `did you mean :cluster ${close}?`;
+        const remedy = close === undefined ? 'esc lists all clusters' : `did you mean :cluster ${typedWord(close)}?`;
         return bad('configuration', `the configuration has no cluster ${text}`, {remedy});
       }
       enter(name);

@@ -1,3 +1,4 @@
+import {jsonText} from '../text/json.ts';
 import {type LogEntry, maskEntry} from './log-entry.ts';
 
 /** The log that an entry comes from, and the host of that log. */
@@ -45,7 +46,7 @@ export function entryJson(given: LogEntry, source: EntrySource, secrets: boolean
   const {at, origin, severity, level, pid, component, message, lines} = secrets ? given : maskEntry(given);
   const who = {source: origin ?? source.name, host: source.host};
   const time = at === null ? null : new Date(at).toISOString();
-  return `${JSON.stringify({at: time, ...who, severity, level, pid, component, message, lines})}\n`;
+  return `${jsonText({at: time, ...who, severity, level, pid, component, message, lines})}\n`;
 }
 
 /** The last formatted second, with its text up to the decimal point. Consecutive entries usually share their second. */

@@ -3,6 +3,7 @@ import {sameNodeName} from '../cluster/analysis/match-nodes.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
+import {typedWord} from '../text/quoting.ts';
 import type {SessionContainer} from './container-session.ts';
 
 /** A node's name and host on the monitor, and the configured container that runs the node. */
@@ -45,7 +46,7 @@ export function findContainer(
   const names = containerNames(hosts, nodes);
   const close = closestWord(word, names);
   return bad('configuration', `there is no node, container or host "${word}"`, {
-    remedy: close === undefined ? `there are ${names.join(', ')}` : `did you mean ${close}?`,
+    remedy: close === undefined ? `there are ${names.join(', ')}` : `did you mean ${typedWord(close)}?`,
   });
 }
 

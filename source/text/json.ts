@@ -1,3 +1,4 @@
+import {escapeControls} from './safe-line.ts';
 /** A JSON object that another program has printed. Nothing in it is trusted to have the expected type. */
 export type JsonObject = Record<string, unknown>;
 
@@ -8,6 +9,11 @@ export function parseJson(source: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** A value as JSON that is safe to print. `JSON.stringify` alone leaves DEL, the C1 controls and the marks that reverse text as they are. */
+export function jsonText(value: unknown, indent = 0): string {
+  return escapeControls(JSON.stringify(value, null, indent));
 }
 
 export function parseJsonObject(source: string): JsonObject | undefined {

@@ -1,8 +1,18 @@
+import {safeLine} from './safe-line.ts';
+
 const plainWord = /^[A-Za-z0-9_/.,:@%+-][A-Za-z0-9_/.,:=@%+-]*$/;
 
 /** Quotes a word if necessary, so that every shell reads it back unchanged. */
 export function quoteWord(word: string): string {
   return plainWord.test(word) ? word : quoted(word);
+}
+
+/**
+ * A name from outside as one word of a command that a person copies into a shell or the prompt. The name is made safe to print before it is quoted,
+ * because removing a control sequence afterwards could take the closing quote with it.
+ */
+export function typedWord(name: string | undefined): string {
+  return quoteWord(safeLine(name ?? 'NAME'));
 }
 
 /** Quotes a word even if it is plain, for a word that has a meaning to the shell. */

@@ -12,6 +12,22 @@ export function safeLine(text: string): string {
   return shown.includes('\t') ? expandTabs(shown) : shown;
 }
 
+/**
+ * Writes control characters and characters that hide or reverse text as escapes, such as `\u001b`. Line ends and tabs stay. Nothing is lost, and JSON
+ * keeps its meaning, so this is for files and for output that programs read.
+ */
+export function escapeControls(text: string): string {
+  if (!escapedControl.test(text) && !mayDeceive.test(text)) return text;
+  return text.replace(escapedControls, escaped).replace(deceiving, escaped);
+}
+
+const escapedControl = /[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u2028\u2029]|\r(?!\n)/;
+const escapedControls = new RegExp(escapedControl, 'g');
+
+function escaped(character: string): string {
+  return character.replace(/./gs, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
 /** Makes a server's message one safe line. It is trimmed, and cut at a length that no normal message reaches. */
 export function safeMessage(text: string): string {
   return safeLine(text.slice(0, longestMessage)).trim();

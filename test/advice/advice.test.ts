@@ -1,15 +1,39 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
+import type {Situation} from '../../source/actions/action.ts';
+import {actionKinds} from '../../source/actions/registry.ts';
+import {assess} from '../../source/cluster/assess.ts';
 import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
+import {moveText} from '../../source/cluster/remedies/remedy.ts';
+import {requestOf} from '../actions/request-of.ts';
+import {expands, unquotedNames, withOddNames} from '../text/odd-names.ts';
 import {playOn} from './follow.ts';
 import {harmOf} from './harm.ts';
 import {circumstances, situations} from './situations.ts';
+
+/** In the same situation with nodes called like `n2 $(touch x)`, no finding and no dialog has a command that would run a part of a name. */
+function expectQuotedNames(shown: Situation): void {
+  const snapshot = withOddNames(shown.snapshot);
+  const situation = {...shown, snapshot, assessment: assess(snapshot, shown.now)};
+  const {findings, nodes} = situation.assessment;
+  const lines = findings.flatMap(({moves = []}) => moves.map(moveText));
+  expect(lines.filter(expands)).toEqual([]);
+  const dialogs = actionKinds.flatMap(kind =>
+    nodes.map(({name}) => {
+      const action = kind.of(requestOf(kind, name));
+      const possible = action.available(situation);
+      return possible.available ? [action.preflight(situation), action.plan(situation).meaning] : possible;
+    }),
+  );
+  expect(unquotedNames(JSON.stringify([findings, dialogs]).replaceAll('"', ' '))).toEqual([]);
+}
 
 describe('the remedy of a finding, followed to the letter when it is first shown, makes nothing worse than doing nothing', () => {
   const cases = [...findingCodes.map(code => [code, code, situations[code]] as const), ...circumstances];
   test.each(cases)('%s (%s)', async (_what, code, staged) => {
     const idle = await playOn(code, staged, undefined);
     expect(idle.finding.remedy).not.toBe('');
+    expectQuotedNames(idle.shown);
     for (const [index, {text, condition, moves}] of idle.ways.entries()) {
       const applies = condition === undefined || staged.holds?.test(condition) === true;
       if (!applies || moves.length === 0) continue;

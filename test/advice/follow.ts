@@ -1,3 +1,4 @@
+import type {Situation} from '../../source/actions/action.ts';
 import type {Finding} from '../../source/cluster/assessment.ts';
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import {runCommand} from '../../source/simulator/model/command.ts';
@@ -9,7 +10,14 @@ import {openReader, type Reader} from './reader.ts';
 import type {Staged} from './staged.ts';
 
 /** The result of a situation after the advice was followed, or after nothing was done. */
-export type Ending = {finding: Finding; ways: readonly Way[]; truth: GroupTruth; refused: readonly string[]};
+export type Ending = {
+  finding: Finding;
+  ways: readonly Way[];
+  truth: GroupTruth;
+  refused: readonly string[];
+  /** What pgaf saw when it showed the finding. */
+  shown: Situation;
+};
 
 /** A machine that loses power `after` seconds after somebody has begun to follow the advice. */
 export type Death = {host: string; after: number};
@@ -42,6 +50,7 @@ export async function playOn(
       await reader.wait(staged.later);
       finding = await firstShown(reader, code);
     }
+    const shown = reader.situation();
     const ways = waysOf(finding, name => hostOf(world, name));
     const end = world.now() + horizon * 1000;
     if (death !== undefined) world.schedule(death.after * 1000, () => world.faults.powerOff(death.host));
@@ -52,7 +61,7 @@ export async function playOn(
       if (complaint !== undefined) refused.push(complaint);
     }
     await reader.wait(Math.max(0, (end - world.now()) / 1000));
-    return {finding, ways, truth: truth(world), refused};
+    return {finding, ways, truth: truth(world), refused, shown};
   } finally {
     reader.close();
   }

@@ -144,14 +144,13 @@ test('a backup that could not be checked is tried until that works, and is not t
 });
 
 test('nothing is deleted while a trial is due and cannot run', async () => {
-  let hasRoom = false;
+  const roomAt = Date.now() + 48 * hour;
   const {done} = start([lastNight()], usual => ({
     nextTrial: cronTimes('0 4 * * sat', 'UTC'),
-    tryOut: async backup => (hasRoom ? usual.tryOut(backup) : bad('command-failed', 'no host has room')),
+    tryOut: async backup => (Date.now() > roomAt ? usual.tryOut(backup) : bad('command-failed', 'no host has room')),
   }));
   await vi.advanceTimersByTimeAsync(48 * hour);
   expect(done).toEqual(['16T02:30 take', '17T02:30 take']);
-  hasRoom = true;
   await vi.advanceTimersByTimeAsync(7 * hour);
   expect(done.slice(2)).toEqual([expect.stringMatching(/ try$/), 'delete']);
 });

@@ -135,7 +135,7 @@ describe('a backup that pgaf cannot judge', () => {
     const takenAt = Date.parse('2026-01-15T00:00Z');
     expect(await newestKnown(cluster())).toMatchObject({at: takenAt, local: {checkedAt: takenAt}});
     expect(await list()).toMatch(/does not count as `latest`\n.*\nahead +IN THE FUTURE .*\ntrue +\d+ d /);
-    expect(await list(true)).toMatch(/"isInFuture": true[^]*"isInFuture": false/);
+    expect(await list(true)).toMatch(/"isInFuture": true.*"isInFuture": false/s);
   });
 
   test('because its folder cannot be read is not called missing', async () => {

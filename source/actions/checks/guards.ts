@@ -1,6 +1,7 @@
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import type {Check, Situation} from '../action.ts';
 import {readyForElection} from '../setup/setup-guards.ts';
@@ -114,7 +115,7 @@ export function nobodyInMaintenance(reading: MonitorReading, except?: MonitorNod
   const names = absent.join(' and ');
   return check('maintenance', absent.length === 0, 'no node is in maintenance', names || 'none', {
     fault: `${names} ${absent.length === 1 ? 'is' : 'are'} in maintenance, so an election cannot complete (R06)`,
-    remedy: `end it first: ${absent.map(name => `:maintenance off ${name}`).join(', ')}`,
+    remedy: `end it first: ${absent.map(name => `:maintenance off ${typedWord(name)}`).join(', ')}`,
   });
 }
 
@@ -178,7 +179,7 @@ export function choiceIsCertain(reading: MonitorReading, primary: MonitorNode | 
       title: 'which standby is promoted is not certain',
       evidence: `${first.name} and ${second.name} have candidate priority ${first.candidatePriority}`,
       fault: `${first.name} or ${second.name} becomes the primary: the one with the newest data`,
-      remedy: `both have the candidate priority ${first.candidatePriority}; to choose one: :promote ${first.name}`,
+      remedy: `both have the candidate priority ${first.candidatePriority}; to choose one: :promote ${typedWord(first.name)}`,
     },
   ];
 }
@@ -236,7 +237,10 @@ function targetCanBePromoted(node: MonitorNode): Check {
     `${name} can be promoted`,
     `${node.reportedState}, health ${node.health}, candidate priority ${priority}`,
     isHealthy
-      ? {fault: `${name} has the candidate priority 0, so it is not promoted`, remedy: `:set ${name} priority 50 first`}
+      ? {
+          fault: `${name} has the candidate priority 0, so it is not promoted`,
+          remedy: `:set ${typedWord(name)} priority 50 first`,
+        }
       : {fault: nodeFault(node, 0, 'secondary')},
   );
 }

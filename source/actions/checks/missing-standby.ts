@@ -1,6 +1,7 @@
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {Check, Situation} from '../action.ts';
 import {check} from './check.ts';
 import {freshReportSeconds, isInMaintenance, isSecondary, monitorAge, placeOf, standbysOf} from './cluster-facts.ts';
@@ -18,9 +19,9 @@ function whyMissing(situation: Situation, node: MonitorNode): string {
   const stopped = container !== undefined && container !== 'running';
   if (isInMaintenance(node))
     return stopped
-      ? `${name} is in maintenance and its container is ${container} (:container start ${name}, then :maintenance off ${name})`
-      : `${name} is in maintenance (:maintenance off ${name})`;
-  if (stopped) return `the container of ${name} is ${container} (:container start ${name})`;
+      ? `${name} is in maintenance and its container is ${container} (:container start ${typedWord(name)}, then :maintenance off ${typedWord(name)})`
+      : `${name} is in maintenance (:maintenance off ${typedWord(name)})`;
+  if (stopped) return `the container of ${name} is ${container} (:container start ${typedWord(name)})`;
   const age = node.reportAgeSeconds + monitorAge(situation);
   if (age > freshReportSeconds) return `${name} has not reported for ${duration(age)}`;
   if (isSecondary(node)) return `${name} is secondary, but the monitor does not count it yet`;
@@ -39,7 +40,7 @@ export function staysPrimaryAlone({nodes}: MonitorReading, leaving: MonitorNode)
   const {name, candidatePriority} = last;
   const wrong = {
     fault: `${name} would be the only node, with candidate priority 0: the monitor would not let it accept writes`,
-    remedy: `:set ${name} priority 50 first`,
+    remedy: `:set ${typedWord(name)} priority 50 first`,
   };
   const title = `${name} still accepts writes as the only node`;
   const passes = check(

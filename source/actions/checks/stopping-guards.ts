@@ -2,6 +2,7 @@ import {fencingWords} from '../../cluster/analysis/failover-timeouts.ts';
 import {monitorReachability} from '../../cluster/analysis/monitor-reachability.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {counted} from '../../text/words.ts';
 import type {Check, Situation} from '../action.ts';
 import {isLoaded, monitorWouldStart, wouldStart} from '../setup/setup-guards.ts';
@@ -126,11 +127,11 @@ function commitsWaitForAWhile(reading: MonitorReading, node: MonitorNode, starts
   const wrong = startsAgain
     ? {
         fault: `commits wait while ${node.name} restarts, ${seconds} s at most: it is the only synchronous standby`,
-        remedy: `to avoid that: :maintenance on ${node.name}, restart its container, :maintenance off ${node.name}`,
+        remedy: `to avoid that: :maintenance on ${typedWord(node.name)}, restart its container, :maintenance off ${typedWord(node.name)}`,
       }
     : {
         fault: `commits would wait for about ${seconds} s: ${node.name} is the only synchronous standby`,
-        remedy: `to avoid that: :maintenance on ${node.name} first`,
+        remedy: `to avoid that: :maintenance on ${typedWord(node.name)} first`,
       };
   return {...check('writes', false, title, `${seconds} s`, wrong), result: startsAgain ? 'warn' : 'fail'};
 }
@@ -152,7 +153,7 @@ export function monitorIsThere(situation: Situation): Check {
         }
       : {
           fault: 'the monitor does not answer, and a node does not start without it (R59)',
-          remedy: `start the monitor first: :container start ${monitor}`,
+          remedy: `start the monitor first: :container start ${typedWord(monitor)}`,
         },
   );
 }
@@ -167,7 +168,7 @@ export function isRegistered(node: MonitorNode | undefined, name: string | undef
     registered ? `node ${node.id}` : 'it was dropped, or was never registered',
     {
       fault: `${name} is not registered: it was dropped, or never joined (R15)`,
-      remedy: `to bring it back: :rejoin ${name}`,
+      remedy: `to bring it back: :rejoin ${typedWord(name)}`,
     },
   );
 }
@@ -186,7 +187,7 @@ export function lastPrimaryFirst(reading: MonitorReading, node: MonitorNode): Ch
     cold ? `every node is down, and ${last?.name ?? 'none'} was the last primary` : 'other nodes of the group report',
     {
       fault: `every node is down, and ${last?.name} was the last primary: it has to start first (R57)`,
-      remedy: `:container start ${last?.name}; wait until it is primary, then start the others`,
+      remedy: `:container start ${typedWord(last?.name)}; wait until it is primary, then start the others`,
     },
   );
 }

@@ -1,5 +1,6 @@
 import {failoverTimeWords, monitorTimeouts, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {
@@ -71,7 +72,7 @@ function failoverWithout(reading: MonitorReading, node: MonitorNode): Check {
     elects ? 'an election waits for every node of the quorum' : 'a failover does not need it',
     {
       fault: `a failover cannot complete while ${node.name} is stopped: the election waits for it (R05, R07)`,
-      remedy: `for a long outage: :outage begin ${node.name}`,
+      remedy: `for a long outage: :outage begin ${typedWord(node.name)}`,
     },
   );
 }
@@ -121,7 +122,11 @@ function verify(before: Situation, now: Situation, {node: name}: Request): Progr
   const stopped = `the container of ${name} is stopped`;
   if (!isReplaced(before, name))
     return wasPrimary(before, name)
-      ? {state: 'done', message: `${stopped}; nobody can write until :container start ${name}`, endsWrites: true}
+      ? {
+          state: 'done',
+          message: `${stopped}; nobody can write until :container start ${typedWord(name)}`,
+          endsWrites: true,
+        }
       : {state: 'done', message: stopped};
   const election = anotherPrimary(before, now, {group: nodeNamed(before, name)?.group});
   if (election.state === 'done') return {...election, message: `${stopped}; ${election.message}`};

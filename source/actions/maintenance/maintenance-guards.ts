@@ -1,6 +1,7 @@
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {Check, Request, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {
@@ -38,7 +39,7 @@ function allowsFailover(node: MonitorNode, {options = []}: Request): Check {
     options.includes('allow-failover') ? 'it is allowed' : 'pg_autoctl refuses it without --allow-failover',
     {
       fault: `${node.name} is the primary: its maintenance needs a failover, which was not allowed`,
-      remedy: `to allow it: :maintenance on ${node.name} --allow-failover`,
+      remedy: `to allow it: :maintenance on ${typedWord(node.name)} --allow-failover`,
     },
   );
 }
@@ -74,7 +75,7 @@ function guardsOfStandby(
       primary !== undefined && isAlone(primary)
         ? {
             fault: primaryStates,
-            remedy: `commits do not wait for ${node.name}, so you can stop it now: :container stop ${node.name}`,
+            remedy: `commits do not wait for ${node.name}, so you can stop it now: :container stop ${typedWord(node.name)}`,
           }
         : {fault: primaryStates, remedy: 'wait until there is a stable primary'},
     ),
@@ -136,7 +137,7 @@ function failoverWithout(reading: MonitorReading, primary: MonitorNode | undefin
       : `${others.map(each => each.name).join(', ')} could take over`,
     {
       fault: `a failover cannot complete while ${node.name} is in maintenance (R06)`,
-      remedy: `for a long outage: :outage begin ${node.name}`,
+      remedy: `for a long outage: :outage begin ${typedWord(node.name)}`,
     },
   );
 }
@@ -156,7 +157,7 @@ export function guardsOff(reading: MonitorReading, node: MonitorNode): readonly 
       node.reportAgeSeconds <= freshReportSeconds,
       `the keeper of ${node.name} reports`,
       `${duration(node.reportAgeSeconds)} ago`,
-      {fault: lastReport(node, 0), remedy: `start its container first: :container start ${node.name}`},
+      {fault: lastReport(node, 0), remedy: `start its container first: :container start ${typedWord(node.name)}`},
     ),
     hasPrimaryAgain(reading, node),
   ];

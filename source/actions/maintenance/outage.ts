@@ -1,5 +1,6 @@
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {knownNode} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
@@ -102,7 +103,7 @@ function beginGuards(situation: Situation, reading: MonitorReading, node: Monito
       others.length === 0
         ? {
             fault: `${node.name} is the only standby: nothing can take over while it is away`,
-            remedy: `to take it out without stopping writes: :maintenance on ${node.name}`,
+            remedy: `to take it out without stopping writes: :maintenance on ${typedWord(node.name)}`,
           }
         : {
             fault: `without ${node.name} there would be no failover`,
@@ -137,7 +138,7 @@ function beginPlan(situation: Situation, name = ''): Plan {
   return {
     meaning: [
       `commits and elections no longer wait for ${name}; the others can still fail over`,
-      `then you can stop its container or machine for as long as you like; :outage end ${name} takes it back`,
+      `then you can stop its container or machine for as long as you like; :outage end ${typedWord(name)} takes it back`,
     ],
     steps: [
       ...stepsOf(situation, zero, now => monitorOf(now)?.formation.numberSyncStandbys === 0 && settled(now)),
@@ -155,7 +156,7 @@ function isBegun(now: Situation, name = ''): Progress {
   if (node.replicationQuorum) return {state: 'unchanged', message: `${name} is still in the quorum`};
   return both(nothingMoves(now), () => ({
     state: 'done',
-    message: `you can stop ${name} now: :container stop ${name}; to take it back: :outage end ${name}`,
+    message: `you can stop ${name} now: :container stop ${typedWord(name)}; to take it back: :outage end ${typedWord(name)}`,
   }));
 }
 

@@ -1,7 +1,8 @@
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind} from '../action.ts';
-import {allOf, containerIsReachable, mayChange, unavailable} from '../checks/availability.ts';
+import {allOf, containerIsInspected, mayChange, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';
-import {placeOf} from '../checks/cluster-facts.ts';
+import {placeOf, whyNotInspected} from '../checks/cluster-facts.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {inContainer} from '../commands.ts';
 import {both} from '../procedures/procedure.ts';
@@ -21,16 +22,21 @@ export const reload: ActionKind = {
     title: `Reload of ${request.node ?? 'a node'}`,
     tier: 'reversible',
     available(situation) {
-      const known = allOf(mayChange(situation), containerIsReachable(situation, request.node));
+      const known = allOf(mayChange(situation), containerIsInspected(situation, request.node));
       const runs = placeOf(situation, request.node)?.inspected?.state === 'running';
       return known.available && !runs ? unavailable('its container does not run') : known;
     },
     preflight(situation) {
-      const state = placeOf(situation, request.node)?.inspected?.state;
+      const place = placeOf(situation, request.node);
+      const state = place?.inspected?.state;
       return [
         check('container', state === 'running', 'its container runs', state ?? 'not known', {
-          fault: `the container of ${request.node} is ${state ?? 'not there'}`,
-          remedy: `:container start ${request.node}`,
+          ...(place !== undefined && state === undefined
+            ? {fault: whyNotInspected(place)}
+            : {
+                fault: `the container of ${request.node} is ${state ?? 'not known'}`,
+                remedy: `:container start ${typedWord(request.node)}`,
+              }),
         }),
         ...(state === 'running' ? reloadGuards(situation, request.node ?? '') : []),
       ];

@@ -1,6 +1,7 @@
 import {lostSeconds} from '../../cluster/findings/node-findings.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, nodeIsKnown} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
@@ -100,7 +101,7 @@ function lostForGood(situation: Situation, node: MonitorNode, place: Place | und
       silence(situation, node),
       {
         fault: `${silence(situation, node)}: --lost is only for nodes that have been silent for ${lostSeconds} s`,
-        remedy: `to remove it now: :drop ${node.name}`,
+        remedy: `to remove it now: :drop ${typedWord(node.name)}`,
       },
     ),
     check(
@@ -112,7 +113,7 @@ function lostForGood(situation: Situation, node: MonitorNode, place: Place | und
         : `${place.container} runs on ${place.host.name}`,
       {
         fault: `${place?.container} still runs on ${place?.host.name}, so it is not lost`,
-        remedy: `drop it without --lost, so that its pg_autoctl learns of it: :drop ${node.name}`,
+        remedy: `drop it without --lost, so that its pg_autoctl learns of it: :drop ${typedWord(node.name)}`,
       },
     ),
   ];
@@ -185,7 +186,7 @@ function verify(before: Situation, now: Situation, request: Request): Progress {
       : {state: 'unchanged', message: `${name} is still ${row.assignedState}`};
   }
   if (!isLost(request) && isSilent(now, row)) {
-    const later = `it disappears from the table after its next report, or with :drop ${name} --lost (R38)`;
+    const later = `it disappears from the table after its next report, or with :drop ${typedWord(name)} --lost (R38)`;
     return {state: 'done', message: `${name} is dropped${lowered}; ${later}`};
   }
   return {state: 'pending', waitingFor: `pg_autoctl of ${name} to see that the node was dropped`};

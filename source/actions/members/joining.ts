@@ -1,5 +1,6 @@
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {sentence} from '../../text/words.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
@@ -121,13 +122,13 @@ export function joinProgress(now: Situation, place: Place): Progress {
 /** Explains why a node does not follow the primary. In `init` and `wait_standby` it has no data yet that could have diverged. */
 function whyNotFollowing({assessment}: Situation, {name, reportedState}: MonitorNode, primary: string): string {
   const finding = assessment.findings.find(({node, severity}) => node === name && severity !== 'info');
-  const again = `To copy the data again: :reclone ${name}`;
+  const again = `To copy the data again: :reclone ${typedWord(name)}`;
   if (finding?.code === 'R28')
     return `${name} cannot follow ${primary}: its data has diverged from the primary's (R28). ${again}`;
   const seen = `${finding === undefined ? '' : `${sentence(finding.title)}. `}Its log (l) says why`;
   return reportedState === 'init' || reportedState === 'wait_standby'
     ? `${name} has not copied the data of ${primary}. ${seen}`
-    : `${name} does not follow ${primary}. ${seen}. If its data has diverged (R28), copy it again: :reclone ${name}`;
+    : `${name} does not follow ${primary}. ${seen}. If its data has diverged (R28), copy it again: :reclone ${typedWord(name)}`;
 }
 
 function isCopying(situation: Situation, primary: MonitorNode): boolean {

@@ -2,6 +2,7 @@ import {gatherEvidence} from '../../cluster/analysis/evidence.ts';
 import {isOfAnotherCluster} from '../../cluster/analysis/other-cluster.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {Check, Situation} from '../action.ts';
 import {check} from '../checks/check.ts';
 import {monitorPlace, nodePlaces, type Place} from '../checks/cluster-facts.ts';
@@ -76,7 +77,7 @@ export function membersAreKnown(situation: Situation): readonly Check[] {
   return [
     check('members', false, 'every container belongs to this cluster', `system identifiers: ${found}`, {
       fault: 'the containers have data of different clusters or groups, and only the monitor knows which belong here',
-      remedy: `start the monitor first: :container start ${monitorPlace(situation)?.container ?? 'MONITOR'}`,
+      remedy: `start the monitor first: :container start ${typedWord(monitorPlace(situation)?.container ?? 'MONITOR')}`,
     }),
   ];
 }

@@ -1,8 +1,9 @@
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Plan, Situation, Step} from '../action.ts';
 import {
   allOf,
   available,
-  containerIsReachable,
+  containerIsInspected,
   mayChange,
   monitorAnswers,
   unavailable,
@@ -33,7 +34,7 @@ export const rejoin: ActionKind = {
       allOf(
         mayChange(situation),
         monitorAnswers(situation),
-        containerIsReachable(situation, name),
+        containerIsInspected(situation, name),
         isUnknown(situation, name),
       ),
     preflight: situation => withMonitor(situation, () => withPlace(situation, name, place => guards(situation, place))),
@@ -52,11 +53,9 @@ function isUnknown(situation: Situation, name: string | undefined): Availability
   const place = placeOf(situation, name);
   const node = place === undefined ? undefined : nodeIn(situation, place);
   if (node?.assignedState === 'dropped')
-    return unavailable(`${node.name} is dropped but still registered: :drop ${node.name} --lost first`);
+    return unavailable(`${node.name} is dropped but still registered: :drop ${typedWord(node.name)} --lost first`);
   if (node !== undefined) return unavailable(`${node.name} is in the cluster already: it is ${node.reportedState}`);
-  return place?.inspected === undefined
-    ? unavailable(`docker has no container ${place?.container ?? name}`)
-    : available;
+  return available;
 }
 
 function withPlace(
@@ -81,7 +80,7 @@ function guards(situation: Situation, place: Place): readonly Check[] {
       'pgaf can tell only when the node starts',
       {
         fault: 'its data may have diverged from the primary: that shows only when it starts',
-        remedy: `if it does not follow, copy the data again: :reclone ${nameWithoutRow(situation, place)} (R28)`,
+        remedy: `if it does not follow, copy the data again: :reclone ${typedWord(nameWithoutRow(situation, place))} (R28)`,
       },
     ),
   ];

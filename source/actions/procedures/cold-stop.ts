@@ -1,4 +1,5 @@
 import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, unavailable} from '../checks/availability.ts';
 import {check, warning, worstChecksFirst} from '../checks/check.ts';
@@ -130,7 +131,7 @@ function staysInMaintenance(reading: MonitorReading): readonly Check[] {
       'it is still in maintenance after the next start',
       {
         fault: `${name} is in maintenance: its PostgreSQL stays stopped after the next start`,
-        remedy: `:maintenance off ${name} starts it then`,
+        remedy: `:maintenance off ${typedWord(name)} starts it then`,
       },
     ),
   );

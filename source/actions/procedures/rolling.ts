@@ -1,5 +1,6 @@
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {
@@ -45,7 +46,7 @@ function guardsOfGroup(situation: Situation, reading: MonitorReading): readonly 
       monitorIsFresh(situation),
       check('primary', false, `${primary.name} is the only node`, 'nothing can take over while it restarts', {
         fault: `${primary.name} is the only node: nothing can take over while it restarts`,
-        remedy: `to restart it anyway: :container restart ${primary.name}`,
+        remedy: `to restart it anyway: :container restart ${typedWord(primary.name)}`,
       }),
     ];
   return [

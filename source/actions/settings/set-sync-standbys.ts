@@ -1,5 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import {literal} from '../../text/quoting.ts';
+import {literal, typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation} from '../action.ts';
 import {allOf, available, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
 import {check, warning} from '../checks/check.ts';
@@ -99,8 +99,8 @@ function nobodyIsTakenForAlive(situation: Situation, reading: MonitorReading): r
         fault: `${node.name} is down or cut off, but the monitor still counts it: the primary would wait for it forever (R04)`,
         remedy:
           reportsNow(situation, node) && placeOf(situation, node.name)?.inspected?.state === 'running'
-            ? `:maintenance on ${node.name} first: the monitor does not see that it is cut off (R30)`
-            : `wait until it is assigned catchingup (${silence} s after its last report), or :maintenance on ${node.name}`,
+            ? `:maintenance on ${typedWord(node.name)} first: the monitor does not see that it is cut off (R30)`
+            : `wait until it is assigned catchingup (${silence} s after its last report), or :maintenance on ${typedWord(node.name)}`,
       },
     ),
   );

@@ -1,4 +1,5 @@
 import type {MonitorNode} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {Check, Progress, Request, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
 import {
@@ -50,7 +51,7 @@ export function primaryTakesSettings(situation: Situation, primary: MonitorNode 
     isStuckApplying(primary)
       ? {
           fault: `${primary.name} is stuck in ${primary.reportedState} (R04)`,
-          remedy: `start a quorum standby, or set the same priority again: :set ${primary.name} priority ${primary.candidatePriority}`,
+          remedy: `start a quorum standby, or set the same priority again: :set ${typedWord(primary.name)} priority ${primary.candidatePriority}`,
         }
       : {fault: nodeFault(primary, age, 'primary')},
   );

@@ -9,6 +9,7 @@ import {flawsOf, flawTitle, monitorFlaws, monitorName, monitorServer, serverOf} 
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {memoize} from '../../scheduling/memoize.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Check, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
@@ -115,7 +116,7 @@ export function isLoaded(situation: Situation, name: string): readonly Check[] {
   return [
     check('setup-loaded', false, `${name} runs with the files that it has`, `changed: ${changed}`, {
       fault: `${changed} was changed on ${name} and is not in effect yet: the change is untested`,
-      remedy: `:reload ${name} first, and see that the application still works`,
+      remedy: `:reload ${typedWord(name)} first, and see that the application still works`,
     }),
   ];
 }

@@ -3,6 +3,7 @@ import {statesOf} from '../../cluster/replication-state.ts';
 import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {type ApplyAdapters, resumes} from './adapters.ts';
@@ -47,7 +48,7 @@ export function waitForCluster(
     );
     const final = causes.find(({isFinal}) => isFinal);
     if (final !== undefined) {
-      const remedy = `\`pgaf logs ${final.container}\` shows more; when the cause is repaired, ${resumes}`;
+      const remedy = `\`pgaf logs ${typedWord(final.container)}\` shows more; when the cause is repaired, ${resumes}`;
       return resolve(bad('command-failed', `on ${final.host}, ${final.words}`, {remedy}));
     }
     const lost = [...new Set([...containers, cluster.monitor].map(({host}) => host))].flatMap(name =>

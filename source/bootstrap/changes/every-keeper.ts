@@ -22,6 +22,7 @@ import {lastReport} from '../../actions/checks/node-fault.ts';
 import {allMembers} from '../../actions/members/member-places.ts';
 import {both, canReachAll, nothingMoves} from '../../actions/procedures/procedure.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
@@ -81,7 +82,10 @@ function allRun(places: readonly Place[]): Check {
     down.length === 0,
     'every container runs',
     down.length === 0 ? places.map(place => place.container).join(', ') : states,
-    {fault: states, remedy: `start it first: ${down.map(place => `:container start ${place.container}`).join(', ')}`},
+    {
+      fault: states,
+      remedy: `start it first: ${down.map(place => `:container start ${typedWord(place.container)}`).join(', ')}`,
+    },
   );
 }
 

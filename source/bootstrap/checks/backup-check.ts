@@ -1,5 +1,6 @@
 import {basename} from 'node:path';
 import {duration} from '../../text/duration.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {hasNoContainers} from '../survey/image/chosen-image.ts';
@@ -21,6 +22,6 @@ export function backupCheck(
     'backup',
     'the cluster is new',
     `${name} has existed before, and this plan creates it empty`,
-    `to restore its data from ${duration((now - at) / 1000)} ago, type instead: pgaf bootstrap --restore ${basename(place)}`,
+    `to restore its data from ${duration((now - at) / 1000)} ago, type instead: pgaf bootstrap --restore ${typedWord(basename(place))}`,
   );
 }

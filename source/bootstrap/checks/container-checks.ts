@@ -1,4 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {isOwn, projectNames} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {markMistake} from '../files/host-based-access.ts';
@@ -65,7 +66,7 @@ function marksCheck({host, servers}: HostSurvey, {container}: DesiredContainer):
   const mistake = markMistake(servers.get(container)?.hba ?? '');
   if (mistake === undefined) return [];
   const title = `pg_hba.conf of ${container} shows which lines are those of pgaf`;
-  const file = `$PGDATA/pg_hba.conf in ${container} (\`pgaf shell ${container}\`)`;
+  const file = `$PGDATA/pg_hba.conf in ${container} (\`pgaf shell ${typedWord(container)}\`)`;
   return [
     failedCheck(
       host,

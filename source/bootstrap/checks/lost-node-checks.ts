@@ -1,5 +1,6 @@
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {lostNodes, nodeOf} from '../survey/membership.ts';
@@ -22,7 +23,7 @@ export function lostNodeChecks(
         `lost-${container}`,
         `the data of ${container} is there`,
         `the data of ${container} is not on ${host}${row === undefined ? '' : `; the monitor has the node as ${stateOf(row)}`}`,
-        `\`pgaf bootstrap --replace ${container}\` removes its registration and creates it again with a copy of the primary's data`,
+        `\`pgaf bootstrap --replace ${typedWord(container)}\` removes its registration and creates it again with a copy of the primary's data`,
       );
     });
   return replace === undefined ? unasked : [...unasked, ...replacementCheck(cluster, lost, monitor, replace)];
@@ -52,7 +53,7 @@ function replacementCheck(
       id,
       title,
       `${replace} has a container or data on ${node.host}, which a bootstrap does not replace`,
-      `to copy its data again: \`pgaf reclone ${replace}\``,
+      `to copy its data again: \`pgaf reclone ${typedWord(replace)}\``,
     ),
   ];
 }

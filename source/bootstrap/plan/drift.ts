@@ -1,4 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {isOwn} from '../files/compose-project.ts';
 import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
 import {trustedLoopbackIn} from '../files/host-based-access.ts';
@@ -76,7 +77,7 @@ function strangers({nodes}: DesiredCluster, monitor: MonitorReading | undefined)
     .filter(({name, assignedState}) => !known.has(name) && assignedState !== 'dropped')
     .map(
       ({name, host, port}) =>
-        `${name} at ${host}:${port} is registered and not in the configuration: \`pgaf drop ${name}\` removes it from the cluster`,
+        `${name} at ${host}:${port} is registered and not in the configuration: \`pgaf drop ${typedWord(name)}\` removes it from the cluster`,
     );
 }
 
@@ -94,7 +95,7 @@ function movedNodes(
     if (found === undefined || (found.port === port && (found.host === address || isMended))) return [];
     const was = `${found.host}:${found.port}`;
     // The node registers its own new address, and the other nodes then follow automatically.
-    const moved = `, or register the new address: \`pgaf autoctl ${container} -- set node metadata --hostname ${address}\``;
+    const moved = `, or register the new address: \`pgaf autoctl ${typedWord(container)} -- set node metadata --hostname ${typedWord(address)}\``;
     return [
       `${container} is registered at ${was}, the configuration says ${address}:${port}: correct the configuration${found.host === address ? '' : moved}`,
     ];
@@ -160,7 +161,7 @@ function strayContainers(surveys: readonly HostSurvey[], monitor: MonitorReading
           return `${host} has the container ${container} with the data of another cluster: if that cluster is in use, give one of the two another \`name\` in its configuration`;
         // While the monitor does not answer, assume that the node is registered.
         const registered = monitor === undefined || nodeOf(monitor, container) !== undefined;
-        const first = registered ? `\`pgaf drop ${container}\` removes it from the cluster, then ` : '';
+        const first = registered ? `\`pgaf drop ${typedWord(container)}\` removes it from the cluster, then ` : '';
         return `${host} has the container ${container}, which is not in the configuration: ${first}\`docker rm -f ${container}\` on ${host} deletes it; its volume stays`;
       }),
     ...strayVolumes

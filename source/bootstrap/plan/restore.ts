@@ -1,7 +1,7 @@
 import {dataFile, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import {literal} from '../../text/quoting.ts';
+import {literal, typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
 import {failedCheck, type HostCheck, passed} from '../checks/host-check.ts';
@@ -72,7 +72,7 @@ function emptyCheck(
   hasData: boolean,
 ): HostCheck {
   const [id, title] = ['restore', 'the backup does not replace any data'];
-  const remedy = `to replace all of its data, delete the cluster first: \`pgaf bootstrap --teardown ${cluster.name}\``;
+  const remedy = `to replace all of its data, delete the cluster first: \`pgaf bootstrap --teardown ${typedWord(cluster.name)}\``;
   if (hasData && cluster.nodes.every(node => isMember(monitor, node)))
     return failedCheck(
       first.host,

@@ -1,3 +1,4 @@
+import {typedWord} from '../../text/quoting.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
 import {containerWord, execCommand, portOptions} from '../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
@@ -117,7 +118,7 @@ const logReasons: readonly LogReason[] = [
     code: 'R45',
     pattern: /auto-detect the hostname|discover this machine hostname|find IP address for hostname/,
     title: name => `pg_autoctl of ${name} does not find the address of its host`,
-    remedy: node => `Add --hostname ${node.host?.address ?? 'ADDRESS'} to the command of its container`,
+    remedy: node => `Add --hostname ${typedWord(node.host?.address ?? 'ADDRESS')} to the command of its container`,
   },
 ];
 

@@ -1,4 +1,5 @@
 import {duration} from '../../text/duration.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import type {Found} from '../assessment.ts';
 import type {ContainerMemory} from '../readings/container-checks.ts';
@@ -49,7 +50,7 @@ export function crashFindings(served: Served, now: number): readonly Found[] {
 }
 
 function findStatement(name: string): string {
-  return `The log names the statement that ran: press l on its row, or type \`pgaf logs ${name}\`. Keep the application from sending it`;
+  return `The log names the statement that ran: press l on its row, or type \`pgaf logs ${typedWord(name)}\`. Keep the application from sending it`;
 }
 
 const megabyte = 1024 ** 2;
@@ -62,5 +63,5 @@ function raise({node}: Served, {limitBytes}: ContainerMemory, availableBytes: nu
     node.host?.name,
     `docker update --memory ${limit} --memory-swap ${limit} ${containerWord(node)}`,
   );
-  return advice`Raise the limit, ${inCase(update)}. Write it into the Compose file too. The log names the statement that needed the memory: \`pgaf logs ${node.name}\``;
+  return advice`Raise the limit, ${inCase(update)}. Write it into the Compose file too. The log names the statement that needed the memory: \`pgaf logs ${typedWord(node.name)}\``;
 }

@@ -1,5 +1,5 @@
 import {duration} from '../../text/duration.ts';
-import {quoteWord} from '../../text/quoting.ts';
+import {quoteWord, typedWord} from '../../text/quoting.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import {archivingPrimary} from '../readings/archiving-primary.ts';
@@ -39,15 +39,16 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
   const hasLocal = age !== undefined && age < oldSeconds;
   if (archive?.tool === 'pgbackrest') {
     const {stanza, newestAt, status} = archive;
+    const leftOut = archive.leftOut === undefined ? [] : [archive.leftOut];
     const run = (words: string) =>
-      `\`pgaf exec ${primary?.node?.container ?? 'PRIMARY'} -- pgbackrest ${quoteWord(`--stanza=${stanza}`)} ${words}\``;
+      `\`pgaf exec ${typedWord(primary?.node?.container ?? 'PRIMARY')} -- pgbackrest ${quoteWord(`--stanza=${stanza}`)} ${words}\``;
     const backup = run('--type=full backup');
     if (newestAt === null)
       return [
         {
           ...{code: 'no-base-backup', severity: 'info', node: null},
-          title: 'the archive has no backup: its WAL alone restores nothing',
-          evidence: [`pgbackrest info, stanza ${stanza}: ${status}`],
+          title: `the archive has no ${leftOut.length > 0 ? 'good ' : ''}backup: its WAL alone restores nothing`,
+          evidence: [`pgbackrest info, stanza ${stanza}: ${status}`, ...leftOut],
           remedy: status.startsWith('missing stanza')
             ? `Create the archive, and take a backup: ${run('stanza-create')}, then ${backup}`
             : `Take one: ${backup}`,
@@ -55,7 +56,7 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
       ];
     const seconds = (now - newestAt) / 1000;
     if (hasLocal || seconds < oldInArchiveSeconds) return [];
-    const evidence = ['a restore has to replay all WAL since then'];
+    const evidence = ['a restore has to replay all WAL since then', ...leftOut];
     return [noBackup(`the newest backup of pgBackRest is ${duration(seconds)} old`, evidence, `Take one: ${backup}`)];
   }
   if (hasLocal) return [];

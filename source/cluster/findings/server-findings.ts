@@ -1,5 +1,5 @@
 import {duration} from '../../text/duration.ts';
-import {literal} from '../../text/quoting.ts';
+import {literal, typedWord} from '../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {ClientsReading} from '../application/clients-reading.ts';
 import {servedBy, sqlOn} from '../application/served.ts';
@@ -76,7 +76,7 @@ function archiving(node: NodeEvidence, {archiveFailure: failure}: ServerActivity
         'PostgreSQL keeps all WAL until it is archived, so the disk fills',
       ],
       // The remedy does not name `docker logs`, because that does not show PostgreSQL's own log.
-      remedy: `Repair the archive. The log of PostgreSQL says why it fails: press l on its row, or type \`pgaf logs ${node.name}\`. Do not delete files in pg_wal`,
+      remedy: `Repair the archive. The log of PostgreSQL says why it fails: press l on its row, or type \`pgaf logs ${typedWord(node.name)}\`. Do not delete files in pg_wal`,
     },
   ];
 }

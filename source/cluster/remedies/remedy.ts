@@ -1,3 +1,4 @@
+import {typedWord} from '../../text/quoting.ts';
 import {sentence} from '../../text/words.ts';
 
 /** What to do about a finding: sentences, with the actions and commands that they name. `remedyText` turns a remedy into text. */
@@ -103,8 +104,10 @@ export function remedyText(remedy: Remedy): string {
 /** Formats an action or command of a remedy: `:container start pg_node2`, or `on vm2: docker unpause pg_node2`. */
 export function moveText(move: Move): string {
   if (move.kind === 'command') return `on ${move.host ?? 'its host'}: ${move.line}`;
-  const {action, node = '', value = '', options = [], isForced = false} = move;
-  const words = actionForms[action].replaceAll(/\b(?:NAME|N)\b/g, word => (word === 'N' ? `${value}` : node));
+  const {action, node, value = '', options = [], isForced = false} = move;
+  const words = actionForms[action].replaceAll(/\b(?:NAME|N)\b/g, word =>
+    word === 'N' ? `${value}` : typedWord(node),
+  );
   return `:${isForced ? 'force ' : ''}${[words, ...options.map(option => `--${option}`)].join(' ')}`;
 }
 

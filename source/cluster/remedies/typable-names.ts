@@ -1,3 +1,5 @@
+import {typedWord} from '../../text/quoting.ts';
+import {safeLine} from '../../text/safe-line.ts';
 import {containerAt} from '../analysis/evidence.ts';
 import type {NodeAssessment} from '../assessment.ts';
 import type {HostSnapshot} from '../snapshot.ts';
@@ -7,7 +9,8 @@ type Named = Pick<NodeAssessment, 'name' | 'container' | 'host'>;
 
 /**
  * Returns an unambiguous name for each node, for use in commands. A node's name may also be the name of another node's container or host. pgaf refuses
- * such a name, so the command then uses the node's container and host. The monitor is named by its container.
+ * such a name, so the command then uses the node's container and host. It also does for a name that looks like an option, or cannot be printed.
+ * The monitor is named by its container.
  */
 function uniqueNames(
   nodes: readonly Named[],
@@ -26,15 +29,24 @@ function uniqueNames(
     all
       .toReversed()
       .flatMap(({name, container, host}) =>
-        container === null || host === null || meanings.get(name) === 1 ? [] : [[name, containerAt(container, host)]],
+        container === null || host === null || (meanings.get(name) === 1 && isTypable(name))
+          ? []
+          : [[name, containerAt(container, host)]],
       ),
   );
+}
+
+function isTypable(name: string): boolean {
+  return !name.startsWith('-') && safeLine(name) === name;
 }
 
 /** Returns a function that replaces ambiguous node names in the commands of a text, so that the user can type the commands as shown. */
 export function typableNames(...cluster: Parameters<typeof uniqueNames>): (text: string) => string {
   const replacements = [...uniqueNames(...cluster)].map(([name, unique]) => {
-    const typed = new RegExp(`((?:^|[^\\w:]):[a-z][a-z -]* )${name.replaceAll(/[^\w]/g, '\\$&')}(?![\\w@-])`, 'g');
+    const typed = new RegExp(
+      `((?:^|[^\\w:]):[a-z][a-z -]* )${typedWord(name).replaceAll(/[^\w]/g, '\\$&')}(?![\\w@-])`,
+      'g',
+    );
     return {typed, unique};
   });
   return text =>

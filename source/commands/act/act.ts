@@ -11,6 +11,7 @@ import {withTarget} from '../../actions/target.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
+import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
 import {answerMs} from '../../watch/settled.ts';
@@ -55,7 +56,7 @@ export async function act(
     io.stderr(lines.map(line => `${asTypedInShell(safeLine(line))}\n`).join(''));
   const end = (run: ActionRun, isPossible = true) => {
     say(outcomeLine(run, isPossible));
-    if (options.json) io.stdout(`${JSON.stringify(actionDocument(run), null, 2)}\n`);
+    if (options.json) io.stdout(`${jsonText(actionDocument(run), 2)}\n`);
     return actionStatus[run.outcome?.kind ?? 'unknown'];
   };
   try {
@@ -88,7 +89,7 @@ export async function act(
       : `${action.title} is not possible: ${available.reason}`;
     if (options.dryRun) {
       const planned: ActionRun = refusal === undefined ? opened : refusedRun(opened, refusal);
-      if (options.json) io.stdout(`${JSON.stringify(actionDocument(planned), null, 2)}\n`);
+      if (options.json) io.stdout(`${jsonText(actionDocument(planned), 2)}\n`);
       say([refusal === undefined ? 'it would run; --dry-run changes nothing' : `it would be refused: ${refusal}`]);
       return refusal === undefined ? 0 : actionStatus.refused;
     }

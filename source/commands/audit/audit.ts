@@ -2,6 +2,7 @@ import {open} from 'node:fs/promises';
 import {readAuditEnd} from '../../audit/audit-end.ts';
 import {type AuditEntry, auditEntries, parseAuditLine} from '../../audit/audit-entries.ts';
 import {errorText} from '../../cluster/problem.ts';
+import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {auditText} from './audit-text.ts';
@@ -19,7 +20,7 @@ export async function audit(
 ): Promise<number> {
   const print = (entries: readonly AuditEntry[]) => {
     for (const entry of entries)
-      io.stdout(options.json ? `${JSON.stringify(entry.line)}\n` : `${auditText(entry).map(safeLine).join('\n')}\n`);
+      io.stdout(options.json ? `${jsonText(entry.line)}\n` : `${auditText(entry).map(safeLine).join('\n')}\n`);
   };
   const reportBroken = (count: number) => {
     if (count > 0) io.stderr(`pgaf: cannot read ${count === 1 ? 'one line' : `${count} lines`} of ${file}\n`);

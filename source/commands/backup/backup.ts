@@ -5,6 +5,7 @@ import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {parseRate} from '../../config/rate.ts';
+import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -61,7 +62,7 @@ export async function tryCommand(
     say(trialLine(trial), io);
     const recorded = recordTrial(found.value, trial);
     if (!recorded.ok) say(`pgaf: ${recorded.problem.message}`, io);
-    if (options.json) io.stdout(`${JSON.stringify(backupDocument({...found.value, trial}, Date.now()), null, 2)}\n`);
+    if (options.json) io.stdout(`${jsonText(backupDocument({...found.value, trial}, Date.now()), 2)}\n`);
     return {ok: true, value: trial.result === 'passed' ? done : failed};
   });
 }
@@ -100,9 +101,8 @@ export async function listCommand(
   for (const doubt of doubtsAbout(backups, unread, now)) say(`warning: ${doubt}. It does not count as \`latest\``, io);
   if (options.json) {
     io.stdout(
-      `${JSON.stringify(
+      `${jsonText(
         backups.map(each => backupDocument(each, now)),
-        null,
         2,
       )}\n`,
     );

@@ -1,6 +1,7 @@
 import {carryOut, type Following, type Inspection} from '../../bootstrap/apply/run.ts';
 import {givenOptions} from '../../bootstrap/files/choices.ts';
 import {laterSentences} from '../../bootstrap/plan/plan-sentences.ts';
+import {jsonText} from '../../text/json.ts';
 import {actionStatus} from '../act/act.ts';
 import {connectLines} from '../connect.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -24,7 +25,7 @@ export async function apply(
     // With --json, each progress message after the plan is one JSON document on its own line.
     if (json)
       io.stdout(
-        `${JSON.stringify({seconds: Number(seconds), text: line.trim(), ...(progress && 'bytes' in progress && {progress})})}\n`,
+        `${jsonText({seconds: Number(seconds), text: line.trim(), ...(progress && 'bytes' in progress && {progress})})}\n`,
       );
   };
   const warn = (text: string) => io.stderr(`pgaf: ${text}\n`);

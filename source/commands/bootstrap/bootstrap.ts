@@ -32,6 +32,7 @@ import {good} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {ownDocker} from '../../docker/own-docker.ts';
+import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {fewNames} from '../../text/words.ts';
 import {collect} from '../../watch/collect.ts';
@@ -138,7 +139,7 @@ export async function bootstrap(
     if (options.json) {
       const document = {checks, plan: {...plan, steps: plan.steps.map(withoutSecrets)}};
       const forgotten = forgetting === undefined ? {} : {forgetting: actionDocument(forgetting)};
-      io.stdout(`${JSON.stringify({...document, ...forgotten, changes: changes.map(actionDocument)}, null, 2)}\n`);
+      io.stdout(`${jsonText({...document, ...forgotten, changes: changes.map(actionDocument)}, 2)}\n`);
     } else {
       const shown = (run: ActionRun) => actionLines(run, currentSituation(configuration, collector)());
       const first = forgetting === undefined ? [] : [...shown(forgetting), ''];

@@ -6,6 +6,7 @@ import {bad} from '../../cluster/problem.ts';
 import {archivingPrimary} from '../../cluster/readings/archiving-primary.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {readArchiveBackups} from '../../postgres/archive-backups.ts';
+import {jsonText} from '../../text/json.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {currentSituation} from '../../watch/situation.ts';
 import {actionStatus} from '../act/act.ts';
@@ -66,7 +67,7 @@ export async function teardownCommand(
     record.record(refusedRun(opened, `${reason}; nothing was changed`));
     return refused;
   };
-  if (options.json && options.plan) io.stdout(`${JSON.stringify(actionDocument(opened), null, 2)}\n`);
+  if (options.json && options.plan) io.stdout(`${jsonText(actionDocument(opened), 2)}\n`);
   if (!mayRun(opened)) {
     say([...leftLines(cluster, remains), `Nothing to do: nothing else is left of ${cluster.name}.`]);
     return isAway ? failed : done;
@@ -91,7 +92,7 @@ export async function teardownCommand(
     return refuse('it was interrupted');
   }
   const run = await followAction(opened, identity, situation, collector, record, io);
-  if (options.json) io.stdout(`${JSON.stringify(actionDocument(run), null, 2)}\n`);
+  if (options.json) io.stdout(`${jsonText(actionDocument(run), 2)}\n`);
   say([...outcomeLine(run), ...leftLines(cluster, await inspect())]);
   const status = actionStatus[run.outcome?.kind ?? 'unknown'];
   return status === done && isAway ? failed : status;

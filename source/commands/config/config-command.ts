@@ -3,6 +3,7 @@ import {good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {findConfiguration} from '../../config/find-configuration.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {DemoAccess} from '../demo/demo-access.ts';
 
 /** The `:config` command for a real cluster: shows the configuration file and its settings. `given` is the value of --config. */
@@ -43,7 +44,7 @@ export function demoConfigCommand(cluster: ClusterConfiguration, {file, command}
     '',
     ...examples.map(words => `    ${command} ${words}`),
     '',
-    `${command} is short for pgaf --config ${file}`,
+    `${command} is short for pgaf --config ${typedWord(file)}`,
     '',
     ...configurationLines(file, cluster),
   ];

@@ -7,6 +7,7 @@ import {clusterCommand, createOverview, type Overview} from '../../console/overv
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import {askThroughStore, type Question} from '../../console/sessions/question.ts';
 import {changeHook} from '../../serve/messages/on-change.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {lacksWrites, summaryOf} from '../../watch/cluster-summary.ts';
 import {isSettled} from '../../watch/settled.ts';
 import {type ClustersWatch, watchClusters} from '../../watch/watch-clusters.ts';
@@ -253,6 +254,7 @@ class ClustersSession {
     }
     this.#down.add(other);
     const {trouble} = summaryOf(sample, Date.now());
-    if (!wasDown) running.notify(`${other} does not accept writes: ${trouble}. Type :cluster ${other}`, 'danger');
+    if (!wasDown)
+      running.notify(`${other} does not accept writes: ${trouble}. Type :cluster ${typedWord(other)}`, 'danger');
   }
 }

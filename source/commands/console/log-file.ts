@@ -6,6 +6,7 @@ import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import type {StateChanges} from '../../console/store.ts';
+import {jsonText} from '../../text/json.ts';
 
 /** The console's own log: JSON lines in a file, because the screen belongs to the console. */
 export type LogFile = {
@@ -22,10 +23,7 @@ export function openLogFile(file: string | undefined, environment: NodeJS.Proces
   const write: LogFile['write'] = (level, event, text) => {
     if (descriptor === undefined) return;
     try {
-      writeSync(
-        descriptor,
-        `${JSON.stringify({at: new Date().toISOString(), level, event, text: maskPasswords(text)})}\n`,
-      );
+      writeSync(descriptor, `${jsonText({at: new Date().toISOString(), level, event, text: maskPasswords(text)})}\n`);
     } catch (error) {
       // A full disk must not crash the console, and there is no other place to report the error.
       if (!(error instanceof Error)) throw error;

@@ -8,6 +8,7 @@ import {connectionSlots, Slots} from '../../scheduling/slots.ts';
 import {clusterColumns, clusterRow} from '../../screens/overview/cluster-columns.ts';
 import {tableLines} from '../../terminal/columns.ts';
 import {widestOf} from '../../terminal/span.ts';
+import {jsonText} from '../../text/json.ts';
 import {type ListedCluster, snapshotOfMonitor, worstFirst} from '../../watch/cluster-summary.ts';
 import {readClusterOnce} from '../../watch/poll-cluster.ts';
 import {exitStatus, unreachableStatus} from '../command-line/exit-status.ts';
@@ -45,7 +46,7 @@ export async function statusOfAll(
   const now = Date.now();
   const order = worstFirst(readings, now, isProduction);
   const sorted = readings.toSorted((one, other) => order.indexOf(one) - order.indexOf(other));
-  io.stdout(json ? `${JSON.stringify(documentOf(sorted, now), null, 2)}\n` : `${textOf(sorted, now)}\n`);
+  io.stdout(json ? `${jsonText(documentOf(sorted, now), 2)}\n` : `${textOf(sorted, now)}\n`);
   const isReachable = readings.some(({snapshot}) => snapshot.hosts.some(({link}) => current(link) !== undefined));
   const [worst] = sorted;
   return worst?.sample === undefined || !isReachable

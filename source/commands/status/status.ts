@@ -3,6 +3,7 @@ import type {Assessment} from '../../cluster/assessment.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {changeHook} from '../../serve/messages/on-change.ts';
+import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
 import {withFormerBackup} from '../backup/newest-backup.ts';
@@ -39,8 +40,7 @@ export async function status(
     lastCondition = condition;
     if (options.changes && !isNews) return exitStatus(assessment.verdict.level);
     if (options.changes && !options.json) io.stdout(`${changeText(assessment, now)}\n`);
-    else if (options.json)
-      io.stdout(`${JSON.stringify(statusDocument(snapshot, assessment, now), null, watches ? 0 : 2)}\n`);
+    else if (options.json) io.stdout(`${jsonText(statusDocument(snapshot, assessment, now), watches ? 0 : 2)}\n`);
     else io.stdout(`${asTypedInShell(statusText(snapshot, assessment, io.columns))}\n`);
     const reachable = snapshot.hosts.some(host => host.link !== undefined && 'value' in host.link);
     return reachable ? exitStatus(assessment.verdict.level) : 69;

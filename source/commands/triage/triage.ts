@@ -1,4 +1,5 @@
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {possibleActions} from '../../triage/possible-actions.ts';
 import {triageDocument} from '../../triage/triage-document.ts';
@@ -34,7 +35,7 @@ export function triage(
     const witnesses = witnessesOf(snapshot, assessment, keepers);
     if (options.json) {
       const document = triageDocument({snapshot, assessment, now, actions, witnesses, story, missing, reach});
-      io.stdout(`${JSON.stringify(document, null, 2)}\n`);
+      io.stdout(`${jsonText(document, 2)}\n`);
     } else
       print(pastLines(witnesses, read, {now: clock, seconds: options.seconds, most: mostLines, columns: io.columns}));
     return isReached ? exitStatus(assessment.verdict.level) : unreachableStatus;

@@ -4,7 +4,7 @@ import {targetNames, withTarget} from '../../actions/target.ts';
 import {readRequest, readUsage, standsForNode, wordsThatFollow} from '../../actions/usage.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {ConsoleContext} from '../console-context.ts';
-import type {PaletteEntry, PromptCommand} from '../prompt/prompt.ts';
+import {type PaletteEntry, type PromptCommand, promptWords} from '../prompt/prompt.ts';
 import {onSelected} from './bound-action.ts';
 
 type ActionCommandContext = Pick<ConsoleContext, 'kinds' | 'situation' | 'selected'> & {
@@ -45,7 +45,7 @@ function actionCommand(name: string, context: ActionCommandContext): PromptComma
 /** Builds the palette entry for an action. It says why the action cannot start on the typed node, or else on the selected node. */
 function entryOf(kind: ActionKind, {situation, selected, typed}: ActionCommandContext): PaletteEntry {
   const now = situation();
-  const words = typed.split(/\s+/).filter(word => word !== '');
+  const words = promptWords(typed);
   const target = typedTarget(kind, words);
   const request =
     target === undefined ? good(onSelected(kind, selected())) : withTarget(now, kind, {node: target}, selected());

@@ -1,5 +1,7 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {commandWords} from '../../session/command-words.ts';
+import {typedWord} from '../../text/quoting.ts';
 
 /** A command that can be typed after `:`. The prompt, its completion and its help are generated from a table of these commands. */
 export type PromptCommand = {
@@ -46,7 +48,7 @@ export function readLine(
   line: string,
   commands: readonly PromptCommand[],
 ): Outcome<{command: PromptCommand; words: readonly string[]; text: string}> {
-  const [name = '', ...words] = splitWords(line);
+  const [name = '', ...words] = promptWords(line);
   const command = commandNamed(name, commands);
   if (command === undefined) {
     const close = closestWord(
@@ -73,12 +75,15 @@ export function completeLine(
 ): Pick<PromptState, 'typed' | 'candidates'> {
   const words = splitWords(line);
   const last = /\s$/.test(line) || line === '' ? '' : (words.pop() ?? '');
-  const fitting = wordsAfter(words, commands).filter(word => word.startsWith(last));
+  const fitting = wordsAfter(words, commands).flatMap(word => {
+    const typed = typedWord(word);
+    return word.startsWith(last) || typed.startsWith(last) ? [typed] : [];
+  });
   const start = line.slice(0, line.length - last.length);
   const [only, ...others] = fitting;
   if (only === undefined) return {typed: line, candidates: []};
   if (others.length === 0) return {typed: `${start}${only} `, candidates: []};
-  return {typed: start + commonStart(fitting), candidates: fitting};
+  return {typed: start + longer(last, commonStart(fitting)), candidates: fitting};
 }
 
 function wordsAfter(words: readonly string[], commands: readonly PromptCommand[]): readonly string[] {
@@ -89,6 +94,16 @@ function wordsAfter(words: readonly string[], commands: readonly PromptCommand[]
 
 function commandNamed(name: string, commands: readonly PromptCommand[]): PromptCommand | undefined {
   return commands.find(each => each.name === name || each.aliases?.includes(name) === true);
+}
+
+/** The words of a prompt line. A name in quotes is one word, as in a shell. In a line without one, such as a search, a quote or a backslash is plain text. */
+export function promptWords(line: string): readonly string[] {
+  const words = /\s['"]/.test(line) ? commandWords(line) : undefined;
+  return words?.ok === true ? words.value : splitWords(line);
+}
+
+function longer(one: string, other: string): string {
+  return one.length > other.length ? one : other;
 }
 
 function splitWords(line: string): string[] {

@@ -1,6 +1,7 @@
 import {Gauge, Registry} from 'prom-client';
 import type {Assessed} from '../../cluster/assess.ts';
 import {clustersDocument, statusDocument} from '../../cluster/status-document.ts';
+import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {ServedCluster} from '../service.ts';
 import {clusterMetrics} from './cluster-metrics.ts';
@@ -67,7 +68,7 @@ function healthPage(flaw: string | undefined): Page {
 }
 
 function jsonPage(document: object): Page {
-  return {status: 200, type: 'application/json', body: Buffer.from(`${JSON.stringify(document)}\n`)};
+  return {status: 200, type: 'application/json', body: Buffer.from(`${jsonText(document)}\n`)};
 }
 
 /** Each page has a registry of its own, so that no value of an earlier one can remain. */

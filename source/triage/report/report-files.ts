@@ -1,5 +1,6 @@
 import {gzipSync} from 'node:zlib';
 import {tar} from '../../install/tar.ts';
+import {escapeControls} from '../../text/safe-line.ts';
 import {possibleActions} from '../possible-actions.ts';
 import {encodeObservation} from '../recording/recording.ts';
 import {eventFiles, type HostFiles} from '../sources/read-files.ts';
@@ -22,7 +23,7 @@ type ReportSources = ReportFacts & {
 /** The post-mortem as text, without the archive. With `secrets`, nothing is masked. */
 export function reportText(sources: ReportFacts, secrets: boolean): string {
   const text = incidentReport(sources, secrets);
-  return secrets ? text : redact([]).clean(text);
+  return escapeControls(secrets ? text : redact([]).clean(text));
 }
 
 /** Builds a .tar.gz archive that has all files of the report in one folder. */
@@ -55,6 +56,12 @@ function withoutSecrets(files: readonly TextFile[]): readonly TextFile[] {
 
 function packed(folder: string, files: readonly TextFile[]): Buffer {
   return gzipSync(
-    tar(files.map(({path, text}) => ({path: `${folder}/${path}`, isProgram: false, content: Buffer.from(text)}))),
+    tar(
+      files.map(({path, text}) => ({
+        path: `${folder}/${path}`,
+        isProgram: false,
+        content: Buffer.from(escapeControls(text)),
+      })),
+    ),
   );
 }
