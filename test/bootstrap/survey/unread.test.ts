@@ -39,6 +39,7 @@ test.each([
   ['container inspect', down],
   ['ps --all', slow],
   ['volume ls', down],
+  ['volume inspect', slow],
   ['secrets.env', slow],
   ['docker-compose.yml', slow],
 ])('without an answer to `%s`, the checks name that, and call nothing missing', async (words, answer) => {
@@ -51,7 +52,10 @@ test.each([
 test.each([{volume: 'data'}, {path: '/srv/data'}])(
   'storage that Docker cannot look at may have data: %o',
   async storage => {
-    expect(await surveyStorage('image', storage, ['docker'], true, async () => down)).toMatchObject({hasData: true});
+    const run = async () => down;
+    expect(await surveyStorage('image', storage, ['docker'], true, {run, runDocker: run})).toMatchObject({
+      hasData: true,
+    });
   },
 );
 

@@ -77,7 +77,8 @@ export async function surveyHost(
     const found = await inspect(container);
     if (found !== undefined) containers.set(container, found);
     if (found?.state !== 'running') {
-      volumes.set(container, await surveyStorage(cluster.image, storage, docker, image !== undefined, run));
+      const runs = {run, runDocker: inquiry.runDocker};
+      volumes.set(container, await surveyStorage(cluster.image, storage, docker, image !== undefined, runs));
       return;
     }
     const [server, registration, encryption, software] = await Promise.all([

@@ -2,7 +2,7 @@ import type {Storage} from '../../../config/configuration.ts';
 import {saysMissing} from '../../../docker/docker-problem.ts';
 import {home} from '../../files/compose-file.ts';
 import {parseVolumeFacts, type VolumeSurvey, volumeFactsScript} from './facts.ts';
-import type {Run} from './run-on-host.ts';
+import type {Inquiry} from './run-on-host.ts';
 
 const deadlineMs = 60_000;
 const nothing: VolumeSurvey = {
@@ -18,12 +18,13 @@ export async function surveyStorage(
   storage: Storage,
   docker: readonly string[],
   hasImage: boolean,
-  run: Run,
+  {run, runDocker}: Pick<Inquiry, 'run' | 'runDocker'>,
 ): Promise<VolumeSurvey> {
   // Only volumes are checked here. The SSH user may have no access to a folder, so only a container can tell whether that exists.
-  const there = 'volume' in storage ? await run([...docker, 'volume', 'inspect', storage.volume]) : undefined;
+  const there = 'volume' in storage ? await runDocker([...docker, 'volume', 'inspect', storage.volume]) : undefined;
   if (there?.ok === true && saysMissing(there.value.stderr)) return nothing;
-  if (!hasImage) return unknown;
+  // A volume whose existence is in doubt is not mounted, because Docker would create it.
+  if (!hasImage || (there !== undefined && !(there.ok && there.value.exitCode === 0))) return unknown;
   const place = 'volume' in storage ? storage.volume : storage.path;
   const users = await run([...docker, 'ps', '--quiet', '--filter', `volume=${place}`]);
   const isInUse = users.ok && users.value.stdout.trim() !== '';
