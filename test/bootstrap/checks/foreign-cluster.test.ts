@@ -91,7 +91,7 @@ test('labels that Docker prints as <no value> are no labels', async () => {
 case "$1 $2" in
   'version --format') echo 29.0.1;;
   'container inspect') echo 'x|running|postgres:16|sha256:2|<no value>|pgdata|<no value>|<no value>';;
-  *) exit 1;;
+  *inspect) echo "Error response from daemon: No such $1" >&2; exit 1;;
 esac`);
   const local = openLocalHost('vm1');
   onTestFinished(async () => {
