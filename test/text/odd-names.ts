@@ -15,7 +15,7 @@ export function withOddNames(snapshot: Snapshot): Snapshot {
 /** The places of a text at which a command has such a name outside of quotes. */
 export function unquotedNames(text: string): readonly string[] {
   const command =
-    /(?:(?<![^\s(`]):|\bpgaf (?=logs|psql|shell|exec|autoctl|sessions|drop|reclone))[a-z-]+(?: (?:start|stop|restart|on|off|begin|end|--[a-z]+))* n\d \$\(/g;
+    /(?:(?<![^\s(`]):|\bpgaf (?=logs|psql|shell|exec|autoctl|sessions|drop|reclone))[a-z-]+(?: (?:start|stop|restart|on|off|begin|end|drop|--[a-z]+))* n\d \$\(/g;
   return [...text.matchAll(command)].map(([found]) => found);
 }
 

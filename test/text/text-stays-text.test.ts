@@ -70,7 +70,7 @@ test.each(['actions', 'bootstrap', 'cluster', 'console', 'screens', 'triage'])(
   'no text in source/%s puts a name into a command as it is',
   folder => {
     const command =
-      /(?:(?<=[\s(`]):[a-z-]+|pgaf (?:logs|psql|shell|exec|autoctl|drop|reclone|restart))(?: (?:start|stop|restart|on|off|begin|end|--[a-z]+))* \$\{[\w.?]*(?:name|node)\}/g;
+      /(?:(?<=[\s(`]):[a-z-]+|pgaf (?:logs|psql|shell|exec|autoctl|drop|reclone|restart))(?: (?:start|stop|restart|on|off|begin|end|drop|--[a-z]+))* \$\{[\w.?]*(?:name|node)\}/g;
     expect(sourceLines(folder, command)).toEqual([]);
   },
 );

@@ -1,6 +1,7 @@
+import {typedWord} from '../../text/quoting.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import type {ActionKind, Check, Situation} from '../action.ts';
-import {allOf, available, containerIsReachable, knownNode, unavailable} from '../checks/availability.ts';
+import {allOf, available, containerIsInspected, knownNode, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';
 import {isInMaintenance, nodeNamed, placeOf, postgresOf, primaryOf, reportsNow} from '../checks/cluster-facts.ts';
 import {monitorIsFresh, nothingUnderWay, withNode} from '../checks/guards.ts';
@@ -26,7 +27,7 @@ export const restartAutoctl: ActionKind = {
       title: `Restart of pg_autoctl on ${request.node ?? 'a node'}`,
       tier: 'reversible',
       available(situation) {
-        const known = allOf(knownNode(situation, request), containerIsReachable(situation, name));
+        const known = allOf(knownNode(situation, request), containerIsInspected(situation, name));
         const node = nodeNamed(situation, name);
         if (!known.available || node === undefined) return known;
         if (placeOf(situation, name)?.inspected?.state !== 'running') return unavailable('its container does not run');
@@ -72,7 +73,7 @@ function nodeRuns(situation: Situation, node: MonitorNode): Check {
   const runs = reportsNow(situation, node) && postgresOf(situation, node.name) !== undefined;
   return check('runs', runs, `PostgreSQL and pg_autoctl run on ${node.name}`, '', {
     fault: `PostgreSQL on ${node.name} does not answer, or its pg_autoctl does not report`,
-    remedy: `:container restart ${node.name}`,
+    remedy: `:container restart ${typedWord(node.name)}`,
   });
 }
 

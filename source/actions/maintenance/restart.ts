@@ -1,3 +1,4 @@
+import {typedWord} from '../../text/quoting.ts';
 import {holdsStaleTimeline} from '../../cluster/readings/keeper-process.ts';
 import type {ActionKind, Check, Plan, Situation, Step} from '../action.ts';
 import {
@@ -125,7 +126,7 @@ function keeperIsKnown(situation: Situation, name: string): readonly Check[] {
   return [
     warning('setup-keeper', false, `pg_autoctl of ${name} holds no old timeline`, 'not known', {
       fault: `pgaf could not read whether pg_autoctl of ${name} holds an old timeline (R09)`,
-      remedy: `to be safe from that: :container restart ${name}`,
+      remedy: `to be safe from that: :container restart ${typedWord(name)}`,
     }),
   ];
 }

@@ -2,7 +2,7 @@ import {fetchesFromItself} from '../../cluster/analysis/election.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import {writableStates} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import {literal} from '../../text/quoting.ts';
+import {typedWord, literal} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, hostIsReachable, knownNode, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';
@@ -91,7 +91,7 @@ function isOnNewestTimeline(situation: Situation, {nodes}: MonitorReading, node:
   return {
     ...check('setup-timeline', own >= newest, title, `its control file has timeline ${own}`, {
       fault: `${node.name} is on timeline ${own}, and another node on ${newest}: its promotion would lose the commits since that failover`,
-      remedy: `let the election choose another node: :force drop ${node.name}`,
+      remedy: `let the election choose another node: :force drop ${typedWord(node.name)}`,
     }),
     absolute: true,
   };
@@ -103,7 +103,7 @@ const silentSeconds = 20;
 function keeperReports(situation: Situation, {name, reportAgeSeconds}: MonitorNode): Check {
   return check('reports', reportAgeSeconds + monitorAge(situation) <= silentSeconds, `${name} reports`, '', {
     fault: `pg_autoctl of ${name} does not report, so it would not promote PostgreSQL`,
-    remedy: `:container start ${name}`,
+    remedy: `:container start ${typedWord(name)}`,
   });
 }
 
@@ -159,7 +159,7 @@ function forgetTarget(situation: Situation, name: string): readonly Step[] {
 }
 
 function targetWords(name: string): string {
-  return `. Its pg_autoctl could not be restarted: after the next switchover, type :container restart ${name}`;
+  return `. Its pg_autoctl could not be restarted: after the next switchover, type :container restart ${typedWord(name)}`;
 }
 
 function isPrimary(now: Situation, name: string): Progress {
