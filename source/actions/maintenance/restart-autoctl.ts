@@ -1,5 +1,5 @@
-import {typedWord} from '../../text/quoting.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Situation} from '../action.ts';
 import {allOf, available, containerIsInspected, knownNode, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';

@@ -1,5 +1,5 @@
-import {typedWord} from '../../text/quoting.ts';
 import {holdsStaleTimeline} from '../../cluster/readings/keeper-process.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Situation, Step} from '../action.ts';
 import {
   allOf,

@@ -2,7 +2,7 @@ import {fetchesFromItself} from '../../cluster/analysis/election.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import {writableStates} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import {typedWord, literal} from '../../text/quoting.ts';
+import {literal, typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, hostIsReachable, knownNode, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';

@@ -173,7 +173,12 @@ const settings: readonly SecretRule[] = [
   behind('passphrase of a key', named, 'passphrase_command["\']?\\s*=\\s*', value),
   behind('netrc', named, '\\blogin\\s+\\S+\\s+password\\s+', matching(/\S+/y)),
   // The value after an option such as --password, or after a setting as in `pg_autoctl config set replication.password`.
-  behind('option', named, `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"=-])(?!to\\s|from current|/\\*)`, endingAt(/\s/g)),
+  behind(
+    'option',
+    named,
+    `(?<=--|\\.)(?!no-)${secretName}\\s+(?=[^\\s'"=-])(?!to\\s|from current|/\\*)`,
+    endingAt(/\s/g),
+  ),
   behind('option', named, `(?<=--|\\.)(?!no-)${secretName}[ \\t]+(?=\\\\?['"])`, assignedEnd),
   behind('option', /curl/i, '\\bcurl\\b[^\\n]{0,300}?\\s(?:-u|--user)[ =]?["\']?[^\\s:"\']+:', matching(/[^\s"']+/y)),
   behind('option', named, '\\bsshpass\\s+-p\\s*', value),

@@ -171,7 +171,11 @@ describe('rejoining', () => {
       cluster({nodes: {3: {assignedState: 'dropped'}}}),
       'pg_node3 is dropped but still registered',
     ],
-    ['no container', {...gone(), hosts: [...gone().hosts.slice(0, 2), without3()]}, 'docker on vm3 has no container pg_node3'],
+    [
+      'no container',
+      {...gone(), hosts: [...gone().hosts.slice(0, 2), without3()]},
+      'docker on vm3 has no container pg_node3',
+    ],
   ])('of %s', (_, of, reason) => {
     const available = rejoin.of(request).available(situationOf(of));
     expect(available.available ? undefined : available.reason).toEqual(

@@ -1,4 +1,3 @@
-import {LoginTurns} from '../../../source/ssh/transport/login-turns.ts';
 import {Duplex, PassThrough} from 'node:stream';
 import {setImmediate} from 'node:timers/promises';
 import {setFlagsFromString} from 'node:v8';
@@ -13,6 +12,7 @@ import {SshQuestions} from '../../../source/ssh/login/questions.ts';
 import {collectOutput} from '../../../source/ssh/run-command.ts';
 import {connect} from '../../../source/ssh/transport/connect.ts';
 import type {SshConnection} from '../../../source/ssh/transport/connection.ts';
+import {LoginTurns} from '../../../source/ssh/transport/login-turns.ts';
 import {closeAfterTest} from '../hosts.ts';
 import {startServer} from '../ssh-server.ts';
 
@@ -32,7 +32,10 @@ test('a server that refused sessions for a while is asked for more again', async
     ),
   );
   const signal = AbortSignal.timeout(120_000);
-  const connection = await connect(server.settings, new SshQuestions(askNobody), signal, {reached: () => undefined, turns: new LoginTurns()});
+  const connection = await connect(server.settings, new SshQuestions(askNobody), signal, {
+    reached: () => undefined,
+    turns: new LoginTurns(),
+  });
   if (!connection.ok) throw new Error(connection.problem.message);
   closeAfterTest(connection.value);
   const pool = closeAfterTest(
