@@ -1,5 +1,7 @@
+import {addressForRule} from './address.ts';
 import type {ApplicationDatabase, BootstrapSettings} from './configuration.ts';
 import type {BootstrapEntry} from './schema/bootstrap-schema.ts';
+import {parseHbaLine} from './schema/hba-line.ts';
 import {parameterText} from './schema/server-parameters.ts';
 
 /** The settings that follow from the `bootstrap` section of a cluster. */
@@ -17,6 +19,7 @@ export function bootstrapSettings({
 }: BootstrapEntry): BootstrapSettings {
   return {
     ...settings,
+    hba: settings.hba.map(parseHbaLine).flatMap(line => (line.kind === 'line' ? line.text : [])),
     parameters: Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, parameterText(value)])),
     ...(folder === undefined ? {} : {folder}),
     ...(locale === undefined ? {} : {locale}),
@@ -31,5 +34,5 @@ export function bootstrapSettings({
 
 /** The default is `samenet`, which in pg_hba.conf means the network of the VMs if the containers use host networking. */
 function applicationDatabase({name, user, from}: NonNullable<BootstrapEntry['database']>): ApplicationDatabase {
-  return {name, user, from: from ?? ['samenet']};
+  return {name, user, from: from?.map(addressForRule) ?? ['samenet']};
 }

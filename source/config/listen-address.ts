@@ -1,4 +1,4 @@
-import {isIP} from 'node:net';
+import {parseAddress} from './address.ts';
 
 /** Where `pgaf serve` answers HTTP. The port 0 stands for any free port. */
 export type ListenAddress = {host: string; port: number} | 'off';
@@ -12,5 +12,8 @@ export function parseListen(text: string): ListenAddress | undefined {
   if (text === 'off') return text;
   const [, inBrackets, plain, port] = /^(?:\[(.+)\]:|([^:]+):)?(\d{1,5})$/.exec(text) ?? [];
   const host = inBrackets ?? (plain === undefined || plain === 'localhost' ? '127.0.0.1' : plain);
-  return port === undefined || Number(port) > 65_535 || isIP(host) === 0 ? undefined : {host, port: Number(port)};
+  const address = parseAddress(host);
+  if (port === undefined || Number(port) > 65_535 || address.kind !== 'network' || host.includes('/')) return undefined;
+  // An address of IPv6 keeps its zone, which names the interface.
+  return {host: host.includes(':') ? host : address.network, port: Number(port)};
 }

@@ -1,5 +1,6 @@
-import {isIP} from 'node:net';
 import * as z from 'zod';
+import {causeOf, parseAddress} from './address.ts';
+import {addressText} from './schema/address-schema.ts';
 
 /** `port` leads to the primary, and `readPort` to the standbys. */
 export type RouterPorts = {port: number; readPort: number};
@@ -9,10 +10,7 @@ export type RouterSettings = RouterPorts & {image?: string | undefined; from?: r
 
 export const usualRouterPorts: RouterPorts = {port: 5000, readPort: 5001};
 
-/** The name of a router's container, which is the same on every machine. */
-export function routerContainer({name}: {name: string}): string {
-  return `${name}_router`;
-}
+export {routerContainer} from '../cluster/readings/router-reading.ts';
 
 /** The schema of `bootstrap.router`. */
 export function routerSchema() {
@@ -28,16 +26,15 @@ export function routerSchema() {
       .optional()
       .describe("An image with psql and an HAProxy that has Lua. Default: the cluster's image."),
     from: z
-      .array(z.string().refine(isRoutable, {error: 'expected an address or a network, such as 10.0.5.0/24'}))
+      .array(addressText(routerAddressMistake))
       .min(1)
       .optional()
       .describe('The addresses that the router admits. Default: `from` of the databases.'),
   });
 }
 
-/** Whether HAProxy can match clients against this pg_hba.conf address. HAProxy cannot look up the host name of a client. */
-export function isRoutable(from: string): boolean {
-  const [, address = '', bits = '0'] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(from) ?? [];
-  const kind = isIP(address);
-  return ['all', 'samenet', 'samehost'].includes(from) || (kind !== 0 && Number(bits) <= (kind === 4 ? 32 : 128));
+/** Why a router cannot admit clients by this address; undefined if it can. HAProxy cannot look up the host name of a client. */
+export function routerAddressMistake(from: string): string | undefined {
+  const address = parseAddress(from);
+  return address.kind === 'name' ? 'expected an address or a network, such as 10.0.5.0/24' : causeOf(address);
 }

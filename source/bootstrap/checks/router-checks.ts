@@ -1,4 +1,4 @@
-import {isRoutable, type RouterSettings} from '../../config/router-settings.ts';
+import {type RouterSettings, routerAddressMistake} from '../../config/router-settings.ts';
 import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
 import {ownImages} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -32,7 +32,7 @@ function accessMistake({settings}: DesiredCluster, {from}: RouterSettings): Mist
       elsewhere,
     ];
   const addresses = from ?? databasesOf(settings).flatMap(database => database.from);
-  const name = addresses.find(each => !isRoutable(each));
+  const name = addresses.find(each => routerAddressMistake(each) !== undefined);
   if (addresses.length > 0 && name === undefined) return undefined;
   return [
     name === undefined

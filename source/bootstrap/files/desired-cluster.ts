@@ -43,6 +43,8 @@ export type FoundAccess = {
   keepsLoopback: boolean;
   /** The addresses and networks that the routers admit. */
   routed?: readonly string[];
+  /** The hosts on which a router can listen for IPv6. */
+  hostsWithIPv6?: readonly string[];
   /** Whether a command-line option allows the bootstrap to recreate running routers. */
   mayStopRouters?: boolean;
   /** The pg_hba.conf lines of routers that still exist, although the configuration has no router any more. */

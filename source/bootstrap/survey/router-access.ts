@@ -1,5 +1,6 @@
-import {BlockList, isIP, isIPv6} from 'node:net';
-import {isRoutable} from '../../config/router-settings.ts';
+import {isIP, isIPv6} from 'node:net';
+import {isInNetwork} from '../../cluster/setup/network.ts';
+import {parseAddress} from '../../config/address.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import {type DesiredCluster, databasesOf, type FoundAccess} from '../files/desired-cluster.ts';
 import {isRouterLine, linesIn} from '../files/host-based-access.ts';
@@ -12,7 +13,7 @@ export function routerAccess(
   {kept}: FoundAccess,
   surveys: readonly HostSurvey[],
   {rolling, removeAccess = false}: Pick<BootstrapChoices, 'rolling' | 'removeAccess'>,
-): Pick<FoundAccess, 'routed' | 'routerLines' | 'mayStopRouters'> {
+): Pick<FoundAccess, 'routed' | 'hostsWithIPv6' | 'routerLines' | 'mayStopRouters'> {
   const {router} = cluster.settings;
   if (router === undefined) {
     if (removeAccess || surveys.every(survey => survey.router === undefined)) return {};
@@ -27,26 +28,26 @@ export function routerAccess(
     samenet: surveys.flatMap(({networks = []}) => networks).filter(each => machines.includes(addressOf(each))),
   };
   const from = router.from ?? [...databasesOf(cluster.settings), ...kept].flatMap(database => database.from);
-  const networks = from.filter(isRoutable).flatMap(each => words[each] ?? [each]);
-  const local = machines.every(address => contains(networks, address)) ? ['127.0.0.1', '::1'] : [];
+  const networks = from.map(parseAddress).flatMap(address => {
+    if (address.kind === 'keyword') return words[address.text] ?? [];
+    return address.kind === 'network' ? address.network : [];
+  });
+  const isAdmitted = (address: string) => networks.some(network => isInNetwork(network, address));
+  const local = machines.every(isAdmitted) ? ['127.0.0.1', '::1'] : [];
   // The router on the monitor's VM connects to the other routers, so they must admit its address.
   const routed = [...networks, ...local, ...numbers(cluster.monitor)];
   return {
     routed: [...new Set(routed)].sort((a, b) => a.localeCompare(b, 'en')),
+    hostsWithIPv6: surveys.filter(({addresses}) => addresses.some(isRoutedIPv6)).map(({host}) => host),
     mayStopRouters: rolling || removeAccess,
   };
 }
 
-function addressOf(network: string): string {
-  return network.split('/')[0] ?? '';
+/** Whether clients can reach this address by IPv6. Every interface has a link-local address, also in a network without IPv6. */
+function isRoutedIPv6(address: string): boolean {
+  return isIPv6(address) && !isInNetwork('fe80::/10', address);
 }
 
-function contains(networks: readonly string[], address: string): boolean {
-  const family = (text: string) => (isIPv6(text) ? 'ipv6' : 'ipv4');
-  const list = new BlockList();
-  for (const network of networks) {
-    const [first = '', bits = isIPv6(first) ? 128 : 32] = network.split('/');
-    list.addSubnet(first, Number(bits), family(first));
-  }
-  return list.check(address, family(address));
+function addressOf(network: string): string {
+  return network.split('/')[0] ?? '';
 }

@@ -1,3 +1,11 @@
+/** The name of a router's container, which is the same on every machine. */
+export function routerContainer({name}: {name: string}): string {
+  return `${name}_router`;
+}
+
+/** The role with which the routers on the VMs query the nodes. It has no privileges. */
+export const routerRole = 'pgaf_router';
+
 /** The status that a router reports. All names in it are names of nodes. */
 export type RouterReading = {
   /** The node that gets new connections for writes; undefined if the router refuses them. */

@@ -14,6 +14,17 @@ export function contains(outer: Network, inner: Network): boolean {
   return outer.size === inner.size && outer.length <= inner.length && outer.bits >> rest === inner.bits >> rest;
 }
 
+/** Whether a network holds an address, or all of another network. False if one of the texts is a host name. */
+export function isInNetwork(network: string, address: string): boolean {
+  const [outer, inner] = [parseNetwork(network), parseNetwork(address)];
+  return outer !== undefined && inner !== undefined && contains(outer, inner);
+}
+
+/** The length of a network with this mask: 24 for `255.255.255.0`. Undefined if the text is no address. */
+export function lengthOfMask(mask: string): number | undefined {
+  return parseNetwork(mask)?.bits.toString(2).replaceAll('0', '').length;
+}
+
 /** Whether a host name, an address or a whole network is the loopback. Debian resolves a machine's own name to 127.0.1.1. */
 export function isLoopback(text: string): boolean {
   const network = parseNetwork(text.replace(/^::ffff:(?=127\.)/, ''));
@@ -27,7 +38,11 @@ function ofVersion4(address: string): bigint | undefined {
 }
 
 function ofVersion6(address: string): bigint | undefined {
-  const [head = [], tail = []] = address.split('::').map(half => half.split(':').filter(part => part !== ''));
+  const inHex = address.replace(/[^:]*\.[^:]*$/, end => {
+    const bits = ofVersion4(end);
+    return bits === undefined ? end : `${(bits >> 16n).toString(16)}:${(bits & 0xffffn).toString(16)}`;
+  });
+  const [head = [], tail = []] = inHex.split('::').map(half => half.split(':').filter(part => part !== ''));
   const missing = 8 - head.length - tail.length;
   if (missing < 0 || ![...head, ...tail].every(part => /^[\da-f]{1,4}$/i.test(part))) return undefined;
   const parts = [...head, ...Array.from({length: missing}, () => '0'), ...tail];

@@ -1,12 +1,12 @@
-import {isIP} from 'node:net';
 import {ownImages} from '../../bootstrap/files/own-image.ts';
 import {failoverPresets, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
 import {isLoopback} from '../../cluster/setup/network.ts';
+import {addressForRule} from '../../config/address.ts';
 import {type BootstrapSettings, defaultBootstrap} from '../../config/configuration.ts';
 import type {BootstrapDraft} from '../../config/configuration-text.ts';
-import {usualRouterPorts} from '../../config/router-settings.ts';
+import {routerAddressMistake, usualRouterPorts} from '../../config/router-settings.ts';
 import {hostPath, isPlainName} from '../../config/schema/bootstrap-schema.ts';
-import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
+import {hostAddressMistake} from '../../config/schema/configuration-schema.ts';
 import type {ChosenMonitor, FoundHost} from './found-host.ts';
 import {whatTheMonitorIs} from './init-monitor.ts';
 import {usualHosts} from './propose-host.ts';
@@ -90,7 +90,7 @@ async function askForAddresses(ask: Questions, hosts: readonly FoundHost[]): Pro
       ? await ask.text(
           `Address at which the other VMs reach ${host.name} (- to write it later)`,
           addresses[0] ?? '-',
-          answer => (answer === '-' || hostNamePattern.test(answer) ? undefined : 'expected a DNS name or an address'),
+          answer => (answer === '-' ? undefined : hostAddressMistake(answer)),
         )
       : '-';
     // A port on localhost may be a tunnel to another machine. Only port 22 means that this machine is the VM.
@@ -159,29 +159,20 @@ async function askForDatabase(ask: Questions, cluster: string): Promise<Bootstra
   );
   if (name === '-') return undefined;
   const places = await ask.text('Where the application runs', sameNetwork, answer =>
-    answer === sameNetwork || networksIn(answer) !== undefined
-      ? undefined
-      : 'expected addresses or networks, such as 10.0.5.7 or 10.0.5.0/24',
+    answer === sameNetwork ? undefined : wordsIn(answer).map(routerAddressMistake).find(Boolean),
   );
-  return {name, user: name, from: places === sameNetwork ? undefined : networksIn(places)};
+  return {name, user: name, from: places === sameNetwork ? undefined : wordsIn(places).map(addressForRule)};
 }
 
 function askForRouter(ask: Questions): Promise<boolean> {
   ask.say(
-    `\nA driver that takes only one host, such as node-postgres, needs a router.\nIts port ${usualRouterPorts.port} always leads to the primary, and ${usualRouterPorts.readPort} to the standbys.\n`,
+    `\nA driver that takes only one host, such as node-postgres, needs a router.\nRun it beside the application, where it survives the loss of any VM:\n\`pgaf connect --router\` writes it after the bootstrap.\nA router can also run on each VM, but its address is gone while that VM is down.\n`,
   );
-  return ask.yes('A router on each VM?', false);
+  return ask.yes('A router on each VM, too?', false);
 }
 
-/** Parses a list of addresses and networks into the CIDR form of pg_hba.conf; undefined when an entry is invalid. */
-function networksIn(text: string): readonly string[] | undefined {
-  const networks = text.split(/[\s,]+/).map(word => {
-    const [address = '', bits, ...rest] = word.split('/');
-    const most = isIP(address) === 6 ? 128 : 32;
-    const isNetwork = bits === undefined || (/^\d{1,3}$/.test(bits) && Number(bits) <= most);
-    return isIP(address) === 0 || !isNetwork || rest.length > 0 ? undefined : `${address}/${bits ?? most}`;
-  });
-  return networks.every(network => network !== undefined) ? networks : undefined;
+function wordsIn(text: string): readonly string[] {
+  return text.split(/[\s,]+/);
 }
 
 async function askForDetails(

@@ -1,5 +1,5 @@
 import {good, type Outcome, type Problem, type ProblemKind} from '../../cluster/problem.ts';
-import {hostNamePattern} from '../../config/schema/configuration-schema.ts';
+import {hostAddressMistake} from '../../config/schema/configuration-schema.ts';
 import {parseHop} from '../../config/ssh-config/jump-chain.ts';
 import {firstLink, type HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
@@ -74,9 +74,7 @@ async function askHowToReach(
   const user = settings?.user ?? before.user ?? '';
   const currentAddress = settings?.address ?? before.address ?? name;
   const currentPort = settings?.port ?? before.port ?? 22;
-  const address = await ask.text('  Address', currentAddress, answer =>
-    hostNamePattern.test(answer) ? undefined : 'expected a DNS name or an address',
-  );
+  const address = await ask.text('  Address', currentAddress, hostAddressMistake);
   const port = await ask.number('  Port of sshd', currentPort);
   const login = await ask.text('  User', user);
   const identityFile = await ask.text('  Private key (- as in ssh_config)', before.identityFile ?? '-', answer =>

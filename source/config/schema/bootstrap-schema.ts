@@ -1,8 +1,10 @@
 import * as z from 'zod';
+import {causeOf, parseAddress} from '../address.ts';
 import {defaultBootstrap} from '../configuration.ts';
 import {routerSchema} from '../router-settings.ts';
+import {addressText} from './address-schema.ts';
 import {failoverSchema} from './failover-schema.ts';
-import {isHbaLine} from './hba-line.ts';
+import {parseHbaLine} from './hba-line.ts';
 import {parameterMistake, parameterText} from './server-parameters.ts';
 
 /** The schema of the `bootstrap` section of a cluster. */
@@ -53,12 +55,7 @@ export function bootstrapSchema() {
         })
         .describe('Parameters of PostgreSQL on the data nodes, such as shared_buffers: 1GB; set by ALTER SYSTEM.'),
       hba: z
-        .array(
-          z.string().refine(isHbaLine, {
-            error:
-              'expected a line of pg_hba.conf: host, hostssl or hostnossl, then database, user, address and method on one line',
-          }),
-        )
+        .array(addressText(line => causeOf(parseHbaLine(line))))
         .default([])
         .describe("Lines for pg_hba.conf of the data nodes; they come before pg_auto_failover's own."),
       database: database()
@@ -141,13 +138,11 @@ function database() {
     name: name().describe('Name of the database.'),
     user: name().describe('Its owner; the application connects as this user.'),
     from: z
-      .array(
-        z.string().regex(/^[A-Za-z0-9_.:/-]+$/, {error: 'expected an address as in pg_hba.conf, such as 10.0.0.0/8'}),
-      )
+      .array(addressText(from => causeOf(parseAddress(from))))
       .min(1)
       .optional()
       .describe(
-        'Addresses from which it connects, as in pg_hba.conf: 10.0.0.0/8. Default: the network of the VMs. Required with bridge.',
+        'Addresses from which it connects, as in pg_hba.conf: 10.0.0.0/8, or 10.0.5.7 for one host. Default: the network of the VMs. Required with bridge.',
       ),
   });
 }

@@ -1,5 +1,7 @@
 import * as z from 'zod';
+import {machineMistake} from '../address.ts';
 import {defaultImage} from '../configuration.ts';
+import {addressText} from './address-schema.ts';
 import {backupSchema} from './backup-schema.ts';
 import {bootstrapSchema, certificatesSchema, hostPath} from './bootstrap-schema.ts';
 import {consoleSchema} from './console-schema.ts';
@@ -9,6 +11,11 @@ import {variableName} from './variable-name.ts';
 
 /** Matches a destination for ssh. A match can never be read as an option, and has no characters that are special to a shell. */
 export const hostNamePattern = /^[A-Za-z0-9_:][A-Za-z0-9_.:%-]*$/;
+
+/** Why an answer cannot be the `address` of a host; undefined if it can. */
+export function hostAddressMistake(answer: string): string | undefined {
+  return hostNamePattern.test(answer) ? machineMistake(answer) : 'expected a DNS name or an address';
+}
 
 /** Docker's own rule for the names of containers. */
 export const containerNamePattern = /^[A-Za-z0-9][A-Za-z0-9_.-]*$/;
@@ -117,18 +124,24 @@ function changeReceiver() {
 }
 
 function host() {
-  return hostKeys().refine(({node: one, nodes}) => one === undefined || nodes === undefined, {
-    error: 'expected `node` or `nodes`, not both',
-  });
+  return hostKeys()
+    .refine(({node: one, nodes}) => one === undefined || nodes === undefined, {
+      error: 'expected `node` or `nodes`, not both',
+    })
+    .superRefine(({name, address}, context) => {
+      // Any other name may be an alias of ssh_config.
+      const message = address === undefined && /^\d+(\.\d+){3}$/.test(name) ? machineMistake(name) : undefined;
+      if (message !== undefined) context.addIssue({code: 'custom', path: ['name'], message});
+    });
 }
 
 function hostKeys() {
   return z.strictObject({
     name: hostName().describe('The name that you give to ssh: an alias of ~/.ssh/config, a DNS name or an address.'),
-    address: hostName()
+    address: addressText(machineMistake, hostName())
       .optional()
       .describe('DNS name or IP address to connect to. Default: HostName of ssh_config, else the name.'),
-    clusterAddress: hostName()
+    clusterAddress: addressText(machineMistake, hostName())
       .optional()
       .describe(
         'For the bootstrap: the address at which the other VMs and the application reach this host, such as its private address in a cloud. Default: address.',

@@ -1,6 +1,6 @@
 import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
-import {parseNetwork} from '../../cluster/setup/network.ts';
+import {lengthOfMask} from '../../cluster/setup/network.ts';
 import type {Client, Parameter, ServerSetup, SettingError} from '../../cluster/setup/setup-reading.ts';
 import {type JsonObject, number, records, text, texts} from '../../text/json.ts';
 import {parameterValue} from './parameter-value.ts';
@@ -73,16 +73,17 @@ function parseMistake(row: JsonObject): SettingError {
   };
 }
 
-function parseRule(row: JsonObject, accessFile: string): AccessRule {
+/** Parses a row of pg_hba_file_rules. Before PostgreSQL 16 a row does not name its file. */
+export function parseRule(row: JsonObject, accessFile: string): AccessRule {
   const [type = '', address = 'local', error] = [text(row.type), text(row.address), text(row.error)];
-  const mask = parseNetwork(text(row.netmask) ?? '');
+  const length = lengthOfMask(text(row.netmask) ?? '');
   return {
     file: text(row.file_name) ?? accessFile,
     line: number(row.line_number) ?? 0,
     type,
     databases: texts(row.database),
     users: texts(row.user_name),
-    address: mask === undefined ? address : `${address}/${mask.bits.toString(2).replaceAll('0', '').length}`,
+    address: length === undefined ? address : `${address}/${length}`,
     method: text(row.auth_method) ?? '',
     options: texts(row.options),
     ...(error === undefined ? {} : {error}),

@@ -86,7 +86,7 @@ describe('a cluster that does not exist yet', () => {
       'Quick failover? [y/N]:',
       'Database of the application (- for none) [orders]:',
       'Where the application runs [in the network of the VMs]:',
-      'A router on each VM? [y/N]:',
+      'A router on each VM, too? [y/N]:',
       'Version of PostgreSQL (15, 17) [15]:',
       'Change the image, the authentication, TLS or the database user? [y/N]:',
     ]);
@@ -116,7 +116,8 @@ describe('a cluster that does not exist yet', () => {
     expect(said).toContain('expected one of scram-sha-256, md5, trust');
     expect(said).toContain('expected a number from 0 to 1');
     expect(said).toContain('expected a plain name in lower case');
-    expect(said).toContain('expected addresses or networks');
+    expect(said).toContain('expected an address or a network');
+    expect(said).toMatch(/survives the loss of any VM:\n`pgaf connect --router`.*\n.*gone while that VM is down/);
   });
 
   test('with two data nodes the monitor is alone on its VM, and nobody is asked for synchronous standbys', async () => {
