@@ -3,6 +3,7 @@ import {type Handover, handoverOf} from '../application/handover.ts';
 import {handoverDocument} from '../application/handover-document.ts';
 import {handoverLines} from '../application/handover-text.ts';
 import type {KnownBackup} from '../application/last-backup.ts';
+import {openRuleNotes} from '../application/open-rule-notes.ts';
 import {ownRouter} from '../application/own-router.ts';
 import {bad} from '../cluster/problem.ts';
 import {latest} from '../cluster/sample.ts';
@@ -43,7 +44,8 @@ export async function connectCommand(
           });
       const written = files.ok ? writeRouter(routerFolder(configuration.name), files.value, handover) : files;
       if (!written.ok) return complain(written.problem, isReached ? 1 : unreachableStatus, io);
-      (json ? io.stderr : io.stdout)(`${[...written.value, ...handover.notes].map(safeLine).join('\n')}\n`);
+      const notes = [...handover.notes, ...openRuleNotes(collector.snapshot().hosts)];
+      (json ? io.stderr : io.stdout)(`${[...written.value, ...notes].map(safeLine).join('\n')}\n`);
       if (!json) return 0;
     }
     const newest = await newestKnown(configuration);

@@ -26,6 +26,11 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     steps: [],
     seen: withRouters({vm2: {writes: undefined, reads: [], nodes: [{name: 'pg_node1', state: 'silent'}]}}),
   },
+  'router-without-password': {
+    steps: [],
+    seen: snapshot =>
+      withRouters()(withSetup('vm1', {server: {access: accessRules('host all all 0.0.0.0/0 trust')}})(snapshot)),
+  },
   R03: {steps: ['5 kill pg_node2', '5 kill pg_node3']},
   R04: {steps: ['5 kill pg_node2', '5 kill pg_node3', '7 priority pg_node2 60']},
   R05: {steps: ['5 kill pg_node3', '8 poweroff vm1'], holds: /lost for good/},

@@ -82,6 +82,8 @@ export const withData = {exists: true, hasData: true, systemIdentifier: undefine
 export const bareServer: ServerSurvey = {
   ...{hba: '', parameters: new Map(), noted: new Map(), required: new Map(), waiting: []},
   ...{databases: new Map(), roles: [], bytes: 0},
+  hbaFile: '/var/lib/postgres/pgaf/pg_hba.conf',
+  rules: [],
 };
 
 /** A host after a bootstrap of the `orders` cluster. */

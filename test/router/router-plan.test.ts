@@ -16,7 +16,8 @@ import type {HostSurvey, RouterSurvey} from '../../source/bootstrap/survey/host/
 import {readBack} from '../../source/bootstrap/survey/read-back.ts';
 import type {BootstrapSettings} from '../../source/config/configuration.ts';
 import {usualRouterPorts as router} from '../../source/config/router-settings.ts';
-import {bareServer, clusterOf, hosts, madeHost, orders, withSettings} from '../bootstrap/fixtures.ts';
+import {bareHost, bareServer, clusterOf, hosts, madeHost, orders, withSettings} from '../bootstrap/fixtures.ts';
+import {accessRules} from '../snapshots/setup.ts';
 
 const database = {name: 'shop', user: 'shopper', from: ['10.0.5.0/24']};
 const fresh = {monitorPassword: 'm', replicationPassword: 'r', applicationPassword: 'a'};
@@ -158,7 +159,6 @@ test('only the router beside the monitor sends through other routers', () => {
 
 test.each<[Partial<BootstrapSettings>, Partial<HostSurvey>, string]>([
   [{authentication: 'trust'}, {}, 'without a password'],
-  [{hba: ['host all all 10.0.0.0/24 trust']}, {}, 'without a password'],
   [{network: 'bridge'}, {}, 'network: host'],
   [{database: {...database, from: ['app.example.com']}}, {}, 'by the name app.example.com'],
   [{router: {port: 5432, readPort: 5001}}, {}, 'port 5432'],
@@ -167,14 +167,90 @@ test.each<[Partial<BootstrapSettings>, Partial<HostSurvey>, string]>([
   [{}, {router: {...noRouter, lacks: ['HAProxy with Lua']}}, 'lacks HAProxy with Lua'],
   [{}, {...routed[0], containers: new Map()}, 'the monitor moves'],
 ])('a router is refused with %j', (settings, survey, words) => {
-  const [check] = routerChecks(described(settings), {...madeHost('vm3'), ...survey});
+  const [check] = routerChecks(described(settings), {...madeHost('vm3'), ...survey}, without);
   expect([check?.result, JSON.stringify(check)]).toEqual(['fail', expect.stringContaining(words)]);
 });
 
 test('the ports of a running router are its own', () => {
-  expect(routed.flatMap(survey => routerChecks(described(), survey)).map(({result}) => result)).toEqual([
-    'pass',
-    'pass',
-    'pass',
+  const checks = routed.flatMap(survey => routerChecks(described(), survey, routed));
+  expect(checks.map(({result}) => result)).toEqual(Array(6).fill('pass'));
+});
+
+test.each([
+  ['::/0', ['fd00::11'], '[::]'],
+  ['all', ['fd00::11'], '[::]'],
+  ['all', ['fe80::11'], ''],
+  ['samenet', ['fd00::11'], ''],
+])('with from %s, the router of a VM with %j listens on "%s"', (from, more, listens) => {
+  const surveys = without.map(survey => ({...survey, addresses: [...survey.addresses, ...more]}));
+  expect(routerOn(described({database: {...database, from: [from]}}, surveys), router, 'vm1').listens).toBe(listens);
+});
+
+test('::/0 does not count as the addresses of the VMs', () => {
+  expect(routerOn(described({router: {...router, from: ['::/0']}}), router, 'vm1').admits).toEqual([
+    '::/0',
+    '10.0.0.13',
   ]);
+});
+
+describe('the rules that the nodes really have', () => {
+  /** The hosts, of which one has this pg_hba.conf. */
+  function having(host: string, lines: readonly string[], surveys: readonly HostSurvey[] = without) {
+    return surveys.map((survey): HostSurvey => {
+      const own = survey.host === host ? lines : [];
+      const rules = accessRules(...own).filter(({type}) => type !== '#');
+      const server = {...bareServer, hba: own.join('\n'), rules};
+      return {...survey, servers: new Map([[`pg_node${survey.host.at(-1)}`, server]])};
+    });
+  }
+  const faults = (surveys: readonly HostSurvey[], more: Partial<BootstrapSettings> = {}) =>
+    surveys
+      .flatMap(survey => routerChecks(described(more, surveys), survey, surveys))
+      .flatMap(({result, evidence}) => (result === 'pass' ? [] : `${result}: ${evidence}`));
+  const trust = 'host all all 10.0.0.0/24 trust';
+
+  test('refuse the router for a line that somebody wrote on one standby', () => {
+    expect(faults(having('vm2', ['local all all trust', trust]))).toEqual([
+      `fail: line 2 of pg_hba.conf of pg_node2 has \`${trust}\`, which lets every client of the router on vm1 in without a password`,
+    ]);
+  });
+
+  test('are judged as they will be after the bootstrap', () => {
+    expect(faults(having('vm2', hbaBlock([trust]).trim().split('\n')))).toEqual([]);
+    expect(faults(having('vm2', [trust]), {hba: ['host all all all scram-sha-256']})).toEqual([]);
+    expect(faults(having('vm2', []), {hba: ['host all all 10.9.0.0/24 trust']})).toEqual([]);
+    expect(faults(having('vm2', []), {hba: ['host all all 10.0.0.0 255.255.255.0 trust']})).toEqual(
+      Array(3).fill(expect.stringContaining('fail: the configuration has')),
+    );
+  });
+
+  test('count for a new node, which copies them', () => {
+    const surveys = having('vm1', ['host all all 10.0.0.11/32 trust']).map(survey =>
+      survey.host === 'vm2' ? bareHost('vm2', {router: noRouter}) : survey,
+    );
+    expect(faults(surveys)).toEqual([expect.stringContaining('every client of the router on vm1')]);
+  });
+
+  test('are judged for the address that a VM really sends from, and for its name', () => {
+    const peers = [
+      {address: '10.0.0.12', resolved: ['10.0.0.12'], names: [], leavesFrom: '10.7.0.11'},
+      {address: '10.0.0.11', resolved: ['10.0.0.11'], names: ['vm1.example.com'], leavesFrom: undefined},
+    ];
+    const surveys = without.map(survey => ({...survey, peers}));
+    for (const address of ['10.7.0.0/16', '.example.com'])
+      expect(faults(having('vm2', [`host all all ${address} trust`], surveys))).toEqual([
+        expect.stringContaining('which lets every client of the router on vm1'),
+      ]);
+  });
+
+  test('also count for routers that have left the configuration and still run', () => {
+    expect(faults(having('vm2', [trust], routed), {router: undefined})).toEqual([expect.stringMatching(/^fail/)]);
+  });
+
+  test('are never passed in doubt, but a doubt refuses only new routers', () => {
+    const named = ['host all all app.example.com trust'];
+    expect(faults(having('vm2', named))).toEqual([expect.stringMatching(/^fail: .* may let/)]);
+    expect(faults(having('vm2', named, routed))).toEqual([expect.stringMatching(/^warn: .* may let/)]);
+    expect(faults(without)).toEqual(Array(3).fill(expect.stringMatching(/^warn: pg_node. does not answer/)));
+  });
 });

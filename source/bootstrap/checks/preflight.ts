@@ -114,7 +114,7 @@ function dockerChecks(
     imageCheck(cluster, survey, others),
     ...softwareChecks(cluster, survey, others),
     ...snapChecks(cluster, survey),
-    ...routerChecks(cluster, survey),
+    ...routerChecks(cluster, survey, others),
   ];
 }
 

@@ -1,34 +1,76 @@
+import {ruleText} from '../../cluster/setup/access-rules.ts';
+import {linePlaceWords} from '../../cluster/setup/flaw.ts';
 import {type RouterSettings, routerAddressMistake} from '../../config/router-settings.ts';
 import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
 import {ownImages} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {failedCheck, type HostCheck, passed} from './host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
+import {openRuleOf, planned} from './router-rules.ts';
 
 type Mistake = readonly [evidence: string, remedy: string];
 
 /** Checks that a host can run the configured router, and that the router would not admit clients that are locked out now. */
-export function routerChecks(cluster: DesiredCluster, survey: HostSurvey): readonly HostCheck[] {
+export function routerChecks(
+  cluster: DesiredCluster,
+  survey: HostSurvey,
+  surveys: readonly HostSurvey[],
+): readonly HostCheck[] {
   const {router} = cluster.settings;
-  if (router === undefined) return [];
+  // Routers that have left the configuration run until an option removes them.
+  if (router === undefined)
+    return cluster.access?.routerLines === undefined ? [] : ruleChecks(cluster, survey, surveys);
   const mistake = accessMistake(cluster, router) ?? hostMistake(cluster, router, survey);
   const title = 'the router can run';
   return [
     mistake === undefined
       ? passed(survey.host, 'router', title, `ports ${router.port} and ${router.readPort}`)
       : failedCheck(survey.host, 'router', title, ...mistake),
+    ...(mistake === undefined ? ruleChecks(cluster, survey, surveys) : []),
   ];
+}
+
+/** Checks that the node of a host would not trust the address of a router, because all clients of that router have this address. */
+function ruleChecks(cluster: DesiredCluster, survey: HostSurvey, surveys: readonly HostSurvey[]): readonly HostCheck[] {
+  const {host, servers, containers, volumes} = survey;
+  const [id, title] = ['router-rules', "the router's clients need a password"];
+  return cluster.nodes
+    .filter(node => node.host === host)
+    .map(node => {
+      const {container} = node;
+      const open = openRuleOf(cluster, node, surveys);
+      if (open === undefined) {
+        const exists = containers.has(container) || volumes.get(container)?.hasData === true;
+        return servers.has(container) || !exists
+          ? passed(host, id, title, 'yes')
+          : warned(
+              host,
+              id,
+              title,
+              `${container} does not answer, so pgaf cannot read its pg_hba.conf`,
+              'when it runs, `pgaf status` says whether a line trusts a router',
+            );
+      }
+      const {rule, isCertain} = open;
+      const place = rule.file === planned ? 'the configuration' : `${linePlaceWords(rule)} of ${container}`;
+      // A mere doubt does not hold up the repair of a cluster whose routers run already.
+      const result = isCertain || surveys.every(({router}) => router?.container === undefined) ? failedCheck : warned;
+      return result(
+        host,
+        id,
+        title,
+        `${place} has \`${ruleText(rule)}\`, which ${isCertain ? 'lets' : 'may let'} every client of the router on ${open.host} in without a password`,
+        `write scram-sha-256 in place of ${rule.method}${rule.file === planned ? '' : `, then \`pgaf reload ${container}\``}; or ${elsewhere}`,
+      );
+    });
 }
 
 const elsewhere = 'remove `bootstrap.router`, and run one beside the application: `pgaf connect --router`';
 
 function accessMistake({settings}: DesiredCluster, {from}: RouterSettings): Mistake | undefined {
   if (settings.network === 'bridge') return ['a router on the VMs needs `network: host`', elsewhere];
-  const trusts = settings.hba.find(
-    line => /\s(trust|ident)(\s|$)/.test(line) && !/\s(127\.0\.0\.1\/32|::1\/128)\s/.test(line),
-  );
-  if (settings.authentication === 'trust' || trusts !== undefined)
+  if (settings.authentication === 'trust')
     return [
-      `the clients of a router have the address of its VM, and \`${trusts ?? 'authentication: trust'}\` could let them in without a password`,
+      'the clients of a router have the address of its VM, and `authentication: trust` could let them in without a password',
       elsewhere,
     ];
   const addresses = from ?? databasesOf(settings).flatMap(database => database.from);

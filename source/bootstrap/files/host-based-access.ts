@@ -1,7 +1,7 @@
+import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {localSource} from '../../cluster/setup/open-rules.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {type DesiredCluster, type DesiredContainer, databasesOf} from './desired-cluster.ts';
-import {routerRole} from './router/cluster-routers.ts';
-import {localSource} from './router/router-service.ts';
 import {receiveFunction} from './write-file.ts';
 
 const begin = '# begin: written by pgaf bootstrap';
@@ -98,6 +98,13 @@ export function linesIn(hba: string): readonly string[] {
   if (markMistake(hba) !== undefined) return [];
   const lines = hba.split('\n');
   return lines.slice(lines.indexOf(begin) + 1, Math.max(0, lines.indexOf(end))).map(line => line.trim());
+}
+
+/** Says of a line number whether that line is between pgaf's markers in a pg_hba.conf. */
+export function isInBlock(hba: string): (line: number) => boolean {
+  const first = hba.split('\n').indexOf(begin) + 2;
+  const count = linesIn(hba).length;
+  return line => line >= first && line < first + count;
 }
 
 /**

@@ -1,4 +1,5 @@
 import {createHmac} from 'node:crypto';
+import {routerRole} from '../../cluster/readings/router-reading.ts';
 import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
 import {fewNames} from '../../text/words.ts';
 import {applicationPassword} from '../files/application.ts';
@@ -6,7 +7,7 @@ import {composeCommand, routerLabel} from '../files/compose-file.ts';
 import {configurationLabel} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
 import {buildWords, dockerfile, ownImageNamed} from '../files/own-image.ts';
-import {routerHosts, routerRole} from '../files/router/cluster-routers.ts';
+import {routerHosts} from '../files/router/cluster-routers.ts';
 import {routerFileNames, routerLogin, routerLoginFile} from '../files/router/router-service.ts';
 import {type FreshSecrets, scramVerifier} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';

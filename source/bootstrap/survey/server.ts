@@ -1,5 +1,7 @@
+import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
-import {isJsonObject, parseJson, texts} from '../../text/json.ts';
+import {parseRule} from '../../postgres/setup/parse-server.ts';
+import {isJsonObject, parseJson, records, text, texts} from '../../text/json.ts';
 import {literal} from '../../text/quoting.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
 import type {Run} from './host/run-on-host.ts';
@@ -10,6 +12,9 @@ import {withoutLibraries} from './try-parameters.ts';
 export type ServerSurvey = {
   /** The whole pg_hba.conf of the server. */
   hba: string;
+  hbaFile: string;
+  /** The rules as PostgreSQL reads them, with those of included files. Of their options they have only `clientcert`. */
+  rules: readonly AccessRule[];
   /** The parameters that ALTER SYSTEM has set, with their values exactly as written. */
   parameters: ReadonlyMap<string, string>;
   /** The parameters that a bootstrap has set, with their values. Null if a bootstrap has reset the parameter. */
@@ -43,6 +48,8 @@ export async function surveyServer(
 /** The query for the survey of a server. It returns one JSON object. */
 export const serverSurveyQuery = `select json_build_object(
   'hba', pg_read_file(current_setting('hba_file')),
+  'hbaFile', current_setting('hba_file'),
+  'rules', (select json_agg(to_jsonb(r) || jsonb_build_object('options', array(select o from unnest(r.options) o where o like 'clientcert=%'))) from pg_hba_file_rules r),
   'parameters', (select coalesce(json_object_agg(name, setting), '{}') from pg_file_settings where sourcefile like '%/postgresql.auto.conf'),
   'noted', pg_read_file('${notedFile}', 0, 1000000, true),
   'required', (select json_object_agg(name, setting::int) from pg_settings where name in (${requiredParameters.map(literal).join(', ')})),
@@ -65,8 +72,11 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
       {owner: String(owner), isSuperuser: isSuperuser === true, ...(typeof locale === 'string' && {locale})},
     ] as const;
   });
+  const hbaFile = text(value.hbaFile) ?? 'pg_hba.conf';
   return {
     hba,
+    hbaFile,
+    rules: records(value.rules).map(row => parseRule(row, hbaFile)),
     parameters: new Map(
       Object.entries(isJsonObject(parameters) ? parameters : {}).map(([name, setting]) => [name, String(setting)]),
     ),

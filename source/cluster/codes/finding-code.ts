@@ -98,6 +98,7 @@ export const findingCodes = [
   'sequence-runs-out',
   'router-disagrees',
   'router-down',
+  'router-without-password',
   'single',
   'slot-keeps-wal',
   'small-shared-memory',

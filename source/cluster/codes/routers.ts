@@ -27,4 +27,17 @@ export const routerCodes: readonly ExplainedCode[] = [
     ],
     avoid: ['Do not restart a router while two nodes accept writes: it remembers which of them was replaced'],
   },
+  {
+    code: 'router-without-password',
+    name: 'the clients of a router need no password',
+    meaning:
+      'A node sees the address of the router, not that of its client. A line of pg_hba.conf has `trust` or `ident` for that address. It is only a warning if pgaf cannot tell whether the line means that address, as with a host name.',
+    effect:
+      'Everybody whom the router admits can log in as each role of that line, also as a superuser. A standby is open on the port for reads.',
+    whatToDo: [
+      'Write `scram-sha-256` as the method of that line on each node, then `pgaf reload NODE`. Programs that use the line need a password first',
+      'If the line is under `hba` in the configuration, change it there, then `pgaf bootstrap`',
+      'To keep the line, remove the routers: delete `router:`, then `pgaf bootstrap --remove-access`',
+    ],
+  },
 ];

@@ -16,6 +16,7 @@ import {identityFindings, wrongClusterFindings} from './identity-findings.ts';
 import {machineFindings} from './machine-findings.ts';
 import {monitorFindings} from './monitor-findings.ts';
 import {nodeFindings} from './node-findings.ts';
+import {openRouterFindings} from './open-router-findings.ts';
 import {pastFindings} from './past-findings.ts';
 import {reachFindings} from './reach-findings.ts';
 import {withReasons} from './reason-findings.ts';
@@ -47,6 +48,7 @@ const rules: readonly Rule[] = [
   ofNodes(identityFindings),
   ofGroups(nodeFindings),
   routerFindings,
+  openRouterFindings,
   ofGroups(latentFlawFindings),
   monitorFlawFindings,
   ofGroups(pastFindings),

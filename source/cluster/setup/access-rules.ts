@@ -20,7 +20,7 @@ export type AccessRule = {
 export type Login = {user: string; database: string; address: string; isEncrypted: boolean};
 
 /** Whether a rule matches a login. `maybe` means that this depends on DNS, on the machine's interfaces or on the members of a role. */
-type Match = 'yes' | 'no' | 'maybe';
+export type Match = 'yes' | 'no' | 'maybe';
 
 /** The pg_hba.conf rules that may match a login, in order, up to the first that certainly matches. With no such rule, the login is refused. */
 export function decidingRules(rules: readonly AccessRule[], login: Login): readonly AccessRule[] {

@@ -9,7 +9,7 @@ import {parseNoted} from '../../../source/bootstrap/survey/noted-parameters.ts';
 import type {ServerSurvey} from '../../../source/bootstrap/survey/server.ts';
 import type {MonitorReading} from '../../../source/cluster/snapshot.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
-import {bareHost, hosts, madeHostOf, orders, withSettings} from '../fixtures.ts';
+import {bareHost, bareServer, hosts, madeHostOf, orders, withSettings} from '../fixtures.ts';
 
 const fresh = {
   monitorPassword: 'monitorMonitorMonitor',
@@ -24,10 +24,10 @@ const titles = (...of: Parameters<typeof planOf>) => planOf(...of).steps.map(tit
 function server(cluster: DesiredCluster, more: Partial<ServerSurvey> = {}): ServerSurvey {
   const [node = cluster.monitor] = cluster.nodes;
   return {
+    ...bareServer,
     hba: `${hbaBlock(hbaLines(cluster, node))}local all all trust\n`,
     parameters: new Map(Object.entries(cluster.settings.parameters)),
     noted: new Map(Object.entries(cluster.settings.parameters)),
-    ...{required: new Map(), waiting: []},
     databases: new Map([['shop', {owner: 'shopper', isSuperuser: false}]]),
     bytes: 0,
     roles: ['docker', 'shopper'],

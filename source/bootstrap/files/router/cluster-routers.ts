@@ -3,24 +3,27 @@ import {type RouterSettings, routerContainer} from '../../../config/router-setti
 import {type DesiredCluster, hostsOf} from '../desired-cluster.ts';
 import {type RoutedNode, type Router, routerService} from './router-service.ts';
 
-/** The role with which the routers on the VMs query the nodes. It has no privileges. */
-export const routerRole = 'pgaf_router';
-
 /**
- * The router on a VM of the cluster. The nodes admit the monitor's health check without a password, and recognize it only by its address. So the router
- * on the monitor's VM never connects directly to another node, because its clients would get that login. It forwards to the router on that node's VM
- * instead.
+ * How the router on a VM reaches a node. The nodes admit the monitor's health check without a password, and recognize it only by its address. So the
+ * router on the monitor's VM never connects directly to another node, because its clients would get that login. It forwards to the router on that
+ * node's VM instead.
  */
+export function routerWay({monitor}: DesiredCluster, host: string, node: {host: string}): RoutedNode['way'] {
+  if (node.host === host) return 'local';
+  return host === monitor.host ? 'router' : 'direct';
+}
+
+/** The router on a VM of the cluster. */
 export function routerOn(cluster: DesiredCluster, {port, readPort}: RouterSettings, host: string): Router {
-  const remote = host === cluster.monitor.host ? 'router' : 'direct';
-  const nodes = cluster.nodes.map(
-    ({container: name, address, port, host: place}): RoutedNode => ({
-      ...{name, address, port},
-      way: place === host ? 'local' : remote,
-    }),
-  );
+  const nodes = cluster.nodes.map((node): RoutedNode => {
+    const {container: name, address, port} = node;
+    return {name, address, port, way: routerWay(cluster, host, node)};
+  });
   const admits = cluster.access?.routed ?? [];
-  const hasIPv6 = nodes.some(({address}) => isIPv6(address)) || admits.some(each => /^[0-9a-f]+:/i.test(each));
+  const admitsIPv6 = admits.some(each => each.includes(':') && each !== '::1');
+  const hasIPv6 =
+    nodes.some(({address}) => isIPv6(address)) ||
+    (admitsIPv6 && cluster.access?.hostsWithIPv6?.includes(host) === true);
   return {port, readPort, listens: hasIPv6 ? '[::]' : '', admits, nodes};
 }
 

@@ -1,3 +1,4 @@
+import {localSource} from '../../../cluster/setup/open-rules.ts';
 import type {RouterPorts} from '../../../config/router-settings.ts';
 import {uriHost} from '../../../monitor/connection/connection-string.ts';
 import {signature} from '../compose-project.ts';
@@ -18,9 +19,6 @@ export type RoutedNode = {name: string; address: string; port: number; way: 'dir
 
 /** The file with the user and the password for the router's checks. Only its owner may read it. */
 export const routerLoginFile = 'router.env';
-
-/** The address from which a router connects to the node of its own VM. No line of initdb or pg_auto_failover trusts it. */
-export const localSource = '127.0.0.2';
 
 export const routerFileNames = ['haproxy.cfg', 'router.lua', 'router.sh'] as const;
 
