@@ -1,7 +1,8 @@
+import {once} from 'node:events';
 import {beforeAll, expect, test} from 'vitest';
 import {parseRouterStatus} from '../../source/docker/router-status.ts';
 import {installPackages} from '../lab/machines/packages.ts';
-import {answer, stagedRouter} from './staged-router.ts';
+import {answer, cancelRequest, stagedRouter} from './staged-router.ts';
 
 // The router's rules in a real HAProxy. What PostgreSQL really answers is tested in router.lab.test.ts.
 
@@ -24,6 +25,53 @@ test('writes go to the primary, reads to each standby in turn, and pgaf reads th
   expect(parseRouterStatus(`0|${router.status()}`)).toMatchObject({value: {writes: 'a', reads: ['b', 'c']}});
   expect(await router.open('port', '127.0.0.9').ask()).toBe('closed');
   await expect.poll(router.log, {timeout: 30_000}).toContain('refused a connection from 127.0.0.9');
+  expect(router.log()).not.toMatch(/WARNING|ALERT|error/);
+});
+
+test.each([
+  ['::/0', 'closed', 'a'],
+  ['::ffff:127.0.0.0/104', 'closed', 'closed'],
+  ['0.0.0.0/0', 'a', 'closed'],
+  ['0.0.0.1', 'closed', 'closed'],
+])('%s admits what pg_hba.conf would: IPv4 gets %s, and IPv6 %s', async (network, ...expected) => {
+  const router = await stagedRouter(healthy, {admits: [network], listens: '[::]'});
+  await router.sees('a=primary');
+  expect([await router.open().ask(), await router.open('port', '::1').ask()]).toEqual(expected);
+});
+
+test('a node whose name does not resolve at the start gets clients once it does, and also while it no longer does', async () => {
+  const router = await stagedRouter(healthy, {addresses: {a: 'late.test'}});
+  await router.sees('a=silent b=standby');
+  await expect.poll(router.log, {timeout: 30_000}).toContain('the name late.test does not resolve');
+  expect(await router.open().ask()).toBe('closed');
+  router.resolveBy('127.0.0.1 late.test\n');
+  await router.sees('a=primary');
+  expect(await router.open().ask()).toBe('a');
+  router.resolveBy('');
+  router.say({a: refusedConnection});
+  await router.sees('a=silent');
+  router.say(healthy);
+  await router.sees('a=primary');
+  expect(await router.open().ask()).toBe('a');
+});
+
+test('a request to cancel reaches the standby of the query before its connection ends, also one that gets no new reads', async () => {
+  const router = await healthyRouter();
+  const standby = await router.open('readPort').ask();
+  const cancel = () => {
+    const {socket} = router.open('readPort');
+    socket.write(cancelRequest);
+    return once(socket.resume(), 'end');
+  };
+  await cancel();
+  expect(router.cancelled).toEqual([standby]);
+  router.say({[standby]: answer('standby', {links: 0})});
+  await router.sees(`${standby}=not-streaming`);
+  await cancel();
+  expect(router.cancelled).toEqual([standby, standby]);
+  // Some clients do not wait for the end.
+  router.open('readPort').socket.end(cancelRequest);
+  await expect.poll(() => router.cancelled.length, {timeout: 30_000}).toBe(3);
   expect(router.log()).not.toMatch(/WARNING|ALERT|error/);
 });
 

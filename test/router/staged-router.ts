@@ -5,7 +5,7 @@ import {type AddressInfo, connect, createServer, type Server, type Socket} from 
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {onTestFinished} from 'vitest';
-import {routerFiles, routerService} from '../../source/bootstrap/files/router/router-service.ts';
+import {type Router, routerFiles, routerService} from '../../source/bootstrap/files/router/router-service.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {freePort} from '../ssh/sshd.ts';
 
@@ -26,58 +26,35 @@ async function listening(onSocket?: (socket: Socket) => void): Promise<Server & 
   return Object.assign(server, {port: (server.address() as AddressInfo).port});
 }
 
-/** The real router.sh, router.lua and HAProxy on loopback, in front of servers that answer with their names. */
-export async function stagedRouter(first: Record<string, string>, admits = ['127.0.0.1']) {
-  const folder = mkdtempSync(join(tmpdir(), 'pgaf-router-'));
-  const nodes = await Promise.all(
-    Object.keys(first).map(async name => {
-      const server = await listening(socket =>
-        socket.on('data', () => socket.write(name)).on('error', () => undefined),
-      );
-      return {name, address: '127.0.0.1', port: server.port, way: 'direct' as const, server};
-    }),
-  );
-  const say = (lines: Record<string, string>) => {
-    for (const {name, port} of nodes.filter(node => node.name in lines)) {
-      writeFileSync(join(folder, 'next'), `${lines[name]}\n`);
-      renameSync(join(folder, 'next'), join(folder, `says-${port}`));
-    }
-  };
-  say(first);
-  const router = {port: await freePort(), readPort: await freePort(), listens: '127.0.0.1', admits, nodes};
-  for (const [name, text] of routerFiles(router, folder)) writeFileSync(join(folder, name), text);
-  writeFileSync(join(folder, 'psql'), psql, {mode: 0o755});
-  const env = {...routerService(router, 'router').environment, PGAF_STATE: folder, PATH: `${folder}:/usr/bin:/bin`};
+/** The packet with which a client of PostgreSQL cancels a query: its length, its code, a process number and a key. */
+export const cancelRequest = Buffer.from('0000001004d2162e0000000700c0ffee', 'hex');
+
+/**
+ * Runs the real router.sh, router.lua and HAProxy on this machine until the test ends. Programs in `folder` replace those of the machine. The router
+ * resolves names only by the file `hosts` in that folder.
+ */
+export function runRouter(router: Router, folder: string, login: object = {}) {
+  const files = [...routerFiles(router, folder), ['hosts', ''], ['nsswitch.conf', 'passwd: files\nhosts: files\n']];
+  for (const [name = '', text = ''] of files) writeFileSync(join(folder, name), text);
+  const {environment} = routerService(router, 'router');
+  const env = {...environment, ...login, PGAF_STATE: folder, PATH: `${folder}:/usr/bin:/bin`};
+  const start =
+    'for file in hosts nsswitch.conf; do mount --bind "$1/$file" "/etc/$file"; done; exec sh "$1/router.sh"';
   // Like a container, the namespace ends all of its processes with the first one.
-  const inside = ['unshare', '--pid', '--fork', '--kill-child', 'sh', join(folder, 'router.sh')];
+  const inside = ['unshare', '--mount', '--pid', '--fork', '--kill-child', 'sh', '-ec', start, 'router', folder];
   const program = spawn('setpriv', ['--pdeathsig', 'KILL', ...inside], {env});
   let log = '';
   for (const stream of [program.stdout, program.stderr])
     stream.on('data', chunk => {
       log += chunk;
     });
-  const sockets: Socket[] = [];
   onTestFinished(async () => {
     const closed = program.exitCode === null ? once(program, 'close') : undefined;
     program.kill('SIGKILL');
     await closed;
-    for (const socket of sockets) socket.destroy();
-    for (const {server} of nodes) server.close();
     rmSync(folder, {recursive: true});
   });
   const status = () => (existsSync(join(folder, 'status')) ? readFileSync(join(folder, 'status'), 'utf8').trim() : '');
-  /** Opens a session through the router. `ask` returns the name of its node, or `closed`. */
-  const open = (kind: 'port' | 'readPort' = 'port', localAddress = '127.0.0.1') => {
-    const socket = connect({host: '127.0.0.1', port: router[kind], localAddress}).on('error', () => undefined);
-    sockets.push(socket);
-    const closed = new Promise<string>(resolve => socket.on('close', () => resolve('closed')));
-    const ask = () => {
-      const named = new Promise<string>(resolve => socket.once('data', name => resolve(String(name))));
-      socket.write('?');
-      return Promise.race([named, closed]);
-    };
-    return {ask, closed};
-  };
   const sees = async (words: string) => {
     await waitUntil(
       `the router sees ${words}`,
@@ -87,5 +64,57 @@ export async function stagedRouter(first: Record<string, string>, admits = ['127
     );
     if (program.exitCode !== null) throw new Error(`the router has ended: ${log}`);
   };
-  return {say, open, sees, status, log: () => log};
+  return {sees, status, log: () => log};
+}
+
+type Stage = Partial<Pick<Router, 'admits' | 'listens'>> & {addresses?: Record<string, string>};
+
+/** A router on loopback, in front of servers that answer with their names. `cancelled` lists the servers that got a request to cancel. */
+export async function stagedRouter(first: Record<string, string>, {addresses = {}, ...more}: Stage = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-router-'));
+  const cancelled: string[] = [];
+  const nodes = await Promise.all(
+    Object.keys(first).map(async name => {
+      const server = await listening(socket =>
+        socket
+          .on('error', () => undefined)
+          .on('data', (data: Buffer) => {
+            if (!data.equals(cancelRequest)) return void socket.write(name);
+            cancelled.push(name);
+            socket.end();
+          }),
+      );
+      return {name, address: addresses[name] ?? '127.0.0.1', port: server.port, way: 'direct' as const, server};
+    }),
+  );
+  const say = (lines: Record<string, string>) => {
+    for (const {name, port} of nodes.filter(node => node.name in lines)) {
+      writeFileSync(join(folder, 'next'), `${lines[name]}\n`);
+      renameSync(join(folder, 'next'), join(folder, `says-${port}`));
+    }
+  };
+  say(first);
+  const ports = {port: await freePort(), readPort: await freePort()};
+  writeFileSync(join(folder, 'psql'), psql, {mode: 0o755});
+  const running = runRouter({...ports, listens: '127.0.0.1', admits: ['127.0.0.1'], nodes, ...more}, folder);
+  const sockets: Socket[] = [];
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+    for (const {server} of nodes) server.close();
+  });
+  /** Opens a session through the router. `ask` returns the name of its node, or `closed`. */
+  const open = (kind: 'port' | 'readPort' = 'port', localAddress = '127.0.0.1') => {
+    const host = localAddress === '::1' ? '::1' : '127.0.0.1';
+    const socket = connect({host, port: ports[kind], localAddress}).on('error', () => undefined);
+    sockets.push(socket);
+    const closed = new Promise<string>(resolve => socket.on('close', () => resolve('closed')));
+    const ask = () => {
+      const named = new Promise<string>(resolve => socket.once('data', name => resolve(String(name))));
+      socket.write('?');
+      return Promise.race([named, closed]);
+    };
+    return {ask, closed, socket};
+  };
+  const resolveBy = (hosts: string) => writeFileSync(join(folder, 'hosts'), hosts);
+  return {...running, say, open, resolveBy, cancelled};
 }

@@ -54,10 +54,22 @@ listen() {
   esac
 }
 
+# Looks a name up before each connection, and notes the address for router.lua. So the clients go where the check goes.
+# While the name does not resolve, its last address stays. Fails if it has never had one.
+resolve() {
+  case $2 in *:*) return 0 ;; *[!0-9.]*) ;; *) return 0 ;; esac
+  found=$(getent ahosts "$2" 2>/dev/null)
+  case $? in
+    0) export PGHOSTADDR="${'$'}{found%% *}"; echo "$PGHOSTADDR|" >"$state/address-$1" ;;
+    2) [ -n "$PGHOSTADDR" ] ;;
+  esac
+}
+
 # PostgreSQL logs each login that it refuses, so those are repeated seldom. A server that starts is asked often, but not for long.
 ask() {
   refusals=0
   while :; do
+    resolve "$1" "$2" || { note "$1" "silent|the name $2 does not resolve"; sleep 1; continue; }
     printf '%s \\watch 0.5\n' "$question" | psql -XAtqw -v ON_ERROR_STOP=1 -h "$2" -p "$3" -d "$connection" 2>&1 | listen "$1"
     case $? in
       0) refusals=0 ;;

@@ -2,7 +2,7 @@ import {signature} from '../compose-project.ts';
 
 /**
  * router.lua runs inside HAProxy, and chooses a server from the answers of all nodes. HAProxy's own checks cannot do that: each check sees only one
- * node, and an old primary that is cut off looks healthy. No client data passes through this script.
+ * node, and an old primary that is cut off looks healthy. Only a request to cancel a query passes through this script.
  */
 export const decisionScript = String.raw`-- Chooses the nodes for writes and reads from the answers that router.sh notes. This file is ${signature}.
 local folder = os.getenv('PGAF_STATE') or '/tmp'
@@ -107,6 +107,15 @@ end
 
 local function serverOf(backend, node) return core.backends[backend].servers[node.name] end
 
+-- Gives HAProxy the address at which the check asks a node. The node of the router's own VM stays on the loopback.
+local function followAddress(node)
+  local address = firstLine(folder .. '/address-' .. node.name):match('^(%S+)|$')
+  if node.isLocal == nil then node.isLocal = serverOf('writes', node):get_addr():match('^127%.0%.0%.1:') ~= nil end
+  if not address or address == node.address or node.isLocal then return end
+  node.address = address
+  for _, backend in ipairs({'writes', 'reads'}) do serverOf(backend, node):set_addr(address) end
+end
+
 -- The router beside the monitor sends through the routers of the other VMs. Only such a server has a check of HAProxy.
 local function isRouter(server) return server:get_stats().check_status end
 
@@ -121,7 +130,7 @@ end
 local startedAt = uptime()
 
 local function decide(now)
-  for _, node in ipairs(nodes) do read(node, now) end
+  for _, node in ipairs(nodes) do read(node, now); followAddress(node) end
   -- The first node that answers may be an old primary, so the others get their time too.
   if now - startedAt < silentSeconds and #those(nodes, function(node) return not node.at end) > 0 then return false end
   markStrangers()
@@ -178,9 +187,32 @@ core.register_task(function()
   end
 end)
 
+-- A client cancels a query through a second connection, which does not say where the first one leads. So every server with a session gets the
+-- request, and only the right one knows its key. The client waits for the end of that connection, so that no later query is cancelled.
+local function cancel(connection, backend, request)
+  local pending = 0
+  for _, server in pairs(core.backends[backend].servers) do
+    if server:get_stats().scur > 0 then
+      pending = pending + 1
+      core.register_task(function()
+        local socket = core.tcp()
+        socket:settimeout(3)
+        if socket:connect(server:get_addr()) and socket:send(request) then socket:receive(1) end
+        socket:close()
+        pending = pending - 1
+      end)
+    end
+  end
+  while pending > 0 and connection.req:may_recv() do core.msleep(5) end
+end
+
+local cancelCode = string.pack('>I4', 80877102)
+
 -- Gives a new connection its server, in turn. Without a recent choice it gets none, and HAProxy closes it.
 local turn = 0
 core.register_action('choose', {'tcp-req'}, function(connection, backend)
+  local first = connection.req:data() or ''
+  if first:sub(5, 8) == cancelCode then return cancel(connection, backend, first) end
   local ways = uptime() - chosen.at <= silentSeconds and chosen[backend] or {}
   if backend == 'reads' then turn = turn + 1 end
   if #ways > 0 then connection:set_var('sess.server', ways[turn % #ways + 1].name) end

@@ -56,7 +56,9 @@ export function routerService({nodes}: Pick<Router, 'nodes'>, container: string)
 /** The text of router.env, which sets libpq's environment variables. */
 export function routerLogin(login: {database: string; user: string; password: string; sslMode: string}): string {
   const {database, user, password, sslMode} = login;
-  return `PGDATABASE=${database}\nPGUSER=${user}\nPGPASSWORD=${password}\nPGSSLMODE=${sslMode}\n`;
+  // login.sh removes one pair of quotes around a value.
+  const written = /^(['"]).*\1$/.test(password) ? `'${password}'` : password;
+  return `PGDATABASE=${database}\nPGUSER=${user}\nPGPASSWORD=${written}\nPGSSLMODE=${sslMode}\n`;
 }
 
 function haproxyConfiguration(router: Router, folder: string): string {
@@ -81,13 +83,15 @@ defaults
   clitcpka-idle 30s
   clitcpka-intvl 10s
   clitcpka-cnt 3
-  srvtcpka-idle 10s
-  srvtcpka-intvl 5s
-  srvtcpka-cnt 4
-  # Only router.lua chooses a server. A name that does not resolve does not stop the router.
-  default-server weight 0 init-addr libc,none
+  srvtcpka-idle 5s
+  srvtcpka-intvl 2s
+  # Only router.lua chooses a server. A name that does not resolve gets an address that leads nowhere, until router.lua knows the right one.
+  default-server weight 0 init-addr libc,255.255.255.255
 ${section('writes', router.port, router)}${section('reads', router.readPort, router)}`;
 }
+
+/** Ends a session whose node has acknowledged neither data nor a keepalive for this long. HAProxy 2.6 ignores the option in `default-server`. */
+const untilTheNodeIsLost = 'tcp-ut 12s';
 
 function section(name: 'writes' | 'reads', port: number, {listens, admits, nodes}: Router): string {
   const server = ({address, way, ...node}: RoutedNode) => {
@@ -96,10 +100,15 @@ function section(name: 'writes' | 'reads', port: number, {listens, admits, nodes
       ? `${uriHost(address)}:${node.port}`
       : `${uriHost(address)}:${port} check inter 500ms fall 2 rise 1`;
   };
+  const admission = (network: string) =>
+    `  tcp-request content set-var(sess.admitted) bool(1) if ${network.includes(':') ? '!' : ''}ipv4 { src ${network} }\n`;
   return `
 listen ${name}
   bind ${listens}:${port}${listens === '[::]' ? ' v4v6' : ''}
-${admits.map(network => `  acl application src ${network}\n`).join('')}  tcp-request inspect-delay 10s
+  tcp-request inspect-delay 10s
+  # HAProxy compares addresses across the versions of IP, and pg_hba.conf does not.
+  acl ipv4 src ::ffff:0:0/96
+${admits.map(admission).join('')}  acl application var(sess.admitted) -m found
   tcp-request content lua.stranger unless application
   tcp-request content reject unless application
   # A client of PostgreSQL speaks first. A connection that only tests the port does not reach a node.
@@ -107,5 +116,5 @@ ${admits.map(network => `  acl application src ${network}\n`).join('')}  tcp-req
   tcp-request content lua.choose ${name}
   tcp-request content reject unless { var(sess.server) -m found }
   use-server %[var(sess.server)] if TRUE
-${nodes.map(node => `  server ${node.name} ${server(node)}\n`).join('')}`;
+${nodes.map(node => `  server ${node.name} ${server(node)} ${untilTheNodeIsLost}\n`).join('')}`;
 }
