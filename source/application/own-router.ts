@@ -1,6 +1,7 @@
 import {composeText} from '../bootstrap/files/compose-file.ts';
 import {projectName} from '../bootstrap/files/compose-project.ts';
 import {dockerfile, ownImageNamed} from '../bootstrap/files/own-image.ts';
+import {loginScript, withMountedLogin} from '../bootstrap/files/router/login-script.ts';
 import {
   type RoutedNode,
   type Router,
@@ -46,7 +47,7 @@ export function ownRouter(
   const isBuilt = image === undefined || ownImageNamed(image) !== undefined;
   const service = {
     ...(isBuilt ? {build: {context: '.', network: 'host'}} : {image}),
-    ...routerService(router, `${projectName(name) || 'pgaf'}_local_router`),
+    ...withMountedLogin(routerService(router, `${projectName(name) || 'pgaf'}_local_router`)),
   };
   const files = new Map([
     ['docker-compose.yml', `${ownRouterMark}.\n${composeText({services: {router: service}})}`],
@@ -57,6 +58,7 @@ export function ownRouter(
         ] as const)
       : []),
     ...routerFiles(router),
+    ['login.sh', loginScript],
     // The application verifies the certificate itself, through the router.
     [
       routerLoginFile,

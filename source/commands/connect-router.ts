@@ -38,9 +38,11 @@ export function writeRouter(
     return bad('command-failed', `${folder} cannot be written: ${errorText(error)}`);
   }
   const steps = [
-    ...(handover.password !== undefined || keepsLogin
+    ...(handover.password !== undefined
       ? []
-      : [`Write the application's user and password into ${login}.`]),
+      : [
+          `${keepsLogin ? "Check the application's user and password in" : "Write the application's user and password into"} ${login}. Do not escape any character.`,
+        ]),
     `Copy ${folder} to the application's machine, if that is another one.`,
     'In that folder, type: docker compose up -d --force-recreate',
   ];

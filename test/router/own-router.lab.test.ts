@@ -40,7 +40,7 @@ test('connect --router writes a router that follows a cluster of strangers throu
   const writtenBy = async () => {
     const sql = "select host(inet_server_addr()) from pg_logical_emit_message(true, 'lab', '')";
     const answer = await there(
-      'docker exec orders_local_router psql -XAtq -h 127.0.0.1 -p 5000 -c "$1" || docker logs --tail 9 orders_local_router',
+      'docker exec --env-file router.env orders_local_router psql -XAtq -h 127.0.0.1 -p 5000 -c "$1" || docker logs --tail 9 orders_local_router',
       sql,
     );
     return lab.hosts().find(({address}) => address === answer.stdout.trim())?.name ?? answer.stdout + answer.stderr;

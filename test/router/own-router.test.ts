@@ -1,3 +1,4 @@
+import {execFileSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -49,6 +50,33 @@ test('a second run keeps a login that a person has written', () => {
   writeFileSync(join(folder, 'router.env'), 'PGUSER=mine\n');
   expect([written(folder).ok, readFileSync(join(folder, 'router.env'), 'utf8')]).toEqual([true, 'PGUSER=mine\n']);
 });
+
+/** The password that the router of a folder gets. */
+const passwordIn = (folder: string) =>
+  execFileSync('sh', ['login.sh', 'router.env', 'printenv', 'PGPASSWORD'], {cwd: folder, encoding: 'utf8'}).slice(
+    0,
+    -1,
+  );
+
+test.each(['Sup3r$ecret #1', `a\${HOME}$$b\\n\\\\'c"\`id\`=ü `, '"quoted"', "'"])(
+  'the router gets the password %s as it is, and Compose does not read it',
+  password => {
+    const folder = temporary();
+    written(folder, {user: 'shopper', password});
+    expect(passwordIn(folder)).toBe(password);
+    expect(readFileSync(join(folder, 'docker-compose.yml'), 'utf8')).not.toContain('env_file');
+  },
+);
+
+test.each(['PGPASSWORD=Sup3r$ecret #1', "# mine\r\n\r\nPGPASSWORD='Sup3r$ecret #1'\r\n"])(
+  'a person may write %j',
+  text => {
+    const folder = temporary();
+    written(folder);
+    writeFileSync(join(folder, 'router.env'), text);
+    expect(passwordIn(folder)).toBe('Sup3r$ecret #1');
+  },
+);
 
 test('a folder with the files of somebody else is refused', () => {
   const folder = temporary();
