@@ -6,7 +6,7 @@ import {type Handover, nodePostgresNote, routerUrl, urlsOf} from './handover.ts'
 import {type KnownBackup, lastBackupText} from './last-backup.ts';
 import type {NodeStorage} from './node-storage.ts';
 
-/** The connection details as text for an application's developer. The password appears only with `showPassword`. */
+/** The connection details as text for an application's developer. The ways that survive the loss of any VM come first. The password appears only with `showPassword`. */
 export function handoverLines(
   configuration: ClusterConfiguration,
   handover: Handover,
@@ -18,12 +18,10 @@ export function handoverLines(
   const urls = urlsOf(handover, showPassword ? password : undefined);
   const routed = routerLines(handover, showPassword ? password : undefined);
   const rows: readonly (readonly [string, readonly string[]])[] = [
-    ...(routed.length === 0 ? [] : [['Router', routed] as const]),
     ['Writes', [urls.writes]],
     ['Reads', [urls.reads, 'libpq 16 or newer: add &load_balance_hosts=random to use all standbys']],
-    ...(routed.length > 0
-      ? []
-      : [['One host', ['for a driver that takes no list of hosts: pgaf connect --router']] as const]),
+    ['One host', ['for a driver that takes no list of hosts: pgaf connect --router']],
+    ...(routed.length === 0 ? [] : [['Router', routed] as const]),
     ['Try it', [loginTestCommand(configuration, handover)]],
     [
       'Password',
@@ -54,9 +52,9 @@ function routerLines(handover: Handover, password: string | undefined): readonly
   const also = others.length === 0 ? '' : `; also on ${others.map(({address}) => address).join(', ')}`;
   return [
     routerUrl(handover, first.address, first.port, password),
-    `for every driver; reads on port ${first.readPort}${also}`,
+    'this address is gone while its VM is down; the ways above survive that',
+    `reads on port ${first.readPort}${also}`,
     nodePostgresNote,
-    'if that VM fails, so does this address: pgaf connect --router avoids that',
   ];
 }
 

@@ -1,29 +1,20 @@
 import {type ChildProcess, execFileSync, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
 import {connect, createServer, type Socket} from 'node:net';
 import {homedir, tmpdir} from 'node:os';
 import path from 'node:path';
 import {pipeline} from 'node:stream';
-import {fileURLToPath} from 'node:url';
 import {beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {applicationFile} from '../../source/bootstrap/files/application.ts';
 import {orders} from '../bootstrap/fixtures.ts';
 import {freePort} from '../ssh/sshd.ts';
+import {example} from './examples.ts';
 import {type Server, serverPrograms, startPrimary} from './postgres-pair.ts';
 
-const page = readFileSync(fileURLToPath(new URL('../../docs/application.md', import.meta.url)), 'utf8');
 const database = {name: 'shop', user: 'shopper', from: []};
 const password = 'secretSecretSecret';
 const programs = serverPrograms();
-
-/** Returns the page's only example in a language. */
-function example(language: string): string {
-  const found = [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'))].map(([, text]) => text);
-  const [text] = found;
-  if (text === undefined || found.length > 1) throw new Error(`the page has ${found.length} examples in ${language}`);
-  return text;
-}
 
 /** Returns how to run an example here, or why it cannot run. `folder` is an empty folder for the example. */
 type Runner = (text: string, folder: string) => {argv: readonly string[]; stdin?: string} | {missing: string};

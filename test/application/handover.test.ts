@@ -38,7 +38,7 @@ const textOf = (configuration: ClusterConfiguration, facts: ConnectionFacts) =>
 describe('a cluster with a database of pgaf', () => {
   const facts = factsOf({application: fileOf()});
 
-  test('begins with the address of a router that runs, and not with the one beside the monitor', () => {
+  test('begins with the ways that survive the loss of any VM, then names a router that runs and is not beside the monitor', () => {
     const cluster = clusterOf({database});
     const router = {container: 'orders_router', port: 5000, readPort: 5001};
     const routed = {...cluster, hosts: cluster.hosts.toReversed().map(host => ({...host, router}))};
@@ -46,10 +46,15 @@ describe('a cluster with a database of pgaf', () => {
     expect(
       textOf(routed, {...facts, hosts})
         .split('\n')
-        .slice(0, 2),
+        .slice(0, 7),
     ).toEqual([
+      expect.stringContaining(`Writes       postgresql://shopper@${everyNode}/`),
+      expect.stringContaining(`Reads        postgresql://shopper@${everyNode}/`),
+      expect.stringContaining('load_balance_hosts'),
+      'One host     for a driver that takes no list of hosts: pgaf connect --router',
       'Router       postgresql://shopper@10.0.0.11:5000/shop?sslmode=require',
-      '             for every driver; reads on port 5001; also on 10.0.0.13',
+      '             this address is gone while its VM is down; the ways above survive that',
+      '             reads on port 5001; also on 10.0.0.13',
     ]);
   });
 
