@@ -1,5 +1,6 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
+import pg from 'pg';
 import {expect} from 'vitest';
 import {parseDocument} from 'yaml';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
@@ -38,6 +39,7 @@ export function routedLab(lab: Lab) {
     expect(exitCode, stderr).toBe(0);
     return stdout.trim();
   };
+  const addressOf = (host: string) => lab.hosts().find(({name}) => name === host)?.address ?? '';
   let folder = '';
   const container = `${lab.name}_router`;
   const settings = {database: {name: login.database, user: login.user}, failover: 'quick', router: {}};
@@ -47,9 +49,15 @@ export function routedLab(lab: Lab) {
   return {
     ...{file, login, container, settings, pgaf, bootstrap, asSuperuser, sends},
     files: async (host: string) => (await lab.exec(host, ['ls', folder])).stdout.trim().split('\n'),
-    addressOf: (host: string) => lab.hosts().find(({name}) => name === host)?.address ?? '',
-    async add() {
-      const said = await bootstrap(settings);
+    addressOf,
+    configure,
+    async connected(host: string, port: number, as: object = login): Promise<pg.Client> {
+      const client = new pg.Client({...as, host: addressOf(host), port, ssl: {rejectUnauthorized: false}});
+      await client.on('error', () => undefined).connect();
+      return client;
+    },
+    async add(more: object = {}) {
+      const said = await bootstrap({...settings, ...more});
       const {password, variables} = JSON.parse((await pgaf('connect', '--json', '--show-password')).stdout);
       login.password = password;
       folder = dirname(variables.path);

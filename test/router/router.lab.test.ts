@@ -1,4 +1,4 @@
-import pg from 'pg';
+import type pg from 'pg';
 import {afterAll, describe, expect, test} from 'vitest';
 import {recordContainers, touchedContainers} from '../lab/clients/container-events.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
@@ -13,6 +13,7 @@ import {routedLab} from './routed-lab.ts';
 
 const lab = await sharedLab();
 const routed = routedLab(lab);
+const {connected} = routed;
 const hosts = ['vm1', 'vm2', 'vm3'];
 const patience = 600_000;
 let isRouted = false;
@@ -20,12 +21,6 @@ let isRouted = false;
 afterAll(async () => {
   if (isRouted) await lab.restore().then(routed.remove);
 }, patience);
-
-async function connected(host: string, port: number, login: object = routed.login): Promise<pg.Client> {
-  const client = new pg.Client({...login, host: routed.addressOf(host), port, ssl: {rejectUnauthorized: false}});
-  await client.on('error', () => undefined).connect();
-  return client;
-}
 
 /** `primary`, `standby`, or the error of a new connection through a router. */
 async function reaches(host: string, port = 5000, login?: object): Promise<string> {

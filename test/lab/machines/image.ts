@@ -75,16 +75,21 @@ export async function prepareCompose(say: (line: string) => void): Promise<strin
     if (existsSync(program)) return program;
     say('fetching Compose 2 from Debian');
     const unfinished = `${program}.unfinished`;
-    rmSync(unfinished, {recursive: true, force: true});
-    await debootstrap(
-      'trixie',
-      ['mmdebstrap', '--quiet', '--variant=extract', '--include=docker-compose', 'trixie', unfinished],
-      cacheDirectory(),
-    );
+    await unpackPackages('trixie', ['docker-compose'], unfinished);
     renameSync(join(unfinished, 'usr/libexec/docker/cli-plugins/docker-compose'), program);
     rmSync(unfinished, {recursive: true});
     return program;
   });
+}
+
+/** Unpacks packages of a release of Debian and their dependencies into a folder, which is emptied first. Nothing is installed. */
+export async function unpackPackages(suite: SuiteName, packages: readonly string[], folder: string): Promise<void> {
+  rmSync(folder, {recursive: true, force: true});
+  await debootstrap(
+    suite,
+    ['mmdebstrap', '--quiet', '--variant=extract', `--include=${packages.join(',')}`, suite, folder],
+    cacheDirectory(),
+  );
 }
 
 // A cache key from the package versions and the build recipe. A change of either leads to a new image.

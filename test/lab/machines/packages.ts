@@ -67,7 +67,9 @@ async function hasComposePlugin(): Promise<boolean> {
   return (await run(['docker', 'compose', 'version'])).exitCode === 0;
 }
 
+/** Whether a command is installed. A library is named by the path of its file. */
 function isInstalled(command: string): boolean {
+  if (command.startsWith('/')) return existsSync(command);
   return searchPath.split(':').some(folder => {
     try {
       accessSync(`${folder}/${command}`, constants.X_OK);
