@@ -12,6 +12,7 @@ import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
 import {overSsh} from '../cluster/over-ssh.ts';
 import {play, type Second} from '../cluster/play.ts';
 import {troubledLife} from '../simulator/troubled-life.ts';
+import {withRouters} from '../snapshots/routers.ts';
 
 type Sent = Draft & {second: number; text: string};
 type Options = {
@@ -66,6 +67,11 @@ test('a power cut is told at once with cause and remedy, again when writes are b
   expect(end?.title).toMatch(/^the incident is over, after about 5\d s without writes$/);
   expect(Math.abs((end?.secondsWithoutWrites ?? 0) - withoutWrites)).toBeLessThanOrEqual(3);
   expect(new Set(sent.map(({thread}) => thread)).size).toBe(1);
+});
+
+test('the message that writes work again names the routers that are gone', () => {
+  const better = messagesIn(powerCut, {seen: withRouters()}).find(({kind}) => kind === 'better');
+  expect(better?.text).toMatch(/^An application cannot write through a router that is gone: vm1:5000\.$/m);
 });
 
 test('a restart at any moment of an incident repeats and loses nothing', () => {

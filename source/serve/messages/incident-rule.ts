@@ -6,7 +6,7 @@ import type {Draft} from './message.ts';
 import {type Moment, newIncident, type RuleResult} from './moment.ts';
 import {isExcused, workWords} from './planned-rule.ts';
 import {asReported, troublesIn, unreported, withoutGone} from './troubles.ts';
-import {causeLines, gapWords, primaryLines, verdictLine} from './wording.ts';
+import {causeLines, gapWords, goneRouterLines, primaryLines, verdictLine} from './wording.ts';
 import {secondsOf} from './write-gap.ts';
 
 /** How many seconds a condition has to last before pgaf reports it. */
@@ -146,6 +146,7 @@ function better(memory: Memory, incident: Incident, moment: Moment): RuleResult 
     lines: [
       verdictLine(assessed),
       ...primaryLines(incident.primary, assessed),
+      ...goneRouterLines(assessed),
       ...causeLines(troublesIn(assessed.assessment), 'Still wrong'),
     ],
     secondsWithoutWrites: gap.seconds,

@@ -34,6 +34,12 @@ export function primaryLines(before: string | null, assessed: Assessed): readonl
   return before === null || now === null || before === now ? [] : [`The primary has moved from ${before} to ${now}.`];
 }
 
+/** Names the routers whose applications still cannot write, although the cluster accepts writes. */
+export function goneRouterLines({assessment: {routers = []}}: Assessed): readonly string[] {
+  const gone = routers.filter(({state}) => state === 'down').map(({host, port}) => `${host}:${port}`);
+  return gone.length === 0 ? [] : [`An application cannot write through a router that is gone: ${gone.join(', ')}.`];
+}
+
 export function asLine(words: string): string {
   return `${sentence(words)}.`;
 }
