@@ -102,10 +102,9 @@ test(
     const waiting = "select count(distinct usename) from pg_stat_activity where wait_event_type = 'Lock'";
     await expect.poll(() => routed.asSuperuser(waiting), {timeout: 110_000}).toBe(String(runs.length));
 
-    const before = performance.now();
     await lab.fault('poweroff', 'vm1');
     const cutAt = performance.now();
-    const firstError = ({errors}: (typeof started)[number]) => errors.find(({at}) => at > before);
+    const firstError = ({errors}: (typeof started)[number]) => errors.find(({at}) => at > cutAt);
     await waitUntil('every example has noticed', 120_000, () => started.every(firstError));
     const noticed = started.map(run => ({user: run.user, ms: Math.round((firstError(run)?.at ?? 0) - cutAt)}));
     console.log(noticed.map(({user, ms}) => `${user}: ${ms} ms`).join('\n'));
