@@ -103,6 +103,7 @@ export const symptoms: Readonly<Record<string, readonly string[]>> = {
     'unsafe-timeouts',
     'stale-timeline',
     'loopback-trust',
+    'router-without-password',
     'sql-ascii',
     'small-shared-memory',
     'R51',

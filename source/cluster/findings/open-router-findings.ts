@@ -15,8 +15,8 @@ import type {HostSnapshot} from '../snapshot.ts';
 export function openRouterFindings(evidence: Evidence): readonly Found[] {
   const {hosts, cluster} = evidence.snapshot;
   const container = routerContainer(cluster);
-  const routers = hosts.filter(({containers}) =>
-    current(containers)?.some(({name, state}) => name === container && state === 'running'),
+  const routers = hosts.filter(({containers, router}) =>
+    current(containers)?.some(({name, state}) => name === (router?.container ?? container) && state === 'running'),
   );
   if (routers.length === 0) return [];
   const open = evidence.nodes
