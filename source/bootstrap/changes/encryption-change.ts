@@ -4,9 +4,9 @@ import {primaryIsStable, quorumReports, withMonitor} from '../../actions/checks/
 import {both, nothingMoves} from '../../actions/procedures/procedure.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {certificateInside, sslMode, sslOptions, sslParameters} from '../files/certificates.ts';
-import {monitorAddress} from '../files/monitor-address.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {onlyEncrypted, writeHba} from '../files/host-based-access.ts';
+import {monitorAddress} from '../files/monitor-address.ts';
 import {writeCommand} from '../files/write-file.ts';
 import {applicationFileSteps} from '../plan/application-steps.ts';
 import {asEncryptedNow, encryptingLess, encryptionNow, serverHas, sslOf} from '../survey/encryption.ts';

@@ -1,8 +1,8 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
-import {monitorAddress, withReach} from '../files/monitor-address.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
+import {monitorAddress, withReach} from '../files/monitor-address.ts';
 import {wantsShortTimeouts} from '../survey/found-timeouts.ts';
 import type {HostSurvey, Registration} from '../survey/host/facts.ts';
 import {nodeOf} from '../survey/membership.ts';

@@ -1,9 +1,9 @@
 import {current} from '../../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
-import {monitorAddress} from '../files/monitor-address.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
+import {monitorAddress} from '../files/monitor-address.ts';
 import type {HostSurvey, Registration} from '../survey/host/facts.ts';
 import {nodeOf} from '../survey/membership.ts';
 import {letMonitorIn} from './changes-in-place.ts';

@@ -1,4 +1,5 @@
 import {duration} from '../../text/duration.ts';
+import type {MonitorReach} from '../readings/keeper-process.ts';
 import {latest} from '../sample.ts';
 import {defaultMonitorSettings, type MonitorSettings, type Snapshot} from '../snapshot.ts';
 
@@ -48,9 +49,6 @@ export const failoverPresets = {
 } satisfies Record<string, FailoverTimeouts>;
 
 export type FailoverPreset = keyof typeof failoverPresets;
-
-/** How a node's pg_autoctl reaches the monitor. `deadPeerSeconds`: the time until it gives up an open connection that gets no answer. */
-export type MonitorReach = {usesDns: boolean; deadPeerSeconds: number};
 
 /** pg_autoctl gives up a new connection after this time. A lookup at one name server that does not answer takes two tries of 5 s instead. */
 const connectSeconds = 2;

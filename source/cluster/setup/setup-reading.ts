@@ -1,5 +1,4 @@
-import type {MonitorReach} from '../analysis/failover-timeouts.ts';
-import type {KeeperProcess} from '../readings/keeper-process.ts';
+import type {KeeperProcess, MonitorReach} from '../readings/keeper-process.ts';
 import type {Sequence} from '../readings/sequence.ts';
 import type {AccessRule, Login} from './access-rules.ts';
 

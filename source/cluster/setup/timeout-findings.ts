@@ -4,7 +4,6 @@ import {
   type FailoverTimeouts,
   failoverPresets,
   fencingSeconds,
-  type MonitorReach,
   monitorTimeouts,
   roundSeconds,
   takeoverSeconds,
@@ -12,6 +11,7 @@ import {
   timeoutsRepair,
 } from '../analysis/failover-timeouts.ts';
 import type {Found} from '../assessment.ts';
+import type {MonitorReach} from '../readings/keeper-process.ts';
 import {monitorPsqlCommand} from '../remedies/exec-command.ts';
 import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {type ServerWithSetup, setParameters} from './flaw.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReach} from '../../cluster/analysis/failover-timeouts.ts';
+import type {MonitorReach} from '../../cluster/readings/keeper-process.ts';
 
 /**
  * Shell lines that print one line for `parseMonitorReach`, after `prefix`. They read the monitor's connection string in the file `configuration`, and
