@@ -11,7 +11,7 @@ const countedSeconds = 330;
 
 /**
  * A shell function that finds the running pg_autoctl of the node in `data`, whose configuration is the file `configuration`. It only reads. It sets
- * `keeper` to the pid of the service node-active, `origin` to that of `KeeperProcess`, and `began` to the time at which pg_autoctl started. That time
+ * `reporter` to the pid of the service node-active, `origin` to that of `KeeperProcess`, and `began` to the time at which pg_autoctl started. That time
  * comes from its semaphore: the start time of a process would move when the clock is set.
  */
 export const findKeeperFunction = `
@@ -22,14 +22,14 @@ find_keeper() {
     pidfile=$base/pg_autoctl$data/pg_autoctl.pid
     [ -e "$pidfile" ] && break
   done
-  keeper=$(sed -n 's/ node-active$//p' "$pidfile")
+  reporter=$(sed -n 's/ node-active$//p' "$pidfile")
   began=$(sed -n "s/^ *[-0-9]*  *$(sed -n 5p "$pidfile") .* \\([0-9][0-9]*\\)$/\\1/p" /proc/sysvipc/sem)
-  [ -n "$keeper" ] && [ -n "$began" ] && [ -d "/proc/$keeper" ] && [ -f "$configuration" ] || return 1
+  [ -n "$reporter" ] && [ -n "$began" ] && [ -d "/proc/$reporter" ] && [ -f "$configuration" ] || return 1
   if tr '\\0' ' ' <"/proc/$(sed -n 1p "$pidfile")/cmdline" | grep -q ' create ' &&
     [ "$(stat -c %Y "\${configuration%/*}")" -ge $((began - 1)) ]; then
     origin=created
   elif [ "$(restarts_since node-active "$began")" -gt 0 ] ||
-    [ "$(start_ticks "$keeper")" -gt $(($(start_ticks "$(sed -n 's/ postgres$//p' "$pidfile")") + 100)) ]; then
+    [ "$(start_ticks "$reporter")" -gt $(($(start_ticks "$(sed -n 's/ postgres$//p' "$pidfile")") + 100)) ]; then
     origin=restarted
   else
     origin=started
@@ -41,10 +41,11 @@ export function keeperProcessLines(prefix: string): string {
   return `
 ${findKeeperFunction}
 if find_keeper; then
-  changed=$(stat -c %Y "$data"/pg_wal/*.history | sort -n | tail -n 1)
+  newest=$(stat -c %Y "$data"/pg_wal/*.history | sort -n | tail -n 1)
+  if [ "\${newest:-0}" -ge "$began" ]; then changed=1; else changed=0; fi
   lately=$(($(date +%s) - ${countedSeconds}))
   [ "$lately" -gt "$began" ] || lately=$began
-  echo "${prefix} $origin $((\${changed:-0} >= began)) $(restarts_since postgres "$lately") $(restarts_since node-active "$lately")"
+  echo "${prefix} $origin $changed $(restarts_since postgres "$lately") $(restarts_since node-active "$lately")"
 fi`.trim();
 }
 

@@ -39,7 +39,7 @@ SQL
 # and the next election can get stuck. One restart of the service node-active beside the running PostgreSQL makes it forget the timeline for good.
 forget_timeline() {
   [ ! -e ${restartNotes}node-active ] && find_keeper && [ "$origin" = started ] && is_at_rest || return 0
-  date +%s >>${restartNotes}node-active && kill "$keeper" &&
+  date +%s >>${restartNotes}node-active && kill "$reporter" &&
     say 'pg_autoctl restarts its service node-active once, so that it reports no old timeline; PostgreSQL keeps running' >/proc/1/fd/1
 }
 

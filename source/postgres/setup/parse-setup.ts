@@ -30,7 +30,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   const [libraries] = linesAbout('libraries');
   const [values, replayed] = [numbersIn(linesAbout('value')), numbersIn(linesAbout('replayed'))];
   const sequences = parseSequences(linesAbout('sequence'));
-  const keeper = parseKeeperProcess(linesAbout('keeper')[0] ?? '');
+  const keeper = parseKeeperProcess(linesAbout('autoctl')[0] ?? '');
   const monitorReach = parseMonitorReach(linesAbout('reach')[0] ?? '');
   const timeline = Math.max(0, ...linesAbout('timeline').map(Number));
   const memory = {

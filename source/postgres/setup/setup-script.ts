@@ -107,7 +107,7 @@ END_OF_VARIABLES
 configuration=\${XDG_CONFIG_HOME:-\${HOME:-}/.config}/pg_autoctl$data/pg_autoctl.cfg
 sed -n 's/^network_partition_timeout *= */${setupMark} partition /p' "$configuration"
 ${monitorReachLines(`${setupMark} reach`)}
-${keeperProcessLines(`${setupMark} keeper`)}
+${keeperProcessLines(`${setupMark} autoctl`)}
 [ -e standby.signal ] || exit
 printf '%s\\n' ${singleQuoteWord(replicationLogin)} | ask 2>&1 | sed -n 's/^/${setupMark} replication /p'`;
 

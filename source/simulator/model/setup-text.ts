@@ -27,7 +27,7 @@ export function setupText(world: World, host: string, container: string): string
     `data ${dataDirectory}`,
     `user ${userId}`,
     'shm 4096 524288',
-    ...(server ? [`server ${JSON.stringify(server)}`, 'keeper restarted 0 0 0'] : []),
+    ...(server ? [`server ${JSON.stringify(server)}`, 'autoctl restarted 0 0 0'] : []),
     'end',
   ];
   return lines.map(line => `${setupMark} ${line}\n`).join('');
