@@ -143,7 +143,7 @@ Exit status of pgaf config init
 
 Exit status of pgaf config check
   0   every connection works
-  1   a connection or container fails
+  1   a connection, container or receiver fails
   64  wrong usage
   69  no host can be reached
   78  the configuration is missing or has a mistake
