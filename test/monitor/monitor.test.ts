@@ -88,7 +88,7 @@ describe('the reading', () => {
       lock_timeout: '2000',
       options: '-c default_transaction_read_only=on',
     });
-    expect(server.statements).toEqual(['listen state; listen log']);
+    expect(server.statements).toEqual(['listen state; listen log; listen pgaf']);
   });
 
   test('follows each notification, keeps what the monitor said, and answers a burst with one read more', async () => {
