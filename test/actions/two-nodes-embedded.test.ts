@@ -59,6 +59,7 @@ const endings: readonly (readonly Ending[])[] = [
   [
     ['restart', standby, 'done', 'pg_node2 is secondary'],
     ['reload', standby, 'done', 'has reloaded its files'],
+    ['restart-autoctl', standby, 'done', 'was restarted, and reports again'],
     ['restart', primary, 'done', 'on the monitor'],
   ],
   [['container-restart', standby, 'done', 'pg_node2 is secondary']],
@@ -137,8 +138,16 @@ describe('with two data nodes', patience, () => {
     expect(outcomeOf(run)).toMatchObject({kind: outcome, said: expect.stringContaining(words)});
   });
 
+  it('no election can be finished, because the monitor holds none', async () => {
+    const {operator} = await clusterWithOperator({nodesPerGroup: 2});
+    expect(kindOf('finish-election').of(standby).available(operator.situation())).toEqual({
+      available: false,
+      reason: 'no election waits for pg_node2 to fetch WAL',
+    });
+  });
+
   it('every action is tried', () => {
-    const tried = new Set([...[...endings.flat(), ...signals].map(([kind]) => kind), 'rejoin']);
+    const tried = new Set([...[...endings.flat(), ...signals].map(([kind]) => kind), 'rejoin', 'finish-election']);
     expect(actionKinds.map(kind => kind.id).filter(id => !tried.has(id))).toEqual([]);
   });
 });

@@ -24,7 +24,7 @@ describe('restarts on the embedded cluster', () => {
       const run = await operator.act(restart, {node});
       expect(outcomeOf(run)).toMatchObject({kind: 'done'});
       // The pid and the messages arrive on different streams, so their order is random.
-      const output = run.steps[0]?.output ?? [];
+      const output = run.steps.at(-1)?.output ?? [];
       const [, pid] = /INFO {2}Service "postgres" has been restarted with pid (\d+)/.exec(output.join('\n')) ?? [];
       expect(output).toContain(pid);
       expect(startOfPostgres(operator.situation(), node)).not.toBe(postgres);
