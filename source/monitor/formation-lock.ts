@@ -35,7 +35,7 @@ export async function lockFormation(options: MonitorOptions, operator: string, w
   const release = () => void connected.value.close();
   try {
     if (await tryLock(connected.value, options.formation)) {
-      // This work ends the monitor before a watch would look at the lock by itself. A failure costs only the name of the work in a message.
+      // This work stops the monitor before a watch next reads the lock. A failure costs only the name of the work in a message.
       if (effectOf(work) === 'stops')
         await connected.value.client.query(monitorStatements.announceLock).catch(() => undefined);
       return {kind: 'held', lost: connected.value.lost, release};
