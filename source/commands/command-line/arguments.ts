@@ -32,9 +32,9 @@ export type CommandLine = {
 /** Parses a command line with the options of all commands, because options may come before the name of the command. */
 export function readCommandLine(all: readonly string[]): Outcome<CommandLine> {
   const end = all.indexOf('--');
-  const argv = end < 0 ? all : all.slice(0, end);
   const known: Options = Object.assign({}, commonOptions, ...commandList.map(({options}) => options));
   try {
+    const argv = withDashValues(end < 0 ? all : all.slice(0, end), known);
     const {input: words, flags: values, unnormalizedFlags: flags} = parse(argv, known);
     const given = [];
     for (const [key, value] of Object.entries(values)) {
@@ -49,6 +49,13 @@ export function readCommandLine(all: readonly string[]): Outcome<CommandLine> {
   } catch (error) {
     return wrongUsage(errorText(error));
   }
+}
+
+/** A lone `-` after an option that takes a text is its value, which meow reads only in the form `--option=-`. */
+function withDashValues(argv: readonly string[], known: Options): readonly string[] {
+  const takeText = Object.entries(known).flatMap(each => (each[1].type === 'string' ? [typedAs(each)] : []));
+  const isFollowed = (index: number) => takeText.includes(argv[index] ?? '') && argv[index + 1] === '-';
+  return argv.flatMap((word, index) => (isFollowed(index) ? [`${word}=-`] : isFollowed(index - 1) ? [] : [word]));
 }
 
 /** The flags of a command, parsed with its own options. Refuses the words and options that it does not take. */

@@ -31,6 +31,13 @@ function filledIn(usage: string): string {
     .join(' ');
 }
 
+test('a lone dash is the value of an option that takes a text, and otherwise a word', () => {
+  expect(parsed('bootstrap --application-password - --yes')).toMatchObject({
+    value: {applicationPassword: '-', yes: true},
+  });
+  expect(readCommandLine(['logs', '--json', '-'])).toMatchObject({value: {words: ['logs', '-']}});
+});
+
 describe('the registry of actions reaches the command line', () => {
   test.each(actionKinds.map(kind => [kind.usage, kind] as const))(
     '%s is parsed as it is written, with its options',
