@@ -52,8 +52,12 @@ export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> 
       return (await lab.monitorQuery(sql)).length > 0;
     });
   const [controller, checkpointer] = ['"start/stop postgre[s]"', '"postgres: .*checkpointe[r]"'];
+  // The monitor does not wait for a primary that has not reported its stop, so it has to wait for a standby until then.
+  const held = lab.nodes.find(({name}) => name !== node.name) ?? node;
+  const hold = (signal: 'STOP' | 'CONT') => inNode(lab, held, `pkill -${signal} -f "pg_autoctl: node activ[e]"`);
   await setPatience('5min');
   try {
+    await hold('STOP');
     await inNode(lab, node, `pkill -STOP -f ${controller} && pkill -STOP -f ${checkpointer} && pg_ctl stop --no-wait`);
     await inNode(lab, node, 'while pkill -f "postgres: .*walsende[r]"; do sleep 0.1; done');
     await inNode(lab, node, `pkill -CONT -f ${checkpointer}`);
@@ -62,6 +66,13 @@ export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> 
     await reaches("reportedstate = 'report_lsn'");
   } finally {
     await inNode(lab, node, `pkill -CONT -f ${checkpointer}; pkill -CONT -f ${controller}`);
+    await hold('CONT');
+    const isHeard = `select from pgautofailover.node where nodename = '${held.name}' and reporttime > now() - interval '2 s'`;
+    await waitUntil(
+      `${held.name} reports again`,
+      2 * minutes,
+      async () => (await lab.monitorQuery(isHeard)).length > 0,
+    );
     await setPatience(usual?.value);
   }
 }
