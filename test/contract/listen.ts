@@ -11,9 +11,11 @@ export async function listenToMonitor(access: ClusterAccess) {
   await connection.client.query('listen state; listen log');
   return {
     close: () => connection.close(),
-    /** The notifications received so far, each form once. */
+    /** The notifications received so far, each form once. What a health check causes is left out, as its timing is random. */
     shapes(): string {
-      const lines = heard.map(({channel, payload}) => `${channel} ${formOf(normalise(payload))}`);
+      const lines = heard
+        .filter(({payload}) => !/ is marked as |"health":"bad"/.test(payload))
+        .map(({channel, payload}) => `${channel} ${formOf(normalise(payload))}`);
       return `${[...new Set(lines)].toSorted(byText).join('\n')}\n`;
     },
   };
