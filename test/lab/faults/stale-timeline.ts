@@ -52,21 +52,27 @@ export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> 
       return (await lab.monitorQuery(sql)).length > 0;
     });
   const [controller, checkpointer] = ['"start/stop postgre[s]"', '"postgres: .*checkpointe[r]"'];
-  // The monitor does not wait for a primary that has not reported its stop, so it has to wait for a standby until then.
+  // The monitor does not wait for a primary that has not reported its stop, so it has to wait for a standby until then. That standby must not
+  // connect again, or it would get the last WAL.
   const held = lab.nodes.find(({name}) => name !== node.name) ?? node;
-  const hold = (signal: 'STOP' | 'CONT') => inNode(lab, held, `pkill -${signal} -f "pg_autoctl: node activ[e]"`);
+  const [reporter, startup] = ['"pg_autoctl: node activ[e]"', '"postgres: .*startu[p]"'];
   await setPatience('5min');
   try {
-    await hold('STOP');
+    await inNode(lab, held, `pkill -STOP -f ${reporter} && pkill -STOP -f ${startup}`);
     await inNode(lab, node, `pkill -STOP -f ${controller} && pkill -STOP -f ${checkpointer} && pg_ctl stop --no-wait`);
     await inNode(lab, node, 'while pkill -f "postgres: .*walsende[r]"; do sleep 0.1; done');
     await inNode(lab, node, `pkill -CONT -f ${checkpointer}`);
     await reaches("goalstate = 'draining'");
     await inNode(lab, node, `pkill -CONT -f ${controller}`);
     await reaches("reportedstate = 'report_lsn'");
+    await inNode(
+      lab,
+      held,
+      `pkill -CONT -f ${reporter}; until grep -q stopping "$PGDATA/postmaster.pid"; do sleep 0.1; done`,
+    );
   } finally {
     await inNode(lab, node, `pkill -CONT -f ${checkpointer}; pkill -CONT -f ${controller}`);
-    await hold('CONT');
+    await inNode(lab, held, `pkill -CONT -f ${startup}; pkill -CONT -f ${reporter}`);
     const isHeard = `select from pgautofailover.node where nodename = '${held.name}' and reporttime > now() - interval '2 s'`;
     await waitUntil(
       `${held.name} reports again`,
