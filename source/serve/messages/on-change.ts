@@ -3,6 +3,7 @@ import {bad, type Problem} from '../../cluster/problem.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {ChangeReceiver} from '../../config/configuration.ts';
 import {placeName, readAddress, type Variables} from '../../config/receivers.ts';
+import {jsonText} from '../../text/json.ts';
 import {type Retry, retryAfter} from './retry.ts';
 import {call, type DeliveryFailure, runWith} from './transport.ts';
 
@@ -89,14 +90,14 @@ async function deliver(
 ): Promise<DeliveryFailure | undefined> {
   const document = statusDocument(assessed.snapshot, assessed.assessment, assessed.now);
   if (typeof receiver !== 'string' && !('environment' in receiver)) {
-    const failure = await runWith(receiver, `${JSON.stringify(document)}\n`);
+    const failure = await runWith(receiver, `${jsonText(document)}\n`);
     return failure && {...failure, why: `${receiver[0]} ${failure.why}`};
   }
   const url = await readAddress(receiver, variables);
   if (!url.ok) return {why: url.problem.message};
   // Chat programs display the field `text`.
   const text = `${document.cluster}: ${document.verdict.level.toUpperCase()}. ${document.verdict.summary}`;
-  const failure = await call({url: url.value, body: JSON.stringify({text, ...document}), variables});
+  const failure = await call({url: url.value, body: jsonText({text, ...document}), variables});
   const name = typeof receiver === 'string' ? placeName(receiver) : `the address in ${placeName(receiver)}`;
   return failure && {...failure, why: `${name} ${failure.why}`};
 }

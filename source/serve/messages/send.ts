@@ -1,5 +1,6 @@
 import {readCredentials, receiverProblem} from '../../config/receiver-checks.ts';
 import {type Receiver, receiverName, type Variables} from '../../config/receivers.ts';
+import {jsonText} from '../../text/json.ts';
 import {ntfyRequest, pagerDutyEvents, slackBody} from './formats.ts';
 import type {Message} from './message.ts';
 import {call, type DeliveryFailure, runWith} from './transport.ts';
@@ -17,14 +18,14 @@ export async function send(
     const problem = await receiverProblem(receiver, variables);
     if (problem !== undefined) return {why: problem.message};
     const given = {PGAF_TITLE: message.title, PGAF_TEXT: message.text};
-    return named(await runWith(receiver.argv, `${JSON.stringify(message)}\n`, given, answerMs));
+    return named(await runWith(receiver.argv, `${jsonText(message)}\n`, given, answerMs));
   }
   const credentials = await readCredentials(receiver, variables);
   if (!credentials.ok) return {why: credentials.problem.message};
   const {url, secret} = credentials.value;
   if (receiver.kind === 'pagerduty') {
     for (const event of pagerDutyEvents(message, secret ?? '')) {
-      const failure = await call({url, body: JSON.stringify(event), variables}, answerMs);
+      const failure = await call({url, body: jsonText(event), variables}, answerMs);
       if (failure !== undefined) return named(failure);
     }
     return undefined;
@@ -33,5 +34,5 @@ export async function send(
     receiver.kind === 'ntfy'
       ? ntfyRequest(url, message)
       : {url, body: receiver.kind === 'slack' ? slackBody(message) : message};
-  return named(await call({url: request.url, body: JSON.stringify(request.body), token: secret, variables}, answerMs));
+  return named(await call({url: request.url, body: jsonText(request.body), token: secret, variables}, answerMs));
 }
