@@ -4,6 +4,7 @@ import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
 import {recordContainers} from './clients/container-events.ts';
 import {isSettled, type NodeState} from './cluster.ts';
+import {inNode, restartStandby} from './faults/stale-timeline.ts';
 import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
 import {shortLabs} from './whole-labs.ts';
@@ -33,6 +34,25 @@ it('the shape foreign asks for passwords', async () => {
   const {stderr} = await lab().dockerExec(host, container, ['psql', '-w', uri, '-c', 'select 1']);
   expect(stderr).toContain('no password supplied');
 });
+
+it.skipIf(shortLabs)(
+  'the pg_autoctl of a `create postgres --run` is restarted only from the second start of its container on',
+  async () => {
+    const row = (await lab().showState()).find(each => each.current_group_state === 'secondary');
+    const node = row && lab().nodeOf(row);
+    if (row === undefined || node === undefined) throw new Error('the lab has no standby');
+    const restart = () => runPgaf('restart-autoctl', row.nodename, '--yes', '--config', lab().configFile);
+    const postmaster = () => inNode(lab(), node, 'pgrep -o -x postgres');
+    const first = await restart();
+    expect([first.exitCode, first.stderr]).toEqual([4, expect.stringContaining('has run since it created')]);
+    await restartStandby(lab(), node);
+    const before = await postmaster();
+    const {exitCode, stderr} = await restart();
+    expect(exitCode, stderr).toBe(0);
+    await lab().restore();
+    expect(await postmaster()).toBe(before);
+  },
+);
 
 it('pgaf refuses a name that fits several containers, and says what to type', async () => {
   const words = ['container', 'stop', 'orders_pg_1', '--yes', '--config', lab().configFile];
