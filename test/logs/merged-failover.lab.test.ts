@@ -44,39 +44,15 @@ describe('the merged logs of a real cluster', () => {
     await movePrimary(lab, 'pg_node2');
     const entries = await logsSince(begin);
     expect(new Set(entries.map(({host}) => host)).size).toBe(3);
-    // Only what causes a step is sure to come before it. The monitor chooses without waiting for the old primary, and a standby that lacks the
-    // last WAL is promoted from fast_forward.
-    const decides: Step = [
-      'the monitor decides',
-      'pg_monitor',
-      /Setting goal state of node \d+ "pg_node1".* to "?draining/,
-    ];
-    const drains: Step = [
-      'the old primary drains',
-      'pg_node1',
-      /^FSM transition from "primary" to "(?:draining|demote_timeout|demoted)"/,
-    ];
-    const follows: Step = [
-      'the old one follows it',
-      'pg_node1',
-      /^Transition complete: current state is now "secondary"/,
-    ];
-    const promotion: readonly Step[] = [
+    const steps: readonly Step[] = [
+      ['the monitor decides', 'pg_monitor', /Setting goal state of node \d+ "pg_node1".* to "?draining/],
+      ['the old primary drains', 'pg_node1', /^FSM transition from "primary" to "draining"/],
       ['the monitor chooses', 'pg_monitor', /Setting goal state of node \d+ "pg_node2".* to "?prepare_promotion/],
-      [
-        'the new one is promoted',
-        'pg_node2',
-        /^FSM transition from "(?:report_lsn|fast_forward)" to "prepare_promotion"/,
-      ],
+      ['the new one is promoted', 'pg_node2', /^FSM transition from "report_lsn" to "prepare_promotion"/],
       ['it accepts writes', 'pg_node2', /^Transition complete: current state is now "wait_primary"/],
+      ['the old one follows it', 'pg_node1', /^Transition complete: current state is now "secondary"/],
     ];
-    const told = entries.filter(({message}) => /^FSM transition|^Transition complete|Setting goal/.test(message));
-    const transcript = told.map(({source, message}) => `${source}: ${message}`).join('\n');
-    for (const steps of [
-      [decides, drains, follows],
-      [decides, ...promotion, follows],
-    ])
-      expect(stepsInOrder(entries, steps), transcript).toEqual(steps.map(([what]) => what));
+    expect(stepsInOrder(entries, steps)).toEqual(steps.map(([what]) => what));
   });
 
   test.skipIf(shortLabs)('tell a failover in order, with the last words of the primary that was killed', async () => {

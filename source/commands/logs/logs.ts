@@ -41,6 +41,9 @@ type LogFlags = {encoding?: string | undefined} & Pick<
 /** The exit status, and the problem that prevented the command from starting. */
 export type LogsResult = {status: number; problem?: Problem};
 
+/** A host counts the age of --since from the moment when the command reaches Docker. So pgaf reads this much more, and drops the older entries itself. */
+const askedLateMs = 60_000;
+
 /** The number of lines that are printed from each log when neither --since nor --tail is given. */
 const usualTail = 1000;
 /** The exit status when some of the logs could not be read. */
@@ -59,6 +62,7 @@ export async function logs(
   const wanted = wantedEntries(flags);
   if (!wanted.ok) return {problem: wanted.problem, status: usageStatus};
   const {since, encoding} = wanted.value;
+  const readFrom = since === undefined ? undefined : since - askedLateMs;
   const files = names.filter(name => name === '-' || isFile(name));
   const found = await findContainers(names, files, flags);
   if ('problem' in found) return found;
@@ -82,7 +86,7 @@ export async function logs(
   for (const {host, container} of containers) {
     const tail = flags.tail ?? (since === undefined ? usualTail : undefined);
     const {follow} = flags;
-    const options = {host: open(host), docker: host.docker, container, follow, tail, since, encoding, clock};
+    const options = {host: open(host), docker: host.docker, container, follow, tail, since: readFrom, encoding, clock};
     all.push(dockerLogInput(options), ...(container === host.router?.container ? [] : [postgresLogInput(options)]));
   }
   try {
@@ -103,7 +107,8 @@ export async function logs(
       cluster === undefined
         ? []
         : eventInputs({
-            ...{cluster, containers, connection: open, follow: flags.follow, tail: flags.tail, since, clock},
+            ...{cluster, containers, connection: open, follow: flags.follow, tail: flags.tail, clock},
+            since: readFrom,
             offsetMs: name => hosts.get(name)?.offsetMs ?? 0,
           }).filter(input => !isAway(input));
     // Events come first among entries with the same time, because the monitor decides before the nodes act.
