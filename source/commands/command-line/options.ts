@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {defaultListen, listenForms, parseListen} from '../../config/listen-address.ts';
 
-/** A flag in the format of the meow parser, plus its texts for help and completion. */
+/** A flag in the format of the meow parser, plus its texts for help and completion. With `readsInput`, the value `-` means standard input. */
 export type CommandOption = {
   /** The placeholder for the option's value, such as FILE. */
   takes?: string;
@@ -9,7 +9,7 @@ export type CommandOption = {
   help: string;
 } & (
   | {type: 'boolean'; default: boolean}
-  | {type: 'string'; default?: never; form?: Form}
+  | {type: 'string'; default?: never; form?: Form; readsInput?: true}
   | {type: 'number'; default?: number; range?: Range}
 );
 
@@ -89,7 +89,10 @@ export const bootstrapOptions = {
   resume: toggle('has no effect: a bootstrap always resumes'),
   rolling: toggle('recreate running containers one after the other, where a change needs it'),
   rotatePasswords: toggle('change all passwords; the application then needs its new one'),
-  applicationPassword: text('SOURCE', 'change only the password of the application: new, ask, or a file that has it'),
+  applicationPassword: {
+    ...text('SOURCE', 'change only the password of the application: new, ask, or a file that has it'),
+    readsInput: true,
+  },
   database: text('NAME', 'with --application-password: the database of that application, if there are several'),
   ssl: toggle('turn on or strengthen TLS without downtime'),
   replace: text('NODE', 'register this node again after its machine has lost its data'),

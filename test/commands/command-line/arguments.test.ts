@@ -31,10 +31,11 @@ function filledIn(usage: string): string {
     .join(' ');
 }
 
-test('a lone dash is the value of an option that takes a text, and otherwise a word', () => {
+test('a lone dash is the value of an option that reads standard input, and of no other', () => {
   expect(parsed('bootstrap --application-password - --yes')).toMatchObject({
     value: {applicationPassword: '-', yes: true},
   });
+  expect(parsed('report --output -')).toMatchObject({problem: {message: '--output needs a value'}});
   expect(readCommandLine(['logs', '--json', '-'])).toMatchObject({value: {words: ['logs', '-']}});
 });
 
