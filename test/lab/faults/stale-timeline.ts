@@ -54,7 +54,8 @@ export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> 
   const [controller, checkpointer] = ['"start/stop postgre[s]"', '"postgres: .*checkpointe[r]"'];
   // The monitor does not wait for a primary that has not reported its stop, so it has to wait for a standby until then. That standby must not
   // connect again, or it would get the last WAL.
-  const held = lab.nodes.find(({name}) => name !== node.name) ?? node;
+  const held = lab.nodes.find(({name}) => name !== node.name);
+  if (held === undefined) throw new Error('the lab has no standby');
   const [reporter, startup] = ['"pg_autoctl: node activ[e]"', '"postgres: .*startu[p]"'];
   await setPatience('5min');
   try {
@@ -68,7 +69,7 @@ export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> 
     await inNode(
       lab,
       held,
-      `pkill -CONT -f ${reporter}; until grep -q stopping "$PGDATA/postmaster.pid"; do sleep 0.1; done`,
+      `pkill -CONT -f ${reporter}; timeout 50 sh -c 'until grep -q stopping "$PGDATA/postmaster.pid"; do sleep 0.1; done'`,
     );
   } finally {
     await inNode(lab, node, `pkill -CONT -f ${checkpointer}; pkill -CONT -f ${controller}`);
@@ -78,8 +79,7 @@ export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> 
       `${held.name} reports again`,
       2 * minutes,
       async () => (await lab.monitorQuery(isHeard)).length > 0,
-    );
-    await setPatience(usual?.value);
+    ).finally(() => setPatience(usual?.value));
   }
 }
 
