@@ -43,6 +43,14 @@ test('a command that ends with 1 for one message gets the next one', async () =>
   await vi.waitFor(() => expect(textOf(heard)).toBe('orders: writes are down\n'), patience);
 });
 
+test('a command gets no raw control character in its JSON', async () => {
+  const heard = join(temporaryFolder(), 'heard');
+  const message = {...messageOf(draft, 'orders', 0), text: 'a\u009b2J\u202eb'};
+  expect(await send({kind: 'command', argv: ['sh', '-c', 'cat >"$0"', heard]}, message, {})).toBeUndefined();
+  expect(textOf(heard)).toContain('a\\u009b2J\\u202eb');
+  expect(JSON.parse(textOf(heard)).text).toBe(message.text);
+});
+
 test('the status 400 is final, and a second refusal means that the receiver fails', async () => {
   const webhook = await openWebhook();
   webhook.behave(400);
