@@ -53,7 +53,9 @@ export function readCommandLine(all: readonly string[]): Outcome<CommandLine> {
 
 /** A lone `-` after an option that reads standard input is its value, which meow reads only in the form `--option=-`. */
 function withDashValues(argv: readonly string[], known: Options): readonly string[] {
-  const readers = Object.entries(known).flatMap(each => ('readsInput' in each[1] ? [typedAs(each)] : []));
+  const readers = Object.entries(known).flatMap(each =>
+    each[1].type === 'string' && each[1].readsInput === true ? [typedAs(each)] : [],
+  );
   const isFollowed = (index: number) => readers.includes(argv[index] ?? '') && argv[index + 1] === '-';
   return argv.flatMap((word, index) => (isFollowed(index) ? [`${word}=-`] : isFollowed(index - 1) ? [] : [word]));
 }

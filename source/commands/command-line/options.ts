@@ -9,7 +9,7 @@ export type CommandOption = {
   help: string;
 } & (
   | {type: 'boolean'; default: boolean}
-  | {type: 'string'; default?: never; form?: Form; readsInput?: true}
+  | {type: 'string'; default?: never; form?: Form; readsInput?: boolean}
   | {type: 'number'; default?: number; range?: Range}
 );
 
