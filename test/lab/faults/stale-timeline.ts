@@ -75,11 +75,15 @@ export async function stopWithMostWal(lab: Lab, node: LabServer): Promise<void> 
     await inNode(lab, node, `pkill -CONT -f ${checkpointer}; pkill -CONT -f ${controller}`);
     await inNode(lab, held, `pkill -CONT -f ${startup}; pkill -CONT -f ${reporter}`);
     const isHeard = `select from pgautofailover.node where nodename = '${held.name}' and reporttime > now() - interval '2 s'`;
-    await waitUntil(
-      `${held.name} reports again`,
-      2 * minutes,
-      async () => (await lab.monitorQuery(isHeard)).length > 0,
-    ).finally(() => setPatience(usual?.value));
+    try {
+      await waitUntil(
+        `${held.name} reports again`,
+        2 * minutes,
+        async () => (await lab.monitorQuery(isHeard)).length > 0,
+      );
+    } finally {
+      await setPatience(usual?.value);
+    }
   }
 }
 
