@@ -22,7 +22,7 @@ import {TriageScreen} from './triage/triage-screen.tsx';
 
 /** A window that is smaller than this shows only the verdict. */
 const smallest = {columns: 40, rows: 8};
-/** A window with at least this many rows gets a header with room for any summary, and a blank row above the footer. */
+/** A window with at least this many rows gets a blank row below the header, and one above the footer. */
 const airyRows = 20;
 
 /** The root component for a console, a replay, saved logs, or the list of clusters. It fills the enclosing `Area`. */

@@ -94,6 +94,6 @@ test(':copy hands the screen to the clipboard of the terminal', async () => {
   await robot.waitFor('the screen was sent to the clipboard');
   const [, copied = ''] = /\u001B\]52;c;([\w+/=]+)\u0007/.exec(robot.transcript().toString()) ?? [];
   const text = Buffer.from(copied, 'base64').toString();
-  expect(text).toMatch(/^ +orders\/default[\s\S]*pg_node3/);
+  expect(text).toMatch(/^ +orders [\s\S]*pg_node3/);
   expect(text).not.toContain(':copy');
 });

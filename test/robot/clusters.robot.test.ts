@@ -13,14 +13,14 @@ test('a file with two clusters opens on both, the worst on top; enter goes in, e
   const robot = openConsole({configuration: config, home: temporaryFolder(), ...size});
   await robot.waitFor(/c01 +HEALTHY.*\n.*c02 +HEALTHY/);
   robot.press('enter');
-  await robot.waitFor(/^ PROD +c01\/default +HEALTHY/);
+  await robot.waitFor(/^ PROD +c01 +HEALTHY/);
   await robot.waitFor(/pg_node3 +secondary/);
   play('2:kill pg_node1');
   await robot.waitFor('c02 does not accept writes');
   await typeLine(robot, 'cluster c02');
-  await robot.waitFor(/^ STAGING +c02\/default/);
+  await robot.waitFor(/^ STAGING +c02 /);
   robot.press('ctrl-o');
-  await robot.waitFor(/^ PROD +c01\/default/);
+  await robot.waitFor(/^ PROD +c01 /);
   robot.press('esc');
   await robot.waitFor(/2 clusters[\s\S]*c02 .*\n.*c01 +HEALTHY/);
   robot.press('q');
@@ -31,7 +31,7 @@ test('a file with two clusters opens on both, the worst on top; enter goes in, e
 test('--cluster opens that cluster alone, from which there is no way to the others', async () => {
   const {config} = await manyClusters(2);
   const robot = openConsole({configuration: config, home: temporaryFolder(), args: ['--cluster', 'c02'], ...size});
-  await robot.waitFor(/^ STAGING +c02\/default +HEALTHY/);
+  await robot.waitFor(/^ STAGING +c02 +HEALTHY/);
   robot.press('esc', 'ctrl-o');
   await typeLine(robot, 'cluster c01');
   await robot.waitFor('there is no :cluster');
@@ -47,5 +47,5 @@ test('50 clusters all answer, and / finds one of them', async () => {
   robot.type('c37');
   await robot.waitFor(/1 of 50 clusters fit c37/);
   robot.press('enter', 'enter');
-  await robot.waitFor(/^ STAGING +c37\/default +HEALTHY/);
+  await robot.waitFor(/^ STAGING +c37 +HEALTHY/);
 });

@@ -21,7 +21,7 @@ beforeAll(() => movePrimary(lab, 'pg_node1'));
 test('the table, a switchover from the keyboard, and the promotion in the log of the new primary', async () => {
   const robot = await openOnTheTable();
   expect(tableIn(robot.screen())).toEqual(statesOf(await lab.showState()));
-  expect(robot.row(0)).toMatch(/ LAB +\S+\/default +HEALTHY +can write +primary pg_node1 /);
+  expect(robot.row(0)).toMatch(/ LAB +\S+ +HEALTHY +can write +primary pg_node1 /);
 
   robot.press('S');
   await robot.waitFor('Type y and press enter to start it');

@@ -1,3 +1,4 @@
+import {noWritesWords, reasonWords} from '../../source/cluster/writes/words.ts';
 import type {ConsoleState} from '../../source/console/store.ts';
 
 /** A frame as rows of text, with what it was drawn from. */
@@ -23,11 +24,12 @@ function cutWords(lines: readonly string[]): readonly string[] {
   return lines.filter(line => /[^\s…]…/.test(line)).map(line => `cut in the middle of a word: ${line}`);
 }
 
-/** The verdict's level is in the first row, its complete text in the next two rows, and the time at the right edge. */
+/** The verdict's level is in the first row, its complete reason in the next two rows, and the time at the right edge. */
 const verdictInPlace: Rule = ({state, lines}, before) => {
-  const {summary} = state.assessment.verdict;
+  const {verdict} = state.assessment;
   const [first = '', second = '', third = ''] = lines;
   const said = `${second.trim()} ${third.trim()}`.replace(/^!! /, '');
+  const summary = reasonWords(verdict, first.includes(noWritesWords(verdict) ?? ''));
   const place = levelPlace(lines);
   return [
     ...(place < 0 ? ['no level in the first row'] : []),

@@ -93,7 +93,7 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
 
 it('draws the state that is there when it starts', async () => {
   const {shows, resized} = start();
-  await shows('pg_node1 accepts writes');
+  await shows('can write');
   await shows('enter node');
   expect(resized.at(-1)).toBe(24);
 });

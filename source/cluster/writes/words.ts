@@ -13,6 +13,31 @@ export function returnWords({writable, level, resumesInSeconds: seconds}: Verdic
   return writable === false && (level === 'down' || level === 'blocked') ? 'until repaired' : undefined;
 }
 
+/** What follows `NO WRITES`: `for 4 s, back in ~14 s`. Undefined while the application can write, or if neither time is known. */
+export function noWritesWords(verdict: Verdict): string | undefined {
+  const since = statesItsLength(verdict) ? `for ${duration(verdict.noWritesSeconds ?? 0)}` : undefined;
+  return [since, returnWords(verdict)].filter(part => part !== undefined).join(', ') || undefined;
+}
+
+function statesItsLength({writable, noWritesSeconds = 0}: Verdict): boolean {
+  return writable === false && noWritesSeconds >= 0.5;
+}
+
+/**
+ * The summary without what the first row of the console says already: that writes work, and `noWritesWords` if that row has them. A healthy cluster
+ * needs no reason.
+ */
+export function reasonWords(verdict: Verdict, hasTimes: boolean): string {
+  if (verdict.level === 'healthy') return '';
+  const {summary, writable, resumesInSeconds} = verdict;
+  if (writable === true) return summary.replace(/^(?:\S+|(?:both|all \d+) groups) accepts? writes; /, '');
+  if (!hasTimes) return summary;
+  const rest = statesItsLength(verdict)
+    ? summary.replace(/no writes for [\d.]+ \w+: |, no writes for [\d.]+ \w+/, '')
+    : summary;
+  return resumesInSeconds === undefined ? rest : rest.replace(/[,;] writes resume (?:now|in about \d+ \w+)/, '');
+}
+
 /** The summary of a verdict as a line that can stand alone. It always states whether the application can write. */
 export function wholeSummary(verdict: Verdict): string {
   const {writable, summary, isCreated} = verdict;

@@ -3,7 +3,6 @@ import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {moveText} from '../../cluster/remedies/remedy.ts';
 import {latest, problemOf} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-import {returnWords} from '../../cluster/writes/words.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import {type Span, spansWidth, widestOf} from '../../terminal/span.ts';
 import {counted} from '../../text/words.ts';
@@ -19,19 +18,29 @@ export function factsOf(assessment: Assessment, snapshot: Snapshot): readonly Fa
   const {groups} = verdict;
   const known = counted(nodes.length, 'node');
   if (verdict.isCreated === false) return [fact([{text: `${known} in the configuration`}])];
-  const back = returnWords(verdict);
   const longestName = widestOf(
     nodes.map(({name}) => name),
     2,
   );
+  const isHealthy = verdict.level === 'healthy';
+  const primary = fact(
+    primarySpans(verdict),
+    (groups === undefined ? 0 : 'group 99 '.length) + 'primary '.length + longestName,
+  );
   return [
-    fact(
-      back === undefined ? primarySpans(verdict) : [{text: back, tone: 'bold'}],
-      (groups === undefined ? 0 : 'group 99 '.length) + 'primary '.length + longestName,
-    ),
+    primary,
+    ...(isHealthy ? [fact([{text: 'survives the loss of any one node'}])] : redundancyFacts(assessment, snapshot)),
+    ...(groups === undefined ? [] : [fact([{text: `${known} in ${groups.total} groups`}])]),
+  ];
+}
+
+/** What protects a cluster that is not healthy. While the primary changes, the monitor's settings describe only a passing step. */
+function redundancyFacts(assessment: Assessment, snapshot: Snapshot): readonly Fact[] {
+  const {verdict} = assessment;
+  if (verdict.primary === null || verdict.level === 'changing') return [];
+  return [
     fact([synchronousSpan(assessment, snapshot)], '2 sync standbys, 1 needed'.length),
     fact([toleranceSpan(verdict)], 'survives 1 loss'.length),
-    ...(groups === undefined ? [] : [fact([{text: `${known} in ${groups.total} groups`}])]),
   ];
 }
 

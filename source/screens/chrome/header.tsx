@@ -1,5 +1,6 @@
 import {Box} from 'ink';
 import {memo, type ReactNode} from 'react';
+import {reasonWords} from '../../cluster/writes/words.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
@@ -8,11 +9,12 @@ import {type ShownState, useConsole, useShown} from '../hooks.tsx';
 import {levelSpan} from '../level-tones.ts';
 import {alarmOf} from './header-facts.ts';
 import {TimelineBar} from './timeline.tsx';
+import {type TitleState, titleLayout} from './title-layout.ts';
 import {ClustersRow, VerdictRow} from './title-rows.tsx';
 
 const summaryRows = 2;
 
-/** The header: the verdict's level with the key facts, then the summary. For the list of clusters, it counts the clusters at each level. */
+/** The header: the verdict's level with the key facts, then its reason. For the list of clusters, it counts the clusters at each level. */
 export const Header = memo((): ReactNode => {
   const subject = useShown(subjectOf);
   if (subject !== 'cluster') return subject === 'clusters' && <ClustersRow />;
@@ -27,14 +29,23 @@ export const Header = memo((): ReactNode => {
   );
 });
 
-/** The height of the header. In a tall window the summary always gets two rows, so that the screen does not move when it grows. */
+/**
+ * The height of the header. A healthy cluster needs one row. A tall window leaves a blank row below it for the reason of a change, so that the
+ * screen does not move in a switchover.
+ */
 export function headerHeight(state: ShownState, columns: number, isAiry: boolean): number {
   if ('clusters' in state) return 2;
   if (subjectOf(state) === 'logs') return 0;
   const alarm = alarmOf(state.assessment);
-  const words = paragraph(alarm?.remedy ?? state.assessment.verdict.summary, columns - 2, summaryRows);
-  const summary = Math.max(isAiry ? summaryRows : 1, words.length + (alarm === undefined ? 0 : 1));
+  const text = alarm?.remedy ?? reasonOf(state, columns);
+  const words = text === '' ? 0 : paragraph(text, columns - 2, summaryRows).length;
+  const summary = Math.max(isAiry ? 1 : 0, words + (alarm === undefined ? 0 : 1));
   return 1 + summary + (state.timeline === undefined ? 0 : 1);
+}
+
+/** The text below the first row. */
+function reasonOf(state: TitleState, columns: number): string {
+  return reasonWords(state.assessment.verdict, titleLayout(state, columns).outage !== undefined);
 }
 
 /** What the header describes. Saved logs belong to no cluster, so they get no header. */
@@ -45,17 +56,17 @@ function subjectOf(state: ShownState): 'clusters' | 'cluster' | 'logs' {
 
 function Summary(): ReactNode {
   const alarm = useConsole(state => alarmOf(state.assessment));
-  const {summary, tone} = useConsole(({assessment: {verdict}}) => ({
-    summary: verdict.summary,
-    tone: verdict.level !== 'healthy' && levelSpan(verdict).tone,
-  }));
+  const columns = useColumns();
+  const reason = useConsole(state => reasonOf(state, columns));
+  const tone = useConsole(state => levelSpan(state.assessment.verdict).tone);
+  if (alarm === undefined && reason === '') return null;
   return (
     <>
       {alarm !== undefined && (
         <Line tone={['bold', 'danger', 'inverse']} isFilled cutsWords>{` !! ${alarm.text}`}</Line>
       )}
       <Paragraph left={1} right={1} limit={summaryRows} tone={alarm === undefined ? tone : ['bold', 'danger']}>
-        {alarm?.remedy ?? summary}
+        {alarm?.remedy ?? reason}
       </Paragraph>
     </>
   );

@@ -52,7 +52,7 @@ test('G goes to the end of a long page, and k one row back from there', async ()
   const {running, press} = consoleOnSnapshots();
   const window = showRunning(running);
   running.showPage({title: 'Long', lines: Array.from({length: 5000}, (_, index) => `line ${index + 1}`)});
-  await window.shows('4983 more below');
+  await window.shows('4982 more below');
   press('G');
   await window.shows('line 5000');
   press('k');

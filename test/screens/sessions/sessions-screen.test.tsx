@@ -15,7 +15,7 @@ function opened(seen: Snapshot = withSessions({vm1: pileUp, vm2: [aSession(77, {
 test('a shows the blocker on top at 80 columns, and K opens its dialog', async () => {
   const {shows, lines, press} = opened();
   await shows('▶pg_node1 20');
-  expect(lines().slice(5, 9)).toEqual([
+  expect(lines().slice(4, 8)).toEqual([
     ' NODE     PID   STATE       AGE WAIT          BLOCKS  QUERY',
     '▶pg_node1 20    idle in tx 12 m                    3  table orders',
     ' pg_node1 └ 30  active      3 s Lock:relation      2  alter table orders add …',
