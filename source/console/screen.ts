@@ -7,6 +7,9 @@ import type {Anchor} from './state/reading-position.ts';
 /** The scroll position of a screen, and the item that the user is reading. */
 export type Scrolled = {scroll: number; anchor?: Anchor | undefined};
 
+/** How far a dialog is scrolled, and whether its passed checks and its commands are open. */
+type DialogPlace = {scroll?: number; hasDetails?: boolean};
+
 type Filtered = {filter?: TypedFilter | undefined};
 
 /** A screen and its own state, such as scroll position and filter. `screens/app.tsx` maps each screen to its component. */
@@ -17,8 +20,8 @@ export type Screen =
   /** The screen of one finding. It keeps the finding as it was when opened, and the time it began by the cluster's clock. */
   | ({name: 'finding'; key: string; finding: Finding; beganAt: number} & Scrolled)
   | {name: 'log'}
-  | {name: 'action'}
-  | {name: 'bootstrap'}
+  | ({name: 'action'} & DialogPlace)
+  | ({name: 'bootstrap'} & DialogPlace)
   /** The events screen. It shows the summarized story, or with `isSingle` the monitor's individual events. */
   | ({name: 'events'; isSingle?: boolean} & Scrolled & Filtered)
   | ({name: 'triage'} & Scrolled)
@@ -51,6 +54,12 @@ export const withNode: readonly ScreenName[] = ['cluster', 'node'];
 /** The screen that is currently visible. */
 export function topScreen({screens}: {screens: readonly Screen[]}): Screen {
   return screens.at(-1) ?? {name: 'cluster'};
+}
+
+/** The visible screen, if it is the dialog of an action or a bootstrap. */
+export function dialogScreen(state: {screens: readonly Screen[]}): ScreenNamed<'action' | 'bootstrap'> | undefined {
+  const top = topScreen(state);
+  return top.name === 'action' || top.name === 'bootstrap' ? top : undefined;
 }
 
 /** Whether two screens show the same thing, regardless of their scroll positions. */

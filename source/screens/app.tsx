@@ -2,7 +2,8 @@ import {useIsScreenReaderEnabled} from 'ink';
 import type {ReactNode} from 'react';
 import {type Screen, topScreen} from '../console/screen.ts';
 import {Area, useColumns, useRows} from '../widgets/area.tsx';
-import {ActionScreen, type ScreenRoom} from './action/action-screen.tsx';
+import {ActionScreen} from './action/action-screen.tsx';
+import type {ScreenRoom} from './action/proposal.ts';
 import {BootstrapScreen} from './bootstrap/bootstrap-screen.tsx';
 import {Footer} from './chrome/footer.tsx';
 import {Header, headerHeight, TinyWindow} from './chrome/header.tsx';
@@ -90,7 +91,7 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
     case 'action':
       return <ActionScreen windowRows={windowRows} />;
     case 'bootstrap':
-      return <BootstrapScreen />;
+      return <BootstrapScreen windowRows={windowRows} />;
     case 'help':
       return <HelpScreen screen={screen} />;
     case 'page':

@@ -5,14 +5,15 @@ import type {Sample} from '../cluster/sample.ts';
 import type {MonitorReading} from '../cluster/snapshot.ts';
 import type {Overview} from '../console/overview.ts';
 import type {RunningConsole} from '../console/running-console.ts';
-import {topScreen} from '../console/screen.ts';
+import {dialogScreen, topScreen} from '../console/screen.ts';
 import {createStyle} from '../terminal/style.ts';
 import type {Terminal} from '../terminal/terminal.ts';
 import {type Appearance, AppearanceContext} from '../widgets/appearance.ts';
 import {Area} from '../widgets/area.tsx';
-import {actionFits} from './action/action-screen.tsx';
+import {actionProposal} from './action/confirmation-layout.ts';
+import {mayConfirm} from './action/proposal.ts';
 import {App, screenRoom} from './app.tsx';
-import {bootstrapFits} from './bootstrap/bootstrap-plan.tsx';
+import {bootstrapProposal} from './bootstrap/bootstrap-plan.tsx';
 import {paceDrawing} from './draw-pace.ts';
 import {type Reports, type ShownState, StoreProvider} from './hooks.tsx';
 import {withRememberedMonitor} from './remembered-state.ts';
@@ -39,7 +40,11 @@ export function startScreens(subject: Subject, terminal: Output, remembered?: Sa
   if ('setVisibilityCheck' in subject)
     subject.setVisibilityCheck(dialog => {
       const room = screenRoom(shown.getState(), screen);
-      return 'sentences' in dialog ? bootstrapFits(dialog, room) : actionFits(dialog, room);
+      const {scroll, hasDetails} = dialogScreen(shown.getState()) ?? {};
+      const {columns} = room;
+      const proposal =
+        'sentences' in dialog ? bootstrapProposal(dialog, columns) : actionProposal(dialog, columns, hasDetails);
+      return mayConfirm(proposal, room, scroll);
     });
   const reports: Reports = {
     scrolled: subject.scrolled,

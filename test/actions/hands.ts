@@ -8,7 +8,7 @@ import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import type {Lab} from '../lab/lab.ts';
 import {isHealthy, tableIn} from '../robot/driver/cluster-table.ts';
 import {openConsole} from '../robot/driver/console-program.ts';
-import {typeLine} from '../robot/driver/open-demo.ts';
+import {readDialog, typeLine} from '../robot/driver/open-demo.ts';
 import type {Robot, Target} from '../robot/driver/robot.ts';
 
 /** One way in which people run an action: with the console's keys, or as a command. */
@@ -209,6 +209,7 @@ function wordsOf(kind: ActionKind, {node = '', value = '', since, options = []}:
 async function answer(robot: Robot): Promise<void> {
   const question = /Type (\S+) and press enter to start it: +(\S+)?/;
   const typed = (screen: string) => question.exec(screen)?.[2];
+  await readDialog(robot, 30_000);
   await robot.waitFor(question, 30_000);
   const [, wanted = ''] = question.exec(robot.screen()) ?? [];
   const first = wanted.slice(0, 1);

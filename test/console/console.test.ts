@@ -138,7 +138,7 @@ describe('a switchover by key', () => {
     const cluster = consoleOnSnapshots({environment: 'production'});
     cluster.press('S', 'y', 'enter');
     expect(cluster.executed).toEqual([]);
-    cluster.press('backspace', ...'pg_node1', 'enter');
+    cluster.press('S', ...'pg_node1', 'enter');
     await cluster.executes(1);
     expect(cluster.executed).toEqual([command]);
   });
@@ -181,6 +181,13 @@ describe('a switchover by key', () => {
     cluster.press('S', 'n');
     expect(cluster.screen()).toBe('cluster');
     expect(cluster.executed).toEqual([]);
+  });
+
+  it.each([[['x']], [[]], [[...'pg_node']], [[...'pg_node11']]])('is cancelled by %j and enter', typed => {
+    const cluster = consoleOnSnapshots({environment: 'production'});
+    cluster.press('S', ...typed, 'enter');
+    expect([cluster.screen(), cluster.executed]).toEqual(['cluster', []]);
+    expect(cluster.state().notice?.text).toBe('Switchover was not confirmed; nothing was started');
   });
 
   it('is not cancelled by an n that belongs to a name typed too early', () => {

@@ -44,6 +44,8 @@ test('maintenance of the primary says that it is a failover, and is over when an
   const robot = openDemo();
   await robot.waitFor(isHealthy, deadline);
   robot.press('M');
+  await robot.waitFor('becomes the primary first');
+  robot.press('tab');
   await robot.waitFor('start_maintenance(1)');
   await confirm(robot, 'y');
   await robot.waitFor(/pg_node1 is in maintenance; pg_node[23] is the primary on the monitor/, deadline);

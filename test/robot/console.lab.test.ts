@@ -25,7 +25,8 @@ test('the table, a switchover from the keyboard, and the promotion in the log of
 
   robot.press('S');
   await robot.waitFor('Type y and press enter to start it');
-  expect(robot.screen()).toContain('docker exec -e PGUSER= pg_monitor psql -XAtq -d pg_auto_failover');
+  robot.press('tab');
+  await robot.waitFor('docker exec -e PGUSER= pg_monitor psql -XAtq');
   await confirm(robot, 'y');
   await robot.waitFor(/^ Switchover +running/m);
   await robot.waitFor(/^ Switchover +✔ done after/m, patience);

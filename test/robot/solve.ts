@@ -1,4 +1,4 @@
-import {typeLine} from './driver/open-demo.ts';
+import {readDialog, typeLine} from './driver/open-demo.ts';
 import type {Robot} from './driver/robot.ts';
 import {nextMove} from './next-move.ts';
 
@@ -85,6 +85,7 @@ async function confirmed(robot: Robot, {remedy}: ShownFinding, start: () => Prom
   await seconds(robot, 1);
   // No dialog opened, because the action is no longer needed.
   if (/^ +NODE |Your score/m.test(robot.screen())) return;
+  await readDialog(robot);
   await robot.waitFor(/anything else cancels|Refused: /);
   const words = asked.exec(robot.screen())?.[1];
   if (words !== undefined) {

@@ -4,6 +4,7 @@ import {expect, test} from 'vitest';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {isHealthy} from './driver/cluster-table.ts';
 import {consoleEnvironment, consoleProgram, openConsole, temporaryFolder} from './driver/console-program.ts';
+import {readDialog} from './driver/open-demo.ts';
 import {openRobot} from './driver/robot.ts';
 import {createAndConnect, createCluster, startBootstrap} from './whole-way.ts';
 
@@ -45,6 +46,7 @@ test('a bootstrap whose console is killed resumes in another one; G reaches the 
   const second = openConsole({configuration, home: temporaryFolder()});
   await second.waitFor(/pg_node2 .*ctr missing/);
   second.press('B');
+  await readDialog(second);
   await second.waitFor('and press enter to start it:');
   second.press('tab');
   await second.waitFor('Bootstrap: checks, files and commands');

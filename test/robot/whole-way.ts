@@ -1,3 +1,4 @@
+import {readDialog} from './driver/open-demo.ts';
 import type {Robot} from './driver/robot.ts';
 
 /** What the console shows to somebody whose application wants to connect. */
@@ -24,6 +25,7 @@ export async function createCluster(robot: Robot): Promise<void> {
 /** Presses B, and types the confirmation that the plan asks for. */
 export async function startBootstrap(robot: Robot): Promise<void> {
   robot.press('B');
+  await readDialog(robot);
   await robot.waitFor('and press enter to start it:');
   // The dialog ignores input that is typed before it could be read.
   await robot.waitUntilGone('(read it first)');

@@ -83,11 +83,15 @@ const prompt: PromptState = {
 
 const bootstrapPlan: BootstrapState = {
   ...{phase: 'plan', typed: '', armed: true, refusal: undefined, details: []},
-  matrix: {
-    full: ['vm1  vm2  vm3', ...Array.from({length: 14}, (_, index) => `✔    ✔    ✔    check ${index + 1}`)],
-    short: ['vm1  vm2  vm3', '!    ✔    ✔    enough memory', '✔    ✔    ✔    13 other checks passed'],
-  },
-  wrong: ['! vm1: 1.9 GB of memory, 2 GB are recommended', '   continue if the databases are small'],
+  doubts: [
+    {
+      result: 'warn',
+      sentence: 'vm1: 1.9 GB of memory, 2 GB are recommended',
+      remedy: 'continue if the databases are small',
+    },
+  ],
+  passed: '13 checks passed',
+  work: '9 files and 14 commands on vm1, vm2, vm3',
   sentences: [
     'Write the Compose files and the start script on vm1, vm2 and vm3',
     'Create the monitor on vm3, then pg_node1, which becomes the primary',
@@ -214,6 +218,7 @@ const frames: ReadonlyArray<readonly [name: string, state: ConsoleState, size: F
   ['action-confirm', on(calm, {name: 'action'}, {action: opened(seenWithEvents, {typed: 'pg_no'})}), small],
   ['action-confirm', on(calm, {name: 'action'}, {action: opened(seenWithEvents)}), medium],
   ['action-confirm', on(calm, {name: 'action'}, {action: opened(seenWithEvents)}), {columns: 60, rows: 16}],
+  ['action-details', on(calm, {name: 'action', hasDetails: true}, {action: opened(seenWithEvents)}), small],
   ['action-just-opened', on(calm, {name: 'action'}, {action: opened(seenWithEvents, {armed: false})}), small],
   ['action-too-small', on(calm, {name: 'action'}, {action: opened(seenWithEvents)}), {columns: 58, rows: 14}],
   [

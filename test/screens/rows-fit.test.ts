@@ -8,7 +8,8 @@ import type {ClusterEvent} from '../../source/cluster/snapshot.ts';
 import {nothingPast} from '../../source/console/incident/past-state.ts';
 import type {Screen} from '../../source/console/screen.ts';
 import type {ConsoleState} from '../../source/console/store.ts';
-import {actionFits} from '../../source/screens/action/action-screen.tsx';
+import {actionProposal} from '../../source/screens/action/confirmation-layout.ts';
+import {mayConfirm} from '../../source/screens/action/proposal.ts';
 import {screenRoom} from '../../source/screens/app.tsx';
 import {displayWidth} from '../../source/terminal/width.ts';
 import {at, snapshot} from '../snapshots/snapshot.ts';
@@ -272,24 +273,22 @@ it('an unknown number is a question mark, never a zero', () => {
   expect(row?.replace('pg_node2', '').replaceAll(/10\.0\.0\.\d+:\d+|vm2|24 h/g, '')).not.toMatch(/\d/);
 });
 
-it('an action can be confirmed only in a window that shows all of its dialog', () => {
+it('an action can be confirmed only when its last effect and its last doubt have been in view', () => {
   fc.assert(
     fc.property(
       sizes,
-      fc.array(
-        text.filter(words => words.trim() !== ''),
-        {minLength: 1, maxLength: 6},
-      ),
+      fc.integer({min: 1, max: 30}),
+      fc.nat(40),
       fc.constantFrom({}, {assessment: twoWritable}, {notice: {text: 'a notice', tone: 'info', at} as const}),
-      (size, argv, more) => {
+      (size, count, scroll, more) => {
         const run = opened(seenWithEvents);
-        const step = {host: 'vm3', argv: ['docker', 'exec', ...argv.map(word => word.replaceAll(/[^\w]/g, 'x'))]};
-        const shown = {...run, plan: {...run.plan, steps: [step]}};
-        const state = consoleState(seenWithEvents, healthy, {screens: [{name: 'action'}], action: shown, ...more});
-        const frame = frameText(state, size);
-        const together = frame.replaceAll(/[\s|]+/g, '');
-        if (actionFits(shown, screenRoom(state, size))) {
-          expect(together).toContain(step.argv.join(''));
+        const meaning = Array.from({length: count}, (_, index) => `effect ${index}`);
+        const shown = {...run, plan: {...run.plan, meaning}};
+        const screens = [{name: 'action', scroll} as const];
+        const state = consoleState(seenWithEvents, healthy, {screens, action: shown, ...more});
+        const together = frameText(state, size).replaceAll(/[\s|]+/g, '');
+        if (mayConfirm(actionProposal(shown, size.columns), screenRoom(state, size), scroll)) {
+          expect(together).toContain(':promotepg_node2');
           expect(together).toContain('Typepg_node1andpressenter');
         } else {
           expect(together).not.toContain('pressentertostart');

@@ -27,10 +27,10 @@ test('a screen reader gets no clock and no chart, which would speak every second
   expect(spoken({lagHistory: lagHistory('pg_node2')})).not.toMatch(/03:12:47|▁/);
 });
 
-test('a screen reader gets the command, the checks and the question of an action', () => {
+test('a screen reader gets the effect, the checks and the question of an action', () => {
   const text = spoken({screens: [{name: 'cluster'}, {name: 'action'}], action: opened(seenWithEvents)});
   expect(text).toMatch(
-    /perform_failover[\s\S]*listitem: warning: [\s\S]*listitem: passed: [\s\S]*textbox: Type pg_node1 and press enter/,
+    /stops accepting writes[\s\S]*listitem: warning: [\s\S]*listitem: passed: [\s\S]*textbox: Type pg_node1 and press enter/,
   );
 });
 

@@ -1,8 +1,9 @@
 import type {Check} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
+import {passedLine} from '../../actions/run/proof-lines.ts';
 import {shownCommand} from '../../ssh/quote.ts';
-import {fewNames} from '../../text/words.ts';
-import {type HostCheck, passed} from '../checks/host-check.ts';
+import {counted, fewNames} from '../../text/words.ts';
+import type {HostCheck} from '../checks/host-check.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {inOrder, laterSentences, planSentences} from './plan-sentences.ts';
 import {type BootstrapStep, titleOf} from './step.ts';
@@ -35,27 +36,44 @@ export function checkMatrix(checks: readonly HostCheck[], hosts: readonly string
   ];
 }
 
-/** The table of checks and hosts, in which the checks that passed on every host share one row. */
-export function shortMatrix(checks: readonly HostCheck[], hosts: readonly string[]): readonly string[] {
+/** The line that stands for the checks that passed on every host; undefined when there are none. */
+export function passedOnHosts(checks: readonly HostCheck[]): string | undefined {
   const wrong = titlesOf(checks.filter(({result}) => result !== 'pass'));
-  const others = titlesOf(checks).length - wrong.length;
-  const title = `${others} ${wrong.length === 0 ? '' : 'other '}checks passed`;
-  const rows = [
-    ...checks.filter(check => wrong.includes(check.title)),
-    ...(others === 0 ? [] : hosts.map(host => passed(host, 'others', title, ''))),
-  ];
-  return checkMatrix(rows, hosts);
+  return passedLine(titlesOf(checks).map(title => ({result: wrong.includes(title) ? 'warn' : 'pass'})));
+}
+
+/** The line that stands for the files and commands of a plan; undefined when it has no steps. */
+export function workLine({steps}: BootstrapPlan): string | undefined {
+  if (steps.length === 0) return undefined;
+  const files = steps.filter(({kind}) => kind === 'file' || kind === 'secrets' || kind === 'application').length;
+  const commands = steps.length - files;
+  const parts = [files > 0 && counted(files, 'file'), commands > 0 && counted(commands, 'command')];
+  const hosts = inOrder([...new Set(steps.map(({host}) => host))]);
+  return `${parts.filter(part => part !== false).join(' and ')} on ${fewNames(hosts)}`;
 }
 
 function titlesOf(checks: readonly HostCheck[]): readonly string[] {
   return [...new Set(checks.map(({title}) => title))];
 }
 
-/** Lists the problems that the checks found, each with its remedy. A problem that several hosts share is listed once. */
+/** A warning or a failed check, with the hosts that it concerns. */
+export type Doubt = {result: Check['result']; sentence: string; remedy: string | undefined};
+
+/** The problems that the checks found, the failures first. A problem that several hosts share is listed once. */
+export function doubtsOf(checks: readonly ShownCheck[]): readonly Doubt[] {
+  const doubts = sameFaults(checks).map(({hosts, check}) => ({
+    result: check.result,
+    sentence: `${hosts.length === 0 ? '' : `${fewNames(inOrder(hosts))}: `}${checkSentence(check)}`,
+    remedy: check.remedy,
+  }));
+  return doubts.toSorted((one, other) => Number(other.result === 'fail') - Number(one.result === 'fail'));
+}
+
+/** Lists the problems that the checks found, each with its remedy. */
 export function wrongLines(checks: readonly ShownCheck[]): readonly string[] {
-  return sameFaults(checks).flatMap(({hosts, check}) => [
-    `${marks[check.result]} ${hosts.length === 0 ? '' : `${fewNames(inOrder(hosts))}: `}${checkSentence(check)}`,
-    ...(check.remedy === undefined ? [] : [`  ${check.remedy}`]),
+  return doubtsOf(checks).flatMap(({result, sentence, remedy}) => [
+    `${marks[result]} ${sentence}`,
+    ...(remedy === undefined ? [] : [`  ${remedy}`]),
   ]);
 }
 

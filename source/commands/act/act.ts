@@ -22,10 +22,10 @@ import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
 import {problemLines} from '../io/problem-lines.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
 import {actionDocument} from './action-document.ts';
-import {outcomeLine, planLines} from './action-text.ts';
+import {outcomeLine, shownPlanLines} from './action-text.ts';
 import {type ActRecord, followAction} from './follow-action.ts';
 
-type ActOptions = {dryRun: boolean; yes: boolean; force: boolean; json: boolean; readOnly: boolean};
+type ActOptions = {dryRun: boolean; details?: boolean; yes: boolean; force: boolean; json: boolean; readOnly: boolean};
 
 type Asked = {kind: ActionKind; request: Request};
 
@@ -82,7 +82,7 @@ export async function act(
     const action = asked.kind.of(target.value);
     const identity = action.identity(first);
     const opened = openAction(action, first, options.force);
-    say(planLines(opened, first, options.dryRun));
+    say(shownPlanLines(opened, first, options.details === true || options.dryRun || options.json));
     const available = action.available(first);
     const refusal = available.available
       ? refusalReason(opened)

@@ -2,43 +2,71 @@ import type {Check, Situation} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import type {ActionOutcome, ActionRun, StepRun} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
+import {commandsLine, passedLine} from '../../actions/run/proof-lines.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {exactDuration} from '../../text/duration.ts';
-import {counted} from '../../text/words.ts';
 
-/**
- * The plan and the checks of an action as text. Failed checks come last, next to the prompt. Passed checks are only counted, unless `listsPassed` is
- * set, so that warnings and failures fit in the window.
- */
-export function planLines(
-  {action, plan, checks, forced}: ActionRun,
-  {snapshot}: Situation,
-  listsPassed = true,
-): readonly string[] {
-  const {name, formation, environment} = snapshot.cluster;
-  const {change} = plan;
-  const titles = {pass: 'ok  ', warn: 'warn', fail: 'FAIL'};
-  const order: readonly Check['result'][] = ['pass', 'warn', 'fail'];
-  const sorted = order.flatMap(result => checks.filter(check => check.result === result));
-  const passed = checks.filter(check => check.result === 'pass').length;
-  const listed = listsPassed ? sorted : sorted.filter(check => check.result !== 'pass');
-  const passable = forced && sorted.some(check => check.result === 'fail');
+const resultWords = {pass: 'ok  ', warn: 'warn', fail: 'FAIL'};
+/** The longest command that is printed without `--details`. With its indentation it fits in 80 columns. */
+const commandColumns = 72;
+
+/** The plan and the checks of an action as text: what will happen, what is in doubt, and a line each for the passed checks and the commands. */
+export function planLines(run: ActionRun, situation: Situation): readonly string[] {
+  const [passed, commands] = [passedLine(run.checks), commandsLine(run.plan.steps, commandColumns)];
   return [
-    `${action.title} in ${name}/${formation}${environment === undefined ? '' : `, ${environment}`}`,
-    ...(change === undefined ? [] : [`  ${change.what}: ${change.from} -> ${change.to}`]),
-    ...plan.meaning.map(line => `  ${line}`),
-    ...plan.steps.flatMap(step => [
+    ...effectLines(run, situation),
+    ...doubtLines(run),
+    ...(passed === undefined ? [] : [`  ok    ${passed}`]),
+    ...(commands === undefined ? [] : [`  run   ${commands}`]),
+  ];
+}
+
+/** The same with every command and every check. Failed checks come last, next to the question. */
+export function detailedPlanLines(run: ActionRun, situation: Situation): readonly string[] {
+  return [
+    ...effectLines(run, situation),
+    ...run.plan.steps.flatMap(step => [
       ...(step.title === undefined ? [] : [`  # ${step.title}`]),
       `  on ${step.host}: ${shownCommand(step.argv)}`,
     ]),
-    ...(listsPassed || passed === 0 ? [] : [`  ok    ${counted(passed, 'check')} passed`]),
-    ...listed.flatMap(check => [
-      `  ${titles[check.result]}  ${checkSentence(check)}`,
-      ...(check.remedy === undefined ? [] : [`        ${check.remedy}`]),
-    ]),
+    ...checkLines(run.checks, 'pass'),
+    ...doubtLines(run),
+  ];
+}
+
+/** The plan of one action, as `--details` asks for it. */
+export function shownPlanLines(run: ActionRun, situation: Situation, hasDetails: boolean): readonly string[] {
+  return hasDetails
+    ? detailedPlanLines(run, situation)
+    : [...planLines(run, situation), '  --details shows every check and command'];
+}
+
+function effectLines({action, plan: {change, meaning}}: ActionRun, {snapshot}: Situation): readonly string[] {
+  const {name, formation, environment} = snapshot.cluster;
+  return [
+    `${action.title} in ${name}/${formation}${environment === undefined ? '' : `, ${environment}`}`,
+    ...(change === undefined ? [] : [`  ${change.what}: ${change.from} -> ${change.to}`]),
+    ...meaning.map(line => `  ${line}`),
+  ];
+}
+
+function doubtLines({checks, forced}: ActionRun): readonly string[] {
+  const passable = forced && checks.some(check => check.result === 'fail');
+  return [
+    ...checkLines(checks, 'warn'),
+    ...checkLines(checks, 'fail'),
     ...(passable ? ['  --force overrides failed checks where that is allowed; this is recorded in the audit log'] : []),
   ];
+}
+
+function checkLines(checks: readonly Check[], result: Check['result']): readonly string[] {
+  return checks
+    .filter(check => check.result === result)
+    .flatMap(check => [
+      `  ${resultWords[result]}  ${checkSentence(check)}`,
+      ...(check.remedy === undefined ? [] : [`        ${check.remedy}`]),
+    ]);
 }
 
 /** If an action waits for longer than this, a progress line says what it waits for. */
@@ -85,11 +113,15 @@ function isStateTable(line: string): boolean {
   return /^\s*(\d\d:\d\d:\d\d|Time) \||^-+\+-|INFO {2}Following table displays/.test(line);
 }
 
+/** A longer command would bury the progress, so its title stands for it. `--details` prints it with the plan. */
+const longestRunning = 240;
+
 function stateWords(step: StepRun, several: boolean): string | undefined {
   const command = `${step.host}: ${shownCommand(step.argv)}`;
   switch (step.state) {
     case 'running':
-      return command;
+      if (command.length <= longestRunning) return command;
+      return `${step.host}: ${step.title ?? shownCommand(step.argv, commandColumns)}`;
     case 'skipped':
       return `already done: ${step.title ?? command}`;
     case 'failed':

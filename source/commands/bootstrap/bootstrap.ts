@@ -15,16 +15,7 @@ import {givenOptions} from '../../bootstrap/files/choices.ts';
 import {type DesiredCluster, desiredCluster, hostsOf} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
 import type {BootstrapPlan} from '../../bootstrap/plan/plan.ts';
-import {inOrder} from '../../bootstrap/plan/plan-sentences.ts';
-import {
-  bootstrapPlanLines,
-  checkMatrix,
-  nothingToDo,
-  refusedLine,
-  shortMatrix,
-  shortPlanLines,
-  wrongLines,
-} from '../../bootstrap/plan/plan-text.ts';
+import {nothingToDo, refusedLine, shortPlanLines, wrongLines} from '../../bootstrap/plan/plan-text.ts';
 import {withoutSecrets} from '../../bootstrap/plan/step.ts';
 import {notServing} from '../../bootstrap/survey/membership.ts';
 import {restoreWork} from '../../cluster/planned-work.ts';
@@ -41,7 +32,6 @@ import {answerMs} from '../../watch/settled.ts';
 import {currentSituation} from '../../watch/situation.ts';
 import {actionStatus} from '../act/act.ts';
 import {actionDocument} from '../act/action-document.ts';
-import {planLines as actionLines} from '../act/action-text.ts';
 import {alsoActs} from '../act/follow-action.ts';
 import {newestKnown} from '../backup/newest-backup.ts';
 import {configurationStatus, unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
@@ -50,6 +40,7 @@ import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
 import {complain} from '../io/endings.ts';
 import {apply} from './bootstrap-apply.ts';
 import {type BootstrapChange, changesOf, makeChanges, openChange, openForgetting, run} from './bootstrap-changes.ts';
+import {bootstrapLines} from './bootstrap-text.ts';
 import {type BootstrapOptions, type BootstrapRecords, restoring, type Work} from './bootstrap-work.ts';
 import {readNewPassword} from './new-password.ts';
 import {teardownCommand} from './teardown.ts';
@@ -141,17 +132,10 @@ export async function bootstrap(
       const forgotten = forgetting === undefined ? {} : {forgetting: actionDocument(forgetting)};
       io.stdout(`${jsonText({...document, ...forgotten, changes: changes.map(actionDocument)}, 2)}\n`);
     } else {
-      const shown = (run: ActionRun) => actionLines(run, currentSituation(configuration, collector)());
-      const first = forgetting === undefined ? [] : [...shown(forgetting), ''];
-      const last = changes.flatMap(each => ['', ...shown(each)]);
-      const hosts = inOrder(hostsOf(cluster));
-      const matrix = (options.details ? checkMatrix : shortMatrix)(checks, hosts);
-      const steps = options.details ? bootstrapPlanLines(plan) : shortPlanLines(plan, hosts);
-      // Only warnings are listed here. Failed checks are printed at the end.
-      const warnings = wrongLines(checks.filter(({result}) => result === 'warn'));
-      const more = options.details || plan.steps.length === 0 ? [] : ['--details shows every check, file and command.'];
-      const lines = [...matrix, ...warnings, '', ...first, ...steps, ...more, ...last];
-      print(`${lines.join('\n')}\n`);
+      const situation = currentSituation(configuration, collector)();
+      print(
+        `${bootstrapLines({cluster, checks, plan, forgetting, changes}, situation, options.details === true).join('\n')}\n`,
+      );
     }
     const allChecks: BootstrapRecord['checks'] = [...checks, ...actions.flatMap(each => each.checks)];
     const what = {options: givenOptions(options), forced: options.force, checks: allChecks, steps: plan.steps};

@@ -11,7 +11,7 @@ import type {Collector} from '../../watch/collector.ts';
 import {currentSituation} from '../../watch/situation.ts';
 import {actionStatus} from '../act/act.ts';
 import {actionDocument} from '../act/action-document.ts';
-import {outcomeLine, planLines} from '../act/action-text.ts';
+import {outcomeLine, shownPlanLines} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
 import {newestKnown} from '../backup/newest-backup.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
@@ -21,6 +21,7 @@ import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
 type TeardownOptions = {
   teardown: string;
   plan: boolean;
+  details?: boolean;
   yes: boolean;
   force: boolean;
   readOnly: boolean;
@@ -72,7 +73,10 @@ export async function teardownCommand(
     say([...leftLines(cluster, remains), `Nothing to do: nothing else is left of ${cluster.name}.`]);
     return isAway ? failed : done;
   }
-  say([...planLines(opened, situation()), ...leftLines(cluster, remains)]);
+  say([
+    ...shownPlanLines(opened, situation(), options.details === true || options.json),
+    ...leftLines(cluster, remains),
+  ]);
   if (options.plan) return done;
   if (options.readOnly) {
     say(['pgaf: read-only: nothing was changed']);

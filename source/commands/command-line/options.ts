@@ -60,11 +60,18 @@ export const count = {
   default: 10,
   range: [value => Number.isInteger(value) && value >= 0, 'a whole number'] satisfies Range,
 };
+const details = toggle('show every check, file and command of the plan');
 const yes = {...toggle('do not ask for confirmation'), shortFlag: 'y'};
 const force = toggle('run even though checks failed, where that is allowed; recorded in the audit log');
 
 /** The options that every action accepts, in addition to its own. */
-export const actionOptions = {dryRun: toggle('show the checks and the plan, and run nothing'), yes, force, json};
+export const actionOptions = {
+  dryRun: toggle('show the checks and the plan, and run nothing'),
+  details,
+  yes,
+  force,
+  json,
+};
 
 export const sessionOptions = {
   tty: {...toggle('give the program a terminal, even if pgaf has none'), shortFlag: 't'},
@@ -85,7 +92,7 @@ export const logOptions = {
 
 export const bootstrapOptions = {
   plan: toggle('show the checks and the plan, and change nothing'),
-  details: toggle('show every check, file and command of the plan'),
+  details,
   resume: toggle('has no effect: a bootstrap always resumes'),
   rolling: toggle('recreate running containers one after the other, where a change needs it'),
   rotatePasswords: toggle('change all passwords; the application then needs its new one'),

@@ -27,7 +27,7 @@ const armMs = 250;
 /** A destructive action cannot be confirmed until its dialog has been open for this long. */
 const destructiveArmMs = 3000;
 
-/** Handles the keys of an action's dialog. An action runs only if its dialog was fully visible and the confirmation was typed, not pasted. */
+/** Handles the keys of an action's dialog. An action runs only if its effects and its doubts were in view, and the confirmation was typed, not pasted. */
 export function actionKeys(context: ConsoleContext): ActionKeys {
   const {store, set, situation, now, collector, environment, notify} = context;
   const showRun = () => context.show({name: 'action'});
@@ -85,7 +85,11 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
   }
 
   function confirm(run: ActionRun): void {
-    if (!mayRun(run) || run.typed !== confirmationOf(run, store.getState().snapshot.cluster)) return;
+    if (run.typed !== confirmationOf(run, store.getState().snapshot.cluster)) {
+      context.back();
+      notify(`${run.action.title} was not confirmed; nothing was started`, 'warning');
+      return;
+    }
     stop = new AbortController();
     leave = new AbortController();
     const adapters: ActionAdapters = {
@@ -112,12 +116,18 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
       context.back();
       return;
     }
-    if (asking) typeConfirmation(run, event);
+    if (key === 'tab' && run.phase === 'confirm') toggleDetails();
+    else if (asking) typeConfirmation(run, event);
     else if (key === 'c' && canStop(run)) stop.abort();
     // `w` stops watching a stuck action. The user may need another action to fix it, and only one is watched at a time.
     else if (key === 'w' && run.phase === 'running') leave.abort();
     else if (key === 'u') takeBack(run);
     else if (key === 'y') copyCommands(run);
+  }
+
+  function toggleDetails(): void {
+    const top = context.screen();
+    if (top.name === 'action') context.replace({...top, hasDetails: top.hasDetails !== true});
   }
 
   /** Whether the key `n` means "no", rather than a letter of the name that confirms the action. */

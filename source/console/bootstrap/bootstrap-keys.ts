@@ -112,7 +112,7 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
     return typed === '' && !expected.startsWith('n') && !(isHasty && expected.includes('n'));
   }
 
-  /** Handles a key of the confirmation. The plan must be fully visible, and pasted text is ignored. */
+  /** Handles a key of the confirmation. The user must have scrolled to the end of the plan, and pasted text is ignored. */
   function type(question: BootstrapQuestion, event: KeyEvent): void {
     if (!question.armed || event.kind === 'paste' || !isShownWhole(question)) {
       isHasty = true;
@@ -120,6 +120,10 @@ export function bootstrapKeys(context: ConsoleContext, connect: () => void): Boo
     }
     if (keyOf(event) !== 'enter') change({...question, typed: typeInto(question.typed, event)});
     else if (question.typed === bootstrapConfirmation(cluster) && opened !== undefined) running = run(opened);
+    else {
+      leave();
+      context.notify('the bootstrap was not confirmed; nothing was started', 'warning');
+    }
   }
 
   async function run(confirmed: OpenedBootstrap): Promise<void> {

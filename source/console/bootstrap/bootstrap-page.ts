@@ -6,11 +6,11 @@ import {inOrder, laterSentences, planSentences} from '../../bootstrap/plan/plan-
 import {
   bootstrapPlanLines,
   checkLines,
-  checkMatrix,
+  doubtsOf,
   nothingToDo,
+  passedOnHosts,
   refusedLine,
-  shortMatrix,
-  wrongLines,
+  workLine,
 } from '../../bootstrap/plan/plan-text.ts';
 import type {HostSurvey} from '../../bootstrap/survey/host/facts.ts';
 import {fewNames} from '../../text/words.ts';
@@ -21,8 +21,9 @@ export function bootstrapPage({cluster, surveys, checks, plan}: Inspection): Boo
   const hosts = inOrder(hostsOf(cluster));
   const refusal = refusalIn(cluster, surveys, checks) ?? (plan.steps.length === 0 ? nothingToDo(plan) : undefined);
   return {
-    matrix: {full: checkMatrix(checks, hosts), short: shortMatrix(checks, hosts)},
-    wrong: wrongLines(checks),
+    doubts: doubtsOf(checks),
+    passed: passedOnHosts(checks),
+    work: workLine(plan),
     sentences: planSentences(plan, hosts),
     later: laterSentences(plan),
     details: [

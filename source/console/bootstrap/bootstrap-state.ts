@@ -1,3 +1,4 @@
+import type {Doubt} from '../../bootstrap/plan/plan-text.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -5,10 +6,11 @@ import type {Collector} from '../../watch/collector.ts';
 
 /** The texts that the user reads before confirming a bootstrap. */
 export type BootstrapPage = {
-  /** The table of checks, with a column for each host. In `short`, the checks that passed on all hosts share one row. */
-  matrix: {full: readonly string[]; short: readonly string[]};
-  /** The warnings and failed checks, each followed by its remedy. */
-  wrong: readonly string[];
+  /** The warnings and failed checks. */
+  doubts: readonly Doubt[];
+  /** The lines that stand for the passed checks, and for the files and commands. */
+  passed: string | undefined;
+  work: string | undefined;
   sentences: readonly string[];
   /** The changes that this bootstrap does not make, each with the command that does. */
   later: readonly string[];

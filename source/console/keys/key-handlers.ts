@@ -4,11 +4,18 @@ import type {ConsoleParts} from '../console-parts.ts';
 import type {PromptLine} from '../prompt/prompt-line.ts';
 import type {Screen} from '../screen.ts';
 import {isTyping} from '../store.ts';
-import type {Binding} from './binding.ts';
+import type {Binding, Command} from './binding.ts';
 import {bindingAmong} from './bindings.ts';
 import {asUsual} from './key-map.ts';
 import {keyOf} from './typing.ts';
 import {type KeyHandler, windowKeys} from './window-keys.ts';
+
+const dialogScrolling = new Map<string, Command>([
+  ['down', 'down'],
+  ['up', 'up'],
+  ['pagedown', 'page-down'],
+  ['pageup', 'page-up'],
+]);
 
 /** Returns the console's key dispatcher: the first handler that accepts a key consumes it. `run` executes a key binding. */
 export function pressing(
@@ -33,12 +40,14 @@ export function pressing(
       work();
       return true;
     };
-  /** An open dialog consumes every key except ctrl-l, which redraws the screen. */
+  /** An open dialog consumes every key except ctrl-l, which redraws the screen. Of the keys that move, only those that are no letters scroll it. */
   const dialog =
     (name: 'action' | 'bootstrap', press: (event: KeyEvent) => void): KeyHandler =>
     event => {
       if (!isOn(name) || keyOf(event) === 'ctrl-l') return false;
-      press(event);
+      const scrolling = context.usualBindings.find(({id}) => id === dialogScrolling.get(keyOf(event)));
+      if (scrolling === undefined) press(event);
+      else run(scrolling);
       return true;
     };
 

@@ -29,8 +29,10 @@ export function movement(
         moveLog(by);
         return;
       case 'clusters':
+        return;
       case 'action':
       case 'bootstrap':
+        replace({...top, scroll: Math.max(0, (top.scroll ?? 0) + by)});
         return;
       default: {
         // The events screen counts its scroll position up from the end; other screens count down from the top.

@@ -10,10 +10,10 @@ import {stopwatchText} from '../measures.ts';
 import {PlanConfirmation} from './bootstrap-plan.tsx';
 
 /** The bootstrap screen: first the inspection of the hosts, then the plan with its confirmation, then the progress. */
-export function BootstrapScreen(): ReactNode {
+export function BootstrapScreen({windowRows}: {windowRows: number}): ReactNode {
   const bootstrap = useConsole(state => state.bootstrap);
   if (bootstrap === undefined) return null;
-  if (bootstrap.phase === 'plan') return <PlanConfirmation question={bootstrap} />;
+  if (bootstrap.phase === 'plan') return <PlanConfirmation question={bootstrap} windowRows={windowRows} />;
   if (bootstrap.phase !== 'looking') return <Progress progress={bootstrap} />;
   return (
     <Paragraph left={1} right={1} tone="dim">

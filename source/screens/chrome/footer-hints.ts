@@ -8,7 +8,7 @@ import type {BootstrapState} from '../../console/bootstrap/bootstrap-state.ts';
 import {chosenIndex} from '../../console/incident/chosen-finding.ts';
 import {remedyHere} from '../../console/incident/remedy-here.ts';
 import type {Binding, Command} from '../../console/keys/binding.ts';
-import {type Screen, topScreen} from '../../console/screen.ts';
+import {dialogScreen, type Screen, topScreen} from '../../console/screen.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import {editedFilter, type WindowState} from '../../console/window-state.ts';
 import {remedyOffer} from '../../triage/remedy-action.ts';
@@ -54,7 +54,7 @@ function itemsOf({name}: Screen): string {
 /** The key hints for dialogs and the log's input line, which consume all keys. */
 function dialogHints(state: ConsoleState): readonly KeyHint[] | undefined {
   const {name} = topScreen(state);
-  if (name === 'action') return actionHints(state.action);
+  if (name === 'action') return actionHints(state.action, dialogScreen(state)?.hasDetails === true);
   if (name === 'bootstrap') return bootstrapHints(state.bootstrap);
   if (name !== 'log' || state.logPane?.editingFilter !== true) return undefined;
   return state.logPane.draft === undefined
@@ -62,9 +62,13 @@ function dialogHints(state: ConsoleState): readonly KeyHint[] | undefined {
     : [hint('enter', 'keep the filter'), hint('esc', 'no filter'), hint('ctrl-u', 'empty it')];
 }
 
-function actionHints(action: ActionRun | undefined): readonly KeyHint[] {
+function actionHints(action: ActionRun | undefined, hasDetails: boolean): readonly KeyHint[] {
   if (action === undefined) return [hint('esc', 'back')];
-  if (action.phase === 'confirm') return [hint('esc', 'cancel: nothing was started')];
+  if (action.phase === 'confirm')
+    return [
+      hint('esc', 'cancel: nothing was started'),
+      hint('tab', `${hasDetails ? 'hide' : 'show'} checks and commands`),
+    ];
   const copy = hint('y', 'copy the command');
   if (action.phase === 'running') {
     const stop = canStop(action) ? [hint('c', 'stop before its next step')] : [];
@@ -77,7 +81,7 @@ function actionHints(action: ActionRun | undefined): readonly KeyHint[] {
 function bootstrapHints(bootstrap: BootstrapState | undefined): readonly KeyHint[] {
   switch (bootstrap?.phase) {
     case 'plan':
-      return [hint('esc', 'leave: nothing was started'), hint('tab', 'files and commands')];
+      return [hint('esc', 'leave: nothing was started'), hint('tab', 'show checks, files and commands')];
     case 'running':
       return [hint('esc', 'leave it running'), hint('tab', 'all lines')];
     case 'ended':

@@ -115,6 +115,14 @@ describe('a switchover', () => {
     expect(auditOf(cluster)).toEqual([]);
   });
 
+  test('only --details prints every check and the command before the question', async () => {
+    const cluster = await clusterWithFile(quick);
+    const [short, long] = await Promise.all([pgaf(cluster, 'switchover'), pgaf(cluster, 'switchover', '--details')]);
+    expect(short.stderr).toMatch(/checks passed\n {2}run {3}1 command on vm3\n/);
+    expect(short.stderr).not.toContain('perform_failover');
+    expect(long.stderr).toMatch(/perform_failover[\s\S]*ok {4}primary pg_node1 is stable and reports/);
+  });
+
   test('ctrl-C while it runs: it says that it goes on, and exits with 3', async () => {
     const cluster = await clusterWithFile();
     const child = start(cluster, 'switchover', '--yes', '--json');

@@ -3,7 +3,7 @@ import {maintenanceOn} from '../../../source/actions/maintenance/maintenance.ts'
 import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {type ActionRun, openAction} from '../../../source/actions/run/action-run.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {outcomeLine, planLines, progressLines} from '../../../source/commands/act/action-text.ts';
+import {outcomeLine, progressLines, shownPlanLines} from '../../../source/commands/act/action-text.ts';
 import {at, monitorNode, snapshot, withNodes} from '../../snapshots/snapshot.ts';
 
 function situation(of = snapshot()) {
@@ -14,9 +14,29 @@ const opened = openAction(switchover.of({}), situation());
 const running: ActionRun = {...opened, phase: 'running', startedAt: at};
 
 describe('the words of an action', () => {
-  test('failed checks come last, and say what is wrong', () => {
+  test('the effects and the doubts come first, and the passed checks and the commands are one line each', () => {
+    expect(shownPlanLines(opened, situation(), false)).toEqual([
+      expect.stringMatching(/^Switchover in orders\/default/),
+      ...opened.plan.meaning.map(line => `  ${line}`),
+      '  warn  pg_node2 or pg_node3 becomes the primary: the one with the newest data',
+      expect.stringContaining('to choose one'),
+      `  ok    ${opened.checks.length - 1} checks passed`,
+      '  run   1 command on vm3',
+      '  --details shows every check and command',
+    ]);
+  });
+
+  test('a script of many lines is named by its title, also while it runs', () => {
+    const step = {host: 'vm1', argv: ['sh', '-c', 'echo a\n'.repeat(50)], title: 'the new password'};
+    const planned = {...opened, plan: {...opened.plan, steps: [step]}};
+    expect(shownPlanLines(planned, situation(), false)).toContain('  run   1 command on vm1');
+    const steps = [{...step, state: 'running' as const, exitCode: null, output: []}];
+    expect(progressLines(() => at)(running, {...running, steps})).toEqual(['   0.0 s  vm1: the new password']);
+  });
+
+  test('with the details, failed checks come last, and say what is wrong', () => {
     const silent = situation(withNodes([monitorNode(1), monitorNode(2), monitorNode(3, {reportAgeSeconds: 30})]));
-    const lines = planLines(openAction(switchover.of({}), silent), silent);
+    const lines = shownPlanLines(openAction(switchover.of({}), silent), silent, true);
     expect(lines).toContainEqual(
       expect.stringMatching(/^ {2}on vm3: docker exec -e PGUSER= pg_monitor psql .*perform_failover\('default', 0\)"$/),
     );

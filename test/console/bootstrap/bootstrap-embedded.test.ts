@@ -33,8 +33,7 @@ test('B creates a cluster on three bare machines, and goes on while its screen i
     sentences: expect.arrayContaining(['Start pg_node2 on vm2, pg_node3 on vm3, which join as standbys.']),
   });
   press('B');
-  press('enter');
-  expect(state().bootstrap).toMatchObject({phase: 'plan'});
+  expect(state().bootstrap).toMatchObject({phase: 'plan', typed: 'B'});
   press('backspace');
   press('y');
   press('enter');

@@ -4,8 +4,9 @@ import type {BootstrapFollower, BootstrapPage} from '../../../source/console/boo
 import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 
 const page: BootstrapPage = {
-  matrix: {full: ['vm1', '✔     the host answers over SSH'], short: ['vm1', '✔     1 checks passed']},
-  ...{wrong: [], sentences: ['Start the monitor.'], later: [], details: ['all of it'], refusal: undefined},
+  passed: '1 check passed',
+  work: '1 command on vm1',
+  ...{doubts: [], sentences: ['Start the monitor.'], later: [], details: ['all of it'], refusal: undefined},
 };
 
 /** This timeout only ends a test that hangs. */
@@ -33,15 +34,18 @@ async function planned(more: Partial<BootstrapPage> = {}, options: Parameters<ty
 }
 
 test('in production the name of the cluster has to be typed, and a paste does not count', async () => {
-  const {press, paste, phase, runs} = await planned({}, {environment: 'production'});
-  press('y', 'enter');
-  expect(phase()).toBe('plan');
-  press('backspace');
+  const {press, paste, phase, runs, state} = await planned({}, {environment: 'production'});
   paste('orders');
-  press('enter');
-  expect(phase()).toBe('plan');
+  expect(state().bootstrap).toMatchObject({phase: 'plan', typed: ''});
   press(...'orders', 'enter');
   expect([phase(), runs.length]).toEqual(['running', 1]);
+});
+
+test.each([[['y']], [[]], [[...'order']]])('in production %j and enter cancel the plan', async typed => {
+  const {press, phase, runs, screen, state} = await planned({}, {environment: 'production'});
+  press(...typed, 'enter');
+  expect([screen(), phase(), runs]).toEqual(['cluster', undefined, []]);
+  expect(state().notice?.text).toBe('the bootstrap was not confirmed; nothing was started');
 });
 
 test.each([

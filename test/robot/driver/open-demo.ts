@@ -32,8 +32,21 @@ export async function typeLine(robot: Robot, line: string): Promise<void> {
   await robot.waitUntilGone(/enter run +tab complete/);
 }
 
+/** Waits for the dialog of an action or a bootstrap, and scrolls until it shows its input field or its refusal. */
+export async function readDialog(robot: Robot, deadlineMs?: number): Promise<void> {
+  const unread = 'to read the rest before you confirm';
+  const below = (screen: string) => /(\d+) rows? below/.exec(screen)?.[1];
+  await robot.waitFor(new RegExp(`${unread}|and press enter to start it|Refused: `), deadlineMs);
+  while (robot.screen().includes(unread)) {
+    const before = below(robot.screen());
+    robot.press('down');
+    await robot.waitFor(screen => below(screen) !== before || !screen.includes(unread));
+  }
+}
+
 /** Answers the dialog of an action with what it asks for, once it has been read. */
 export async function confirm(robot: Robot, words: string): Promise<void> {
+  await readDialog(robot);
   await robot.waitFor(`Type ${words} and press enter`);
   // The dialog ignores input that is typed before it could be read.
   await robot.waitFor('(anything else cancels)');

@@ -1,44 +1,41 @@
-import fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {BootstrapQuestion, BootstrapState} from '../../../source/console/bootstrap/bootstrap-state.ts';
-import {screenRoom} from '../../../source/screens/app.tsx';
-import {bootstrapFits} from '../../../source/screens/bootstrap/bootstrap-plan.tsx';
 import {BootstrapScreen} from '../../../source/screens/bootstrap/bootstrap-screen.tsx';
 import {consoleOnSnapshots} from '../../console/console-on-snapshots.ts';
 import {at} from '../../snapshots/snapshot.ts';
 import {healthy} from '../fixtures/assessments.ts';
-import {frameLines} from '../fixtures/frame-text.tsx';
 import {show, showRunning} from '../fixtures/show.tsx';
 import {seenWithEvents} from '../fixtures/snapshots.ts';
 import {consoleState} from '../fixtures/states.ts';
 
 const plan: BootstrapQuestion = {
   ...{phase: 'plan', typed: '', armed: true, refusal: undefined, details: [], later: []},
-  matrix: {full: Array.from({length: 9}, (_, index) => `✔ check ${index}`), short: ['✔ 9 checks passed']},
-  wrong: ['! vm1: 1.9 GB of memory, 2 GB are recommended'],
+  doubts: [{result: 'warn', sentence: 'vm1: 1.9 GB of memory, 2 GB are recommended', remedy: undefined}],
+  passed: '9 checks passed',
+  work: '2 commands on vm1, vm3',
   sentences: ['Create the monitor on vm3, then pg_node1, which becomes the primary', 'Create the database orders'],
 };
 const on = (bootstrap: BootstrapState) =>
   consoleState(seenWithEvents, healthy, {screens: [{name: 'cluster'}, {name: 'bootstrap'}], bootstrap});
 
-test('a plan can be confirmed exactly in the windows that show all of it', () => {
-  const sizes = fc.record({columns: fc.integer({min: 50, max: 90}), rows: fc.integer({min: 8, max: 22})});
-  fc.assert(
-    fc.property(sizes, size => {
-      const text = frameLines(on(plan), size).join(' ').replaceAll(/ +/g, ' ');
-      if (!bootstrapFits(plan, screenRoom(on(plan), size))) expect(text).not.toContain('press enter');
-      else for (const part of [...plan.wrong, ...plan.sentences, 'press enter']) expect(text).toContain(part);
-    }),
-    {numRuns: 40},
-  );
+test('a long plan keeps a row for each step, scrolls, and can be confirmed after its warning', async () => {
+  const {running, press} = consoleOnSnapshots();
+  const sentences = Array.from({length: 20}, (_, index) => `Do step ${index + 1}.`);
+  running.store.setState({screens: on(plan).screens, bootstrap: {...plan, sentences}});
+  const window = showRunning(running);
+  await window.shows(/^ {2}1\. Do step 1\.\n {2}2\. Do step 2\.$[\s\S]*rows below\n Press down or pgdn/m);
+  expect(window.text()).not.toContain('press enter');
+  press('pagedown', 'pagedown');
+  await window.shows(/20\. Do step 20\.\s+! vm1: 1\.9 GB.*\s+✔ 9 checks passed\s+\$ 2 commands[\s\S]*press enter/);
+  press('up');
+  await window.shows('1 row below');
 });
 
-test('a plan that is refused keeps the reason in a low window', () => {
-  const {lines} = show(on({...plan, refusal: 'Refused: one check failed.'}), <BootstrapScreen />, {
-    columns: 80,
-    rows: 3,
-  });
-  expect(lines()).toEqual([' ✔ 9 checks passed', ' … tab shows all of it', ' Refused: one check failed.']);
+test('a plan that is refused begins with the reason, also in a low window', () => {
+  const doubts = [{result: 'fail', sentence: 'vm1: no disk space', remedy: undefined} as const];
+  const refused = on({...plan, doubts, refusal: 'Refused: one check failed.'});
+  const {lines} = show(refused, <BootstrapScreen windowRows={9} />, {columns: 80, rows: 5});
+  expect(lines().slice(2)).toEqual([' ✖ vm1: no disk space', ' ↓ 6 rows below', ' Refused: one check failed.']);
 });
 
 test('what is typed shows, then the nodes and the newest lines, and esc leaves it running', async () => {

@@ -22,6 +22,8 @@ test('a shows the blocker on top at 80 columns, and K opens its dialog', async (
     ' pg_node1  └ 31 active      3 s Lock:relation         insert into orders …',
   ]);
   press('K');
+  await shows('Termination of session 20');
+  press('tab');
   await shows(/Termination of session 20 on pg_node1[\s\S]*pg_terminate_backend[\s\S]*Type y and press enter/);
 });
 

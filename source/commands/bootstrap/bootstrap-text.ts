@@ -1,0 +1,45 @@
+import type {Situation} from '../../actions/action.ts';
+import type {ActionRun} from '../../actions/run/action-run.ts';
+import type {Inspection} from '../../bootstrap/apply/run.ts';
+import {hostsOf} from '../../bootstrap/files/desired-cluster.ts';
+import {inOrder} from '../../bootstrap/plan/plan-sentences.ts';
+import {
+  bootstrapPlanLines,
+  checkMatrix,
+  passedOnHosts,
+  shortPlanLines,
+  workLine,
+  wrongLines,
+} from '../../bootstrap/plan/plan-text.ts';
+import {detailedPlanLines, planLines} from '../act/action-text.ts';
+
+/** A plan with the actions that run before and after it. */
+type Planned = Pick<Inspection, 'cluster' | 'checks' | 'plan'> & {
+  forgetting: ActionRun | undefined;
+  changes: readonly ActionRun[];
+};
+
+/** What a bootstrap prints before its question: what will happen, the warnings, and then the proof. The caller prints failed checks at the end. */
+export function bootstrapLines(
+  {cluster, checks, plan, forgetting, changes}: Planned,
+  situation: Situation,
+  hasDetails: boolean,
+): readonly string[] {
+  const hosts = inOrder(hostsOf(cluster));
+  const linesOf = (run: ActionRun) => (hasDetails ? detailedPlanLines : planLines)(run, situation);
+  const [before, after] = [forgetting === undefined ? [] : linesOf(forgetting), changes.map(linesOf)];
+  const warnings = wrongLines(checks.filter(({result}) => result === 'warn'));
+  if (hasDetails)
+    return withGaps([[...checkMatrix(checks, hosts), ...warnings], before, bootstrapPlanLines(plan), ...after]);
+  const [passed, work] = [passedOnHosts(checks), workLine(plan)];
+  const proof = [
+    ...(passed === undefined ? [] : [`✔ ${passed} on the hosts`]),
+    ...(work === undefined ? [] : [`$ ${work}`]),
+    '--details shows every check, file and command.',
+  ];
+  return withGaps([before, shortPlanLines(plan, hosts), ...after, [...warnings, ...proof]]);
+}
+
+function withGaps(parts: readonly (readonly string[])[]): readonly string[] {
+  return parts.filter(part => part.length > 0).flatMap((part, index) => (index === 0 ? part : ['', ...part]));
+}
