@@ -1,6 +1,7 @@
 import {resultOf, type Steps} from '../scheduling/steps.ts';
 import {gatherEvidence, type NodeEvidence} from './analysis/evidence.ts';
 import {replicationLag, replicationRow, timelineOf} from './analysis/lag.ts';
+import {assessMachine} from './analysis/machines.ts';
 import {assessRouter} from './analysis/routers.ts';
 import {type GroupSituation, situationsOf} from './analysis/situation.ts';
 import {writeProof} from './analysis/writable.ts';
@@ -48,7 +49,14 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const verdict = plainVerdict(verdictOf(evidence, situations, findings));
   const unexplained = unexplainedFindings(verdict, findings).map(written);
   const routers = evidence.snapshot.hosts.flatMap(host => assessRouter(host, evidence) ?? []);
-  const assessment = {verdict, nodes, ...(routers.length > 0 && {routers}), findings: [...unexplained, ...findings]};
+  const machines = evidence.snapshot.hosts.flatMap(host => assessMachine(host, evidence));
+  const assessment = {
+    verdict,
+    nodes,
+    ...(routers.length > 0 && {routers}),
+    ...(machines.length > 0 && {machines}),
+    findings: [...unexplained, ...findings],
+  };
   return orNothingCreated(snapshot, assessment, now);
 }
 
@@ -103,6 +111,8 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
     candidatePriority: row?.candidatePriority ?? null,
     replicationQuorum: row?.replicationQuorum ?? null,
     reportAgeSeconds: node.reportAge,
+    clients: (node.answersNow ? postgres?.activity?.connections : undefined) ?? null,
+    work: (node.answersNow ? postgres?.work?.rates : undefined) ?? null,
     containerState: node.container?.state ?? null,
     containerStartedAt: node.container?.startedAt ?? null,
     containerRestarts: node.container?.restarts ?? null,

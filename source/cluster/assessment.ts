@@ -2,6 +2,7 @@ import type {FindingCode} from './codes/finding-code.ts';
 import type {Lsn} from './lsn.ts';
 import type {Problem} from './problem.ts';
 import type {RouterAssessment} from './readings/router-reading.ts';
+import type {WorkRates} from './readings/server-readings.ts';
 import type {Move, Remedy} from './remedies/remedy.ts';
 import type {ReplicationState} from './replication-state.ts';
 
@@ -11,8 +12,19 @@ export type Assessment = {
   nodes: readonly NodeAssessment[];
   /** Absent if the configuration has no router. */
   routers?: readonly RouterAssessment[];
+  /** The VMs of which a figure is known now. Absent if there is none. `machineOf` finds the figures of a host. */
+  machines?: readonly MachineAssessment[];
   /** The findings, worst first. */
   findings: readonly Finding[];
+};
+
+/** How much of a VM is in use, from 0 to 100. A figure is null if it is not known now. */
+export type MachineAssessment = {
+  host: string;
+  cpuPercent: number | null;
+  memoryPercent: number | null;
+  /** The fullest disk that holds data or WAL of the host's node or monitor. */
+  diskPercent: number | null;
 };
 
 export type Level = 'healthy' | 'degraded' | 'changing' | 'blocked' | 'down' | 'unknown';
@@ -124,6 +136,10 @@ export type NodeAssessment = {
   candidatePriority: number | null;
   replicationQuorum: boolean | null;
   reportAgeSeconds: number | null;
+  /** The connections of clients, and how many they may have. */
+  clients: {used: number; allowed: number} | null;
+  /** What a primary does in a second. null for a standby, and in a first reading. */
+  work: WorkRates | null;
   containerState: string | null;
   containerStartedAt: number | null;
   containerRestarts: number | null;

@@ -4,8 +4,9 @@ import type {ClusterTime} from './cluster-clock.ts';
 import type {Lsn} from './lsn.ts';
 import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
+import type {MachineReading} from './readings/machine-reading.ts';
 import type {RouterReading} from './readings/router-reading.ts';
-import type {SeldomReading, ServerActivity} from './readings/server-readings.ts';
+import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
 import type {SessionsReading} from './sessions/session.ts';
@@ -95,6 +96,8 @@ export type HostSnapshot = {
   /** The disks below the configured node, and below the monitor, as their containers see them. */
   nodeDisk: Sample<DiskReading> | undefined;
   monitorDisk: Sample<DiskReading> | undefined;
+  /** The CPU and the memory of the whole VM. Absent until pgaf has read them. */
+  machine?: Sample<MachineReading>;
   /** The last errors in PostgreSQL's own log. pgaf reads them only while the server is down, or is a standby that receives no WAL. */
   serverErrors?: Sample<readonly string[]> | undefined;
 };
@@ -278,6 +281,10 @@ export type PostgresReading = {
   waitingForSyncRep: number;
   /** What clients do on the server. Undefined if that was not queried, or if the reading is an older one. */
   activity?: ServerActivity;
+  /** Primary: its counters of transactions. Absent in older recordings. */
+  transactions?: TransactionCounters;
+  /** Primary: its commits and its WAL in a second. work-rates.ts calculates this from consecutive readings. */
+  work?: Work;
   /** For how many seconds commits have waited without any acknowledgement. commit-stall.ts calculates this from consecutive readings. */
   commitsStalledSeconds?: number;
   /** Seconds since each synchronous standby's flush position advanced, by application name. Absent for one that pgaf never saw advance. */

@@ -1,3 +1,4 @@
+import {machineOf} from './analysis/machines.ts';
 import type {Assessed} from './assess.ts';
 import type {Assessment} from './assessment.ts';
 import {formatLsn} from './lsn.ts';
@@ -46,6 +47,7 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
         restarts: container.restarts,
         startedAt: container.startedAt === undefined ? null : isoTime(container.startedAt),
       })),
+      ...machineOf(assessment, host.name),
     })),
     nodes: assessment.nodes.map(node => ({
       name: node.name,
@@ -69,6 +71,11 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
       replicationQuorum: node.replicationQuorum,
       reportAgeSeconds: rounded(node.reportAgeSeconds),
       error: node.error?.message ?? null,
+      connections: node.clients?.used ?? null,
+      maxConnections: node.clients?.allowed ?? null,
+      commitsPerSecond: node.work?.commits ?? null,
+      rollbacksPerSecond: node.work?.rollbacks ?? null,
+      walBytesPerSecond: node.work?.walBytes ?? null,
     })),
     findings: assessment.findings.map(finding => ({
       code: finding.code,

@@ -1,8 +1,10 @@
 import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {withCommitStall} from '../cluster/readings/commit-stall.ts';
+import type {MachineReading} from '../cluster/readings/machine-reading.ts';
 import {withPollInterval} from '../cluster/readings/poll-interval.ts';
 import type {SeldomReading} from '../cluster/readings/server-readings.ts';
 import {withSlotTrends} from '../cluster/readings/slot-trend.ts';
+import {withWork} from '../cluster/readings/work-rates.ts';
 import {failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {killsLine, parseKills} from '../docker/container-checks.ts';
@@ -10,6 +12,7 @@ import {asOwner, type ContainerOwner, configuredData} from '../docker/container-
 import {dockerExec} from '../docker/docker.ts';
 import {parseSpace, type Space, spaceLine} from '../docker/free-space.ts';
 import {keepRunning, type LastExit} from '../docker/keep-running.ts';
+import {machineLine, parseMachine} from '../docker/machine-load.ts';
 import {identityLines, parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
@@ -65,8 +68,8 @@ const answersPerSeldom = 5;
 /** An idle cluster is polled only every few seconds. Its catalog statement runs after every third answer, so that the reading stays current. */
 const roundsPerSeldom = 3;
 
-/** The psql command that prints the free disk space and the number of processes that the kernel has killed. */
-export const askAside = `\\! ${spaceLine}; ${killsLine}`;
+/** The psql command that prints the free disk space, the load of the machine, and the number of processes that the kernel has killed. */
+export const askAside = `\\! ${spaceLine}; ${machineLine}; ${killsLine}`;
 
 /** Callbacks for the facts that the watch learns besides the readings. */
 type Aside = {
@@ -74,6 +77,8 @@ type Aside = {
   identity?(identity: NodeIdentity): void;
   /** Called with the free disk space at each start of psql, and every few seconds. */
   space?(space: Space): void;
+  /** Called with the load of the machine, as often as `space`. */
+  machine?(reading: MachineReading): void;
   /** The kernel has killed another process of the container for lack of memory. */
   killed?(): void;
   /** Called with the catalog reading at each start, and every few seconds. It is not called if the statement fails, so the last sample ages. */
@@ -112,7 +117,7 @@ export function watchPostgres(
   let closed = false;
 
   const deliver = (next: Sample<PostgresReading>) => {
-    sample = withSlotTrends(sample, withPollInterval(sample, withCommitStall(sample, next)));
+    sample = withSlotTrends(sample, withPollInterval(sample, withCommitStall(sample, withWork(sample, next))));
     firstSample.resolve();
     if ('error' in next) for (const answer of questions.splice(0)) answer({ok: false, problem: next.error});
     if (!closed) listener(sample);
@@ -158,6 +163,8 @@ export function watchPostgres(
     if (identity !== undefined && !closed) aside.identity?.(identity);
     const space = parseSpace(line);
     if (space !== undefined && !closed) aside.space?.(space);
+    const machine = parseMachine(line);
+    if (machine !== undefined && !closed) aside.machine?.(machine);
     const count = parseKills(line) ?? kills;
     if (count > kills && !closed) aside.killed?.();
     kills = count;
@@ -252,14 +259,15 @@ export function watchPostgres(
 }
 
 /**
- * Prints the node's identity and its free disk space, and then starts psql with the script's arguments. Run as another user than the owner of PGDATA,
- * the script only prints the owner.
+ * Prints the node's identity, its free disk space and the load of its machine, and then starts psql with the script's arguments. Run as another user
+ * than the owner of PGDATA, the script only prints the owner.
  */
 export const psqlScript = `
 ${asOwnerOnly}
 export data
 ${identityLines}
 ${spaceLine}
+${machineLine}
 ${findServingServer}
 exec psql "$@"`.trim();
 

@@ -62,6 +62,9 @@ select '${answerMark} ' || $1 || ' ' || json_build_object(
       'type', s.slot_type, 'plugin', s.plugin, 'database', s.database, 'wal_status', s.wal_status,
       'retained', pg_wal_lsn_diff(coalesce(r.current_lsn, pg_last_wal_receive_lsn()), s.restart_lsn)) order by s.slot_name), '[]'::json)
     from pg_replication_slots s),
+  'transactions', case when not r.in_recovery then (select json_build_object(
+      'ended', pg_snapshot_xmax(pg_current_snapshot())::text::bigint,
+      'commits', sum(pg_stat_get_db_xact_commit(oid)), 'rollbacks', sum(pg_stat_get_db_xact_rollback(oid))) from pg_database) end,
   'server_time', extract(epoch from clock_timestamp()) * 1000,
   'started_at', extract(epoch from pg_postmaster_start_time()) * 1000)::text
 from (select pg_is_in_recovery() as in_recovery,

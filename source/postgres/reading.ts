@@ -17,6 +17,8 @@ function parseReading(row: JsonObject): PostgresReading {
   const receiver = record(row.receiver);
   const receiverSilentSeconds = number(receiver.silent);
   const replication = Array.isArray(row.replication) ? row.replication : [];
+  const counters = record(row.transactions);
+  const [ended, commits = 0, rollbacks = 0] = [counters.ended, counters.commits, counters.rollbacks].map(number);
   const slots = Array.isArray(row.slots) ? row.slots : [];
   return {
     inRecovery: row.in_recovery === true,
@@ -37,6 +39,7 @@ function parseReading(row: JsonObject): PostgresReading {
     slots: slots.map(slot => parseSlot(record(slot))),
     waitingForSyncRep: number(row.waiting_for_sync_rep) ?? 0,
     activity: parseActivity(row),
+    ...(ended === undefined ? {} : {transactions: {ended, commits, rollbacks}}),
     serverTime: number(row.server_time) ?? Number.NaN,
     startedAt: number(row.started_at) ?? Number.NaN,
   };

@@ -185,6 +185,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       monitor?.refresh();
     },
     readSetup: () => Promise.all(hosts.map(host => host.readSetup())),
+    readMachines: () => Promise.all(hosts.map(host => host.readMachine())),
     sessions: {
       want(wanted) {
         for (const host of hosts) host.sessions.want(wanted);

@@ -30,6 +30,8 @@ export type Collector = {
   refresh(): void;
   /** Resolves when the setup of every container has been read again, or has failed. A replayed recording does not have this method. */
   readSetup?(): Promise<unknown>;
+  /** Measures the load of every VM, which takes half a second. Only a collector with `once` needs this call. */
+  readMachines?(): Promise<unknown>;
   /** Access to the sessions of the servers. Absent in a replayed recording. */
   sessions?: {
     /** Chooses which sessions the snapshot contains from now on. */

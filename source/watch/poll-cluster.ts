@@ -173,6 +173,7 @@ export async function readClusterOnce(
   environment: Omit<PollEnvironment, 'resolving'>,
   deadlineMs: number,
   signal: AbortSignal,
+  measuresMachines = false,
 ): Promise<{snapshot: Snapshot; at: number}> {
   const collector = collect(cluster, {...environment, readOnly: cluster.readOnly, once: true});
   const end = () => void collector.close();
@@ -182,6 +183,7 @@ export async function readClusterOnce(
     const giveUpAt = performance.now() + deadlineMs;
     await collector.settled(deadlineMs);
     await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
+    if (measuresMachines && performance.now() < giveUpAt) await collector.readMachines?.();
     return {snapshot: collector.snapshot(), at: environment.now()};
   } finally {
     signal.removeEventListener('abort', end);

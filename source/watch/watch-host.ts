@@ -4,6 +4,7 @@ import type {HostConfiguration} from '../config/configuration.ts';
 import {type DiskWatch, watchDisk} from '../docker/container-disk.ts';
 import {watchContainers} from '../docker/docker.ts';
 import {identify} from '../docker/identify.ts';
+import {watchMachine} from '../docker/machine-load.ts';
 import {watchRouter} from '../docker/router-status.ts';
 import {searchOwners} from '../docker/search-owners.ts';
 import {watchPostgres} from '../postgres/postgres.ts';
@@ -27,6 +28,8 @@ type WatchedHost = {
   refresh(): void;
   /** Resolves when the setup of the host's containers has been read again. */
   readSetup(): Promise<unknown>;
+  /** Resolves when the load of the VM has been measured, or that has failed. */
+  readMachine(): Promise<void>;
   /** Reads the container's identity again. Call this when the monitor's set of nodes has changed, as the container may be another node now. */
   identifyAgain(): void;
   stop(): void;
@@ -56,6 +59,9 @@ export function watchHost(
   const watches: {refresh(): void; close(): void; readAgain?(): Promise<void>}[] = [];
   const {docker, node, monitor, router} = configuration;
   const sessions = hostSessions(change);
+  const machine = watchMachine(connection, environment, sample => change({machine: sample}));
+  /** Whether the node's psql reports the load of the VM, or is about to. */
+  let hasPsql = node !== undefined && node.unclear === undefined;
   const monitorOptions = () =>
     monitor && {host: connection, docker, container: monitor.container, port: monitor.port, clock: environment};
   const pgdataIn = (container: string) => (container === node?.container ? node.pgdata : undefined);
@@ -154,6 +160,7 @@ export function watchHost(
       wasDown = problemOf(sample)?.kind === 'postgres-down';
       if (isUp && problemOf(sample)?.kind === 'postgres-down') setup?.seeStop();
       isUp = current(sample) !== undefined;
+      hasPsql = isUp;
       const wasSilent = isSilent;
       isSilent = problemOf(sample)?.kind === 'timeout';
       // If psql times out, check Docker too. A hung Docker daemon blocks psql and sends no event.
@@ -169,6 +176,7 @@ export function watchHost(
     const postgres = watchPostgres({...options, schedule: environment.schedule}, onPostgres, {
       identity: onOwnIdentity,
       space: space => nodeDisk?.see(space),
+      machine: machine.see,
       killed: () => nodeDisk?.refresh(),
       seldom: sample => {
         change({seldom: sample});
@@ -180,7 +188,9 @@ export function watchHost(
   };
   // Start the watchers only after the first attempt to connect. With hundreds of hosts, their commands could time out before this host's turn.
   void Promise.all([monitorFirst.forCommands, answered.promise]).then(([isOver]) => {
-    if (!isOver && !closed) watch();
+    if (isOver || closed) return;
+    watch();
+    if (environment.once !== true) machine.poll(() => !hasPsql && current(connection.link()) !== undefined);
   });
   return {
     configuration,
@@ -190,11 +200,13 @@ export function watchHost(
       for (const each of watches) each.refresh();
     },
     readSetup: () => Promise.all(watches.map(each => each.readAgain?.())),
+    readMachine: async () => (current(connection.link()) === undefined ? undefined : machine.read()),
     identifyAgain: () => identifier?.again(),
     stop() {
       closed = true;
       unsubscribe();
       sessions.use({});
+      machine.close();
       routing?.close();
       identifier?.close();
       for (const each of watches) each.close();

@@ -17,11 +17,14 @@ test('the document has the fields that were promised, and no others', () => {
   expect(fields(document.verdict)).toBe('level writable summary primary sinceSeconds toleratesFailures');
   expect(fields(document.monitor)).toBe('reachable host container version error');
   expect(fields(document.settings)).toBe('numberSyncStandbys synchronousStandbyNames');
-  expect(fields(document.hosts[0])).toBe('name address reachable error roundTripMs containers');
+  expect(fields(document.hosts[0])).toBe(
+    'name address reachable error roundTripMs containers cpuPercent memoryPercent diskPercent',
+  );
   expect(fields(document.hosts[0].containers[0])).toBe('name image state restarts startedAt');
   expect(fields(document.nodes[0])).toBe(
     'name id group host address port container reportedState assignedState health writable timeline lsn lagBytes lagSeconds lagSource ' +
-      'syncState candidatePriority replicationQuorum reportAgeSeconds error',
+      'syncState candidatePriority replicationQuorum reportAgeSeconds error connections maxConnections commitsPerSecond ' +
+      'rollbacksPerSecond walBytesPerSecond',
   );
   expect(fields(document.findings[0])).toBe('code severity node title evidence remedy');
 });
@@ -44,6 +47,11 @@ test('a node in order, as a script reads it', () => {
     lagBytes: 0,
     lagSeconds: 0,
     lagSource: 'node',
+    connections: null,
+    maxConnections: null,
+    commitsPerSecond: null,
+    rollbacksPerSecond: null,
+    walBytesPerSecond: null,
     syncState: 'quorum',
     candidatePriority: 50,
     replicationQuorum: true,

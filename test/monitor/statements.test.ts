@@ -47,10 +47,10 @@ const confirmed: Readonly<Record<string, RegExp>> = {
   'bootstrap/plan/server-steps.ts': /^create_formation$/,
 };
 
-/** Views of PostgreSQL that cost nothing to read: they show what the server has in memory. */
+/** Views of PostgreSQL that cost nothing to read: they show what the server has in memory. pg_stat_activity reads pg_database too. */
 const cheapViews = [
   ...['pg_stat_activity', 'pg_stat_replication', 'pg_stat_wal_receiver', 'pg_stat_archiver'],
-  ...['pg_stat_progress_basebackup', 'pg_replication_slots'],
+  ...['pg_stat_progress_basebackup', 'pg_replication_slots', 'pg_database'],
 ];
 
 /** Functions that take no lock, wait for nothing and take the same time on every database. */
@@ -59,6 +59,7 @@ const cheapFunctions = [
   ...['current_setting', 'clock_timestamp', 'pg_backend_pid', 'pg_postmaster_start_time', 'pg_wal_lsn_diff'],
   ...['pg_is_in_recovery', 'pg_is_wal_replay_paused', 'pg_last_xact_replay_timestamp', 'pg_last_wal_receive_lsn'],
   ...['pg_last_wal_replay_lsn', 'pg_current_wal_lsn', 'pg_current_wal_flush_lsn', 'pg_current_wal_insert_lsn'],
+  ...['pg_current_snapshot', 'pg_snapshot_xmax', 'pg_stat_get_db_xact_commit', 'pg_stat_get_db_xact_rollback'],
   ...['pg_walfile_name', 'pg_control_checkpoint', 'pg_control_system'],
 ];
 

@@ -1,4 +1,5 @@
 import type {ClientsReading} from '../application/clients-reading.ts';
+import type {Lsn} from '../lsn.ts';
 
 /** Facts from a node's catalogs that rarely change. pgaf reads them every few seconds. */
 export type SeldomReading = {
@@ -22,4 +23,26 @@ export type ServerActivity = {
   lockWaits?: {count: number; longestSeconds: number; writers?: number};
   /** Present when the last attempt to archive WAL has failed. */
   archiveFailure?: {wal: string; agoSeconds: number; sinceSuccessSeconds: number | undefined};
+};
+
+/**
+ * The counters of a primary. `ended` counts transaction IDs, which only a transaction that writes gets. So it leaves out the queries of pgaf and
+ * pg_autoctl, and it has no delay. The other two are PostgreSQL's statistics: they count every transaction, and are up to 10 s late.
+ */
+export type TransactionCounters = {ended: number; commits: number; rollbacks: number};
+
+/** What a primary does in a second. `commits` counts the transactions that wrote something. */
+export type WorkRates = {commits: number; rollbacks: number; walBytes: number};
+
+/** The counters at a time of the server's clock. */
+export type Counted = TransactionCounters & {time: number; lsn: Lsn};
+
+/** The rates of a primary, and what the next reading needs to calculate its own. */
+export type Work = {
+  /** Absent in a first reading. */
+  rates?: WorkRates;
+  last: Counted;
+  /** The start of the present comparison with the statistics, and the commits for each transaction ID in the last two. */
+  compared: Counted;
+  shares: readonly [number, number];
 };

@@ -33,7 +33,7 @@ export async function statusOfAll(
       const cluster = await resolving.run(() => withHosts('all'));
       const now = Date.now();
       const {snapshot, at} = cluster.ok
-        ? await readClusterOnce(cluster.value, environment, timeout * 1000, io.signal)
+        ? await readClusterOnce(cluster.value, environment, timeout * 1000, io.signal, json)
         : {
             snapshot: snapshotOfMonitor(configuration, {error: cluster.problem, at: now, source: 'configuration'}),
             at: now,

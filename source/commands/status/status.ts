@@ -49,6 +49,8 @@ export async function status(
     const giveUpAt = performance.now() + options.timeout * 1000;
     await collector.settled(options.timeout * 1000);
     await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
+    // Measure the VMs last, so that the other readings do not count as their load.
+    if (options.json && !watches && performance.now() < giveUpAt) await collector.readMachines?.();
     let last = await print();
     while (watches && !io.signal.aborted) {
       await io.sleep(watchMs);

@@ -53,6 +53,9 @@ export const clusterMetrics: readonly ClusterMetric[] = [
     labels: ['host'],
     read: ({snapshot}) => snapshot.hosts.map(({name, link}) => [link && current(link) !== undefined, {host: name}]),
   },
+  ofMachines('pgaf_host_cpu_used_ratio', 'The busy part of all cores of the VM.', 'cpuPercent'),
+  ofMachines('pgaf_host_memory_used_ratio', 'The part of the memory of the VM that is not available.', 'memoryPercent'),
+  ofMachines('pgaf_host_disk_used_ratio', 'The used part of the fullest disk with data or WAL.', 'diskPercent'),
   {
     name: 'pgaf_node_state',
     help: 'The reported and the assigned state of a node on the monitor.',
@@ -84,6 +87,17 @@ export const clusterMetrics: readonly ClusterMetric[] = [
     'The connections that clients may have, without those for superusers.',
     (_, host, now) => fresh(host?.postgres, now)?.activity?.connections?.allowed,
   ),
+  ofNodes(
+    'pgaf_node_commits_per_second',
+    'The commits of transactions that wrote something.',
+    node => node.work?.commits,
+  ),
+  ofNodes(
+    'pgaf_node_rollbacks_per_second',
+    'The transactions that a primary rolls back.',
+    node => node.work?.rollbacks,
+  ),
+  ofNodes('pgaf_node_wal_bytes_per_second', 'The WAL that a primary writes.', node => node.work?.walBytes),
   ofDisks(
     'pgaf_node_disk_free_bytes',
     'The free space for the data, or for the WAL if that has its own disk.',
@@ -120,6 +134,16 @@ function ofNodes(
   return {
     ...{name, help, labels: ['node']},
     read: of => of.assessment.nodes.map(node => [value(node, hostOf(of, node), of.now), {node: node.name}]),
+  };
+}
+
+function ofMachines(name: string, help: string, field: 'cpuPercent' | 'memoryPercent' | 'diskPercent'): ClusterMetric {
+  const ratio = (percent: number | null) => percent && Math.round(percent * 10) / 1000;
+  return {
+    name,
+    help,
+    labels: ['host'],
+    read: ({assessment}) => assessment.machines?.map(each => [ratio(each[field]), {host: each.host}]) ?? [],
   };
 }
 

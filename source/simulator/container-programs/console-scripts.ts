@@ -18,6 +18,7 @@ import {settingsScript} from '../../triage/sources/settings-script.ts';
 import {identityLine, identityOf} from '../model/identity.ts';
 import {autoctlFiles, containerFiles} from '../model/machines/container-files.ts';
 import {checksText, spaceText} from '../model/machines/disk-reading.ts';
+import {machineText} from '../model/machines/machine-load.ts';
 import {dataDirectory, userId} from '../model/machines/places.ts';
 import type {ContainerPlace, ContainerPrograms, SimulatedProcess} from '../model/machines/program.ts';
 import {setupText} from '../model/setup-text.ts';
@@ -62,7 +63,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
     }
     if (script === psqlScript) {
       await sayIdentity();
-      await out(spaceText(place.world, place.host));
+      await out(spaceText(place.world, place.host) + machineText(place.world, place.host));
       return start(['psql', ...parameters.slice(1)]);
     }
     if (script === setupScript) {

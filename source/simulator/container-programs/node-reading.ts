@@ -40,6 +40,7 @@ export function nodeReading(view: PostgresView): Record<string, unknown> {
       wal_status: walStatus ?? null,
       retained: retainedBytes ?? null,
     })),
+    transactions: view.transactions ?? null,
     server_time: view.serverTime,
     started_at: view.startedAt,
   };

@@ -1,5 +1,6 @@
 import {askAside} from '../../postgres/postgres.ts';
 import {spaceText} from '../model/machines/disk-reading.ts';
+import {machineText} from '../model/machines/machine-load.ts';
 import type {ContainerPlace, SimulatedProcess} from '../model/machines/program.ts';
 import {createLineReader} from '../shell/input.ts';
 import {type Output, outputOf} from '../shell/output.ts';
@@ -144,7 +145,8 @@ async function runInput(
       if (isCommand || (isFresh && /^\s*(quit|exit|help)\s*$/.test(line))) {
         if (/^\s*(\\q|quit|exit)\s*;?\s*$/.test(line)) return 0;
         if (/^\s*\\r\s*$/.test(line)) pending = '';
-        if (line === askAside) await session.output.out(spaceText(place.world, place.host));
+        if (line === askAside)
+          await session.output.out(spaceText(place.world, place.host) + machineText(place.world, place.host));
         else await metaCommand(session, line.trim());
         continue;
       }

@@ -1,5 +1,7 @@
+import {machineScript} from '../../docker/machine-load.ts';
 import {playLoginShell} from '../../ssh/channels/login-shell.ts';
 import type {Files} from '../model/machines/files.ts';
+import {machineText} from '../model/machines/machine-load.ts';
 import type {ContainerPlace, ContainerProgram, ContainerPrograms, SimulatedProcess} from '../model/machines/program.ts';
 import {outputOf, print} from '../shell/output.ts';
 import {createShell, type ShellPrompt} from '../shell/shell.ts';
@@ -39,6 +41,7 @@ export function createHost(place: HostPlace): SimulatedHost {
       const run = (inner: SimulatedProcess) => start(inner, programs, where);
       return (
         (await runIdentityScript(process, place, run)) ??
+        (await loadScript(process, place)) ??
         (await bootstrapScript(process, place)) ??
         login(process, where)
       );
@@ -66,6 +69,13 @@ export function createHost(place: HostPlace): SimulatedHost {
       return login({...process, argv, environment}, nowhere);
     },
   };
+}
+
+/** Simulates the script that measures the load of the host. It does not wait between its readings, because the simulated time may stand still. */
+async function loadScript(process: SimulatedProcess, {world, host}: HostPlace): Promise<number | undefined> {
+  if (process.argv[2] !== machineScript) return undefined;
+  await outputOf(process).out(machineText(world, host, 'boot') + machineText(world, host));
+  return 0;
 }
 
 /** Simulates a script of `pgaf bootstrap`. The module for these scripts is loaded only if the script's name is one of theirs. */

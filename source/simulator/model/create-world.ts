@@ -173,6 +173,7 @@ function newHost(
     frozen: {sshd: false, dockerd: false},
     delay: 0,
     clockSkew: 0,
+    busyMs: 0,
     disk: {totalBytes: 100e9, usedBytes: 35e9, growth: 0, at: startAt},
     containers: new Map(),
     volumes: new Map(),

@@ -4,8 +4,10 @@ import type {Problem} from '../../cluster/problem.ts';
 import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
 import {withTrend} from '../../cluster/readings/disk-trend.ts';
 import {logErrorsIn} from '../../cluster/readings/log-errors.ts';
+import {withBusyPart} from '../../cluster/readings/machine-reading.ts';
 import {withPollInterval} from '../../cluster/readings/poll-interval.ts';
 import {withSlotTrends} from '../../cluster/readings/slot-trend.ts';
+import {withWork} from '../../cluster/readings/work-rates.ts';
 import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {
@@ -25,6 +27,7 @@ import {parseSetup} from '../../postgres/setup/parse-setup.ts';
 import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
 import {identityOf} from './identity.ts';
 import {diskReading} from './machines/disk-reading.ts';
+import {machineReading} from './machines/machine-load.ts';
 import {seldomReading} from './postgres/seldom-row.ts';
 import {setupText} from './setup-text.ts';
 import {type ContainerView, type HostView, outside, type World} from './world.ts';
@@ -152,6 +155,11 @@ function sampleHost(
       : {identity: {value: identityOf(world, host.name, node.name), at: now, source: source('files')}}),
     postgres: node === undefined ? undefined : readPostgres(world, host.name, node.name, before?.postgres),
     ...disks(undefined),
+    machine: withBusyPart(before?.machine, {
+      value: machineReading(world, host.name),
+      at: now,
+      source: source('/proc of'),
+    }),
     ...(node && readSessions(world, host.name, node.name, before)),
     ...(node && {nodeSetup: readSetup(world, host.name, node.name, before?.nodeSetup)}),
     ...(monitor && {monitorSetup: readSetup(world, host.name, monitor.name, before?.monitorSetup)}),
@@ -194,7 +202,7 @@ function readPostgres(
   }
   return withSlotTrends(
     before,
-    withPollInterval(before, withCommitStall(before, {value: answer.value, at: now, source})),
+    withPollInterval(before, withCommitStall(before, withWork(before, {value: answer.value, at: now, source}))),
   );
 }
 

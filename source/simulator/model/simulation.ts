@@ -30,6 +30,8 @@ export type Host = {
   frozen: {sshd: boolean; dockerd: boolean};
   delay: number;
   clockSkew: number;
+  /** For how long the application's writes have kept all cores busy since the boot. */
+  busyMs: number;
   disk: {totalBytes: number; usedBytes: number; growth: number; at: number};
   files: Files;
   containers: Map<string, ContainerState>;

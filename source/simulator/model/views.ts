@@ -10,7 +10,7 @@ import type {ContainerView, HostView, KeeperView, World} from './world.ts';
 const version = '2.0';
 
 export function hostView(simulation: Simulation, host: Host): HostView {
-  const {name, address, powered, bootedAt, frozen, delay, clockSkew} = host;
+  const {name, address, powered, bootedAt, frozen, delay, clockSkew, busyMs} = host;
   return {
     name,
     address,
@@ -19,6 +19,7 @@ export function hostView(simulation: Simulation, host: Host): HostView {
     frozen: {...frozen},
     delay,
     clockSkew,
+    busyMs,
     disk: {totalBytes: host.disk.totalBytes, usedBytes: diskUsed(simulation, host)},
   };
 }

@@ -78,6 +78,8 @@ export type HostView = {
   /** The extra round-trip time in milliseconds from the fault `slow`. */
   delay: number;
   clockSkew: number;
+  /** For how long the application's writes have kept all cores busy since the boot. */
+  busyMs: number;
   disk: {totalBytes: number; usedBytes: number};
 };
 

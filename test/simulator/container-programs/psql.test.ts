@@ -49,6 +49,9 @@ describe('the console on it', () => {
     const {port, dataDirectory, replicationSlots, catalog: _, sessions: _sessions, hangs, ...reading} = view.value;
     expect(current(samples.at(-1))).toEqual({
       ...withSilence(reading),
+      ...(!reading.inRecovery && {
+        work: expect.objectContaining({last: expect.objectContaining(reading.transactions ?? {})}),
+      }),
       // Only a slot that nobody reads from can hold back more and more.
       slots: reading.slots.map(slot =>
         slot.active ? slot : {...slot, trend: [{at: expect.any(Number), bytes: slot.retainedBytes}]},

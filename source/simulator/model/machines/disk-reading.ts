@@ -27,7 +27,7 @@ export function diskKilobytes(world: World, host: string) {
 }
 
 /** Each simulated machine has 8 GB of memory, and uses less than half of it. */
-const memory = {totalBytes: 8 * 1024 ** 3, availableBytes: 5 * 1024 ** 3, killed: 0};
+export const memory = {totalBytes: 8 * 1024 ** 3, availableBytes: 5 * 1024 ** 3, killed: 0};
 
 /** The results of the console's container checks, other than the disks. */
 function containerChecks(world: World, host: string, container: string): ContainerChecks {

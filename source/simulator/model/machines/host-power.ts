@@ -25,6 +25,7 @@ export function powerOn(simulation: Simulation, host: Host): void {
     host.booting = undefined;
     host.powered = true;
     host.bootedAt = engine.now();
+    host.busyMs = 0;
     reviewStreams(simulation);
     announce(simulation, host, 'power-on');
     for (const container of host.containers.values()) afterBoot(simulation, container);

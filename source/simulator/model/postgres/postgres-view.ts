@@ -6,7 +6,7 @@ import {routeBetween} from '../machines/network.ts';
 import type {DataNode, Simulation} from '../simulation.ts';
 import type {PostgresView} from '../world.ts';
 import {activityOf, clientSessions} from './clients.ts';
-import {bytesPerTransaction, settle, streamsOf} from './wal.ts';
+import {bytesPerTransaction, settle, streamsOf, transactionsAt} from './wal.ts';
 
 /** The state of a node's PostgreSQL, as psql inside its container would see it. */
 export function postgresView(simulation: Simulation, node: DataNode): PostgresView {
@@ -16,6 +16,8 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
   const primary = !postgres.standby;
   const connected = postgres.stream !== undefined;
   const sessions = clientSessions(postgres, Math.min(8, simulation.transactionsPerSecond), now);
+  // A transaction whose commit waits for a standby has not ended.
+  const commits = Math.round(transactionsAt(postgres.branch, postgres.lsn)) - postgres.waiting;
   const replicationSlots = slotsOf(simulation, node);
   return {
     inRecovery: postgres.standby,
@@ -38,6 +40,7 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
       ...activityOf(sessions),
       baseBackups: node.group.nodes.filter(other => copiesFrom(simulation, other) === node).length,
     },
+    ...(primary && {transactions: {ended: commits, commits, rollbacks: 0}}),
     serverTime: now + host.clockSkew,
     startedAt: postgres.startedAt + host.clockSkew,
     hangs: postgres.hangs,

@@ -10,6 +10,9 @@ const connections = 8;
 /** The bytes per second that a standby can receive, unless a fault slows it down. */
 const unhindered = 200_000_000;
 
+/** For how many milliseconds one transaction keeps all cores busy, on the primary and on a standby. */
+const [writeCostMs, replayCostMs] = [0.5, 0.1];
+
 /** Brings a group's WAL up to the present, assuming that nothing has changed since the last call. Call this before every change. */
 export function settle(simulation: Simulation, group: ReplicationGroup): void {
   const now = simulation.engine.now();
@@ -106,12 +109,18 @@ function settleOpen(simulation: Simulation, node: DataNode, seconds: number): vo
   const lsn = Math.min(desired, allowed);
   if (lsn > postgres.lsn) postgres.lastCommitAt = now;
   for (const standby of standbys) standby.postgres.lsn = Math.min(standby.postgres.lsn, lsn);
+  keepBusy(node, lsn - postgres.lsn, seconds, writeCostMs);
   postgres.lsn = lsn;
   postgres.replayed = lsn;
   const {branch} = postgres;
   const unacknowledged = lsn <= flushed ? 0 : transactionsAt(branch, lsn) - transactionsAt(branch, flushed);
   postgres.waiting = Math.min(connections, Math.round(unacknowledged));
   acknowledge(group, postgres, Math.min(lsn, flushed));
+}
+
+/** Counts the CPU time that some bytes of WAL have cost a node's machine. */
+function keepBusy({host}: DataNode, bytes: number, seconds: number, costMs: number): void {
+  host.busyMs += Math.min(seconds * 900, (bytes / bytesPerTransaction) * costMs);
 }
 
 function acknowledgedPosition(node: DataNode, standbys: readonly DataNode[], desired: number): number {
@@ -148,6 +157,7 @@ function replay(simulation: Simulation, node: DataNode, seconds: number): void {
   const before = postgres.replayed;
   postgres.replayed = Math.min(postgres.lsn, postgres.replayed + limit);
   if (postgres.replayed <= before) return;
+  keepBusy(node, postgres.replayed - before, seconds, replayCostMs);
   // Estimate the age of the last replayed commit from the remaining lag and the write rate.
   const rate = simulation.transactionsPerSecond * bytesPerTransaction;
   const behind =
