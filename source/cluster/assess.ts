@@ -15,6 +15,7 @@ import {typableRemedy} from './remedies/typable-names.ts';
 import {withTypedDocker} from './remedies/typed-docker.ts';
 import {problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
+import {agreeingWith, assessMonitor, conditionOf} from './verdict/condition.ts';
 import {orNothingCreated} from './verdict/nothing-created.ts';
 import {remarkOf} from './verdict/remark.ts';
 import {verdictOf} from './verdict/verdict.ts';
@@ -50,9 +51,10 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const unexplained = unexplainedFindings(verdict, findings).map(written);
   const routers = evidence.snapshot.hosts.flatMap(host => assessRouter(host, evidence) ?? []);
   const machines = evidence.snapshot.hosts.flatMap(host => assessMachine(host, evidence));
-  const assessment = {
+  const assessment: Assessment = {
     verdict,
-    nodes,
+    nodes: agreeingWith(verdict, findings, nodes),
+    monitor: assessMonitor(evidence),
     ...(routers.length > 0 && {routers}),
     ...(machines.length > 0 && {machines}),
     findings: [...unexplained, ...findings],
@@ -99,6 +101,7 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
     assignedState: row?.assignedState ?? null,
     statesCurrent: node.rowCurrent,
     health: node.rowCurrent ? (row?.health ?? 'unknown') : 'unknown',
+    condition: conditionOf(node, situation),
     writable: node.proof.writable,
     ...(remark === undefined ? {} : {remark}),
     timeline: timelineOf(node),

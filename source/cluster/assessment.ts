@@ -10,6 +10,8 @@ import type {ReplicationState} from './replication-state.ts';
 export type Assessment = {
   verdict: Verdict;
   nodes: readonly NodeAssessment[];
+  /** Absent if the configuration has no monitor. */
+  monitor?: MonitorAssessment | undefined;
   /** Absent if the configuration has no router. */
   routers?: readonly RouterAssessment[];
   /** The VMs of which a figure is known now. Absent if there is none. `machineOf` finds the figures of a host. */
@@ -103,6 +105,11 @@ export type Finding = {
 /** A finding as a rule returns it. `assess` turns the remedy into text. */
 export type Found = Omit<Finding, 'remedy' | 'moves'> & {remedy: Remedy};
 
+/** The health of a server in at most eleven characters. `doubtful` means that the server may work, but something about it is wrong or hidden. */
+export type Condition = {level: 'good' | 'doubtful' | 'bad' | 'unknown'; words: string};
+
+export type MonitorAssessment = {host: string; container: string; condition: Condition};
+
 /** One row of the node table. It combines the monitor's row, the host, the container and what the node itself reports. */
 export type NodeAssessment = {
   name: string;
@@ -121,7 +128,9 @@ export type NodeAssessment = {
   assignedState: ReplicationState | null;
   /** True if the reported and assigned states come from a current reading of the monitor. False if they are old or come from the node. */
   statesCurrent: boolean;
+  /** The result of the monitor's last health check. It follows a failure only after some seconds. */
   health: 'good' | 'bad' | 'unknown';
+  condition: Condition;
   writable: boolean | null;
   /** A few words about the node's current role: `being replaced, but may still accept writes`, `will be promoted`, `streaming`. */
   remark?: string;

@@ -35,6 +35,8 @@ export type Snapshot = {
   hasNoReceiver?: true | undefined;
   /** The receivers that the messages of `pgaf serve` on this machine do not reach. */
   failingReceivers?: readonly FailingReceiver[] | undefined;
+  /** The kinds of the configured receivers, and whether a `pgaf serve` on this machine sends to them. Only a console reads this. */
+  alerts?: {receivers: readonly string[]; isServed: boolean} | undefined;
   /** The operator whose pgaf acts on the cluster now, on any machine. Only `pgaf serve` reads it. */
   lockedBy?: string | undefined;
   /** The work of that operator, such as `Cold stop`. Older versions of pgaf do not name it. */
@@ -51,7 +53,7 @@ export type Snapshot = {
 export type FailingReceiver = {name: string; why: string};
 
 /** Who gets the messages about a cluster. */
-export type Alerting = Pick<Snapshot, 'hasNoReceiver' | 'failingReceivers'>;
+export type Alerting = Pick<Snapshot, 'hasNoReceiver' | 'failingReceivers' | 'alerts'>;
 
 /** The error that a connection from the monitor to a node gets. `at` is a time of the local clock. */
 export type Refusal = {nodeId: number; at: number; text: string};

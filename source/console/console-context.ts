@@ -20,8 +20,10 @@ export type ConsoleContext = Navigation &
     kinds: readonly ActionKind[];
     /** The default key bindings. The bindings in the state include the user's custom keys. */
     usualBindings: readonly Binding[];
-    /** The name of the selected node. */
+    /** The name of the selected node; undefined while the monitor is selected. */
     selected(): string | undefined;
+    /** The name of the selected node, or the key of the monitor's row. */
+    selectedServer(): string | undefined;
     /** The current state of the cluster, as actions need it. */
     situation(): Situation;
     /** Reads the sessions of a host's node, and keeps them at least until `use` has returned. */

@@ -10,6 +10,7 @@ import {type Pointing, pointing} from './keys/mouse.ts';
 import {movement} from './keys/movement.ts';
 import {leave} from './keys/quitting.ts';
 import {type LogKeys, logKeys} from './log/log-keys.ts';
+import {type PaneKeys, paneKeys} from './pane/pane-keys.ts';
 import {connectPage} from './prompt/uri-command.ts';
 import {type ContainerSessions, containerSessions} from './sessions/container-sessions.ts';
 
@@ -21,6 +22,7 @@ export type ConsoleParts = {
   logs: LogKeys;
   incident: IncidentKeys;
   activity: SessionsKeys;
+  pane: PaneKeys;
   /** Moves the selection or scrolls the current screen, for the arrow, page, home and end keys. */
   move(by: number): void;
   pointing: Pointing;
@@ -38,6 +40,7 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
   const logs = logKeys(context);
   const incident = incidentKeys(context, actions.start, logs.openAll);
   const activity = sessionsKeys(context, actions.start);
+  const pane = paneKeys(context);
   const move = movement(context, {moveSession: activity.move, moveFinding: incident.findings.move, pane: logs.pane});
   const showConnection = hostPage({
     ...context,
@@ -47,12 +50,17 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
   return {
     ...{actions, logs, incident, activity, showConnection},
     move,
+    pane,
     sessions: containerSessions(context),
     bootstrap: bootstrapKeys(context, () => void showConnection()),
-    pointing: pointing(context, move, key =>
-      context.screen().name === 'sessions'
-        ? activity.select(key)
-        : context.set({selectedNode: key, chosenFinding: undefined}, true),
+    pointing: pointing(
+      context,
+      move,
+      key =>
+        context.screen().name === 'sessions'
+          ? activity.select(key)
+          : context.set({selectedNode: key, chosenFinding: undefined}, true),
+      pane.click,
     ),
     nodeFilter: nodeFilterKeys(context, move),
     lineFilter: lineFilterKeys(context, move),

@@ -41,13 +41,14 @@ export function startConsole(
       bootstrap.setVisibilityCheck(isShownWhole);
     },
     setRowLookup: parts.pointing.setRowLookup,
+    setPane: parts.pane.setDrawn,
     setVisible: context.setVisible,
     ...{notify, showPage, onDraw, onRedraw, resize, scrolled},
     left: left.promise,
     async close() {
       context.stop();
       incident.stop();
-      logs.close();
+      logs.stop();
       const ended = bootstrap.close();
       await context.collector.close();
       await ended;

@@ -5,7 +5,6 @@ import {type ClusterConfiguration, dockerByHost} from '../config/configuration.t
 import type {collect} from '../watch/collect.ts';
 import {followWanted} from './activity/wanted-sessions.ts';
 import type {ConsoleContext} from './console-context.ts';
-import {shownNodes} from './filters/node-filter.ts';
 import {bindingsOf} from './keys/bindings.ts';
 import {withChosenKeys} from './keys/key-map.ts';
 import {navigation} from './keys/navigation.ts';
@@ -13,6 +12,7 @@ import {withOtherClusters} from './overview-bindings.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
 import {askWhileVisible} from './sessions/ssh-questions.ts';
 import {observing} from './state/observing.ts';
+import {monitorCalled, selectedKey} from './state/selection.ts';
 import {type StateUpdates, stateUpdatesOf} from './state/state-changes.ts';
 import {type ConsoleState, createConsoleStore} from './store.ts';
 
@@ -39,15 +39,21 @@ export function openContext(
   const situation = () => situationOf(store.getState(), docker);
   const screens = navigation({store, set, now, closeLog});
   const {observe, stop} = observing({collector, store, set, situation, now});
+  const selectedServer = () => {
+    const top = screens.screen();
+    return top.name === 'node' ? top.node : selectedKey(store.getState());
+  };
+  if (environment.pane !== undefined) store.setState({pane: environment.pane.choice});
   return {
     ...{cluster, environment, collector, store, kinds, usualBindings, situation, docker, now},
     ...drawing,
     ...screens,
     observe,
     readSessions: followWanted(store, collector),
+    selectedServer,
     selected() {
-      const [top, state] = [screens.screen(), store.getState()];
-      return top.name === 'node' ? top.node : (state.selectedNode ?? shownNodes(state)[0]?.name);
+      const key = selectedServer();
+      return monitorCalled(key, store.getState().assessment) === undefined ? key : undefined;
     },
     setVisible(visible) {
       if (asking.setVisible(visible)) collector.retryNow(true);

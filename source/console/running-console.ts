@@ -16,6 +16,8 @@ import type {Navigation} from './keys/navigation.ts';
 import type {LogPane} from './log/log-pane.ts';
 import type {LogPiece} from './log/log-texts.ts';
 import type {SavedLogs} from './log/saved-logs.ts';
+import type {KeptPane} from './pane/kept-pane.ts';
+import type {TabAt} from './pane/pane-choice.ts';
 import type {PromptCommand} from './prompt/prompt.ts';
 import type {TerminalHandover} from './sessions/terminal-handover.ts';
 import type {OpenProbe} from './state/probe-state.ts';
@@ -32,7 +34,9 @@ export type RunningConsole = {
   /** Sets the function with which the screens report whether a dialog is fully visible. Until it is, nothing can be confirmed. */
   setVisibilityCheck(isShownWhole: (shown: ActionRun | BootstrapPage) => boolean): void;
   /** Sets the function with which the mouse handler finds the node in a row of the window. The screens provide that function. */
-  setRowLookup(nodeAt: (row: number) => string | undefined): void;
+  setRowLookup(nodeAt: (row: number, column: number) => string | undefined): void;
+  /** Sets the function that finds a tab of the pane in the window; null while the window has no pane. */
+  setPane(tabAt: TabAt | null): void;
   /** Sets whether the user sees this console, and so can answer SSH prompts. */
   setVisible(visible: boolean): void;
   resize: Navigation['resize'];
@@ -63,6 +67,8 @@ export type ConsoleEnvironment = AdapterClock & {
   kinds?: readonly ActionKind[];
   /** The user's custom keys, already validated. */
   keys?: ChosenKeys;
+  /** The pane that the user had last time. Without it, the console opens the usual pane and remembers nothing. */
+  pane?: KeptPane;
   /** Gives the terminal back to the shell until `fg`. */
   suspend?(): void;
   /** Copies a text to the clipboard of the user's terminal. */

@@ -2,6 +2,7 @@ import type {Finding} from '../cluster/assessment.ts';
 import type {Scope, Server} from '../cluster/sessions/servers.ts';
 import type {View} from '../cluster/sessions/session-rows.ts';
 import type {TypedFilter} from './filters/line-filter.ts';
+import type {PaneTab} from './pane/pane-choice.ts';
 import type {Anchor} from './state/reading-position.ts';
 
 /** The scroll position of a screen, and the item that the user is reading. */
@@ -20,7 +21,8 @@ export type Screen =
   /** The screen of one finding. It keeps the finding as it was when opened, and the time it began by the cluster's clock. */
   | ({name: 'finding'; key: string; finding: Finding; beganAt: number} & Scrolled)
   | {name: 'log'}
-  | ({name: 'action'} & DialogPlace)
+  /** The screen of an action. `tab` is the tab of the pane that the user has opened beside its progress. */
+  | ({name: 'action'; tab?: PaneTab} & DialogPlace)
   | ({name: 'bootstrap'} & DialogPlace)
   /** The events screen. It shows the summarized story, or with `isSingle` the monitor's individual events. */
   | ({name: 'events'; isSingle?: boolean} & Scrolled & Filtered)

@@ -1,5 +1,6 @@
 import {useIsScreenReaderEnabled} from 'ink';
 import type {ReactNode} from 'react';
+import {isWatchingAction} from '../console/pane/pane-state.ts';
 import {type Screen, topScreen} from '../console/screen.ts';
 import {Area, useColumns, useRows} from '../widgets/area.tsx';
 import {ActionScreen} from './action/action-screen.tsx';
@@ -9,6 +10,7 @@ import {Footer} from './chrome/footer.tsx';
 import {Header, headerHeight, TinyWindow} from './chrome/header.tsx';
 import {InputRow, usesInputRow} from './chrome/input-row.tsx';
 import {QuestionDialog} from './chrome/question-dialog.tsx';
+import {leastWithAction} from './cluster/cluster-layout.ts';
 import {ClusterScreen} from './cluster/cluster-screen.tsx';
 import {EventsScreen} from './events/events-screen.tsx';
 import {FindingScreen} from './finding/finding-screen.tsx';
@@ -71,6 +73,8 @@ export function screenRoom(
 }
 
 function Body({screen, windowRows}: {screen: Screen; windowRows: number}): ReactNode {
+  const hasRoom = useRows() >= leastWithAction;
+  const isWatching = useShown(state => !('clusters' in state) && isWatchingAction(state));
   switch (screen.name) {
     case 'clusters':
       return <OverviewScreen />;
@@ -89,7 +93,7 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
     case 'log':
       return <LogScreen />;
     case 'action':
-      return <ActionScreen windowRows={windowRows} />;
+      return isWatching && hasRoom ? <ClusterScreen /> : <ActionScreen windowRows={windowRows} />;
     case 'bootstrap':
       return <BootstrapScreen windowRows={windowRows} />;
     case 'help':

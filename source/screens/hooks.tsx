@@ -3,6 +3,7 @@ import {type StoreApi, useStore} from 'zustand';
 import {useShallow} from 'zustand/react/shallow';
 import {localDay, localTimeOfDay} from '../console/local-time.ts';
 import type {OverviewState} from '../console/overview.ts';
+import type {TabAt} from '../console/pane/pane-choice.ts';
 import type {ConsoleState} from '../console/store.ts';
 import type {WindowState} from '../console/window-state.ts';
 import type {ScrollPosition} from '../widgets/scroll-view.tsx';
@@ -21,6 +22,8 @@ export type Reports = {
   scrolled(place: ScrollPosition): void;
   /** Reports the function that finds the node or cluster in a row of the window; null when no table is shown. */
   setRowLookup(keyAt: KeyAtRow | null): void;
+  /** Reports the function that finds a tab of the pane in the window; null when no pane is shown. */
+  setPane(tabAt: TabAt | null): void;
 };
 
 /** Formats times for display. */
@@ -34,7 +37,7 @@ export type Clock = {
 type Store = Pick<StoreApi<ShownState>, 'getState' | 'getInitialState' | 'subscribe'>;
 
 const StoreContext = createContext<Store | undefined>(undefined);
-const noReports: Reports = {scrolled: () => undefined, setRowLookup: () => undefined};
+const noReports: Reports = {scrolled: () => undefined, setRowLookup: () => undefined, setPane: () => undefined};
 const ReportsContext = createContext(noReports);
 export const ClockContext = createContext<Clock>({timeOfDay: localTimeOfDay, day: localDay});
 
@@ -46,6 +49,11 @@ export function StoreProvider({store, reports = noReports, children}: ProviderPr
       <ReportsContext value={reports}>{children}</ReportsContext>
     </StoreContext>
   );
+}
+
+/** Shows parts of a screen that keys and clicks do not reach. */
+export function WithoutReports({children}: {children: ReactNode}): ReactNode {
+  return <ReportsContext value={noReports}>{children}</ReportsContext>;
 }
 
 /** Selects a value from the shown state, of a console or of the list of clusters. A change of the value or its fields causes a render. */

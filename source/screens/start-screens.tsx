@@ -21,7 +21,7 @@ import {withRememberedMonitor} from './remembered-state.ts';
 type Shared = 'store' | 'resize' | 'scrolled' | 'setRowLookup' | 'onDraw' | 'onRedraw';
 
 /** What the screens show: a console, or the list of clusters. */
-type Subject = Pick<RunningConsole, Shared | 'logPane' | 'setVisibilityCheck'> | Pick<Overview, Shared>;
+type Subject = Pick<RunningConsole, Shared | 'logPane' | 'setVisibilityCheck' | 'setPane'> | Pick<Overview, Shared>;
 
 type Output = Pick<Terminal, 'screen' | 'style' | 'capabilities'>;
 
@@ -48,7 +48,8 @@ export function startScreens(subject: Subject, terminal: Output, remembered?: Sa
     });
   const reports: Reports = {
     scrolled: subject.scrolled,
-    setRowLookup: keyAt => subject.setRowLookup(row => keyAt?.(row)),
+    setRowLookup: keyAt => subject.setRowLookup((row, column) => keyAt?.(row, column)),
+    setPane: tabAt => ('setPane' in subject ? subject.setPane(tabAt) : undefined),
   };
   const appearance = {style: terminal.style, unicode: terminal.capabilities.unicode};
   screen.show(<Root store={shown} {...{reports, appearance}} onResize={subject.resize} />);
@@ -56,6 +57,7 @@ export function startScreens(subject: Subject, terminal: Output, remembered?: Sa
   return {
     stop() {
       for (const stop of stops) stop();
+      reports.setPane(null);
     },
   };
 }

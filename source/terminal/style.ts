@@ -10,8 +10,10 @@ export type Style = {
   readonly danger: Paint;
   /** The style for reduced redundancy, or a change in progress. */
   readonly warning: Paint;
-  /** The style for a healthy verdict, and nothing else. */
+  /** The style for a healthy verdict or server, and nothing else. */
   readonly ok: Paint;
+  /** The style for the primary's role, the open tab and the curves. It says nothing about health. */
+  readonly accent: Paint;
   /** The style for old or unimportant text. */
   readonly dim: Paint;
   /** The style for the primary, the selection and headings. */
@@ -53,6 +55,7 @@ export function createStyle(colours: Colours, attributes = true, isLight: () => 
     danger: colour('31', {16: '31', 256: '38;5;160'}),
     warning: colour('33', {16: '35', 256: '38;5;130'}),
     ok: colour('32', {16: '32', 256: '38;5;28'}),
+    accent: colour('36', {16: '34', 256: '38;5;25'}),
     dim: attribute('2', '22'),
     bold: attribute('1', '22'),
     underline: attribute('4', '24'),

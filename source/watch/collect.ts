@@ -119,10 +119,10 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const {lastBackup} = environment;
   const stopAlerting =
     environment.alerting &&
-    watchAlerting(environment.alerting, ({hasNoReceiver, failingReceivers}) => {
-      const isSame =
-        hasNoReceiver === snapshot.hasNoReceiver && isDeepStrictEqual(failingReceivers, snapshot.failingReceivers);
-      if (!isSame) change({hasNoReceiver, failingReceivers});
+    watchAlerting(environment.alerting, ({hasNoReceiver, failingReceivers, alerts}) => {
+      const before = [snapshot.hasNoReceiver, snapshot.failingReceivers, snapshot.alerts];
+      if (!isDeepStrictEqual([hasNoReceiver, failingReceivers, alerts], before))
+        change({hasNoReceiver, failingReceivers, alerts});
     });
   // Look for a backup early if the hosts are empty. Only a backup distinguishes hosts that have lost the cluster from new hosts.
   const isEmpty = Promise.withResolvers<void>();

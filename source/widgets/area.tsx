@@ -57,9 +57,16 @@ export function Tail({after, children}: {after?: ReactNode; children: ReactNode}
   return (
     <Box flexDirection="column" flexGrow={1} flexBasis={0} justifyContent="flex-end" overflowY="hidden">
       <Stack>{children}</Stack>
-      <Box flexDirection="column" flexGrow={1} flexBasis={0} overflowY="hidden">
-        {after}
-      </Box>
+      <Filling>{after}</Filling>
+    </Box>
+  );
+}
+
+/** Fills the remaining rows, and cuts off the end of its children if they do not fit. */
+export function Filling({children}: {children: ReactNode}): ReactNode {
+  return (
+    <Box flexDirection="column" flexGrow={1} flexBasis={0} overflowY="hidden">
+      {children}
     </Box>
   );
 }

@@ -1,10 +1,10 @@
 import {Box, Text} from 'ink';
 import type {ReactNode} from 'react';
 import {cutAtWord} from '../terminal/paragraph.ts';
-import {paint, type Tones} from '../terminal/style.ts';
+import type {Tones} from '../terminal/style.ts';
 import {safeLine} from '../text/safe-line.ts';
-import {drawable, useAppearance} from './appearance.ts';
 import {Area, useColumns, useRows} from './area.tsx';
+import {useBorder} from './border.tsx';
 import {Label} from './label.tsx';
 
 /** Full-width rows that cover whatever was drawn before them. */
@@ -34,14 +34,9 @@ type DialogProps = {
 
 /** A dialog box that is drawn over the screen, a little above its middle. */
 export function Dialog({title, keys, columns, rows, tone, children}: DialogProps): ReactNode {
-  const appearance = useAppearance();
   const window = {columns: useColumns(), rows: useRows()};
   const [width, height] = [Math.min(columns + 4, window.columns), Math.min(rows + 2, window.rows)];
-  const edge = (mark: string) => paint(drawable(mark, appearance), tone, appearance.style);
-  const border = {
-    ...{topLeft: edge('┌'), top: edge('─'), topRight: edge('┐'), left: edge('│'), right: edge('│')},
-    ...{bottomLeft: edge('└'), bottom: edge('─'), bottomRight: edge('┘')},
-  };
+  const border = useBorder(tone);
   const inEdge = (text: string) => ` ${cutAtWord(safeLine(text), width - 6)} `;
   return (
     <Overlay top={Math.floor((window.rows - height) / 3)} rows={height}>

@@ -6,8 +6,8 @@ import {safeLine} from '../text/safe-line.ts';
 import {useColumns} from './area.tsx';
 import {Line} from './label.tsx';
 
-/** Returns the key of the table item that is drawn in a given row of the window. */
-export type KeyAtRow = (row: number) => string | undefined;
+/** Returns the key of the table item that is drawn in a given cell of the window. */
+export type KeyAtRow = (row: number, column: number) => string | undefined;
 
 type TableProps<Row> = {
   columns: readonly Column<Row>[];
@@ -25,8 +25,9 @@ export function Table<Row>({columns, rows, keyOf, selected, isFocused = true, re
   const room = useColumns() - 1;
   const shown = useMemo(() => within(columns, room), [columns, room]);
   const box = useRef<DOMElement>(null);
-  useImperativeHandle(ref, () => (windowRow: number) => {
-    const row = box.current === null ? undefined : rows[windowRow - measureElement(box.current).y - 1];
+  useImperativeHandle(ref, () => (windowRow: number, column: number) => {
+    const place = box.current === null ? undefined : measureElement(box.current);
+    const row = place === undefined || column >= place.x + place.width ? undefined : rows[windowRow - place.y - 1];
     return row === undefined ? undefined : keyOf(row);
   });
   return (

@@ -6,7 +6,7 @@ import type {ActionKind, Request} from '../../source/actions/action.ts';
 import {readUsage} from '../../source/actions/usage.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import type {Lab} from '../lab/lab.ts';
-import {isHealthy, tableIn} from '../robot/driver/cluster-table.ts';
+import {isFirstScreen, isHealthy, tableIn} from '../robot/driver/cluster-table.ts';
 import {openConsole} from '../robot/driver/console-program.ts';
 import {readDialog, typeLine} from '../robot/driver/open-demo.ts';
 import type {Robot, Target} from '../robot/driver/robot.ts';
@@ -77,8 +77,8 @@ export async function openHands(lab: Lab): Promise<Hands> {
 
 function keysOf(robot: Robot, lab: Lab, note: (kind: string) => void): Keys {
   async function toTheTable(): Promise<void> {
-    if (!isTable(robot.screen())) robot.press('esc');
-    await robot.waitFor(isTable);
+    if (!isFirstScreen(robot.screen())) robot.press('esc');
+    await robot.waitFor(isFirstScreen);
   }
 
   async function open(kind: ActionKind, request: Request, force: boolean): Promise<void> {
@@ -233,10 +233,6 @@ async function select(robot: Robot, node: string): Promise<void> {
   const names = tableIn(robot.screen()).map(row => row.split(' ')[0]);
   robot.press('g', ...names.slice(0, Math.max(0, names.indexOf(node))).map(() => 'j'));
   await robot.waitFor(new RegExp(`^[▶>]${node} `, 'm'));
-}
-
-function isTable(screen: string): boolean {
-  return screen.includes('ROLE → ASSIGNED');
 }
 
 /** Joins the rows of a screen, because a sentence may span several rows. */

@@ -109,7 +109,7 @@ test(
     await robot.waitFor(/the archive has no backup[\s\S]*--stanza=orders\S* stanza-create/, 2 * minutes);
     expect(await type('ssh db-1 ls -A /mnt/archive')).toBe('');
     await type(turnOn.slice(-1).join('\n'));
-    await robot.waitFor('backup of pgBackRest', 3 * minutes);
+    await robot.waitFor('ago by pgBackRest', 3 * minutes);
     expect(robot.screen()).not.toContain('has no backup');
     await robot.close();
 

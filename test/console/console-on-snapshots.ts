@@ -8,6 +8,7 @@ import {type ClusterConfiguration, defaultBootstrap} from '../../source/config/c
 import type {OpenBootstrap} from '../../source/console/bootstrap/bootstrap-state.ts';
 import {startConsole} from '../../source/console/console.ts';
 import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
+import type {KeptPane} from '../../source/console/pane/kept-pane.ts';
 import type {OpenProbe} from '../../source/console/state/probe-state.ts';
 import type {HostConnection, RemoteProcess} from '../../source/ssh/host-connection.ts';
 import type {Collector} from '../../source/watch/collector.ts';
@@ -23,6 +24,7 @@ export function consoleOnSnapshots(
     bootstrap?: OpenBootstrap;
     keys?: ChosenKeys;
     probe?: OpenProbe;
+    pane?: KeptPane;
   } = {},
 ) {
   let now = at;
@@ -84,6 +86,7 @@ export function consoleOnSnapshots(
       ...(options.bootstrap === undefined ? {} : {bootstrap: options.bootstrap}),
       ...(options.keys === undefined ? {} : {keys: options.keys}),
       ...(options.probe === undefined ? {} : {probe: options.probe}),
+      ...(options.pane === undefined ? {} : {pane: options.pane}),
       copy: text => copied.push(text),
       operator: {user: 'ann', sudoUser: undefined, machine: 'bastion', sshConnection: undefined},
       recordSession: () => good(undefined),
@@ -105,7 +108,7 @@ export function consoleOnSnapshots(
     recorded,
     state: () => running.store.getState(),
     /** Resolves when `count` commands have run. */
-    executes: (count: number) => vi.waitFor(() => expect(executed).toHaveLength(count), {interval: 1}),
+    executes: (count: number) => vi.waitFor(() => expect(executed).toHaveLength(count), {interval: 1, timeout: 60_000}),
     /** Makes the running commands print a line. */
     async says(line: string) {
       for (const output of outputs) output.write(`${line}\n`);

@@ -18,10 +18,10 @@ const command = {
 describe('moving about', () => {
   it('selects nodes with j and k, and stops at the ends', () => {
     const cluster = consoleOnSnapshots();
-    cluster.press('j', 'j', 'j');
-    expect(cluster.state().selectedNode).toBe('pg_node3');
+    cluster.press('j', 'j', 'j', 'j');
+    expect(cluster.state().selectedNode).toBe('pg_monitor@vm3');
     cluster.press('k');
-    expect(cluster.state().selectedNode).toBe('pg_node2');
+    expect(cluster.state().selectedNode).toBe('pg_node3');
     cluster.press('g');
     expect(cluster.state().selectedNode).toBe('pg_node1');
   });

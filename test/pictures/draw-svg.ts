@@ -29,21 +29,48 @@ const palette = [
 ] as const;
 
 /** A screen as an SVG: text that can be read, searched and selected, in the colours of the terminal. */
-export function drawSvg({columns, rows, cell, title}: Picture): string {
+export function drawSvg(picture: Picture): string {
+  return framed(picture, drawRows(picture));
+}
+
+/** Each row of a screen as elements of an SVG. */
+export function drawRows({columns, rows, cell}: Omit<Picture, 'title'>): readonly string[] {
+  return Array.from({length: rows}, (_, y) =>
+    runsOf(Array.from({length: columns}, (_, index) => cell(index, y)))
+      .flatMap(({x, cells}) => drawRun(x, y, cells))
+      .join('\n'),
+  );
+}
+
+/** Screens from `drawRows` as an SVG that plays them in a loop. A row is stored once for as long as it stays the same. Without animation, `still` is shown. */
+export function drawFilm(
+  picture: Omit<Picture, 'cell'>,
+  screens: readonly (readonly string[])[],
+  {secondsEach, still}: {secondsEach: number; still: number},
+): string {
+  const part = (index: number) => (index / screens.length).toFixed(4);
+  const shown = screens.flatMap((rows, from) =>
+    rows.flatMap((row, y) => {
+      if (row === '' || screens[from - 1]?.[y] === row) return [];
+      const next = screens.findIndex((later, index) => index > from && later[y] !== row);
+      const to = next === -1 ? screens.length : next;
+      const times = `keyTimes="0;${part(from)};${part(to)}" dur="${screens.length * secondsEach}s"`;
+      const animation = `<animate attributeName="display" values="none;inline;none" ${times} calcMode="discrete" repeatCount="indefinite"/>`;
+      return [`<g display="${from <= still && still < to ? 'inline' : 'none'}">${animation}${row}</g>`];
+    }),
+  );
+  return framed(picture, shown);
+}
+
+function framed({columns, rows, title}: Omit<Picture, 'cell'>, parts: readonly string[]): string {
   const width = Math.ceil(columns * cellWidth + 2 * margin);
   const height = Math.ceil(rows * cellHeight + 2 * margin);
-  const parts: string[] = [];
-  for (let y = 0; y < rows; y += 1) {
-    for (const {x, cells} of runsOf(Array.from({length: columns}, (_, index) => cell(index, y)))) {
-      parts.push(...drawRun(x, y, cells));
-    }
-  }
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">`,
     `<title>${escaped(title)}</title>`,
     `<rect width="${width}" height="${height}" rx="8" fill="${ground}"/>`,
     `<g font-family="ui-monospace,Menlo,Consolas,'DejaVu Sans Mono',monospace" font-size="14" xml:space="preserve">`,
-    ...parts,
+    ...parts.filter(part => part !== ''),
     '</g>',
     '</svg>',
     '',
@@ -87,23 +114,36 @@ function drawRun(x: number, y: number, cells: readonly Cell[]): string[] {
   const left = round(margin + x * cellWidth);
   const top = margin + y * cellHeight;
   const width = round(cells.length * cellWidth);
-  const text = cells.map(each => each.text).join('');
+  const text = cells.map(each => (bars.includes(each.text) ? ' ' : each.text)).join('');
+  const opacity = first.dim ? ' opacity="0.6"' : '';
+  const outline = cells.map((each, index) => barOutline(each.text, x + index, top)).join('');
   const looks = [
     first.bold ? ' font-weight="bold"' : '',
     first.italic ? ' font-style="italic"' : '',
     first.underline ? ' text-decoration="underline"' : '',
-    first.dim ? ' opacity="0.6"' : '',
+    opacity,
   ].join('');
   return [
     ...(background === undefined
       ? []
       : [`<rect x="${left}" y="${top}" width="${width}" height="${cellHeight}" fill="${background}"/>`]),
+    ...(outline === '' ? [] : [`<path d="${outline}" fill="${foreground}"${opacity}/>`]),
     ...(text.trim() === ''
       ? []
       : [
           `<text x="${left}" y="${top + 13}" textLength="${width}" fill="${foreground}"${looks}>${escaped(text)}</text>`,
         ]),
   ];
+}
+
+/** A terminal fills the whole cell with a bar, but a font does not. So bars are shapes. */
+const bars = [...'▁▂▃▄▅▆▇█'];
+
+function barOutline(text: string, x: number, top: number): string {
+  const height = round(((bars.indexOf(text) + 1) / bars.length) * cellHeight);
+  return height === 0
+    ? ''
+    : `M${round(margin + x * cellWidth)} ${top + cellHeight}h${cellWidth}v-${height}h-${cellWidth}z`;
 }
 
 function coloursOf(cell: Cell): {foreground: string; background: string | undefined} {

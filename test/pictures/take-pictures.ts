@@ -2,14 +2,15 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
+import {isFirstScreen} from '../robot/driver/cluster-table.ts';
 import {consoleEnvironment} from '../robot/driver/console-program.ts';
 import {confirm} from '../robot/driver/open-demo.ts';
 import {openRobot, type Robot} from '../robot/driver/robot.ts';
-import {drawSvg} from './draw-svg.ts';
+import {drawFilm, drawRows, drawSvg} from './draw-svg.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const columns = 110;
-const rows = 30;
+const columns = 120;
+const rows = 35;
 
 /**
  * The pictures of the README, by file name, and a recording (asciicast v2): the built console on the embedded cluster, driven by keys. `speed` is in
@@ -26,7 +27,7 @@ export async function takePictures(speed = 1): Promise<ReadonlyMap<string, strin
   // What pgaf knows about an incident when it appears depends on the speed of the simulation.
   await Promise.all([
     playing,
-    inDemo(['--seed', '7', '--scenario', 'power-cut'], playPowerCut, files),
+    inDemo(['--seed', '7', '--scenario', 'power-cut'], (robot, take) => playPowerCut(robot, take, files), files),
     inDemo(['--seed', '7', '--scenario', 'forgotten-transaction'], playLock, files),
   ]);
   const head = JSON.stringify({version: 2, width: columns, height: rows, title: 'pgaf demo'});
@@ -61,7 +62,7 @@ async function inDemo(
   }
 }
 
-const healthy = (screen: string) => /HEALTHY/.test(screen) && /pg_node3 +secondary .* ok/.test(screen);
+const healthy = (screen: string) => /HEALTHY/.test(screen) && /pg_node3 +secondary +. good/.test(screen);
 
 /** Leaves the first screen and returns to it. This removes the hint about a second terminal, which names a temporary folder. */
 async function endFirstWords(robot: Robot): Promise<void> {
@@ -82,7 +83,7 @@ async function play(robot: Robot, take: Take): Promise<void> {
   await confirm(robot, 'y');
   await robot.waitFor(/done after/, 30_000);
   robot.press('esc');
-  await robot.waitFor(screen => healthy(screen) && screen.includes('ROLE → ASSIGNED'));
+  await robot.waitFor(screen => healthy(screen) && isFirstScreen(screen));
   robot.press('L');
   await robot.waitFor(/5 events/);
   robot.press('&');
@@ -95,10 +96,24 @@ async function play(robot: Robot, take: Take): Promise<void> {
   take('log', 'A switchover in the logs of all containers');
 }
 
-async function playPowerCut(robot: Robot, take: Take): Promise<void> {
+/** Films the failover, a screen for each second of the console's clock. The film plays twice as fast. */
+async function playPowerCut(robot: Robot, take: Take, files: Map<string, string>): Promise<void> {
   await endFirstWords(robot);
-  await robot.waitFor(/fails over in/, 60_000);
+  const screens: (readonly string[])[] = [];
+  const filmUntil = async (end: RegExp) => {
+    do {
+      const time = robot.row(0).slice(-10);
+      await robot.waitFor(() => robot.row(0).slice(-10) !== time && robot.screen().includes('q quit'), 60_000);
+      screens.push(drawRows({columns, rows, cell: robot.cell}));
+    } while (!end.test(robot.screen()));
+  };
+  await filmUntil(/fails over in/);
   take('incident', 'The primary’s machine has lost its power');
+  const still = screens.length - 1;
+  await filmUntil(/accepts writes, after/);
+  for (let second = 0; second < 10; second += 1) await filmUntil(/./);
+  const title = 'A failover after a power cut, twice as fast as it happens';
+  files.set('failover.svg', drawFilm({columns, rows, title}, screens, {secondsEach: 0.5, still}));
 }
 
 async function playLock(robot: Robot, take: Take): Promise<void> {

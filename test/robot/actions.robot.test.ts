@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
-import {isHealthy, select, showsPrimary} from './driver/cluster-table.ts';
+import {isFirstScreen, isHealthy, select, showsPrimary} from './driver/cluster-table.ts';
 import {confirm, demoEachTest, typeLine} from './driver/open-demo.ts';
 
 closeRobotsAfterEach();
@@ -68,7 +68,7 @@ test('quitting while an action runs asks, and :readonly keeps the next from bein
   await confirm(robot, 'y');
   await robot.waitFor(/running \d/, deadline);
   robot.press('esc');
-  await robot.waitFor('ROLE → ASSIGNED');
+  await robot.waitFor(isFirstScreen);
   expect(robot.row(0)).toMatch(/running \d/);
   robot.press('q');
   await robot.waitFor('Switchover is running');

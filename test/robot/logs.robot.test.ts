@@ -10,7 +10,7 @@ import {openRobot} from './driver/robot.ts';
 closeRobotsAfterEach();
 const openDemo = demoEachTest();
 
-const healthy = (screen: string) => /HEALTHY/.test(screen) && /pg_node3 +secondary .* ok/.test(screen);
+const healthy = (screen: string) => /HEALTHY/.test(screen) && /pg_node3 +secondary +. good/.test(screen);
 
 test('the logs of all containers tell a switchover in order: the monitor decides, the old primary drains, the new one is promoted', async () => {
   const robot = openDemo('--seed', '7');

@@ -44,7 +44,7 @@ test('a bootstrap whose console is killed resumes in another one; G reaches the 
   await first.close();
 
   const second = openConsole({configuration, home: temporaryFolder()});
-  await second.waitFor(/pg_node2 .*ctr missing/);
+  await second.waitFor(/pg_node2 .*[✖x] missing/);
   second.press('B');
   await readDialog(second);
   await second.waitFor('and press enter to start it:');

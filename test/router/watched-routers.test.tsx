@@ -34,7 +34,7 @@ test('routers that agree share a line, and a healthy cluster stays healthy', asy
   expect(statusText(routed(), assessment)).toContain('router on all 3: :5000 -> pg_node1  :5001 -> pg_node2, pg_node3');
   const stopped = routed({vm2: 'exited'});
   const window = show(consoleState(stopped, assess(stopped, now)), <ClusterScreen />);
-  await window.shows(/ROUTER +2 of 3 +:5000 → pg_node1 +:5001 → pg_node2, pg_node3\n +ubuntu24.04-2 +down/);
+  await window.shows(/routers 2 of 3 → pg_node1.*\n +router on ubuntu24.04-2: down/);
 });
 
 test.each([

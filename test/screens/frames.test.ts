@@ -30,8 +30,8 @@ const medium = {columns: 120, rows: 35};
 const large = {columns: 200, rows: 50};
 
 const history = lagHistory('pg_node2', 'pg_node3');
-const calm = consoleState(seenWithEvents, healthy, {lagHistory: history});
-const troubled = consoleState(partlyDown, degraded, {lagHistory: history, selectedNode: 'pg_node3'});
+const calm = consoleState(seenWithEvents, healthy, {past: eventful, lagHistory: history});
+const troubled = consoleState(partlyDown, degraded, {past: eventful, lagHistory: history, selectedNode: 'pg_node3'});
 const twelve = manyNodes(12);
 const groups = manyGroups(100);
 const grouped = consoleState(groups.seen, groups.assessment, {selectedNode: 'pg_node14'});

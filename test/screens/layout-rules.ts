@@ -1,5 +1,6 @@
 import {noWritesWords, reasonWords} from '../../source/cluster/writes/words.ts';
 import type {ConsoleState} from '../../source/console/store.ts';
+import {listedFindings} from '../../source/screens/cluster/listed-findings.ts';
 
 /** A frame as rows of text, with what it was drawn from. */
 export type Drawing = {state: ConsoleState; lines: readonly string[]};
@@ -16,7 +17,10 @@ function levelPlace([first = '']: readonly string[]): number {
 
 /** The head of the table of nodes. */
 function tableHead(lines: readonly string[]): string | undefined {
-  return lines.find(line => line.startsWith(' NODE '))?.trimEnd();
+  return lines
+    .find(line => line.startsWith(' NODE '))
+    ?.replace(/│.*/, '')
+    .trimEnd();
 }
 
 /** Rows in which an ellipsis follows half a word. */
@@ -49,31 +53,41 @@ const columnsStay: Rule = ({state, lines}, before) => {
   return now !== then || head === tableHead(before.lines) ? [] : [`columns have moved: ${head}`];
 };
 
-const leftAligned = new Set(['ROLE → ASSIGNED', 'CONN', 'SYNC', 'QUORUM', 'HOST', 'CONTAINER', 'ADDRESS']);
+const leftAligned = new Set(['ROLE', 'HEALTH', 'SYNC', 'QUORUM', 'HOST', 'CONTAINER', 'ADDRESS']);
 
 /** Each node keeps its row and each cell its column: there is a blank before it, and the state is a whole word. */
 const cellsKeepApart: Rule = ({state, lines}) => {
   const head = tableHead(lines) ?? '';
   const top = lines.findIndex(line => line.startsWith(' NODE '));
-  const starts = [...head.matchAll(/ROLE → ASSIGNED|\S+/g)]
-    .filter(([word]) => leftAligned.has(word))
-    .map(({index}) => index);
-  return state.assessment.nodes.flatMap(({name, reportedState, assignedState}, index) => {
+  const starts = [...head.matchAll(/\S+/g)].filter(([word]) => leftAligned.has(word)).map(({index}) => index);
+  return state.assessment.nodes.flatMap(({name, reportedState, assignedState, condition}, index) => {
     const row = lines[top + 1 + index] ?? '';
     const goal = assignedState ?? reportedState ?? '?';
     return [
       ...(row.slice(1).startsWith(name) ? [] : [`${name} is not in its row: ${row}`]),
       ...(row.includes(` ${goal} `) ? [] : [`${goal} is cut: ${row}`]),
+      ...(row.includes(` ${condition.words} `) ? [] : [`${condition.words} is cut: ${row}`]),
       ...(starts.every(start => row[start - 1] === ' ') ? [] : [`cells run into each other: ${row}`]),
     ];
   });
 };
 
+/** The rows agree with the header of the same frame: no alarm under HEALTHY, and no good row for a node that the header is about. */
+const healthAgrees: Rule = ({state, lines}) => {
+  const {verdict, findings, nodes} = state.assessment;
+  const [worst] = findings;
+  const rowOf = (name: string) => lines.find(line => line.slice(1).startsWith(`${name} `)) ?? '';
+  if (verdict.level === 'healthy')
+    return nodes.flatMap(({name}) => (/ [✖] /.test(rowOf(name)) ? [`an alarm under HEALTHY: ${rowOf(name)}`] : []));
+  const isBlamed = verdict.level !== 'changing' && typeof worst?.node === 'string' && worst.severity !== 'info';
+  return isBlamed && rowOf(worst.node ?? '').includes('● good') ? [`good in spite of its finding: ${worst.title}`] : [];
+};
+
 /** What to do about the worst finding comes before charts and old events. */
 const remedyShows: Rule = ({state, lines}) => {
-  const [worst] = state.assessment.findings;
+  const [worst] = listedFindings(state);
   if (worst === undefined || worst.remedy === '') return [];
-  const text = lines.map(line => line.trim()).join(' ');
+  const text = lines.map(line => line.replace(/│.*/, '').trim()).join(' ');
   return text.includes(`do: ${worst.remedy}`) ? [] : [`not what to do: ${worst.remedy}`];
 };
 
@@ -130,5 +144,5 @@ export const commonRules: readonly Rule[] = [verdictInPlace, wordsAreWhole];
 /** The rules for the first screen, checked once a second. */
 export const clusterRules: readonly Rule[] = [
   ...commonRules,
-  ...[columnsStay, cellsKeepApart, remedyShows, nothingFlickers],
+  ...[columnsStay, cellsKeepApart, healthAgrees, remedyShows, nothingFlickers],
 ];

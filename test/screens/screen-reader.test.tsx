@@ -14,13 +14,14 @@ function spoken(more: Partial<ConsoleState> = {}): string {
 
 test('a screen reader gets each value of the table with its column, and the selected row', () => {
   expect(spoken({selectedNode: 'pg_node2'})).toMatch(
-    /table: NODE pg_node1, ROLE → ASSIGNED primary, TLI 5.*\n\(selected\) NODE pg_node2, ROLE → ASSIGNED secondary, TLI 5, LAG 0 B/,
+    /table: NODE pg_node1, ROLE primary, HEALTH ● good.*\n\(selected\) NODE pg_node2, ROLE secondary, HEALTH ● good, LSN 1A\/7F0010, LAG 0 B/,
   );
 });
 
 test('a screen reader gets each finding with its severity in words, and its whole title', () => {
-  const text = spoken();
-  for (const {severity, title} of degraded.findings) expect(text).toContain(`listitem: ${severity}: ${title}`);
+  const text = spoken({chosenFinding: {key: 'R07 pg_node3 ', index: 0}});
+  for (const {severity, title} of degraded.findings)
+    expect(text.replace('(selected) ', '')).toContain(`listitem: ${severity}: ${title}`);
 });
 
 test('a screen reader gets no clock and no chart, which would speak every second', () => {

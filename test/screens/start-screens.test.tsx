@@ -48,6 +48,7 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
       logPane: () => undefined,
       setVisibilityCheck: () => undefined,
       setRowLookup: () => undefined,
+      setPane: () => undefined,
       scrolled: navigation({store, set: more => store.setState(more), now: () => at}).scrolled,
       resize: rows => resized.push(rows),
       onDraw(listener) {
@@ -124,14 +125,14 @@ it('shows what changes in a quiet second, and what a key opens after it', async 
   store.setState({screens: [{name: 'cluster'}, {name: 'help', scroll: 0}]});
   draw(true);
   await shows('LOOK');
-  expect(await look()).not.toContain('ROLE → ASSIGNED');
+  expect(await look()).not.toContain('HEALTH ');
   store.setState({screens: [{name: 'cluster'}], question: passwordQuestion});
   draw(false);
   await shows('of oncall on vm2');
   store.setState({question: undefined});
   draw(false);
   await vi.waitFor(async () => expect(await look()).not.toContain('of oncall on vm2'), {timeout: patience});
-  expect(await look()).toContain('ROLE → ASSIGNED');
+  expect(await look()).toContain('HEALTH ');
 });
 
 const passwordQuestion: Question = {
@@ -149,7 +150,7 @@ it('a question lies above everything and leaves when it is answered', async () =
   await shows('of oncall on vm2');
   store.setState({question: undefined});
   draw(true);
-  await shows('ROLE → ASSIGNED');
+  await shows('HEALTH ');
 });
 
 it('never shows what is typed as a secret', async () => {

@@ -151,7 +151,8 @@ describe('Table', () => {
       40,
       6,
     );
-    expect([2, 3, 4, 5].map(row => ref.current?.(row))).toEqual([undefined, 'one', 'seventeen', undefined]);
+    expect([2, 3, 4, 5].map(row => ref.current?.(row, 5))).toEqual([undefined, 'one', 'seventeen', undefined]);
+    expect(ref.current?.(3, 40)).toBeUndefined();
   });
 
   test('of many rows those around the selected one show', () => {

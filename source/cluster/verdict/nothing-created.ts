@@ -1,11 +1,13 @@
 import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
-import type {Assessment, Finding, NodeAssessment} from '../assessment.ts';
+import type {Assessment, Condition, Finding, NodeAssessment} from '../assessment.ts';
 import {current, latest} from '../sample.ts';
 import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';
 
 const remedy =
   'Press B, or run `pgaf bootstrap`: it checks the hosts, shows its plan and asks. If the cluster exists, correct the names of its containers in the configuration';
+
+const notCreated: Condition = {level: 'unknown', words: 'not created'};
 
 /** If Docker answers on every host and has no container of a cluster, reports that the cluster can be created instead of an outage. */
 export function orNothingCreated(snapshot: Snapshot, assessment: Assessment, now: number): Assessment {
@@ -27,7 +29,9 @@ export function orNothingCreated(snapshot: Snapshot, assessment: Assessment, now
       ...{level: 'down', writable: false, toleratesFailures: 0, isCreated: false},
       summary: 'nothing is created yet: press B, or run `pgaf bootstrap`',
     },
-    nodes: nodes.map((node): NodeAssessment => ({...node, error: node.error && {...node.error, remedy}})),
+    nodes: nodes.map(
+      (node): NodeAssessment => ({...node, condition: notCreated, error: node.error && {...node.error, remedy}}),
+    ),
     findings: [finding],
   };
 }
@@ -58,7 +62,11 @@ export function asBeingCreated({verdict, nodes}: Assessment): Assessment {
   const summary = 'the cluster is being created';
   return {
     verdict: {...verdict, level: 'changing', isCreated: false, summary},
-    nodes: nodes.map(node => ({...node, error: null})),
+    nodes: nodes.map(node => ({
+      ...node,
+      condition: node.condition.level === 'good' ? node.condition : notCreated,
+      error: null,
+    })),
     findings: [],
   };
 }

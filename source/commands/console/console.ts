@@ -101,6 +101,7 @@ export async function openConsole(
   log.write('info', 'start', `cluster ${cluster.name}, ${terminal.screen.columns}x${terminal.screen.rows}`);
   const {signalVerdict} = await import('../../screens/verdict-signals.ts');
   const {startConsole} = await import('../../console/console.ts');
+  const {keptPane} = await import('../../console/pane/kept-pane.ts');
   const {probeWrites} = await import('../../postgres/write-probe.ts');
   const {replay} = options;
   const {recordings} = options;
@@ -122,6 +123,7 @@ export async function openConsole(
     operator: options.operator,
     ...(options.audit === undefined ? {} : {audit: options.audit}),
     ...(recordings === undefined ? {} : {recorded: (since, damaged) => recordedSince(recordings, since, damaged)}),
+    ...(recordings === undefined ? {} : {pane: keptPane(recordings)}),
     record: run => options.record(run),
     recordSession: options.recordSession,
     ...(options.handlers === undefined ? {} : {handlers: options.handlers}),

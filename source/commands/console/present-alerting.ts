@@ -11,24 +11,32 @@ import {alertingOfWatcher} from '../../serve/claim.ts';
  * configuration file decides, which may have changed since the console was opened.
  */
 export function presentAlerting(cluster: ClusterConfiguration, places: LoadOptions): () => Promise<Alerting> {
-  let isSilent = hasNoReceiver(cluster);
+  let present = cluster;
   let readVersion: number | undefined;
   return async () => {
     const served = await alertingOfWatcher(stateFolder(places.environment), cluster.name);
-    if (served !== undefined && served.hasNoReceiver !== true) return served;
     const version = await changeTimeOf(places);
     // A reading starts an ssh process, so the file is read only if it has changed since the console read it.
     if (readVersion === undefined ? (version ?? 0) > performance.timeOrigin : version !== readVersion) {
       const opened = await openConfiguration(places);
       const own = opened.ok ? opened.value.clusters.find(each => each.configuration.name === cluster.name) : undefined;
-      isSilent = own === undefined ? isSilent : hasNoReceiver(own.configuration);
+      present = own?.configuration ?? present;
     }
     readVersion = version ?? readVersion;
-    return isSilent ? {hasNoReceiver: true} : {};
+    const isServed = served !== undefined && served.hasNoReceiver !== true;
+    if (!isServed && hasNoReceiver(present)) return {hasNoReceiver: true};
+    const receivers = [
+      ...(present.notify ?? []).map(({kind}) => kind),
+      ...(present.onChange === undefined ? [] : ['onChange']),
+    ];
+    const alerts = {receivers: [...new Set(receivers)], isServed};
+    // A `pgaf serve` with another configuration file has receivers that the console does not know.
+    return {...(isServed && served), ...(!hasNoReceiver(present) && {alerts})};
   };
 }
 
 async function changeTimeOf(places: LoadOptions): Promise<number | undefined> {
   const file = await findConfiguration(places);
+  // An editor may replace the file at this moment. The next reading finds it again.
   return file.ok ? (await stat(file.value).catch(() => undefined))?.mtimeMs : undefined;
 }

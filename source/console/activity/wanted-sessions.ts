@@ -1,10 +1,12 @@
 import type {Collector} from '../../watch/collector.ts';
 import type {SessionsWanted} from '../../watch/watch-host-sessions.ts';
+import {visibleTab} from '../pane/pane-state.ts';
 import {topScreen} from '../screen.ts';
+import {monitorCalled} from '../state/selection.ts';
 import type {ConsoleState, ConsoleStore} from '../store.ts';
 
 /**
- * Makes the collector read database sessions only while the sessions screen or an action on sessions is open. Returns a function that reads the sessions
+ * Makes the collector read database sessions only while their screen, their tab or an action on sessions is open. Returns a function that reads the sessions
  * of one host before a dialog opens.
  */
 export function followWanted(
@@ -34,6 +36,8 @@ function wantedBy(state: ConsoleState): SessionsWanted | undefined {
   const screen = screens.findLast(each => each.name === 'sessions');
   if (screen !== undefined && screen.paused === undefined)
     return ({now: 'nodes', connections: 'monitor', statements: 'statements'} as const)[screen.view];
+  if (visibleTab(state) === 'sessions')
+    return monitorCalled(state.selectedNode, state.assessment) === undefined ? 'nodes' : 'monitor';
   const isOpen = action?.phase === 'running' || (action?.phase === 'confirm' && topScreen(state).name === 'action');
   return isOpen && action.action.kind.readsSessions === true ? 'nodes' : undefined;
 }

@@ -2,7 +2,11 @@ import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {parseFilter} from '../../logs/filter.ts';
 import type {TypedFilter} from './line-filter.ts';
 
-type FilteredNodes = {assessment: Assessment; nodeFilter: TypedFilter | undefined; selectedNode: string | undefined};
+export type FilteredNodes = {
+  assessment: Assessment;
+  nodeFilter: TypedFilter | undefined;
+  selectedNode: string | undefined;
+};
 
 /**
  * The nodes whose name, place, state or problem matches the filter, such as `vm7`, `catchingup` or `!secondary`. The selected node stays visible when it

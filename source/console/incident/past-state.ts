@@ -5,7 +5,10 @@ import type {Story} from '../../triage/story/story.ts';
 
 /** What the console knows about past events. Times are by the hosts' clocks, corrected where the clocks differ. */
 export type PastState = {
+  /** The last 24 hours. */
   story: Story;
+  /** What the monitor's events tell of the time before. The pane of a quiet cluster shows it. */
+  earlier: Story;
   /** The content of pg_autoctl's state files, by node name. */
   keepers: ReadonlyMap<string, KeeperState>;
   reach: readonly Reach[];
@@ -16,6 +19,7 @@ export type PastState = {
 
 export const nothingPast: PastState = {
   story: {lines: [], failovers: []},
+  earlier: {lines: [], failovers: []},
   keepers: new Map(),
   reach: [],
   missing: [],

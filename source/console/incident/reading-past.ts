@@ -2,6 +2,7 @@ import type {AuditEntry} from '../../audit/audit-entries.ts';
 import {bad, errorText} from '../../cluster/problem.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
+import {createThrottle} from '../../scheduling/throttle.ts';
 import type {Reach} from '../../triage/reach.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';
 import {askReach, provenReach, readReach} from '../../triage/sources/read-reach.ts';
@@ -21,6 +22,7 @@ import {storyOf} from '../../triage/story/story.ts';
 import type {StoryFact} from '../../triage/story/story-line.ts';
 import {WriteGaps} from '../../triage/story/write-gaps.ts';
 import type {ConsoleContext} from '../console-context.ts';
+import {visibleTab} from '../pane/pane-state.ts';
 import type {PastState} from './past-state.ts';
 
 type PastContext = Pick<ConsoleContext, 'store' | 'set' | 'situation' | 'host' | 'clock'> & {
@@ -53,6 +55,8 @@ const loginMs = 15_000;
 const freshMs = 2000;
 /** While past events are on the screen and the monitor has new ones, the hosts are queried again at most this often. */
 const againMs = 15_000;
+/** The story in the pane is rebuilt at most this often. */
+const tabMs = 500;
 
 /**
  * Maintains the story (the event history) of the cluster. The console's own observations appear at once. Logs and other data from the hosts are added as they
@@ -96,6 +100,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     const reached = [...provenReach({snapshot, assessment}), ...answers.flatMap(({reach = []}) => reach)];
     const past: PastState = {
       story,
+      earlier: storyOf({events: known.events.filter(({at}) => at < known.now - storySeconds * 1000)}),
       keepers: new Map(answers.flatMap(({keepers = []}) => keepers)),
       // Results of the login test take precedence. Other evidence stays for pairs of nodes that the test has no result for.
       reach: [...(logins ?? []), ...reached.filter(({from, to}) => !logins?.some(isBetween(from, to)))],
@@ -142,13 +147,31 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     }
   }
 
-  const unsubscribe = store.subscribe(({snapshot, assessment, screens, now}, before) => {
-    if (snapshot === before.snapshot) return;
+  /** The tab of the story asks no host. It has what the console has seen, and the audit log of this machine. */
+  const inTab = createThrottle(
+    async () => {
+      update();
+      if (audit === undefined) return;
+      const answer = await audit(clock.now() - storySeconds * 1000);
+      heard.set('audit', auditPiece(answer, situation().snapshot));
+      if (!isStopped) update();
+    },
+    {intervalMs: tabMs},
+  );
+  let tabKey = '';
+
+  const unsubscribe = store.subscribe((state, before) => {
+    const {snapshot, assessment, screens, now} = state;
+    if (snapshot === before.snapshot && visibleTab(state) === visibleTab(before)) return;
     const time = () => clocksOf(snapshot).ofThisMachine(now);
     connections.see(time, snapshot.hosts);
     commits.see(time, assessment.verdict.level, () => assessment.verdict.writable === true);
     locks.see(time, snapshot);
     writes.see(now, snapshot, assessment, at => clocksOf(snapshot).ofThisMachine(at));
+    const key = visibleTab(state) === 'story' ? `${changeKeyOf(snapshot, seen())} ${state.action?.phase}` : '';
+    const isNew = key !== '' && key !== tabKey;
+    tabKey = key;
+    if (isNew) inTab.request();
     const screen = screens.at(-1)?.name;
     if (screen !== 'events' && screen !== 'triage') return;
     const isStale = clock.now() - askedAt > againMs && newsOf(snapshot) !== askedOf;
@@ -174,6 +197,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     },
     stop() {
       isStopped = true;
+      inTab.stop();
       unsubscribe();
     },
   };

@@ -53,6 +53,7 @@ export type Command =
   | 'suspend'
   | 'previous-cluster'
   | `log:${string}`
+  | `pane:${string}`
   | `sessions:${string}`
   | `replay:${string}`
   | `action:${string}`;

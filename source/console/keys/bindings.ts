@@ -3,6 +3,7 @@ import {actionKinds} from '../../actions/registry.ts';
 import {sessionsBindings} from '../activity/sessions-bindings.ts';
 import {incidentBindings} from '../incident/incident-bindings.ts';
 import {logBindings} from '../log/log-bindings.ts';
+import {paneBindings} from '../pane/pane-bindings.ts';
 import {replayBindings} from '../replay/replay-bindings.ts';
 import {everywhere, lists, type ScreenName, withNode} from '../screen.ts';
 import type {Binding, Command} from './binding.ts';
@@ -36,6 +37,7 @@ function allBindings(kinds: readonly ActionKind[]): readonly Binding[] {
       group: 'look',
     },
     ...incidentBindings,
+    ...paneBindings,
     {
       id: 'node',
       keys: ['d'],

@@ -11,7 +11,7 @@ export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, pr
   const {clusters} = environment;
 
   function describe(): void {
-    const node = context.selected();
+    const node = context.selectedServer();
     if (node !== undefined) show({name: 'node', node, scroll: 0});
   }
 
@@ -19,6 +19,7 @@ export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, pr
     ...windowHandlers(context, prompt, parts.move),
     ...incident.handlers,
     ...parts.activity.handlers,
+    ...parts.pane.handlers,
     'sessions:filter': lineFilter.edit,
     open() {
       if (!incident.findings.open()) describe();

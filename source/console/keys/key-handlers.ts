@@ -1,6 +1,7 @@
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleParts} from '../console-parts.ts';
+import {isWatchingAction} from '../pane/pane-state.ts';
 import type {PromptLine} from '../prompt/prompt-line.ts';
 import type {Screen} from '../screen.ts';
 import {isTyping} from '../store.ts';
@@ -16,6 +17,7 @@ const dialogScrolling = new Map<string, Command>([
   ['pagedown', 'page-down'],
   ['pageup', 'page-up'],
 ]);
+const worksBesideAction: readonly Command[] = ['down', 'up', 'pane:next', 'pane:previous', 'pane:size'];
 
 /** Returns the console's key dispatcher: the first handler that accepts a key consumes it. `run` executes a key binding. */
 export function pressing(
@@ -51,6 +53,15 @@ export function pressing(
       return true;
     };
 
+  /** The table and the pane keep their keys while they show an action. */
+  const besideAction: KeyHandler = event => {
+    const state = store.getState();
+    const binding = isWatchingAction(state) ? bindingAmong(state.bindings, keyOf(event), 'cluster') : undefined;
+    if (binding === undefined || !worksBesideAction.includes(binding.id)) return false;
+    run(binding);
+    return true;
+  };
+
   const handlers: readonly KeyHandler[] = [
     parts.pointing.press,
     on('ctrl-z', suspend),
@@ -60,6 +71,7 @@ export function pressing(
     parts.lineFilter.press,
     // A key press shows that the user is watching, so connections that are waiting to retry do so now.
     first(() => context.collector.retryNow(false)),
+    besideAction,
     dialog('action', parts.actions.press),
     dialog('bootstrap', parts.bootstrap.press),
     event => {

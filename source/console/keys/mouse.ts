@@ -5,7 +5,7 @@ export type Pointing = {
   /** Handles a mouse event. Returns false for any other event. */
   press(event: KeyEvent): boolean;
   /** Sets the function that finds the node or cluster in a row of the window. The screens provide that function. */
-  setRowLookup(nodeAt: (row: number) => string | undefined): void;
+  setRowLookup(nodeAt: (row: number, column: number) => string | undefined): void;
 };
 
 /** Handles the mouse, which only scrolls and selects. It never starts an action, and it is ignored while a prompt is open. */
@@ -13,18 +13,19 @@ export function pointing(
   {store, screen}: WindowContext,
   move: (by: number) => void,
   select: (name: string) => void,
+  clickTab: (row: number, column: number) => boolean = () => false,
 ): Pointing {
-  let nodeAt: (row: number) => string | undefined = () => undefined;
+  let nodeAt: (row: number, column: number) => string | undefined = () => undefined;
   return {
     press(event) {
       if (event.kind !== 'wheel' && event.kind !== 'click') return false;
       const {question, prompt} = store.getState();
       if (question !== undefined || prompt !== undefined) return true;
-      const isTable = ['cluster', 'clusters', 'sessions'].includes(screen().name);
+      const isTable = ['cluster', 'clusters', 'sessions', 'action'].includes(screen().name);
       // One notch of the wheel scrolls a text by several lines, but a table by one row.
       if (event.kind === 'wheel') move(isTable ? Math.sign(event.by) : event.by);
-      else if (isTable) {
-        const name = nodeAt(event.row);
+      else if (isTable && !clickTab(event.row, event.column)) {
+        const name = nodeAt(event.row, event.column);
         if (name !== undefined) select(name);
       }
       return true;

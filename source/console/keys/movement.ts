@@ -1,8 +1,9 @@
 import type {ConsoleContext} from '../console-context.ts';
-import {shownNodes} from '../filters/node-filter.ts';
 import {listedEvents} from '../incident/marked-event.ts';
 import type {LogPane} from '../log/log-pane.ts';
+import {isWatchingAction} from '../pane/pane-state.ts';
 import type {Screen} from '../screen.ts';
+import {rowKeys} from '../state/selection.ts';
 
 type Moved = {
   /** Selects another finding. Returns false when the focus is on the nodes. */
@@ -13,7 +14,7 @@ type Moved = {
 
 /** Handles the arrow, page, home and end keys on each screen. */
 export function movement(
-  {store, set, screen, replace, selected}: ConsoleContext,
+  {store, set, screen, replace, selectedServer}: ConsoleContext,
   {moveFinding, moveSession, pane}: Moved,
 ): (by: number) => void {
   function move(by: number): void {
@@ -32,7 +33,8 @@ export function movement(
         return;
       case 'action':
       case 'bootstrap':
-        replace({...top, scroll: Math.max(0, (top.scroll ?? 0) + by)});
+        if (isWatchingAction(store.getState())) select(by);
+        else replace({...top, scroll: Math.max(0, (top.scroll ?? 0) + by)});
         return;
       default: {
         // The events screen counts its scroll position up from the end; other screens count down from the top.
@@ -58,8 +60,8 @@ export function movement(
   }
 
   function select(by: number): void {
-    const names = shownNodes(store.getState()).map(node => node.name);
-    const at = Math.max(0, names.indexOf(selected() ?? ''));
+    const names = rowKeys(store.getState());
+    const at = Math.max(0, names.indexOf(selectedServer() ?? ''));
     set({selectedNode: names[Math.max(0, Math.min(names.length - 1, at + by))]}, true);
   }
 

@@ -13,7 +13,8 @@ import {oldestLine, readHistory} from './log-history.ts';
 import {LogPane} from './log-pane.ts';
 import {logCommands} from './log-prompt.ts';
 import {type LogScreenContext, pressOnLog} from './log-screen-keys.ts';
-import {allTargets, differingClocks, type LogTarget, renamedContainers} from './log-targets.ts';
+import {followInTab} from './log-tab.ts';
+import {allTargets, differingClocks, type LogTarget, renamedContainers, targetOfRow} from './log-targets.ts';
 import {monitorLog} from './monitor-log.ts';
 import {openSavedLogs, type SavedLogs} from './saved-logs.ts';
 
@@ -32,16 +33,20 @@ export type LogKeys = {
   retryNow(): void;
   /** Closes the log. Returns the changes that remove it from the state. */
   close(): Partial<ConsoleState>;
+  /** Closes the log for good. */
+  stop(): void;
 };
 
 type LogContext = LogScreenContext &
-  Pick<ConsoleContext, 'cluster' | 'store' | 'set' | 'selected' | 'host' | 'docker' | 'clock'>;
+  Pick<ConsoleContext, 'cluster' | 'store' | 'set' | 'selectedServer' | 'host' | 'docker' | 'clock'>;
 
 /** When the user jumps to a time, the log is read from this many milliseconds before that time. */
 const beforeMs = 600_000;
+/** The tab of the pane does not scroll, so it needs only the last lines. */
+const tabBegin = {lines: 200};
 
 export function logKeys(context: LogContext): LogKeys {
-  const {cluster, store, set, selected, host, docker, clock, notify} = context;
+  const {cluster, store, set, selectedServer, host, docker, clock, notify} = context;
   let pane: LogPane | undefined;
   let feed: LogFeed | undefined;
   let shown: readonly LogTarget[] = [];
@@ -61,21 +66,39 @@ export function logKeys(context: LogContext): LogKeys {
   const nodes = () => store.getState().assessment.nodes;
   const monitorHost = cluster.hosts.find(({monitor}) => monitor !== undefined);
 
+  function selectedTarget(): LogTarget | undefined {
+    const target = targetOfRow(selectedServer(), store.getState().assessment);
+    return target !== undefined && host(target.host) !== undefined ? target : undefined;
+  }
+
   function open(): void {
-    const node = nodes().find(each => each.name === selected());
-    if (node === undefined || node.container === null || node.host === null || host(node.host) === undefined) {
+    const target = selectedTarget();
+    if (target !== undefined) show([target]);
+    else
       notify(
-        `no container of ${node?.name ?? 'this node'} is in the configuration, so its log cannot be read`,
+        `no container of ${selectedServer() ?? 'this node'} is in the configuration, so its log cannot be read`,
         'warning',
       );
-      return;
-    }
-    show([{name: node.name, host: node.host, container: node.container}]);
   }
+
+  function show(targets: readonly LogTarget[], around?: number): void {
+    if (!follow(targets, usualBegin(targets.length), around)) return;
+    const below = store.getState().screens.filter(({name}) => name !== 'log');
+    set({logPane: pane?.state(), screens: [...below, {name: 'log'}]}, true);
+  }
+
+  const stopTab = followInTab(store, selectedTarget, target => {
+    // The log screen takes over the log of the tab, and closes it too.
+    if (store.getState().screens.some(({name}) => name === 'log')) return;
+    if (target === undefined || !follow([target], tabBegin)) leave();
+    pane?.follow();
+    set({logPane: pane?.state()}, true);
+  });
 
   const isRouter = ({container}: LogTarget) => cluster.hosts.some(({router}) => router?.container === container);
 
-  function show(targets: readonly LogTarget[], around?: number): void {
+  /** Starts to read the logs of containers, in place of the open log. Returns false if a host is not in the configuration. */
+  function follow(targets: readonly LogTarget[], last: {lines: number}, around?: number): boolean {
     const clocks = targets.length > 1 ? differingClocks(store.getState().snapshot) : new Map<string, number>();
     const offsetOf = (name: string) => (isCorrected ? (clocks.get(name) ?? 0) : 0);
     const found = targets.flatMap((target): readonly LogContainer[] => {
@@ -93,7 +116,7 @@ export function logKeys(context: LogContext): LogKeys {
       ];
     });
     const [only, ...more] = targets;
-    if (only === undefined || found.length !== targets.length) return;
+    if (only === undefined || found.length !== targets.length) return false;
     const ofMonitor = targets.findIndex(
       ({host: name, container}) => name === monitorHost?.name && container === monitorHost.monitor?.container,
     );
@@ -123,21 +146,20 @@ export function logKeys(context: LogContext): LogKeys {
     pane = opened;
     shown = targets;
     containers = found;
-    lines = usualBegin(found.length).lines;
+    lines = last.lines;
     opened.onBegin = () => void readFurther({lines: lines * 4});
     for (const [source, target] of targets.entries()) {
       const offsetMs = clocks.get(target.host);
       if (offsetMs !== undefined)
         opened.add(remark(clock.now(), clockText(target.host, offsetMs, isCorrected)), source, false);
     }
-    const begin = around === undefined ? undefined : {since: ownTime(around) - beforeMs};
+    const begin = around === undefined ? last : {since: ownTime(around) - beforeMs};
     if (around !== undefined) {
       opened.goWhenRead(around);
       if (before !== undefined) void readAround(opened, around);
     }
-    feed = feedLogs(found, opened, clock, {...(begin === undefined ? {} : {begin}), others});
-    const below = store.getState().screens.filter(({name}) => name !== 'log');
-    set({logPane: opened.state(), screens: [...below, {name: 'log'}]}, true);
+    feed = feedLogs(found, opened, clock, {begin, others});
+    return true;
   }
 
   /** Continues the open log with a new container, which has replaced one of the containers that it shows. */
@@ -222,6 +244,10 @@ export function logKeys(context: LogContext): LogKeys {
     close() {
       leave();
       return {logPane: undefined};
+    },
+    stop() {
+      stopTab();
+      leave();
     },
   };
 }

@@ -1,5 +1,5 @@
 import {containerAt} from '../../cluster/analysis/evidence.ts';
-import type {NodeAssessment} from '../../cluster/assessment.ts';
+import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import {current, type Sample} from '../../cluster/sample.ts';
@@ -7,9 +7,19 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
 import {compareClocks} from '../../logs/compare-clocks.ts';
 import {findContainer, routersNamed} from '../../session/find-container.ts';
+import {monitorCalled} from '../state/selection.ts';
 
 /** A container whose logs are shown. `name` is the name of its node, or else of the container. */
 export type LogTarget = {name: string; host: string; container: string};
+
+/** The container of a row of the table; undefined if pgaf does not know where the node runs. */
+export function targetOfRow(key: string | undefined, assessment: Assessment): LogTarget | undefined {
+  const monitor = monitorCalled(key, assessment);
+  if (monitor !== undefined) return {name: 'monitor', host: monitor.host, container: monitor.container};
+  const node = assessment.nodes.find(({name}) => name === key);
+  if (node === undefined || node.host === null || node.container === null) return undefined;
+  return {name: node.name, host: node.host, container: node.container};
+}
 
 /** Every container of the configuration. */
 export function allTargets(

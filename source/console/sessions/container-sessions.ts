@@ -23,14 +23,14 @@ export type ContainerSessions = {
 };
 
 export function containerSessions(context: ConsoleContext): ContainerSessions {
-  const {cluster, store, notify, selected, host, now} = context;
+  const {cluster, store, notify, selectedServer, host, now} = context;
   const {handover, recordSession} = context.environment;
   const history: string[] = [];
   let inLine = false;
   const nodes = () => store.getState().assessment.nodes;
 
   function find(name: string | undefined): Outcome<SessionContainer> {
-    const word = name ?? selected();
+    const word = name ?? selectedServer();
     if (word === undefined) return bad('configuration', 'no node is selected');
     const found = findContainer(word, cluster.hosts, nodes());
     if (found.ok || name !== undefined) return found;

@@ -9,6 +9,7 @@ import {expired} from '../window-state.ts';
 import {assessing} from './assessing.ts';
 import {addLag} from './lag-history.ts';
 import {withProbe} from './probe-state.ts';
+import {monitorCalled} from './selection.ts';
 
 /** A timer can end up to a millisecond early, and the clock would then show the same second again. */
 const pastSecondMs = 2;
@@ -38,7 +39,7 @@ export function observing({
     const moved = before.assessment.verdict.level !== assessment.verdict.level;
     // Until every source has answered, draw each update at once, so that the first table fills quickly.
     const starting = !isSettled(before.snapshot);
-    const selectedNode = stillThere(before.selectedNode, assessment.nodes);
+    const selectedNode = stillThere(before.selectedNode, assessment);
     // When no findings are left, the focus returns to the nodes.
     const chosenFinding = assessment.findings.length === 0 ? undefined : before.chosenFinding;
     const timeline = collector.timeline?.();
@@ -85,8 +86,10 @@ export function observing({
   };
 }
 
-function stillThere(selected: string | undefined, nodes: readonly {name: string}[]): string | undefined {
-  return nodes.some(node => node.name === selected) ? selected : nodes[0]?.name;
+function stillThere(selected: string | undefined, assessment: Assessment): string | undefined {
+  const isThere =
+    assessment.nodes.some(({name}) => name === selected) || monitorCalled(selected, assessment) !== undefined;
+  return isThere ? selected : assessment.nodes[0]?.name;
 }
 
 /** How long a changed field of a node stays marked on the screen. */

@@ -2,9 +2,9 @@ import type {ReactNode} from 'react';
 import {Line} from '../../widgets/label.tsx';
 import {useConsole} from '../hooks.tsx';
 import {Confirmation} from './confirmation.tsx';
-import {ActionProgress} from './progress.tsx';
+import {ActionDetails, ActionSummary} from './progress.tsx';
 
-/** The screen of one action: its confirmation, its progress and its outcome. */
+/** The screen of one action: its confirmation. Its progress is here only in a window that has no room for the table and the pane. */
 export function ActionScreen({windowRows}: {windowRows: number}): ReactNode {
   const run = useConsole(state => state.action);
   if (run === undefined)
@@ -13,6 +13,11 @@ export function ActionScreen({windowRows}: {windowRows: number}): ReactNode {
         no action is open
       </Line>
     );
-  if (run.phase !== 'confirm') return <ActionProgress run={run} />;
-  return <Confirmation run={run} windowRows={windowRows} />;
+  if (run.phase === 'confirm') return <Confirmation run={run} windowRows={windowRows} />;
+  return (
+    <>
+      <ActionSummary run={run} />
+      <ActionDetails run={run} />
+    </>
+  );
 }

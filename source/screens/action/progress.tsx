@@ -20,30 +20,41 @@ const outcomeSpans: Readonly<Record<ActionOutcome['kind'], Span>> = {
   unknown: {text: '! outcome not known yet', tone: ['bold', 'warning']},
 };
 
-/** Shows a running or finished action: the elapsed time, what it waits for, each node's states, the commands, and their latest output. */
-export function ActionProgress({run}: {run: ActionRun}): ReactNode {
-  const rows = useRows();
+/** The point of a running or finished action: the elapsed time, what it waits for or how it has ended, and the time without writes. */
+export function ActionSummary({run}: {run: ActionRun}): ReactNode {
   const {snapshot, now, probe} = useConsole(state => ({snapshot: state.snapshot, now: state.now, probe: state.probe}));
   const commit = probe === undefined || run.phase !== 'running' ? undefined : probeSentence(probe, now);
-  const gap = rows >= 15 + run.steps.length ? 1 : 0;
+  return (
+    <Stack left={1} right={1} bottom={useRows() > 10 ? 1 : 0}>
+      <Title run={run} now={clusterClock(snapshot, now)} />
+      <Situation run={run} />
+      {run.outcome?.kind !== 'refused' && <Writes run={run} pace={snapshot.time?.pace ?? 1} />}
+      {commit !== undefined && (
+        <Paragraph tone={commit.tone} limit={2}>
+          {commit.text}
+        </Paragraph>
+      )}
+    </Stack>
+  );
+}
+
+/** The proof of an action: the states that each node went through, the commands, and their latest output. In little room, a command gets one row. */
+export function ActionDetails({run}: {run: ActionRun}): ReactNode {
+  const rows = useRows();
+  const isRoomy = rows >= 15 + run.steps.length;
   // Hide the harmless errors that pg_autoctl always prints, because they would look like the cause of a problem.
   const output = run.steps.flatMap(step => step.output.filter(line => line.trim() !== '' && !isHarmless(line)));
+  const hasFailed = run.outcome !== undefined && run.outcome.kind !== 'done';
   return (
     <>
       <Stack left={1} right={1}>
-        <Title run={run} now={clusterClock(snapshot, now)} />
-        <Situation run={run} />
-        {run.outcome?.kind !== 'refused' && <Writes run={run} pace={snapshot.time?.pace ?? 1} />}
-        {commit !== undefined && (
-          <Paragraph tone={commit.tone} limit={2}>
-            {commit.text}
-          </Paragraph>
+        {(isRoomy || !hasFailed) && (
+          <Stack bottom={isRoomy ? 1 : 0}>
+            <StatePaths run={run} height={Math.max(3, rows - 12)} />
+          </Stack>
         )}
-        <Stack top={gap} bottom={gap}>
-          <StatePaths run={run} height={Math.max(3, rows - 9)} />
-        </Stack>
         {run.steps.map((step, position) => (
-          <Step key={position} step={step} />
+          <Step key={position} step={step} limit={isRoomy ? Number.POSITIVE_INFINITY : 1} />
         ))}
       </Stack>
       <Tail>
@@ -110,7 +121,7 @@ function Writes({
   );
 }
 
-function Step({step}: {step: StepRun}): ReactNode {
+function Step({step, limit}: {step: StepRun; limit: number}): ReactNode {
   const text = {
     waiting: 'not started',
     running: 'running',
@@ -120,7 +131,11 @@ function Step({step}: {step: StepRun}): ReactNode {
     failed: `exit status ${step.exitCode ?? '?'}`,
     unknown: 'outcome not known',
   }[step.state];
-  const [first = '', ...rest] = paragraph(`${step.host}: ${shellLine(step.argv)}`, useColumns() - text.length - 3);
+  const [first = '', ...rest] = paragraph(
+    `${step.host}: ${shellLine(step.argv)}`,
+    useColumns() - text.length - 3,
+    limit,
+  );
   return (
     <>
       <Line aside={[{text, tone: step.state === 'failed' || step.state === 'unknown' ? 'warning' : 'dim'}]}>

@@ -1,7 +1,5 @@
-import type {NodeAssessment} from '../../cluster/assessment.ts';
+import type {Condition, MachineAssessment, MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import {silentPart} from '../../cluster/readings/silent-part.ts';
-import {problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {type Column, tableWidth} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
@@ -10,12 +8,12 @@ import {hostClock} from '../host-clock.ts';
 import {ageCell, bytesCell, secondsCell} from '../measures.ts';
 import {fittingStates, isMoving, narrowestStates, widestStates} from '../node-states.ts';
 import {shortName} from '../short-name.ts';
-import {problemWords} from './problem-words.ts';
 
 /** One row of the node table: the node, and the context that its cells need. */
 export type NodeRow = {
   node: NodeAssessment;
   host: HostSnapshot | undefined;
+  machine: MachineAssessment | undefined;
   /** The timeline of the primary, when one is known. */
   primaryTimeline: number | null;
   isPrimary: boolean;
@@ -26,15 +24,17 @@ export type NodeRow = {
   now: number;
 };
 
+/** A row of the table: a node, or the monitor. */
+export type ServerRow = NodeRow | MonitorRow;
+
+type MonitorRow = {monitor: MonitorAssessment; machine: MachineAssessment | undefined};
+
 type NodeColumn = {
   header: string;
   align: 'left' | 'right';
   /** The number of spaces before the column. */
   gap: number;
-  /**
-   * The column's priority: a lower rank stays in narrower windows, and 0 is always shown. A column below `extraRank` is shown while the states stay
-   * readable. Other columns are shown only if the two longest states fit too.
-   */
+  /** The column's priority: a lower rank stays in narrower windows, and 0 is always shown. */
   rank: number;
   /** The width of the column for these nodes; 0 hides the column. */
   width(nodes: readonly NodeAssessment[]): number;
@@ -42,9 +42,9 @@ type NodeColumn = {
   fields?: readonly (keyof NodeAssessment)[];
   /** The content of the cell. `width` is the room that the cell has. */
   value(row: NodeRow, width: number): Span;
+  /** The content of the cell in the monitor's row. The default is an empty cell. */
+  ofMonitor?(row: MonitorRow): Span;
 };
-
-const extraRank = 10;
 
 /** A report older than this many seconds suggests that the node's pg_autoctl is down, because a healthy one reports once a second. */
 const freshReportSeconds = 5;
@@ -65,7 +65,8 @@ export const nodeColumns = {
         8,
         widestName,
       ),
-    value: ({node, isPrimary}) => ({text: shortName(node.name, widestName), tone: isPrimary ? ['bold'] : []}),
+    value: ({node, isPrimary}) => ({text: shortName(node.name, widestName), tone: isPrimary && 'bold'}),
+    ofMonitor: () => ({text: 'monitor'}),
   },
   group: {
     header: 'GRP',
@@ -80,7 +81,7 @@ export const nodeColumns = {
     }),
   },
   role: {
-    header: 'ROLE → ASSIGNED',
+    header: 'ROLE',
     align: 'left',
     gap: 2,
     rank: 0,
@@ -88,14 +89,23 @@ export const nodeColumns = {
     fields: ['reportedState', 'assignedState'],
     value: ({node, isPrimary}, width) => ({
       text: fittingStates(node, width),
-      tone: [isPrimary && 'bold', isMoving(node) && 'warning', oldTones(node)],
+      tone: [isPrimary && 'bold', isMoving(node) ? 'warning' : isPrimary && 'accent', oldTones(node)],
     }),
+  },
+  health: {
+    header: 'HEALTH',
+    align: 'left',
+    gap: 1,
+    rank: 0,
+    width: () => 13,
+    value: ({node}) => conditionSpan(node.condition),
+    ofMonitor: ({monitor}) => conditionSpan(monitor.condition),
   },
   timeline: {
     header: 'TLI ',
     align: 'right',
     gap: 1,
-    rank: 4,
+    rank: 8,
     width: () => 4,
     fields: ['timeline'],
     value: ({node, primaryTimeline}) => {
@@ -108,7 +118,7 @@ export const nodeColumns = {
     header: 'LSN',
     align: 'right',
     gap: 1,
-    rank: 14,
+    rank: 2,
     // Reserve eight digits for the second half of an LSN, because its length varies from one to eight.
     width: nodes => widestOf(nodes.map(widestLsn), 10, 17),
     value: ({node}) => ({text: lsnText(node), tone: oldTones(node)}),
@@ -117,7 +127,7 @@ export const nodeColumns = {
     header: 'LAG ',
     align: 'right',
     gap: 1,
-    rank: 2,
+    rank: 1,
     width: () => 7,
     value: ({node, isPrimary}) => {
       if (isPrimary) return {text: '–   ', tone: 'dim'};
@@ -137,7 +147,7 @@ export const nodeColumns = {
     header: 'SEEN ',
     align: 'right',
     gap: 1,
-    rank: 3,
+    rank: 11,
     width: () => 5,
     value: ({node}) => {
       const age = node.reportAgeSeconds;
@@ -146,21 +156,17 @@ export const nodeColumns = {
       return age === null ? {text: `${ageCell(age)} `} : {text: `${ageCell(age)}!`, tone: 'warning'};
     },
   },
-  connection: {
-    header: 'CONN',
-    align: 'left',
-    gap: 1,
-    rank: 1,
-    width: () => 11,
-    fields: ['health'],
-    value: row => connectionCell(row),
-  },
   sync: {
     header: 'SYNC',
     align: 'left',
-    gap: 2,
-    rank: 12,
-    width: () => 9,
+    gap: 1,
+    rank: 9,
+    width: nodes =>
+      widestOf(
+        nodes.map(({syncState}) => syncState ?? ''),
+        6,
+        9,
+      ),
     fields: ['syncState'],
     value: ({node, isPrimary}) => (isPrimary ? {text: '–', tone: 'dim'} : {text: node.syncState ?? '?'}),
   },
@@ -168,7 +174,7 @@ export const nodeColumns = {
     header: 'PRIO',
     align: 'right',
     gap: 2,
-    rank: 13,
+    rank: 12,
     width: () => 4,
     fields: ['candidatePriority'],
     value: ({node}) => ({text: node.candidatePriority === null ? '?' : String(node.candidatePriority)}),
@@ -182,13 +188,28 @@ export const nodeColumns = {
     fields: ['replicationQuorum'],
     value: ({node}) => ({text: node.replicationQuorum === null ? '?' : node.replicationQuorum ? 'yes' : 'no'}),
   },
+  clients: {
+    header: 'CLIENTS',
+    align: 'right',
+    gap: 0,
+    rank: 4,
+    width: () => 9,
+    value: ({node: {clients}}) =>
+      clients === null
+        ? {text: '?', tone: 'dim'}
+        : {text: `${clients.used}/${clients.allowed}`, tone: nearLimit((100 * clients.used) / clients.allowed)},
+  },
+  cpu: machineColumn('CPU', 'cpuPercent'),
+  memory: machineColumn('MEM', 'memoryPercent'),
+  disk: machineColumn('DISK', 'diskPercent'),
   host: {
     header: 'HOST',
     align: 'left',
     gap: 2,
-    rank: 11,
+    rank: 3,
     width: nodes => widestOf(nodes.map(hostText), 6, 24),
     value: ({node}) => ({text: hostText(node)}),
+    ofMonitor: ({monitor}) => ({text: monitor.host}),
   },
   container: {
     header: 'CONTAINER',
@@ -198,6 +219,7 @@ export const nodeColumns = {
     width: () => 15,
     fields: ['containerState'],
     value: row => ({text: containerText(row), tone: (row.node.containerState ?? 'running') !== 'running' && 'warning'}),
+    ofMonitor: ({monitor}) => ({text: monitor.container, tone: 'dim'}),
   },
   address: {
     header: 'ADDRESS',
@@ -217,27 +239,55 @@ export const nodeColumns = {
   },
 } satisfies Record<string, NodeColumn>;
 
-const narrowestRole = 10;
-/** Columns are dropped until the column of the states has at least this width. */
-const readableRole = 18;
+/** A share of the VM that is in use. The three shares appear together. */
+function machineColumn(header: string, share: Exclude<keyof MachineAssessment, 'host'>): NodeColumn {
+  const cell = ({machine}: ServerRow): Span => {
+    const percent = machine?.[share] ?? null;
+    return percent === null ? {text: '?  ', tone: 'dim'} : {text: `${Math.round(percent)} %`, tone: nearLimit(percent)};
+  };
+  return {header, align: 'right', gap: 1, rank: 5, width: () => 5, value: cell, ofMonitor: cell};
+}
+
+function nearLimit(percent: number): Tones {
+  return percent >= 95 ? ['bold', 'danger'] : percent >= 85 && ['bold', 'warning'];
+}
+
+const narrowestRole = 9;
+/** The column of the states gives up this much of its width before the LSN is dropped. */
+const roleSpare = 3;
 
 /** The columns that fit. The layout depends only on names and on the window's size, so state changes never move a column. */
-export function fittingColumns(nodes: readonly NodeAssessment[], columns: number): readonly Column<NodeRow>[] {
+export function fittingColumns(nodes: readonly NodeAssessment[], columns: number): readonly Column<ServerRow>[] {
   const all = Object.values<NodeColumn>(nodeColumns)
     .map(column => ({...column, width: column.width(nodes), isRole: column === nodeColumns.role}))
     .filter(({width}) => width > 0);
   const upTo = (rank: number) => all.filter(column => column.rank <= rank);
   const roleRoom = (rank: number) => columns - 1 - tableWidth(upTo(rank)) + narrowestStates;
-  const fitting = all.filter(({rank}) => roleRoom(rank) >= (rank < extraRank ? readableRole : widestStates));
+  const fitting = all.filter(
+    ({rank}) => roleRoom(rank) >= narrowestStates - (rank <= nodeColumns.lsn.rank ? roleSpare : 0),
+  );
   const last = Math.max(0, ...fitting.map(({rank}) => rank));
-  return upTo(last).map(({value, fields = [], isRole, ...column}) => ({
+  return upTo(last).map(({value, ofMonitor, fields = [], isRole, ...column}) => ({
     ...column,
     width: isRole ? Math.max(narrowestRole, Math.min(widestStates, roleRoom(last))) : column.width,
     cell(row, width) {
+      if ('monitor' in row) return ofMonitor?.(row) ?? {text: ''};
       const {text, tone} = value(row, width);
       return {text, tone: [tone, fields.some(field => row.changes.has(`${row.node.name}.${field}`)) && 'underline']};
     },
   }));
+}
+
+/** Each level of health has a mark of its own, so that it reads without colour. */
+const conditionMarks: Readonly<Record<Condition['level'], Span>> = {
+  good: {text: '●', tone: 'ok'},
+  doubtful: {text: '!', tone: 'warning'},
+  bad: {text: '✖', tone: ['bold', 'danger']},
+  unknown: {text: '·', tone: 'dim'},
+};
+
+function conditionSpan({level, words}: Condition): Span {
+  return {...conditionMarks[level], text: `${conditionMarks[level].text} ${words}`};
 }
 
 /** The container's state, how long it has run by its host's own clock, and how often it was restarted. */
@@ -248,25 +298,6 @@ function containerText({node, host, now}: Pick<NodeRow, 'node' | 'host' | 'now'>
   const age = runs ? ` ${ageCell((clock - (node.containerStartedAt ?? clock)) / 1000)}` : '';
   const restarts = (node.containerRestarts ?? 0) > 0 ? ` ×${node.containerRestarts}` : '';
   return `${node.containerState}${age}${restarts}`;
-}
-
-function connectionCell({node, host, now}: NodeRow): Span {
-  if (node.error !== null) {
-    const isSsh = host === undefined || problemOf(host.link) !== undefined || silentPart(host, now) === 'ssh';
-    // A timeout while SSH works means that PostgreSQL or Docker hangs.
-    const isOther = node.error.kind === 'timeout' && !isSsh;
-    return {text: isOther ? 'no answer' : problemWords[node.error.kind], tone: 'warning'};
-  }
-  if (node.host === null || host === undefined) return {text: 'not config.', tone: 'dim'};
-  if (host.link === undefined) return {text: 'connecting', tone: 'dim'};
-  if (node.health === 'bad') return {text: 'unhealthy', tone: 'warning'};
-  if (host.postgres === undefined) return {text: 'ssh ok', tone: 'dim'};
-  // pgaf does not know which node this container is, so no action can change that node.
-  if (!node.identified) return {text: 'which node?', tone: 'warning'};
-  // A node other than the primary accepts writes. The commits of one of the two will be lost.
-  const isStray = node.writable === true && node.primary !== null && node.primary !== node.name;
-  if (isStray) return {text: 'RW TOO', tone: ['bold', 'danger']};
-  return {text: node.writable === true ? 'ok rw' : 'ok'};
 }
 
 /** Dims a node's values when they are old, or do not come directly from the monitor. */

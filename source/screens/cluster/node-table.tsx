@@ -1,6 +1,7 @@
 import {memo, type ReactNode, useMemo} from 'react';
-import type {NodeAssessment} from '../../cluster/assessment.ts';
+import type {MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {fittingNodes, shownNodes} from '../../console/filters/node-filter.ts';
+import {monitorKey, selectedKey, shownMonitor} from '../../console/state/selection.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {counted} from '../../text/words.ts';
@@ -9,7 +10,7 @@ import {Line} from '../../widgets/label.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
 import {fitWords} from '../fit-words.ts';
 import {useConsole, useReports} from '../hooks.tsx';
-import {fittingColumns, type NodeRow} from './node-columns.ts';
+import {fittingColumns, type NodeRow, type ServerRow} from './node-columns.ts';
 
 type TableView = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'changes' | 'nodeFilter'>;
 type FilterView = Pick<ConsoleState, 'assessment' | 'nodeFilter' | 'selectedNode'>;
@@ -25,12 +26,14 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
     nodeFilter,
   }));
   const {nodes} = view.assessment;
-  const selected = useConsole(state => state.selectedNode) ?? nodes[0]?.name;
+  const selected = useConsole(selectedKey);
   const isFocused = useConsole(state => state.chosenFinding === undefined);
   const {setRowLookup} = useReports();
   const listed = useConsole(shownNodes);
   const hasProblemRows = useConsole(nodeTableHeight) <= height;
-  const rows = useMemo(() => nodeRows(view, listed), [view, listed]);
+  const monitor = useConsole(shownMonitor);
+  const unexplained = useConsole(unexplainedNodes);
+  const rows = useMemo(() => serverRows(view, listed, monitor), [view, listed, monitor]);
   // Measure the columns on all nodes, so that a filter does not move them.
   const columns = useMemo(() => fittingColumns(nodes, width), [nodes, width]);
   if (nodes.length === 0)
@@ -43,7 +46,7 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
     );
   const filter = filterWords(view);
   const isScrolled = 1 + rows.length + filter.length > height;
-  const at = rows.findIndex(row => row.node.name === selected);
+  const at = rows.findIndex(row => keyOf(row) === selected);
   const {shown, hidden} = rowsAround(rows, at, isScrolled ? Math.max(1, height - 2) : rows.length);
   const note = isScrolled
     ? `… ${[...hidden, ...(view.nodeFilter === undefined ? ['/ filters'] : filter)].join(', ')}`
@@ -54,10 +57,11 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
         ref={setRowLookup}
         columns={columns}
         rows={shown}
-        keyOf={row => row.node.name}
-        {...{selected, isFocused}}
+        keyOf={keyOf}
+        selected={selected}
+        isFocused={isFocused}
       />
-      {hasProblemRows && rows.map(({node}) => <Unreachable key={node.name} node={node} />)}
+      {hasProblemRows && unexplained.map(node => <Unreachable key={node.name} node={node} />)}
       {note !== undefined && (
         <Line left={3} tone="dim">
           {note}
@@ -69,9 +73,22 @@ export const NodeTable = memo(({height}: {height: number}): ReactNode => {
 
 /** The height that the node table needs to show every node and every connection problem. */
 export function nodeTableHeight(view: FilterView): number {
-  const nodes = shownNodes(view);
-  const problems = nodes.filter(node => node.error !== null).length;
-  return 1 + Math.max(1, nodes.length) + problems + filterWords(view).length;
+  const rows = shownNodes(view).length + (shownMonitor(view) === undefined ? 0 : 1);
+  return 1 + Math.max(1, rows) + unexplainedNodes(view).length + filterWords(view).length;
+}
+
+function keyOf(row: ServerRow): string {
+  return 'monitor' in row ? monitorKey(row.monitor) : row.node.name;
+}
+
+/** The nodes that pgaf cannot read, and that no finding speaks of. A change of the primary explains enough. */
+function unexplainedNodes(view: FilterView): readonly NodeAssessment[] {
+  const {findings, verdict} = view.assessment;
+  if (verdict.level === 'changing') return [];
+  const named = new Set(findings.flatMap(({node, severity}) => (severity === 'info' ? [] : [node])));
+  return shownNodes(view).filter(
+    ({name, error, condition}) => error !== null && condition.level !== 'unknown' && !named.has(name),
+  );
 }
 
 /** The line that says how many nodes match the filter, and how to show all again. */
@@ -83,17 +100,28 @@ function filterWords({
   return [`${fittingNodes(nodes, nodeFilter.text).length} of ${counted(nodes.length, 'node')} ${fitWords(nodeFilter)}`];
 }
 
-function nodeRows(view: TableView, nodes: readonly NodeAssessment[]): readonly NodeRow[] {
+function serverRows(
+  view: TableView,
+  nodes: readonly NodeAssessment[],
+  monitor: MonitorAssessment | undefined,
+): readonly ServerRow[] {
   const {snapshot, assessment, now, changes} = view;
   const hosts = new Map(snapshot.hosts.toReversed().map(host => [host.name, host]));
   const timelines = new Map(assessment.nodes.map(({name, timeline}) => [name, timeline]));
-  return nodes.map((node, index, all) => ({
-    ...{node, now, changes},
-    host: hosts.get(node.host ?? ''),
-    primaryTimeline: node.primary === null ? null : (timelines.get(node.primary) ?? null),
-    isPrimary: node.name === node.primary || node.writable === true,
-    startsGroup: all[index - 1]?.group !== node.group,
-  }));
+  const machines = new Map(assessment.machines?.map(machine => [machine.host, machine]));
+  const rows = nodes.map(
+    (node, index, all): NodeRow => ({
+      node,
+      now,
+      changes,
+      machine: machines.get(node.host ?? ''),
+      host: hosts.get(node.host ?? ''),
+      primaryTimeline: node.primary === null ? null : (timelines.get(node.primary) ?? null),
+      isPrimary: node.name === node.primary || node.writable === true,
+      startsGroup: all[index - 1]?.group !== node.group,
+    }),
+  );
+  return monitor === undefined ? rows : [...rows, {monitor, machine: machines.get(monitor.host)}];
 }
 
 const problemIndent = 3;

@@ -1,5 +1,6 @@
 import {type ReactNode, useLayoutEffect} from 'react';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {latest} from '../../cluster/sample.ts';
 import {fittingLines} from '../../console/filters/line-filter.ts';
 import {isReading, type PastState} from '../../console/incident/past-state.ts';
 import {storyItems} from '../../console/incident/story-items.ts';
@@ -56,6 +57,28 @@ export function EventsScreen({screen}: Props): ReactNode {
         ))
       }
     </Chronicle>
+  );
+}
+
+/** The end of the story, for the pane. */
+export function LatestStory(): ReactNode {
+  const [clock, rows] = [useClock(), useRows()];
+  const {story, earlier} = useConsole(({past}) => ({story: past.story, earlier: past.earlier}));
+  const items = [...storyItems(earlier).slice(-rows), ...storyItems(story).slice(-rows)].slice(-rows);
+  const isDated = useConsole(({snapshot, now}) => needsDates(items, clusterClock(snapshot, now), clock));
+  const isKnown = useConsole(({snapshot}) => latest(snapshot.monitor) !== undefined);
+  if (items.length === 0)
+    return (
+      <Line left={1} tone="dim">
+        {isKnown ? 'nothing has happened yet' : 'the monitor has not answered yet'}
+      </Line>
+    );
+  return (
+    <Tail>
+      {items.map(item => (
+        <StoryEntry key={item.key} item={item} isDated={isDated} />
+      ))}
+    </Tail>
   );
 }
 

@@ -1,12 +1,12 @@
 import {Box} from 'ink';
 import type {ReactNode} from 'react';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import type {LogTime} from '../../console/log/log-state.ts';
+import type {LogPaneState, LogTime} from '../../console/log/log-state.ts';
 import type {LogLevel} from '../../logs/severity.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
 import {truncateStart} from '../../terminal/width.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {Area, useColumns, useRows} from '../../widgets/area.tsx';
+import {Area, Stack, Tail, useColumns, useRows} from '../../widgets/area.tsx';
 import {Line, Phrase} from '../../widgets/label.tsx';
 import {type Clock, useClock, useConsole} from '../hooks.tsx';
 import {ageCell} from '../measures.ts';
@@ -17,11 +17,7 @@ import {LogTitle, logTitleHeight} from './log-title.tsx';
 /** The log screen: the title, the entries of one or several logs, and the filter input. */
 export function LogScreen(): ReactNode {
   const [columns, rows] = [useColumns(), useRows()];
-  const {pane, lines, now} = useConsole(state => ({
-    pane: state.logPane,
-    lines: state.logLines,
-    now: clusterClock(state.snapshot, state.now),
-  }));
+  const {pane, lines, now} = useOpenLog();
   if (pane === undefined || lines === undefined) return null;
   return (
     <>
@@ -32,6 +28,37 @@ export function LogScreen(): ReactNode {
       <LogFilter pane={pane} />
     </>
   );
+}
+
+/** The newest entries of the open log, for the pane. It says why if none arrive. */
+export function FollowedLog(): ReactNode {
+  const {pane, lines, now} = useOpenLog();
+  const remark =
+    pane === undefined ? 'no log is open' : (pane.connection ?? (pane.lines === 0 ? 'no lines yet' : undefined));
+  return (
+    <>
+      {remark !== undefined && (
+        <Line left={1} tone={pane?.connection === undefined || pane.seen === 0 ? 'dim' : 'warning'}>
+          {remark}
+        </Line>
+      )}
+      {lines !== undefined && (
+        <Tail>
+          <Stack left={1} right={1}>
+            <LogEntries lines={lines} now={now} />
+          </Stack>
+        </Tail>
+      )}
+    </>
+  );
+}
+
+function useOpenLog(): {pane: LogPaneState | undefined; lines: LogLines | undefined; now: number} {
+  return useConsole(state => ({
+    pane: state.logPane,
+    lines: state.logLines,
+    now: clusterClock(state.snapshot, state.now),
+  }));
 }
 
 const levels: Readonly<Record<LogLevel, Span>> = {

@@ -4,8 +4,9 @@ import type {Problem} from '../../cluster/problem.ts';
 import {latest, problemOf, type Sample} from '../../cluster/sample.ts';
 import type {HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../../cluster/snapshot.ts';
 import type {Tone} from '../../terminal/style.ts';
+import {counted} from '../../text/words.ts';
 import {hostClock} from '../host-clock.ts';
-import {bytesText, durationText, secondsCell} from '../measures.ts';
+import {bytesText, durationText, grouped, secondsCell} from '../measures.ts';
 import {statesText} from '../node-states.ts';
 
 /** A section of the node screen: the facts from one source with their age, and the source's error if it fails. */
@@ -37,6 +38,34 @@ export function monitorSource(snapshot: Snapshot, node: NodeAssessment, now: num
             },
           ]
         : monitorFacts(row, past, node.statesCurrent),
+  };
+}
+
+/** The facts about the monitor itself. */
+export function monitorItself({monitor}: Snapshot, now: number): Source {
+  const reading = latest(monitor)?.value;
+  const tones: readonly Tone[] = problemOf(monitor) === undefined ? [] : ['dim'];
+  const {connections, eventTable} = reading ?? {};
+  const facts = reading && [
+    {label: 'version', value: `pg_auto_failover ${reading.version}`},
+    {label: 'started', value: `${durationText(reading.uptimeSeconds)} ago`},
+    {label: 'formation', value: `${reading.formation.name}, ${counted(reading.nodes.length, 'node')}`},
+    {
+      label: 'fails over',
+      value: `when the primary is silent for ${durationText(reading.settings.nodeConsideredUnhealthyTimeout / 1000)}`,
+    },
+    ...(connections === undefined
+      ? []
+      : [{label: 'connections', value: `${connections.used} of ${connections.allowed}`}]),
+    ...(eventTable === undefined
+      ? []
+      : [{label: 'events', value: `about ${grouped(eventTable.rows)}, ${bytesText(eventTable.bytes)}`}]),
+  ];
+  return {
+    title: 'MONITOR',
+    source: sourceText(monitor, now),
+    problem: problemOf(monitor),
+    facts: (facts ?? []).map(fact => ({...fact, tones})),
   };
 }
 
@@ -131,7 +160,11 @@ function postgresFacts(reading: PostgresReading): readonly Fact[] {
 }
 
 /** The facts about a node's container that come from Docker. */
-export function containerSource(host: HostSnapshot | undefined, node: NodeAssessment, now: number): Source {
+export function containerSource(
+  host: HostSnapshot | undefined,
+  node: Pick<NodeAssessment, 'container'>,
+  now: number,
+): Source {
   const containers = latest(host?.containers)?.value;
   const container = containers?.find(each => each.name === node.container);
   const clock = hostClock(host, now);
@@ -164,8 +197,8 @@ export function containerSource(host: HostSnapshot | undefined, node: NodeAssess
 }
 
 /** The usage of the disks that hold a node's data. */
-export function diskSource(host: HostSnapshot | undefined, now: number): Source {
-  const sample = host?.nodeDisk;
+export function diskSource(host: HostSnapshot | undefined, now: number, of: 'node' | 'monitor' = 'node'): Source {
+  const sample = host?.[`${of}Disk`];
   const reading = latest(sample)?.value;
   const old: readonly Tone[] = sample !== undefined && 'error' in sample ? ['dim'] : [];
   const filesystems = reading?.filesystems.map(({holds, mount, totalBytes, usedBytes, freeBytes}): Fact => {
@@ -174,7 +207,7 @@ export function diskSource(host: HostSnapshot | undefined, now: number): Source 
   });
   return {
     title: 'DISK',
-    source: host?.node === undefined ? 'not in the configuration' : sourceText(sample, now),
+    source: host?.[of] === undefined ? 'not in the configuration' : sourceText(sample, now),
     problem: problemOf(sample),
     facts: [
       ...(filesystems ?? []),

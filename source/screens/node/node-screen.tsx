@@ -1,8 +1,10 @@
 import type {ReactNode} from 'react';
-import type {NodeAssessment} from '../../cluster/assessment.ts';
+import type {MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ScreenNamed} from '../../console/screen.ts';
-import {Stack, useColumns} from '../../widgets/area.tsx';
+import {monitorCalled} from '../../console/state/selection.ts';
+import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {ScrollView} from '../../widgets/scroll-view.tsx';
 import {EventList} from '../events/event-list.tsx';
@@ -10,7 +12,15 @@ import {FindingItem} from '../finding/finding-item.tsx';
 import {layOutFinding} from '../finding/finding-layout.ts';
 import {useConsole, useReports} from '../hooks.tsx';
 import {isMoving, statesText} from '../node-states.ts';
-import {containerSource, diskSource, hostSource, monitorSource, postgresSource} from './node-facts.ts';
+import {
+  containerSource,
+  diskSource,
+  hostSource,
+  monitorItself,
+  monitorSource,
+  postgresSource,
+  type Source,
+} from './node-facts.ts';
 import {Replication} from './replication.tsx';
 import {Heading, SourceSection} from './source-section.tsx';
 
@@ -22,6 +32,15 @@ export function NodeScreen({screen}: {screen: ScreenNamed<'node'>}): ReactNode {
   const {scrolled} = useReports();
   const view = useConsole(({snapshot, assessment, now, lagHistory}) => ({snapshot, assessment, now, lagHistory}));
   const {snapshot, assessment, now} = view;
+  const monitor = monitorCalled(screen.node, assessment);
+  if (monitor !== undefined)
+    return (
+      <ScrollView title={<MonitorTitle monitor={monitor} />} place={screen} onPlace={scrolled}>
+        {monitorSources(snapshot, monitor, now).map(source => (
+          <SourceSection key={source.title} {...source} />
+        ))}
+      </ScrollView>
+    );
   const node = assessment.nodes.find(({name}) => name === screen.node);
   if (node === undefined)
     return (
@@ -56,6 +75,51 @@ export function NodeScreen({screen}: {screen: ScreenNamed<'node'>}): ReactNode {
         <EventList events={events} now={clusterClock(snapshot, now)} />
       </Stack>
     </ScrollView>
+  );
+}
+
+/** The sections of the node screen, as far as they fit into the pane. The table and the findings are beside them already. */
+export function NodeSections({server}: {server: string}): ReactNode {
+  const rows = useRows();
+  const {snapshot, assessment, now} = useConsole(({snapshot, assessment, now}) => ({snapshot, assessment, now}));
+  const monitor = monitorCalled(server, assessment);
+  const node = assessment.nodes.find(({name}) => name === server);
+  const sources =
+    monitor === undefined ? node && nodeSources(snapshot, node, now) : monitorSources(snapshot, monitor, now);
+  const rowsAbove = (index: number) =>
+    (sources ?? []).slice(0, index).reduce((sum, {facts}) => sum + facts.length + 2, 0);
+  return sources?.map(
+    (source, index) => rowsAbove(index) < rows - 1 && <SourceSection key={source.title} {...source} />,
+  );
+}
+
+function nodeSources(snapshot: Snapshot, node: NodeAssessment, now: number): readonly Source[] {
+  const host = snapshot.hosts.find(({name}) => name === node.host);
+  return [
+    postgresSource(host, now),
+    containerSource(host, node, now),
+    diskSource(host, now),
+    monitorSource(snapshot, node, now),
+    hostSource(host, now),
+  ];
+}
+
+function monitorSources(snapshot: Snapshot, monitor: MonitorAssessment, now: number): readonly Source[] {
+  const host = snapshot.hosts.find(({name}) => name === monitor.host);
+  return [
+    monitorItself(snapshot, now),
+    containerSource(host, monitor, now),
+    diskSource(host, now, 'monitor'),
+    hostSource(host, now),
+  ];
+}
+
+function MonitorTitle({monitor: {container, host}}: {monitor: MonitorAssessment}): ReactNode {
+  return (
+    <>
+      <Label tone="bold">monitor</Label>
+      <Label tone="dim">{`  ${container} on ${host}`}</Label>
+    </>
   );
 }
 

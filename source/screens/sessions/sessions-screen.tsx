@@ -8,6 +8,7 @@ import {
   selectedRow,
   shownServers,
 } from '../../console/activity/listed-sessions.ts';
+import {monitorCalled} from '../../console/state/selection.ts';
 import type {Column} from '../../terminal/columns.ts';
 import type {Span} from '../../terminal/span.ts';
 import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
@@ -48,6 +49,52 @@ export function SessionsScreen({screen}: {screen: Shown}): ReactNode {
           </Line>
         )}
       </Area>
+    </>
+  );
+}
+
+/** The sessions of one node that work or wait now, for the pane. Of the monitor, it shows the connections. */
+export function ServerSessions({server}: {server: string}): ReactNode {
+  const [width, height] = [useColumns(), useRows()];
+  const cluster = useConsole(({snapshot, assessment}) => ({snapshot, assessment}));
+  const monitor = monitorCalled(server, cluster.assessment);
+  const scope = {node: monitor?.container ?? server};
+  const list = (view: View) => listedRows(shownServers(cluster, {view, scope}), {view, order: 0});
+  const [servers, working] = [shownServers(cluster, {view: 'connections', scope}), list('now')];
+  const now = working.filter(row => row.view === 'now');
+  const connections = list('connections').filter(row => row.view === 'connections');
+  const [remark] = servers.flatMap(each => remarkOn(each, 'now'));
+  const room = height - (remark === undefined ? 0 : 1);
+  return (
+    <>
+      {remark !== undefined && (
+        <Line left={1} tone={remark.tone}>
+          {remark.text}
+        </Line>
+      )}
+      {now.length > 0 ? (
+        <FirstRows rows={now} columns={sessionColumns(now, width)} room={room} />
+      ) : connections.length > 0 ? (
+        <FirstRows rows={connections} columns={connectionColumns(connections, width)} room={room} />
+      ) : (
+        <Line left={1} tone="dim">
+          {emptyWords(servers, {name: 'sessions', view: 'connections', scope, order: 0})}
+        </Line>
+      )}
+    </>
+  );
+}
+
+function FirstRows<Row extends ListedRow>({
+  rows,
+  columns,
+  room,
+}: Omit<ListProps<Row>, 'screen'> & {room: number}): ReactNode {
+  const {shown, hidden} = rowsAround(rows, 0, Math.max(1, rows.length < room ? rows.length : room - 2));
+  return (
+    <>
+      <Table columns={columns} rows={shown} keyOf={({key}) => key} />
+      {hidden.length > 0 && <Line left={3} tone="dim">{`${hidden.join(', ')}; a shows all`}</Line>}
     </>
   );
 }

@@ -5,6 +5,7 @@ import type {Lab} from '../../lab/lab.ts';
 import {openShop, type Shop} from '../../lab/truth/shop.ts';
 import {inContainer, sql} from '../../lab/truth/trouble.ts';
 import {waitUntil} from '../../lab/wait.ts';
+import {isFirstScreen} from '../../robot/driver/cluster-table.ts';
 import {openRobot, type Robot} from '../../robot/driver/robot.ts';
 import {cpuSeconds} from '../process-usage.ts';
 import type {Measure} from '../report.ts';
@@ -87,7 +88,7 @@ async function ofConsole(robot: Robot, shop: Shop) {
   robot.press('a');
   const first = (await robot.waitFor('insert into till', patience)) - startedAt;
   robot.press('esc');
-  await robot.waitFor('ROLE → ASSIGNED');
+  await robot.waitFor(isFirstScreen);
   const closed = await serverCpu(shop, 'pgaf');
   const pressedAt = performance.now();
   robot.press('a');

@@ -135,7 +135,7 @@ describe('the password', () => {
     const robot = openConsole({configuration: config, home: folder, columns: 100, rows: 30});
     await answer(robot, 'wrong', 'of operator on vm1');
     await answer(robot, operatorPassword, 'That was wrong');
-    await robot.waitFor(/pg_node1 {2,}.* ok/, 20_000);
+    await robot.waitFor(/pg_node1 {2,}.* good/, 20_000);
     expect(robot.screen()).not.toContain(operatorPassword);
   });
 

@@ -9,6 +9,11 @@ export function tableIn(screen: string): string[] {
   return [...rows].map(([, name, role = '']) => `${name} ${role.replace(/ [→>] /, ' -> ')}`);
 }
 
+/** Whether the first screen is open. The table is also in view during an action, but the pane has the action's tab then. */
+export function isFirstScreen(screen: string): boolean {
+  return /^ NODE +(?:GRP +)?ROLE +HEALTH /m.test(screen) && !/Action[\] ]+\[?Story/.test(screen);
+}
+
 /** The rows of `tableIn`, built from `pg_autoctl show state --json`. They are in the table's order, which is that of the hosts and node names. */
 export function statesOf(nodes: readonly NodeState[]): string[] {
   const sorted = nodes.toSorted((one, other) => (one.nodename < other.nodename ? -1 : 1));

@@ -22,7 +22,7 @@ test('a click selects the node of its row, and nothing in another row', async ()
   const rowOf = (start: string) => window.lines().findIndex(line => line.slice(1).startsWith(start));
   window.click(rowOf('pg_node3'));
   await window.shows('▶pg_node3');
-  for (const row of [1, rowOf('NODE'), rowOf('pg_node3') + 1]) window.click(row);
+  for (const row of [1, rowOf('NODE'), rowOf('monitor') + 1]) window.click(row);
   expect(state().selectedNode).toBe('pg_node3');
 });
 
@@ -37,7 +37,7 @@ test('tab takes the mark to the findings, and enter explains the chosen one', as
 
 test('a change of the store shows, and a long name keeps its end', async () => {
   const window = show(consoleState(seenWithEvents, healthy), <ClusterScreen />);
-  await window.shows('no findings');
+  await window.shows('pg_node2');
   const nodes = degraded.nodes.map((node, index) =>
     index === 1 ? {...node, name: 'orders-db-europe-west-frankfurt-02'} : node,
   );

@@ -1,26 +1,27 @@
 import {expect, test} from 'vitest';
-import type {Problem} from '../../../source/cluster/problem.ts';
-import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
-import {type NodeRow, nodeColumns} from '../../../source/screens/cluster/node-columns.ts';
-import {at, host} from '../../snapshots/snapshot.ts';
+import {fittingColumns} from '../../../source/screens/cluster/node-columns.ts';
 import {node} from '../fixtures/assessments.ts';
 
-const rowWith = (more: Partial<NodeRow>): NodeRow => ({
-  ...{node: node(2), host: host(2), primaryTimeline: 5, now: at},
-  ...{isPrimary: false, startsGroup: false, changes: new Map<string, number>()},
-  ...more,
+const headers = (columns: number, names: (id: number) => {name?: string; host?: string}) =>
+  fittingColumns(
+    [1, 2, 3].map(id => node(id, names(id))),
+    columns,
+  ).map(({header}) => header.trim());
+const ubuntu = (id: number) => `ubuntu24.04-${id}`;
+
+test('80 columns have the role, the health, the LSN and the lag, also with long names', () => {
+  const wanted = expect.arrayContaining(['NODE', 'ROLE', 'HEALTH', 'LSN', 'LAG']);
+  expect(headers(80, id => ({host: ubuntu(id)}))).toEqual(wanted);
+  expect(headers(80, id => ({name: ubuntu(id), host: ubuntu(id)}))).toEqual(wanted);
 });
 
-test('ssh is not blamed where PostgreSQL does not answer', () => {
-  const error: Problem = {kind: 'timeout', message: 'does not answer'};
-  const connection = (more: Partial<HostSnapshot>) =>
-    nodeColumns.connection.value(rowWith({node: node(2, {error}), host: host(2, more)})).text;
-  expect(connection({postgres: {error, at, source: 'psql'}})).toBe('no answer');
-  expect(connection({link: {error, at, source: 'ssh'}})).toBe('ssh timeout');
+test('120 columns add the clients, and the CPU, memory and disk of the VM', () => {
+  expect(headers(120, id => ({host: ubuntu(id)})).join(' ')).toBe(
+    'NODE ROLE HEALTH TLI LSN LAG SYNC CLIENTS CPU MEM DISK HOST',
+  );
 });
 
-test('a row says when its container has not said yet which node it is', () => {
-  const connection = (identified: boolean) => nodeColumns.connection.value(rowWith({node: node(2, {identified})})).text;
-  expect(connection(true)).toBe('ok');
-  expect(connection(false)).toBe('which node?');
+test('the health is a column at every width', () => {
+  for (let columns = 40; columns <= 240; columns += 1)
+    expect(headers(columns, id => ({name: ubuntu(id)}))).toContain('HEALTH');
 });

@@ -1,0 +1,96 @@
+import type {Evidence} from '../analysis/evidence.ts';
+import {silenceOfMachine} from '../analysis/gone-machine.ts';
+import {type GroupNode, reports} from '../analysis/group.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
+import type {Condition, Finding, MonitorAssessment, NodeAssessment, Verdict} from '../assessment.ts';
+import type {Problem, ProblemKind} from '../problem.ts';
+import {current, problemOf} from '../sample.ts';
+
+const good: Condition = {level: 'good', words: 'good'};
+const connecting: Condition = {level: 'unknown', words: 'connecting'};
+const doubtful = (words: string): Condition => ({level: 'doubtful', words});
+const bad = (words: string): Condition => ({level: 'bad', words});
+
+/** The problems that prove that a server does not work. Every other problem only hides the server from pgaf. */
+const proofs: Partial<Record<ProblemKind, Condition>> = {
+  'container-missing': bad('missing'),
+  'container-not-running': bad('stopped'),
+  'postgres-down': bad('no postgres'),
+  'no-free-connection': bad('full'),
+  'monitor-refused': bad('no postgres'),
+};
+
+/** The health of a node, by the same evidence as the verdict. The node's own trouble comes before pgaf's trouble in reaching it. */
+export function conditionOf(node: GroupNode, situation: GroupSituation | undefined): Condition {
+  const {row, problem} = node;
+  if (node.gone !== null) return silentFor(node.gone);
+  const primary = situation?.group.primary;
+  if (node.proof.writable === true && primary !== undefined && primary.name !== node.name) return bad('writes too');
+  if (problem?.kind === 'postgres-down' && isStoppedOnPurpose(node, situation))
+    return {level: 'unknown', words: row?.assignedState === 'maintenance' ? 'stopped' : 'restarting'};
+  const proof = problem && proofs[problem.kind];
+  if (proof !== undefined) return proof;
+  if (node.rowCurrent && row?.health === 'bad' && node.postgres === undefined) return bad('unhealthy');
+  if (problem !== undefined) return doubtful(hiddenBy(problem, node));
+  if (node.pending) return connecting;
+  if (node.rowCurrent && !reports(node)) return doubtful('no reports');
+  if (node.rowCurrent && row?.health === 'bad' && !isStoppedOnPurpose(node, situation)) return doubtful('unhealthy');
+  // pgaf does not know which node this container is, so no action can change that node.
+  if (node.configured && !node.identified) return doubtful('unconfirmed');
+  return node.postgres !== undefined || (node.rowCurrent && row?.health === 'good')
+    ? good
+    : {level: 'unknown', words: 'not known'};
+}
+
+/** In planned work, pg_autoctl stops and starts PostgreSQL. That is no alarm. */
+function isStoppedOnPurpose({row}: GroupNode, situation: GroupSituation | undefined): boolean {
+  const change = situation?.change;
+  return (
+    row?.assignedState === 'maintenance' || (change !== undefined && change.kind !== 'failover' && !change.overdue)
+  );
+}
+
+/** Names the first layer between pgaf and a server that fails. */
+function hiddenBy({kind}: Problem, {host, silent}: Pick<GroupNode, 'host'> & {silent?: GroupNode['silent']}): string {
+  if (kind === 'host-key-changed' || kind === 'host-key-revoked') return 'ssh key';
+  if (problemOf(host?.link) !== undefined || silent === 'ssh') return 'no ssh';
+  if (kind.startsWith('docker-')) return 'no docker';
+  return kind === 'timeout' ? 'no answer' : 'not read';
+}
+
+function silentFor(seconds: number): Condition {
+  return bad(seconds < 99.5 ? `silent ${Math.round(seconds)} s` : 'silent');
+}
+
+/** The monitor's row of the table. Undefined if the configuration has no monitor. */
+export function assessMonitor({snapshot, monitor, now, nodeOn}: Evidence): MonitorAssessment | undefined {
+  const host = snapshot.hosts.find(each => each.monitor !== undefined);
+  if (host?.monitor === undefined) return undefined;
+  const place = {host: host.name, container: host.monitor.container};
+  const gone = nodeOn(host)?.gone ?? silenceOfMachine(snapshot, host, {nodeId: undefined, heard: undefined}, now);
+  if (gone !== null) return {...place, condition: silentFor(gone)};
+  if (monitor?.current === true) return {...place, condition: good};
+  if (snapshot.monitor === undefined) return {...place, condition: connecting};
+  const containers = current(host.containers);
+  const state = containers?.find(({name}) => name === place.container)?.state;
+  if (containers !== undefined && state !== 'running')
+    return {...place, condition: bad(state === undefined ? 'missing' : 'stopped')};
+  const problem = problemOf(snapshot.monitor);
+  const condition = problem && (proofs[problem.kind] ?? doubtful(hiddenBy(problem, {host})));
+  return {...place, condition: condition ?? doubtful('no answer')};
+}
+
+/** While the verdict names trouble, a node that has a finding is not called good. */
+export function agreeingWith(
+  {level}: Verdict,
+  findings: readonly Finding[],
+  nodes: readonly NodeAssessment[],
+): readonly NodeAssessment[] {
+  if (level === 'healthy' || level === 'changing') return nodes;
+  const ofNode = Map.groupBy(findings, ({node}) => node);
+  return nodes.map(node => {
+    const severity = ofNode.get(node.name)?.[0]?.severity ?? 'info';
+    if (node.condition.level !== 'good' || severity === 'info') return node;
+    return {...node, condition: severity === 'critical' ? bad('critical') : doubtful('warning')};
+  });
+}

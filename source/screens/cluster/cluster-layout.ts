@@ -1,0 +1,108 @@
+import type {Finding} from '../../cluster/assessment.ts';
+import type {PaneChoice} from '../../console/pane/pane-choice.ts';
+import {type FindingList, findingsAround, fittingFindings, heightOf, leastHeight} from '../finding/finding-layout.ts';
+
+/** What the parts of the first screen would need to show everything. */
+export type Needs = {
+  tableRows: number;
+  protectionRows: number;
+  findings: readonly Finding[];
+  /** The index of the selected finding. */
+  chosen: number | undefined;
+  size: PaneChoice['size'];
+  /** The pane shows the progress of an action. It then comes before the findings. */
+  isActing: boolean;
+};
+
+/** The room of each part. A part with 0 rows is left out. `gap` is the number of blank rows above each part after the table. */
+export type ClusterLayout = {
+  /** The width of the table, the findings and the curves. If it is less than the window's, the pane is beside them. */
+  columns: number;
+  gap: number;
+  tableRows: number;
+  protectionRows: number;
+  findings: FindingList;
+  curveRows: number;
+  paneRows: number;
+};
+
+/** From this width on, the pane is beside the table. */
+const wideWindow = 160;
+/** The table keeps about this width beside the pane, which is enough for the figures of the VMs. */
+const tableColumns = 120;
+const leastPaneColumns = 60;
+const leastFindings = 3;
+/** The bar of tabs, and two lines. */
+const leastPane = 3;
+/** The progress of an action needs this many rows. */
+const actionPane = 12;
+/** A screen with fewer rows shows the progress of an action without the table. */
+export const leastWithAction = 16;
+const tallestCurves = 7;
+
+/** Shares out the window by importance: the table, the worst finding, the pane, the curves. The pane keeps its height while the findings fit above it. */
+export function layOutCluster(needs: Needs, window: {columns: number; rows: number}): ClusterLayout {
+  const {rows} = window;
+  const size = needs.isActing && needs.size === 'hidden' ? 'usual' : needs.size;
+  const isBeside = window.columns >= wideWindow && size !== 'hidden';
+  const columns = isBeside ? besideColumns(window.columns, size) : window.columns;
+  const isBelow = !isBeside && size !== 'hidden';
+  const tableRows = Math.min(needs.tableRows, mostTableRows(needs, rows, isBelow && size === 'large'));
+  const gap = rows - tableRows < 10 ? 0 : 1;
+  const withGap = (count: number) => (count === 0 ? 0 : count + gap);
+  const below = rows - tableRows;
+
+  const leastOfPane = !isBelow ? 0 : needs.isActing ? Math.min(actionPane, below - gap) : leastPane;
+  const worstRows = needs.findings.length === 0 ? 0 : leastHeight(needs.findings, columns);
+  const protectionRows =
+    withGap(worstRows) + withGap(needs.protectionRows) + withGap(leastOfPane) <= below ? needs.protectionRows : 0;
+  const room = below - withGap(protectionRows);
+  const usualPane = isBelow ? Math.max(leastOfPane, paneHeight(rows, room - gap, size)) : 0;
+  // The worst finding may take the rows of the pane, unless an action runs there. The selected finding may take them all.
+  const ownRoom = room - withGap(usualPane) - gap;
+  const spare = room - gap - (needs.isActing ? withGap(leastOfPane) : 0);
+  const findingRoom =
+    needs.chosen !== undefined && !needs.isActing ? spare : Math.min(spare, Math.max(ownRoom, worstRows));
+  const findings = findingList(needs, columns, findingRoom);
+  const free = room - withGap(heightOf(findings.shown) + (findings.rest === undefined ? 0 : 1));
+
+  const curveRows = curveHeight(free - gap, isBelow ? withGap(usualPane) : 0, needs.isActing || size === 'large', gap);
+  const paneRows = isBeside ? rows : isBelow ? free - withGap(curveRows) - gap : 0;
+  return {columns, gap, tableRows, protectionRows, findings, curveRows, paneRows: paneRows < leastPane ? 0 : paneRows};
+}
+
+/** The curves get the rows that the pane leaves. A pane that need not be whole gives up a row, so that an outage is a hole in a curve in every window. */
+function curveHeight(free: number, pane: number, isPaneWhole: boolean, gap: number): number {
+  if (pane === 0 || free < leastPane) return Math.max(0, free);
+  const least = !isPaneWhole && free - 1 - gap > leastPane ? 1 : 0;
+  return Math.max(least, Math.min(tallestCurves, free - pane));
+}
+
+function besideColumns(columns: number, size: Needs['size']): number {
+  return size === 'large'
+    ? 80
+    : Math.min(columns - leastPaneColumns, Math.max(tableColumns, Math.floor(columns * 0.55)));
+}
+
+/** A long table scrolls. It leaves a few rows to the findings, and more to an action or a large pane. */
+function mostTableRows({isActing, size, findings}: Needs, rows: number, isPaneLarge: boolean): number {
+  const others = isActing
+    ? actionPane
+    : isPaneLarge
+      ? Math.floor((rows * 2) / 3)
+      : size === 'hidden'
+        ? 0
+        : Math.floor(rows / 3);
+  return Math.max(2, Math.min(rows - (findings.length === 0 ? 0 : leastFindings + 1), Math.max(6, rows - others)));
+}
+
+function paneHeight(rows: number, room: number, size: Needs['size']): number {
+  return size === 'large' ? room : Math.min(room, Math.floor(rows * 0.42));
+}
+
+function findingList({findings, chosen}: Needs, columns: number, rows: number): FindingList {
+  if (findings.length === 0 || rows < 1) return {shown: []};
+  return chosen === undefined
+    ? fittingFindings(findings, columns, rows)
+    : findingsAround(findings, chosen, columns, rows);
+}

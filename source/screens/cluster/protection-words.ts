@@ -1,0 +1,51 @@
+import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
+import {latest} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {Span} from '../../terminal/span.ts';
+import {duration} from '../../text/duration.ts';
+
+/** One thing that protects the cluster, or does not: `backup` and `5 h ago, tried`. `brief` is the state for a narrow window. */
+export type Protector = {name: string; state: Span; brief?: string};
+
+/** How many routers send writes to a node, and to which. Undefined without routers. */
+export function routerProtector(routers: readonly RouterAssessment[]): Protector | undefined {
+  if (routers.length === 0) return undefined;
+  const targets = routers.flatMap(({writes}) => writes ?? []);
+  const count = `${targets.length} of ${routers.length}`;
+  const text = targets.length === 0 ? count : `${count} → ${[...new Set(targets)].join(', ')}`;
+  return {name: 'routers', state: {text, tone: targets.length < routers.length && 'warning'}, brief: count};
+}
+
+/** The age of the newest backup, and whether one has passed a trial. Undefined until pgaf has looked for backups. */
+export function backupProtector(
+  {newestBackup, localBackups, archiveBackups}: Snapshot,
+  now: number,
+): Protector | undefined {
+  // Show no seconds in a backup's age, because they would cause a redraw every second.
+  const ago = (at: number) => `${now - at < 120_000 ? '<2 min' : duration((now - at) / 1000)} ago`;
+  const {checkedAt, tried} = localBackups ?? {};
+  const archived = latest(archiveBackups)?.value.newestAt;
+  if (typeof archived === 'number' && archived > (checkedAt ?? 0))
+    return {name: 'backup', state: {text: `${ago(archived)} by pgBackRest`}, brief: ago(archived)};
+  if (checkedAt !== undefined) {
+    const which = tried === undefined || tried.takenAt >= checkedAt ? '' : ` one from ${ago(tried.takenAt)}`;
+    const trial = tried === undefined ? 'not tried' : `tried${which}: restored in ${duration(tried.seconds)}`;
+    return {name: 'backup', state: {text: `${ago(checkedAt)}, ${trial}`}, brief: ago(checkedAt)};
+  }
+  if (typeof newestBackup === 'number')
+    return {name: 'backup', state: {text: `${ago(newestBackup)}, not checked`, tone: 'warning'}, brief: 'not checked'};
+  return newestBackup === null ? {name: 'backup', state: {text: 'none here', tone: 'warning'}} : undefined;
+}
+
+/** Who gets the messages of `pgaf serve`. pgaf knows only of a `pgaf serve` on this machine. */
+export function alertProtector({hasNoReceiver, failingReceivers = [], alerts}: Snapshot): Protector | undefined {
+  const name = 'alerts';
+  if (hasNoReceiver === true) return {name, state: {text: 'none', tone: 'warning'}};
+  if (failingReceivers.length > 0) return {name, state: {text: 'fail', tone: 'warning'}};
+  if (alerts === undefined) return undefined;
+  const receivers = alerts.receivers.join(', ');
+  if (receivers === '') return {name, state: {text: 'off'}};
+  return alerts.isServed
+    ? {name, state: {text: receivers}, brief: 'on'}
+    : {name, state: {text: `${receivers}, no pgaf serve here`}, brief: 'not from here'};
+}

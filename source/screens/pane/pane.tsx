@@ -1,0 +1,58 @@
+import {memo, type ReactNode} from 'react';
+import type {PaneTab} from '../../console/pane/pane-choice.ts';
+import {openTab, tabsOf} from '../../console/pane/pane-state.ts';
+import {monitorCalled, selectedKey} from '../../console/state/selection.ts';
+import {Area, Filling, useRows} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {ActionDetails, ActionSummary} from '../action/progress.tsx';
+import {LatestStory} from '../events/events-screen.tsx';
+import {useConsole, useReports, WithoutReports} from '../hooks.tsx';
+import {FollowedLog} from '../log/log-screen.tsx';
+import {NodeSections} from '../node/node-screen.tsx';
+import {ServerSessions} from '../sessions/sessions-screen.tsx';
+import {TabBar} from './tab-bar.tsx';
+
+/** The pane of the first screen. It follows the selected row, and shows the progress of an action above its tab. */
+export const Pane = memo((): ReactNode => {
+  const [tabs, tab] = [useConsole(tabsOf), useConsole(openTab)];
+  const run = useConsole(({action}) => (tabs.includes('action') || action?.phase === 'running' ? action : undefined));
+  const key = useConsole(selectedKey);
+  const name = useConsole(({assessment}) => (monitorCalled(key, assessment) === undefined ? key : 'monitor'));
+  const followed = useConsole(({logPane}) => logPane?.node);
+  const {setPane} = useReports();
+  return (
+    <>
+      <TabBar ref={setPane} tabs={tabs} open={tab} note={noteOn(tab, name ?? '', followed)} />
+      <Area rows={useRows() - 1}>
+        {run !== undefined && <ActionSummary run={run} />}
+        <Filling>
+          <WithoutReports>
+            {tab === 'action' ? run !== undefined && <ActionDetails run={run} /> : <Tab tab={tab} server={key} />}
+          </WithoutReports>
+        </Filling>
+      </Area>
+    </>
+  );
+});
+
+function noteOn(tab: PaneTab, name: string, followed: string | undefined): string {
+  const log = followed === undefined ? name : `${followed}, following`;
+  return {action: '', story: 'all nodes', log, sessions: name, node: name}[tab];
+}
+
+function Tab({tab, server}: {tab: Exclude<PaneTab, 'action'>; server: string | undefined}): ReactNode {
+  const isReplay = useConsole(({timeline}) => timeline !== undefined);
+  if (tab === 'story') return <LatestStory />;
+  if (server === undefined) return <Remark>no node is known yet</Remark>;
+  if (tab === 'node') return <NodeSections server={server} />;
+  if (isReplay) return <Remark>{`a recording has no ${tab}`}</Remark>;
+  return tab === 'log' ? <FollowedLog /> : <ServerSessions server={server} />;
+}
+
+function Remark({children}: {children: string}): ReactNode {
+  return (
+    <Line left={1} tone="dim">
+      {children}
+    </Line>
+  );
+}

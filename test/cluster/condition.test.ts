@@ -1,0 +1,25 @@
+import {expect, test} from 'vitest';
+import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
+import {playedScenario} from '../screens/played-scenario.ts';
+
+/** The assessments of a scenario, one for each second. */
+function played(name: string, seconds: number) {
+  const scenario = scenarios.find(each => each.name === name);
+  if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
+  return [...playedScenario(scenario, seconds)].map(({assessment}) => assessment);
+}
+
+test('the row of a VM without power is bad as soon as the verdict is, before the monitor knows', () => {
+  const first = played('power-cut', 60).find(({verdict}) => verdict.writable === false);
+  const lost = first?.nodes.find(({name}) => name === first.verdict.primary);
+  expect(lost).toMatchObject({
+    health: 'good',
+    condition: {level: 'bad', words: expect.stringMatching(/^silent \d s$/)},
+  });
+});
+
+test('a lost monitor has a bad row, and the nodes that answer stay good', () => {
+  const last = played('monitor-lost', 40).at(-1);
+  expect(last?.monitor?.condition.level).toBe('bad');
+  expect(last?.nodes.map(({condition}) => condition.level).slice(0, 2)).toEqual(['good', 'good']);
+});
