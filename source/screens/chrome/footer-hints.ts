@@ -14,6 +14,7 @@ import {editedFilter, type WindowState} from '../../console/window-state.ts';
 import {remedyOffer} from '../../triage/remedy-action.ts';
 import type {KeyHint} from '../../widgets/key-bar.tsx';
 import type {ShownState} from '../hooks.tsx';
+import {mainBindings} from './main-keys.ts';
 
 /** The key hints for the current screen, each with a weight that depends on the current state. */
 export function footerHints(state: ShownState): readonly KeyHint[] {
@@ -54,12 +55,20 @@ function itemsOf({name}: Screen): string {
 /** The key hints for dialogs and the log's input line, which consume all keys. */
 function dialogHints(state: ConsoleState): readonly KeyHint[] | undefined {
   const {name} = topScreen(state);
-  if (name === 'action') return actionHints(state.action, dialogScreen(state)?.hasDetails === true);
+  if (name === 'action')
+    return [...actionHints(state.action, dialogScreen(state)?.hasDetails === true), ...paneHints(state)];
   if (name === 'bootstrap') return bootstrapHints(state.bootstrap);
   if (name !== 'log' || state.logPane?.editingFilter !== true) return undefined;
   return state.logPane.draft === undefined
     ? [hint('enter', 'keep the search'), hint('esc', 'back to where you were'), hint('ctrl-u', 'empty it')]
     : [hint('enter', 'keep the filter'), hint('esc', 'no filter'), hint('ctrl-u', 'empty it')];
+}
+
+/** The table and the pane stay in view while an action runs, and the keys for the pane's tab keep working. */
+function paneHints({action, bindings}: ConsoleState): readonly KeyHint[] {
+  const pane = mainBindings(bindings).find(({binding}) => binding.id === 'pane:next');
+  if (pane === undefined || action?.phase !== 'running') return [];
+  return [{key: pane.keys.map(keyLabel).join(' '), label: pane.binding.short, weight: weights.rare}];
 }
 
 function actionHints(action: ActionRun | undefined, hasDetails: boolean): readonly KeyHint[] {
@@ -96,7 +105,7 @@ function bootstrapHints(bootstrap: BootstrapState | undefined): readonly KeyHint
 }
 
 /** The priorities of key hints. When the footer is too narrow, the hints with the lowest weight are dropped first. */
-const weights = {wayOut: 3, incident: 2, selection: 1, usual: 0, unavailable: -1} as const;
+const weights = {wayOut: 4, incident: 3, selection: 2, main: 1, usual: 0, rare: -1, unavailable: -2} as const;
 
 /** The label and weight of a key hint. An empty label hides the hint. */
 type Offer = Omit<KeyHint, 'key'>;
@@ -106,15 +115,20 @@ function bindingHints(state: WindowState, offer: (binding: Binding) => Offer): r
   const screen = topScreen(state);
   const isFirst = state.screens.length <= 1;
   const here = state.bindings.filter(({screens, keys}) => screens.includes(screen.name) && keys.length > 0);
-  const hints = here.map((binding): KeyHint => {
-    const key = keyLabel(binding.keys[0] ?? '');
-    if (binding.id === 'help') return {key, label: binding.short, weight: weights.wayOut};
-    if (binding.id === 'quit') return {key, label: isFirst ? binding.short : 'back', weight: weights.wayOut};
-    if (binding.id !== 'back' && binding.id !== 'all-nodes') return {key, ...offer(binding)};
-    const isFiltered = 'filter' in screen && screen.filter !== undefined;
-    const usual = isFirst && binding.id === 'back' ? '' : binding.short;
-    return {key, label: isFiltered ? `all ${itemsOf(screen)}` : usual, weight: weights.wayOut};
-  });
+  const main = mainBindings(state.bindings);
+  const hints = here
+    .toSorted((one, other) => Number(isRare(one)) - Number(isRare(other)))
+    .map((binding): KeyHint => {
+      const key = (main.find(each => each.binding === binding)?.keys ?? binding.keys.slice(0, 1))
+        .map(keyLabel)
+        .join(' ');
+      if (binding.id === 'help') return {key, label: binding.short, weight: weights.wayOut};
+      if (binding.id === 'quit') return {key, label: isFirst ? binding.short : 'back', weight: weights.wayOut};
+      if (binding.id !== 'back' && binding.id !== 'all-nodes') return {key, ...offer(binding)};
+      const isFiltered = 'filter' in screen && screen.filter !== undefined;
+      const usual = isFirst && binding.id === 'back' ? '' : binding.short;
+      return {key, label: isFiltered ? `all ${itemsOf(screen)}` : usual, weight: weights.wayOut};
+    });
   const shown = hints.filter(({label}) => label !== '');
   const waysOut = Map.groupBy(
     shown.filter(({weight}) => weight === weights.wayOut),
@@ -127,6 +141,11 @@ function bindingHints(state: WindowState, offer: (binding: Binding) => Offer): r
       return {key: keys.join('/'), label, weight: weights.wayOut};
     }),
   ];
+}
+
+/** Promotion, restart and drop are seldom needed. They come last in the footer, and are dropped first. */
+function isRare({id}: Binding): boolean {
+  return ['action:P', 'action:R', 'action:D'].includes(id);
 }
 
 /** Special key labels for the cluster screen: while there is no cluster yet, and while a finding is selected. */
@@ -151,7 +170,11 @@ function consoleHint(binding: Binding, state: ConsoleState): Offer {
   if (id === 'sessions')
     return {
       label: short,
-      weight: findings.some(({code}) => aboutSessions.includes(code)) ? weights.incident : weights.unavailable,
+      weight: findings.some(({code}) => aboutSessions.includes(code))
+        ? weights.incident
+        : name === 'cluster'
+          ? weights.main
+          : weights.usual,
     };
   if (id === 'sessions:terminate' || id === 'sessions:cancel')
     return {label: short, disabled: state.snapshot.cluster.readOnly, weight: weights.selection};
@@ -161,7 +184,9 @@ function consoleHint(binding: Binding, state: ConsoleState): Offer {
   if (id === 'retry') return when(isCutOff(state), weights.usual);
   if (short === '') return {label: ''};
   if (whyUnavailable(binding, state) !== undefined) return {label: short, disabled: true, weight: weights.unavailable};
-  return {label: short, weight: suitsSelection(binding, state) ? weights.selection : weights.usual};
+  if (suitsSelection(binding, state)) return {label: short, weight: weights.selection};
+  const isMain = name === 'cluster' && mainBindings(state.bindings).some(main => main.binding === binding);
+  return {label: short, weight: isMain ? weights.main : isRare(binding) ? weights.rare : weights.usual};
 }
 
 /** Whether a key starts the most common action for the selected node: a switchover on the primary, or maintenance on a standby. */

@@ -6,14 +6,16 @@ import {Hanging, Paragraph, Section} from '../../widgets/paragraph.tsx';
 import {ScrollView} from '../../widgets/scroll-view.tsx';
 import {fitWords} from '../fit-words.ts';
 import {useReports, useShown} from '../hooks.tsx';
-import {helpSections} from './help-sections.ts';
+import {helpSections, mainSections} from './help-sections.ts';
 
 const keyWidth = 24;
 
 /** The help screen: all keys and marks that match the filter. An unavailable key is dimmed, and shows the reason. */
 export function HelpScreen({screen}: {screen: ScreenNamed<'help'>}): ReactNode {
   const {filter} = screen;
-  const sections = helpSections(useShown(state => state))
+  const state = useShown(all => all);
+  // A search would find each main key twice.
+  const sections = [...((filter?.text ?? '') === '' ? mainSections(state) : []), ...helpSections(state)]
     .map(({title, entries}) => ({
       title,
       entries: fittingLines(entries, filter, ({keys, meaning}) => `${keys}  ${meaning}`),

@@ -63,3 +63,10 @@ test.each<Screen>([
     expect(footer({...state, screens}, 80)).toMatch(/ q(?:\/esc)? (?:quit|back)/);
   }
 });
+
+test('a and x come before D, and stay in a window that has no room for D', () => {
+  const onStandby = {...calm, selectedNode: 'pg_node2'};
+  expect(footer(onStandby, 250)).toMatch(/a sessions .*x pg_autoctl .*D drop/);
+  expect(footer(onStandby, 120)).toMatch(/a sessions .*x pg_autoctl/);
+  expect(footer(onStandby, 120)).not.toContain('D drop');
+});

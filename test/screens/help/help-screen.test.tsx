@@ -43,7 +43,9 @@ test('? opens the help, G goes to its marks, and ? closes it', async () => {
   const {running, press} = consoleOnSnapshots();
   const window = showRunning(running);
   press('?');
-  await window.shows(/Keys +\d+ more below\n\n LOOK/);
+  await window.shows(
+    /Keys +\d+ more below\n\n THE KEYS THAT MATTER\n +enter +details[\s\S]* x +run pg_autoctl[\s\S]*\n LOOK/,
+  );
   press('G');
   await window.shows('changed in the last seconds');
   press('?');
