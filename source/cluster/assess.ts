@@ -1,6 +1,6 @@
 import {resultOf, type Steps} from '../scheduling/steps.ts';
 import {gatherEvidence, type NodeEvidence} from './analysis/evidence.ts';
-import {replicationLag, replicationRow, timelineOf} from './analysis/lag.ts';
+import {positionOf, replicationLag, replicationRow, timelineOf} from './analysis/lag.ts';
 import {assessMachine} from './analysis/machines.ts';
 import {assessRouter} from './analysis/routers.ts';
 import {type GroupSituation, situationsOf} from './analysis/situation.ts';
@@ -105,7 +105,7 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
     writable: node.proof.writable,
     ...(remark === undefined ? {} : {remark}),
     timeline: timelineOf(node),
-    lsn: (node.rowCurrent ? row?.lsn : undefined) ?? postgres?.currentLsn ?? postgres?.replayLsn ?? row?.lsn ?? null,
+    lsn: positionOf(node, situation?.group.nodes ?? []),
     lagBytes: lag.bytes,
     lagSeconds: lag.seconds,
     lagSource: lag.source,

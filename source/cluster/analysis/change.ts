@@ -25,6 +25,9 @@ const followingSeconds = 10;
 /** Seconds for a standby to connect to the primary, and for pgaf to read both nodes again. After this time, a finding reports the problem. */
 const connectingSeconds = 5;
 
+/** An answer of a node may describe a moment this many seconds before its arrival. */
+const answerSeconds = 0.5;
+
 /** The change that is under way in a group. The states of the nodes give its kind, and the monitor's events give its start time. */
 export function changeOf(
   group: Group,
@@ -129,7 +132,12 @@ function followChange(group: Group, history: History, monitor: MonitorEvidence):
     node => node !== primary && reports(node) && !inMaintenance(node) && node.row?.assignedState !== 'dropped',
   );
   const waits = primary.row.reportedState === 'wait_primary' || primary.row.assignedState === 'wait_primary';
-  const settling = waits && (awaited || isMoving(primary));
+  // Until pgaf has asked the new primary again, it has only an answer from before the promotion.
+  const isUnconfirmed =
+    isRecent &&
+    primary.proof.writable === false &&
+    (primary.postgresAge ?? 0) + answerSeconds > secondsSince(last.endedAt, monitor);
+  const settling = isUnconfirmed || (waits && (awaited || isMoving(primary)));
   if (followers.length === 0 && !settling) return undefined;
   const sinceSeconds = secondsSince(last.beganAt, monitor);
   const kind = last.cause === 'drop' ? 'failover' : last.cause;

@@ -1,4 +1,5 @@
-import {lsnDistance} from '../lsn.ts';
+import {type Lsn, lsnDistance} from '../lsn.ts';
+import {canTakeWrites} from '../replication-state.ts';
 import type {ReplicationRow} from '../snapshot.ts';
 import type {NodeEvidence} from './evidence.ts';
 import {staleReportSeconds} from './writable.ts';
@@ -23,6 +24,38 @@ export function replicationLag(node: NodeEvidence, primary: NodeEvidence | undef
   if (row !== undefined) return lagOfRow(row);
   if (onAnotherTimeline(node, primary)) return notKnown;
   return lagFromItself(node, primary) ?? lagFromMonitor(node, primary) ?? notKnown;
+}
+
+/**
+ * A node's position in the WAL. The nodes are read at different moments, so a standby may seem ahead of its primary. The primary has written all that
+ * its standbys have received, so its position is at least theirs. A node that has diverged does not count, and stays ahead.
+ */
+export function positionOf(node: NodeEvidence, group: readonly NodeEvidence[]): Lsn | null {
+  const own = ownPosition(node);
+  const isPrimary =
+    node.row === undefined
+      ? node.postgres?.inRecovery === false
+      : canTakeWrites(node.row.reportedState) || canTakeWrites(node.row.assignedState);
+  if (own === null || !isPrimary) return own;
+  const received = group.flatMap(other => (other !== node && follows(other, node) ? (ownPosition(other) ?? []) : []));
+  return [own, ...received].sort((one, other) => lsnDistance(other, one))[0] ?? own;
+}
+
+function ownPosition({row, rowCurrent, postgres}: NodeEvidence): Lsn | null {
+  return (rowCurrent ? row?.lsn : undefined) ?? postgres?.currentLsn ?? postgres?.replayLsn ?? row?.lsn ?? null;
+}
+
+/** Whether all WAL of a node came from this primary. A node on the same timeline counts, unless the primary's own answer is behind it too. */
+function follows(node: NodeEvidence, primary: NodeEvidence): boolean {
+  if (node.postgres?.inRecovery === false) return false;
+  const streams = node.postgres?.receiverStatus === 'streaming' && node.postgres.receiverHost === primary.row?.host;
+  // The monitor makes a node a secondary only when it streams, and the answers of the nodes may be older than that.
+  const hasJoined =
+    node.row?.reportedState === 'secondary' && (node.stateAge ?? staleReportSeconds) < staleReportSeconds;
+  if (streams || hasJoined || replicationRow(node, primary) !== undefined) return true;
+  if (timelineOf(node) === null || timelineOf(node) !== timelineOf(primary)) return false;
+  const written = primary.postgres?.currentLsn;
+  return written === undefined || (ownPosition(node) ?? written) <= written;
 }
 
 /** Finds a standby's row in the primary's pg_stat_replication, by node id or else by address. */

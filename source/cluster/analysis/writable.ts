@@ -35,6 +35,7 @@ export function writeProof(node: NodeEvidence): WriteProof {
         ? {writable: null, reason: 'being replaced, but still accepts writes', source: 'node'}
         : {writable: null, reason: 'being replaced, but may still accept writes', source: 'monitor'};
     }
+    if (hasStoppedSince(node)) return {writable: false, reason: 'does not accept writes', source: 'monitor'};
     if (hasNoRoom(node)) return {writable: null, reason: 'not certain: its disk is full', source: 'node'};
     if (isHeardNow(node)) return {writable: true, reason: 'accepts writes', source: 'node'};
     return {
@@ -50,6 +51,12 @@ export function writeProof(node: NodeEvidence): WriteProof {
   if (node.silent === 'postgres' && statesTakeWrites(row.reportedState, row.assignedState))
     return {writable: isSilentForOthers(node) ? false : null, reason: 'PostgreSQL does not answer', source: null};
   return proofFromMonitor(node);
+}
+
+/** Whether the old primary of a switchover has reported the end of its writes since psql last answered. */
+function hasStoppedSince({row, rowCurrent, stateAge, postgresAge}: NodeEvidence): boolean {
+  const hasStoppedWrites = row?.reportedState === 'draining' || row?.reportedState === 'report_lsn';
+  return rowCurrent && hasStoppedWrites && row.assignedState === 'report_lsn' && (stateAge ?? 0) < (postgresAge ?? 0);
 }
 
 /** Whether the node's disk is full. Tables cannot grow then, but PostgreSQL keeps running until the WAL needs space too. */
