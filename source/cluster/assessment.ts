@@ -48,7 +48,7 @@ export type Verdict = {
   change?: Change;
   /** The time until the monitor's next automatic step. */
   countdown?: Countdown;
-  /** How long nobody could write, by the monitor's clock alone; absent while somebody can, or when not known. */
+  /** How long nobody could write; absent while somebody can, or when not known. */
   noWritesSeconds?: number;
   /** Seconds until writes are expected to resume without help. Absent while writes work, or if the time is not known. */
   resumesInSeconds?: number;

@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import {replayHistory} from '../../source/cluster/analysis/history.ts';
+import {outagesOf, replayHistory} from '../../source/cluster/analysis/history.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Assessment} from '../../source/cluster/assessment.ts';
 import {now} from './example-cluster.ts';
@@ -167,4 +167,14 @@ test('event ids of the recordings only grow, with gaps', () => {
     const ids = readTrace(file).map(event => event.id);
     expect(ids.every((id, index) => index === 0 || id > (ids[index - 1] ?? 0))).toBe(true);
   }
+});
+
+test.each(files)('no step of a recorded switchover that ends well is called an outage (%s)', file => {
+  const events = readTrace(file);
+  const steps = replay(file, 0, 10_000);
+  const quick = outagesOf(events, 0).ended.filter(
+    ({cause, beganAt, endedAt}) => cause === 'switchover' && endedAt - beganAt < 10_000,
+  );
+  const during = events.filter(({at}) => quick.some(({beganAt, endedAt}) => at >= beganAt && at <= endedAt));
+  expect(during.filter(({id}) => at(steps, id)?.verdict.level !== 'changing')).toEqual([]);
 });

@@ -98,7 +98,7 @@ test(':probe commits on the primary, and says when commits do not get through', 
   await robot.waitFor(/commit \d+(\.\d)? ms/);
   await typeLine(robot, 'fault kill pg_node2');
   await typeLine(robot, 'fault kill pg_node3');
-  await robot.waitFor(/NO COMMIT for \d+ s/);
+  await robot.waitFor('NO COMMIT');
   await typeLine(robot, 'fault start pg_node2');
   await robot.waitFor(/commit \d+(\.\d)? ms/);
   await typeLine(robot, 'probe');

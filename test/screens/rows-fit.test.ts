@@ -184,7 +184,6 @@ const states: fc.Arbitrary<ConsoleState> = fc
         startedAt: fc.constant(at - 9000),
         last: fc.constant(undefined),
         failure: text,
-        longestGapMs: fc.constant(0),
       }),
       {nil: undefined},
     ),

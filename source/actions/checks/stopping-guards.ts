@@ -2,6 +2,8 @@ import {fencingWords} from '../../cluster/analysis/failover-timeouts.ts';
 import {monitorReachability} from '../../cluster/analysis/monitor-reachability.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {switchoverSeconds} from '../../cluster/writes/usual-switchover.ts';
+import {duration} from '../../text/duration.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {counted} from '../../text/words.ts';
 import type {Check, Situation} from '../action.ts';
@@ -58,7 +60,7 @@ export function stoppingGuards(
           `${stopping.what} costs ${stopping.outage}`,
           {
             fault: `${node.name} is the primary: ${stopping.what} stops writes for ${stopping.outage}`,
-            remedy: 'with a :switchover first, writes stop for only about 3 s (R56)',
+            remedy: `with a :switchover first, writes stop for only about ${duration(switchoverSeconds(situation.snapshot))} (R56)`,
           },
         ),
         ...electionGuards(situation, reading, node),

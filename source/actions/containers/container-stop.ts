@@ -1,5 +1,6 @@
 import {failoverTimeWords, monitorTimeouts, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {switchoverTimeWords} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
@@ -89,7 +90,7 @@ function plan(situation: Situation, {node: name}: Request): Plan {
       : isPrimary
         ? [
             `${what} stops; the monitor treats that as a failure, and promotes a standby after ${failoverTimeWords(settings)}`,
-            `clients see ${failoverTimeWords(settings)} without a writable primary; with a switchover first, about 3 s`,
+            `clients see ${failoverTimeWords(settings)} without a writable primary; with a switchover first, ${switchoverTimeWords(situation.snapshot)}`,
           ]
         : isLast
           ? [`${what} stops, and nothing can take over: nobody can write until it is started again`]

@@ -1,4 +1,5 @@
 import {statesOf} from '../../cluster/replication-state.ts';
+import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {duration} from '../../text/duration.ts';
 import type {Action, ActionKind, Plan, Progress, Request, Situation, Step} from '../action.ts';
 import {knownNode, unavailable} from '../checks/availability.ts';
@@ -131,7 +132,7 @@ function planOn(situation: Situation, request: Request): Plan {
       ...(isPrimary
         ? [
             `${others.length === 1 ? other?.name : 'another node'} becomes the primary first; then PostgreSQL on ${request.node} stops until maintenance ends`,
-            'clients see about 3 s without a writable primary; open transactions are lost',
+            `${switchoverCostWords(situation.snapshot)}; open transactions are lost`,
             lossOnTheWay,
           ]
         : [

@@ -1,3 +1,4 @@
+import {switchoverCostWords, switchoverSeconds} from '../../cluster/writes/usual-switchover.ts';
 import {literal} from '../../text/quoting.ts';
 import type {Action, ActionKind, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';
@@ -52,12 +53,12 @@ function plan(situation: Situation, name = '') {
   return {
     meaning: [
       `${primary?.name ?? 'the primary'} stops accepting writes; ${name} becomes the primary, the others follow it`,
-      'clients see about 3 s without a writable primary; open transactions on the old primary are lost',
+      `${switchoverCostWords(situation.snapshot)}; open transactions on the old primary are lost`,
       lossOnTheWay,
     ],
     steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}],
     confirmation: name,
-    usualSeconds: 3,
+    usualSeconds: switchoverSeconds(situation.snapshot),
     budgetSeconds: 60,
   };
 }

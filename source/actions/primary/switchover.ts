@@ -1,3 +1,4 @@
+import {switchoverCostWords, switchoverSeconds} from '../../cluster/writes/usual-switchover.ts';
 import {literal} from '../../text/quoting.ts';
 import type {Action, ActionKind, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers} from '../checks/availability.ts';
@@ -53,12 +54,12 @@ function plan(situation: Situation, {group}: Request) {
   return {
     meaning: [
       `${primary?.name ?? 'the primary'} stops accepting writes; ${best.join(' or ') || 'no standby'} becomes the primary, the others follow it`,
-      'clients see about 3 s without a writable primary; open transactions on the old primary are lost',
+      `${switchoverCostWords(situation.snapshot)}; open transactions on the old primary are lost`,
       lossOnTheWay,
     ],
     steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}],
     confirmation: primary?.name ?? '',
-    usualSeconds: 3,
+    usualSeconds: switchoverSeconds(situation.snapshot),
     budgetSeconds: 60,
   };
 }

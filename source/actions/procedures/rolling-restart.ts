@@ -1,4 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {momentOf} from '../../text/moment.ts';
 import type {ActionKind, Check, Plan, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers} from '../checks/availability.ts';
@@ -82,7 +83,7 @@ function plan(situation: Situation, request: Request): Plan {
   return {
     meaning: [
       'each standby is restarted in maintenance; then another node becomes the primary, and the old one is restarted',
-      'clients see about 3 s without a writable primary; open transactions are lost then',
+      `${switchoverCostWords(situation.snapshot)}; open transactions are lost then`,
       `to resume after an interruption: :rolling-restart --since ${request.since ?? `${time}Z`}`,
     ],
     steps: reading === undefined ? [] : rollingSteps(situation, reading, restarts),

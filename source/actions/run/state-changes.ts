@@ -1,5 +1,5 @@
-import {outagesOf} from '../../cluster/analysis/history.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {followWrites, secondsOfGaps, type WriteWatch} from '../../cluster/writes/gaps.ts';
 import type {Situation} from '../action.ts';
 import {monitorOf} from '../checks/cluster-facts.ts';
 import type {Transition} from './action-run.ts';
@@ -31,38 +31,18 @@ export function writesAreBack(before: Situation, situation: Situation): boolean 
   return situation.assessment.verdict.writable === true || before.assessment.verdict.writable !== true;
 }
 
-/** How far pgaf's own measurement of the time without writes can be off. It polls the nodes once a second, and they answer slowly during a change. */
-const pollingErrorMs = 3000;
-
-/**
- * Measures the time without writes: adds up each interval that ends in a snapshot where writes were not proven possible. If the monitor's events
- * explain the whole outage, their times are used instead: they are more exact, and the same in every console and report.
- */
+/** Measures the seconds without writes since `before`. The result is null as long as nothing shows that writes have stopped. */
 export function measureWrites(before: Situation): (situation: Situation) => number | null {
-  let total = 0;
-  let last = clockOf(before);
-  let lost = false;
+  const begin = clockOf(before);
+  let watch: WriteWatch = followWrites({countedUntil: begin}, before, begin).watch;
+  let total: number | null = null;
   return situation => {
-    if (situation.assessment.verdict.writable !== true) {
-      total += clockOf(situation) - last;
-      lost = true;
-    }
-    last = clockOf(situation);
-    const ofEvents = switchedMs(before, situation);
-    if (ofEvents > 0 && situation.assessment.verdict.writable === true && Math.abs(total - ofEvents) <= pollingErrorMs)
-      return ofEvents / 1000;
-    return lost ? total / 1000 : null;
+    const at = clockOf(situation);
+    const step = followWrites(watch, situation, at);
+    watch = step.watch;
+    if (step.ended.length > 0) total = (total ?? 0) + secondsOfGaps(step.ended);
+    return watch.open === undefined ? total : (total ?? 0) + secondsOfGaps([{from: watch.open.from, until: at}]);
   };
-}
-
-/** How long writes were impossible during the switchovers since `before`, according to the monitor's events. */
-function switchedMs(before: Situation, {snapshot: {events}}: Situation): number {
-  const since = before.snapshot.events.at(-1)?.at ?? Number.POSITIVE_INFINITY;
-  const groups = new Set(events.filter(({at}) => at > since).map(({group}) => group));
-  return [...groups]
-    .flatMap(group => outagesOf(events, group).ended)
-    .filter(({beganAt, cause}) => beganAt > since && (cause === 'switchover' || cause === 'maintenance'))
-    .reduce((sum, {writesEndedAt, endedAt}) => sum + endedAt - writesEndedAt, 0);
 }
 
 /** The current time by the cluster's clock. The clock of a simulated cluster may run fast or stand still. */

@@ -12,6 +12,7 @@ import {both} from '../../actions/procedures/procedure.ts';
 import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../actions/procedures/rolling.ts';
 import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
 import {monitorRestartWords} from '../../cluster/analysis/failover-timeouts.ts';
+import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {composeCommand} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Renewal} from '../plan/renewals.ts';
@@ -106,7 +107,7 @@ function plan(situation: Situation, {monitor, nodes}: Parts): Plan {
       ...(switches
         ? [
             'then another node becomes the primary, and the old one follows it',
-            'clients see about 3 s without a writable primary; open transactions are lost then',
+            `${switchoverCostWords(situation.snapshot)}; open transactions are lost then`,
           ]
         : ['no switchover is needed: writes continue']),
       'to resume after an interruption: the same command',

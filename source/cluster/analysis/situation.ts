@@ -2,6 +2,7 @@ import type {Change, Countdown} from '../assessment.ts';
 import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
 import type {Flaw} from '../setup/flaw.ts';
 import {flawsOf} from '../setup/flaws.ts';
+import {secondsSinceWrites} from '../writes/stopped.ts';
 import {changeOf} from './change.ts';
 import {demoteTimeout, type PrimarySilence, primarySilence} from './countdown.ts';
 import {type Election, electionOf} from './election.ts';
@@ -28,6 +29,9 @@ export type GroupSituation = {
   /** How many node failures the group survives. null without the monitor, or when the primary cannot confirm the state of its standbys. */
   tolerates: number | null;
   blocked: Blocked | undefined;
+  /** Seconds since writes last provably worked. Undefined while they work, or if that is not known. */
+  stoppedSeconds: number | undefined;
+  /** The same, but only while the group has no working primary. */
   noWritesSeconds: number | undefined;
 };
 
@@ -62,6 +66,9 @@ export function situationsOf(evidence: Evidence): readonly GroupSituation[] {
     const silence = excused ? undefined : primarySilence(group, monitor);
     const redundancy = redundancyOf(group);
     const flaws = flawsOf(evidence, group);
+    const blocked = blockedOf(group);
+    const works = group.primary?.proof.writable === true && blocked === undefined;
+    const stoppedSeconds = works ? undefined : secondsSinceWrites(evidence, group, history);
     return {
       group,
       history,
@@ -73,8 +80,9 @@ export function situationsOf(evidence: Evidence): readonly GroupSituation[] {
       redundancy,
       flaws,
       tolerates: group.monitorCurrent ? toleratedNow(group, withoutFlawed(group, redundancy, flaws)) : null,
-      blocked: blockedOf(group),
-      noWritesSeconds: noWrites(evidence, group, history),
+      blocked,
+      stoppedSeconds,
+      noWritesSeconds: lacksPrimary(evidence, group, history) ? stoppedSeconds : undefined,
     };
   });
 }
@@ -156,20 +164,10 @@ function mayFollow({postgres, proof}: GroupNode): boolean {
   return postgres === undefined ? proof.writable !== false : postgres.inRecovery;
 }
 
-/** Seconds without writes, calculated from the events and from the old primary's last report. Both use the monitor's clock. */
-function noWrites(evidence: Evidence, group: Group, history: History): number | undefined {
-  const {monitor} = evidence;
+/** Whether the monitor's reading shows that no node of the group accepts writes. */
+function lacksPrimary({monitor}: Evidence, group: Group, history: History): boolean {
   // The monitor has no events for the time in which it was down.
-  if (isStarting(monitor)) return undefined;
-  if (monitor?.current !== true || group.nodes.some(node => node.proof.writable === true)) return undefined;
-  if (group.unfenced.length > 0) return undefined;
-  if (group.primary !== undefined && group.primary.proof.writable === null && history.outage === undefined)
-    return undefined;
-  const old = group.nodes.find(node => node.row !== undefined && canTakeWrites(node.row.reportedState));
-  const ages = [
-    history.outage === undefined ? undefined : Math.max(0, (monitor.time - history.outage.writesEndedAt) / 1000),
-    // If the old primary's keeper is silent, writes may have ended as early as its last report.
-    old === undefined || reports(old) ? undefined : (old.reportAge ?? undefined),
-  ].filter(age => age !== undefined);
-  return ages.length === 0 ? undefined : Math.max(...ages);
+  if (monitor?.current !== true || isStarting(monitor)) return false;
+  if (group.nodes.some(node => node.proof.writable === true) || group.unfenced.length > 0) return false;
+  return group.primary?.proof.writable !== null || history.outage !== undefined;
 }

@@ -9,6 +9,7 @@ import {actionMove, advice, joinRemedies, type Remedy} from '../remedies/remedy.
 import {current, type Sample} from '../sample.ts';
 import type {DiskReading, Filesystem, HostSnapshot, ReplicationSlot} from '../snapshot.ts';
 import {readAge} from '../verdict/node-facts.ts';
+import {switchoverSeconds} from '../writes/usual-switchover.ts';
 import {slotRemedy, unreadSlots} from './slot-findings.ts';
 
 /** A disk gets a finding when its free fraction is below `low`, or when it will be full in fewer seconds than `soon`. */
@@ -148,7 +149,9 @@ function remedy(evidence: Evidence, situations: readonly GroupSituation[], host:
   const [largest] = pinning(node);
   const steps = [
     ...(escapes(situations, disk)
-      ? [advice`Move the primary away before the disk is full: ${actionMove('switchover')}, which takes about 3 s`]
+      ? [
+          advice`Move the primary away before the disk is full: ${actionMove('switchover')}, which takes about ${duration(switchoverSeconds(evidence.snapshot))}`,
+        ]
       : []),
     `Make the disk of ${host.name} larger, or delete old logs on it: those in PGDATA/log and those of Docker`,
     ...(reading.leftovers.length > 0

@@ -63,7 +63,7 @@ const nothingKnown: Verdict = {
 
 function provenByNodes(situation: GroupSituation | undefined, trouble: string): Verdict | undefined {
   if (situation === undefined) return undefined;
-  const {group, blocked} = situation;
+  const {group, blocked, stoppedSeconds} = situation;
   const {primary, nodes} = group;
   if (primary?.proof.writable === true && blocked !== undefined) {
     // A node that cannot be seen may have taken over in the meantime.
@@ -76,6 +76,7 @@ function provenByNodes(situation: GroupSituation | undefined, trouble: string): 
       summary: `${waitingWords(blocked, primary.name)}${hidden}; ${trouble}`,
       primary: primary.name,
       toleratesFailures: 0,
+      ...(unseen.length === 0 && stoppedSeconds !== undefined && {noWritesSeconds: stoppedSeconds}),
     };
   }
   if (primary?.proof.writable === true) {

@@ -84,7 +84,7 @@ function othersWords(others: number): string {
 }
 
 function groupVerdict(situation: GroupSituation, findings: readonly Finding[], blindSpots: BlindSpots): Verdict {
-  const {group, change, countdown, noWritesSeconds, blocked, tolerates} = situation;
+  const {group, change, countdown, blocked, tolerates} = situation;
   const judgement = judge(situation, findings, blindSpots);
   const proof = provenNow(group.primary) ?? (group.nodes.some(node => provenNow(node) === null) ? null : false);
   // A node that was dropped by force keeps running and may accept writes, even if pgaf cannot see it.
@@ -98,6 +98,8 @@ function groupVerdict(situation: GroupSituation, findings: readonly Finding[], b
     group.nodes.every(node => provenNow(node) === false || cannotCommit(node, group));
   const writable = proven || (elsewhere ? null : blocked === undefined && !isOut ? proof : false);
   const resumesInSeconds = writable === true || judgement.level === 'down' ? undefined : secondsUntilWrites(situation);
+  const hasStopped = writable === false || (writable === null && countdown?.kind === 'failover');
+  const noWritesSeconds = hasStopped ? situation.stoppedSeconds : situation.noWritesSeconds;
   const verdict: Verdict = {
     level: judgement.level,
     writable,
@@ -293,6 +295,10 @@ function withoutProof(situation: GroupSituation, findings: readonly Finding[]): 
     const summary = `${cause}; pg_autoctl starts it again, or the monitor fails over`;
     return {level: 'changing', summary, sinceSeconds: primary.lastAnswerAge};
   }
+  if (primary !== undefined && isNewStandby(primary)) {
+    const summary = `${primary.name} has just started as a standby; the monitor has not shown why yet`;
+    return {level: 'changing', summary, sinceSeconds: null};
+  }
   if (primary !== undefined) {
     const since = noWritesSeconds === undefined ? '' : `no writes for ${duration(noWritesSeconds)}: `;
     return {
@@ -310,6 +316,12 @@ const restartSeconds = 25;
 function isRestarting({problem, containerCurrent, lastAnswerAge, reportAge}: GroupNode): boolean {
   const hasKeeper = containerCurrent && reportAge !== null && reportAge <= staleReportSeconds;
   return problem?.kind === 'postgres-down' && hasKeeper && lastAnswerAge !== null && lastAnswerAge < restartSeconds;
+}
+
+/** Whether a node has restarted as a standby since the report that the monitor shows. In a switchover, its answer can overtake the monitor's news. */
+function isNewStandby({postgres, postgresAge, reportAge}: GroupNode): boolean {
+  if (postgres?.inRecovery !== true || reportAge === null) return false;
+  return (postgres.serverTime - postgres.startedAt) / 1000 + (postgresAge ?? 0) < reportAge;
 }
 
 function splitVerdict(situation: GroupSituation): Verdict {

@@ -14,13 +14,12 @@ import {
   withRemembered,
 } from '../../triage/sources/read-sources.ts';
 import {clocksOf} from '../../triage/story/clocks.ts';
-import {CommitStory} from '../../triage/story/commit-story.ts';
 import {ConnectionStory} from '../../triage/story/connection-story.ts';
 import {LockStory} from '../../triage/story/lock-story.ts';
 import {logStory} from '../../triage/story/log-story.ts';
 import {storyOf} from '../../triage/story/story.ts';
 import type {StoryFact} from '../../triage/story/story-line.ts';
-import {WriteGaps} from '../../triage/story/write-gaps.ts';
+import {type WriteGap, WriteGaps} from '../../triage/story/write-gaps.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {visibleTab} from '../pane/pane-state.ts';
 import type {PastState} from './past-state.ts';
@@ -64,10 +63,9 @@ const tabMs = 500;
  */
 export function readingPast({store, set, situation, host, audit, clock}: PastContext): ReadingPast {
   const connections = new ConnectionStory();
-  const commits = new CommitStory();
   const locks = new LockStory();
   const writes = new WriteGaps();
-  const seen = () => [...connections.facts, ...commits.facts, ...locks.facts];
+  const seen = () => [...connections.facts, ...locks.facts];
   /** The answers of the hosts, keyed by the name of the query. */
   const heard = new Map<string, Heard>();
   let asked: PastState['asked'];
@@ -91,7 +89,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
           known.containers,
         ),
         audit: answers.flatMap((answer): readonly AuditEntry[] => answer.audit ?? []),
-        gaps: writes.gaps,
+        gaps: writes.gaps.filter(({from}) => from <= known.now),
         // Leave out observations that are later than the shown time, because the user can rewind a recording.
         facts: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({facts = []}) => facts)],
       },
@@ -165,10 +163,10 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     if (snapshot === before.snapshot && visibleTab(state) === visibleTab(before)) return;
     const time = () => clocksOf(snapshot).ofThisMachine(now);
     connections.see(time, snapshot.hosts);
-    commits.see(time, assessment.verdict.level, () => assessment.verdict.writable === true);
     locks.see(time, snapshot);
-    writes.see(now, snapshot, assessment, at => clocksOf(snapshot).ofThisMachine(at));
-    const key = visibleTab(state) === 'story' ? `${changeKeyOf(snapshot, seen())} ${state.action?.phase}` : '';
+    writes.see({snapshot, assessment, now}, time());
+    const key =
+      visibleTab(state) === 'story' ? `${changeKeyOf(snapshot, seen(), writes.gaps)} ${state.action?.phase}` : '';
     const isNew = key !== '' && key !== tabKey;
     tabKey = key;
     if (isNew) inTab.request();
@@ -176,7 +174,7 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     if (screen !== 'events' && screen !== 'triage') return;
     const isStale = clock.now() - askedAt > againMs && newsOf(snapshot) !== askedOf;
     if (isStale) ask();
-    const next = changeKeyOf(snapshot, seen());
+    const next = changeKeyOf(snapshot, seen(), writes.gaps);
     if (next === lastKey && !isStale) return;
     lastKey = next;
     update();
@@ -231,8 +229,10 @@ function newsOf({events, hosts}: Snapshot): string {
 }
 
 /** A key made of what the console knows without querying a host. The cluster's event history is rebuilt only when this key changes. */
-function changeKeyOf({events, hosts}: Snapshot, facts: readonly StoryFact[]): string {
+function changeKeyOf({events, hosts}: Snapshot, facts: readonly StoryFact[], gaps: readonly WriteGap[]): string {
   const containers = hosts.flatMap(({containers: sample}) => latest(sample)?.value ?? []);
   const ends = containers.map(({name, state, startedAt, finishedAt}) => [name, state, startedAt, finishedAt].join());
-  return [events.length, events.at(-1)?.id, facts.length, facts.at(-1)?.at, ...ends].join(' ');
+  return [events.length, events.at(-1)?.id, facts.length, facts.at(-1)?.at, JSON.stringify(gaps.at(-1)), ...ends].join(
+    ' ',
+  );
 }

@@ -14,12 +14,10 @@ export type ProbeState = {
   failure: string | undefined;
   /** Since when commits have failed on the node that is probed now. The verdict uses this. */
   failing?: ProbeFailure | undefined;
-  /** The longest time between two successful commits. */
-  longestGapMs: number;
 };
 
 export function newProbe(startedAt: number): ProbeState {
-  return {startedAt, last: undefined, failure: undefined, longestGapMs: 0};
+  return {startedAt, last: undefined, failure: undefined};
 }
 
 /** Adds a failure of the write probe to the snapshot. */
@@ -27,10 +25,9 @@ export function withProbe(snapshot: Snapshot, probe: ProbeState | undefined): Sn
   return probe?.failing === undefined ? snapshot : {...snapshot, probe: probe.failing};
 }
 
-/** How long no commit has succeeded; undefined while commits succeed at the usual pace. */
-export function stalledMs({last, startedAt}: ProbeState, now: number): number | undefined {
-  const since = now - (last?.at ?? startedAt);
-  return since > usualMs ? since : undefined;
+/** Whether commits no longer succeed at the usual pace. */
+export function isStalled({last, startedAt}: ProbeState, now: number): boolean {
+  return now - (last?.at ?? startedAt) > usualMs;
 }
 
 /** The longest normal time between two commits of the probe: half a second, the commit itself, and a round trip to the host. */

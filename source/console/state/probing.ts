@@ -1,13 +1,12 @@
 import {bad, good, type ProblemKind} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
-import {exactDuration} from '../../text/duration.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ConsoleState} from '../store.ts';
 import {newProbe, type OpenProbe} from './probe-state.ts';
 
-type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | 'clock' | 'notify'> & {
+type ProbeContext = Pick<ConsoleContext, 'store' | 'set' | 'host' | 'docker' | 'clock'> & {
   /** Opens the write probe, which tests commits on the primary. Without this function, the console never probes. */
   open: OpenProbe | undefined;
 };
@@ -17,7 +16,7 @@ const ofServer: readonly ProblemKind[] = ['timeout', 'query', 'no-free-connectio
 
 /** Runs the write probe when the user turns it on, and during an action. The probe moves to the new primary after a failover. */
 export function probing(context: ProbeContext): {command: PromptCommand | undefined; stop(): void} {
-  const {store, set, host, docker, clock, open, notify} = context;
+  const {store, set, host, docker, clock, open} = context;
   if (open === undefined) return {command: undefined, stop: () => undefined};
   const begin = open;
   let isWanted = false;
@@ -34,21 +33,8 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
       set({probe: {...probe, failure: text, failing: isOfServer ? {node, since, text} : undefined}}, true);
       return;
     }
-    const at = clock.now();
-    const gap = at - (probe.last?.at ?? probe.startedAt);
-    const last = {at, latencyMs: answer.latencyMs, node};
-    set(
-      {
-        probe: {
-          ...probe,
-          last,
-          failure: undefined,
-          failing: undefined,
-          longestGapMs: Math.max(probe.longestGapMs, gap),
-        },
-      },
-      false,
-    );
+    const last = {at: clock.now(), latencyMs: answer.latencyMs, node};
+    set({probe: {...probe, last, failure: undefined, failing: undefined}}, false);
   }
 
   function end(): void {
@@ -59,12 +45,9 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
   function follow(state: ConsoleState): void {
     // Do not probe for actions that end sessions: they delay no commit, and the server may have no free connection.
     const isActing = state.action?.phase === 'running' && state.action.action.kind.readsSessions !== true;
-    const hasEnded = wasActing && !isActing;
     const hasBegun = isActing && !wasActing;
     wasActing = isActing;
     const {probe} = state;
-    if (hasEnded && probe?.last !== undefined && probe.longestGapMs >= 50)
-      notify(`the longest time without a commit was ${exactDuration(probe.longestGapMs / 1000)}`, 'info');
     if ((isWanted || isActing) && !state.snapshot.cluster.readOnly) {
       moveTo(targetOf(state));
       if (probe === undefined || hasBegun) set({probe: newProbe(clock.now())}, true);

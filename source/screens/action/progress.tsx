@@ -107,6 +107,7 @@ function Writes({
 }): ReactNode {
   if (action.kind.readsSessions === true) return null;
   const ended = phase === 'ended';
+  if (lost === null && lacksWrites) return <Line tone="warning">it is not known whether writes work</Line>;
   if (lost === null) return <Line tone="dim">{`writes ${ended ? 'were' : 'are'} possible all the time`}</Line>;
   const time = `${lost.toFixed(1)} s`;
   const words = lacksWrites

@@ -1,5 +1,6 @@
 import type {Assessed} from '../../cluster/assess.ts';
 import type {Problem} from '../../cluster/problem.ts';
+import {reportedOutage, secondsOfGaps} from '../../cluster/writes/gaps.ts';
 import {duration} from '../../text/duration.ts';
 import {conditionsOf, primariesOf, stageOf} from './conditions.ts';
 import {incidentRule} from './incident-rule.ts';
@@ -10,7 +11,7 @@ import {followPlanned, isExcused, plannedRule} from './planned-rule.ts';
 import {decideWhileDown, isDownOnPurpose, isRestoring} from './stop-rule.ts';
 import {asReported, followTroubles, troublesIn, unreported} from './troubles.ts';
 import {causeLines, primaryLines, verdictLine} from './wording.ts';
-import {followGap, lastOutageOf} from './write-gap.ts';
+import {followGap} from './write-gap.ts';
 
 const rules: readonly Rule[] = [primaryRule, incidentRule, plannedRule, warningRule, forgetShortGap];
 
@@ -34,9 +35,7 @@ export function decide(before: Memory, assessed: Assessed, at: number): Decision
   let memory: Memory = {
     ...followed,
     since,
-    gap: isDown
-      ? {...before.gap, since: before.gap.since ?? at, isUnseen: false}
-      : followGap(before.gap, assessed, stage, at),
+    gap: followGap(before.gap, assessed, at, isDown),
     // Keep the known findings while pgaf cannot see the cluster, because they may still be true.
     troubles: stage === 'unseen' ? before.troubles : followTroubles(before.troubles, assessed.assessment, at),
   };
@@ -56,13 +55,13 @@ function hasIncident({incident}: Memory): boolean {
 }
 
 /** Reports a new primary that no other message explains, as after a failover while pgaf did not run. */
-function primaryRule(memory: Memory, {assessed, lasted}: Moment): RuleResult | undefined {
+function primaryRule(memory: Memory, {assessed, at, lasted}: Moment): RuleResult | undefined {
   const primary = primariesOf(assessed);
   if (primary === null || primary === memory.primary || !lasted('writes', 0)) return undefined;
   const {incident, planned} = memory;
   const isExplained = planned !== undefined || incident?.stage === 'outage' || incident?.stage === 'unseen';
   if (memory.primary === null || isExplained) return {memory: {...memory, primary}};
-  const last = lastOutageOf(assessed);
+  const last = reportedOutage(assessed, at)?.gap;
   const draft: Draft = {
     ...{thread: `primary-${new Date(assessed.now).toISOString()}`, kind: 'missed', urgency: 'normal', isOpen: false},
     title: 'the primary has changed while pgaf was not watching',
@@ -71,7 +70,9 @@ function primaryRule(memory: Memory, {assessed, lasted}: Moment): RuleResult | u
       ...primaryLines(memory.primary, assessed),
       ...(last === undefined
         ? []
-        : [`Writes resumed ${duration(last.secondsAgo)} ago, after at least ${duration(last.seconds)}.`]),
+        : [
+            `Writes resumed ${duration((at - last.until) / 1000)} ago, after ${last.sawBegin ? 'about' : 'at least'} ${duration(secondsOfGaps([last]))}.`,
+          ]),
     ],
   };
   return {memory: {...memory, primary}, draft};

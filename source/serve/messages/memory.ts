@@ -42,8 +42,12 @@ const gap = z.object({
   seconds: z.number(),
   /** The start of the present outage. */
   since: z.number().optional(),
+  /** What pgaf needs to find the end of the present outage; see `OpenGap`. */
+  certainAt: z.number().optional(),
+  refusedAt: z.record(z.string(), z.number()).readonly().optional(),
+  /** Every outage before this time is counted. */
   endedAt: z.number().optional(),
-  /** Whether pgaf was stopped, or could not see the cluster, at some time since it last saw this outage. */
+  /** Always false. Earlier versions of pgaf need the field to read the file. */
   isUnseen: z.boolean(),
   /** pgaf does not know when an outage ended, so `seconds` is an upper limit. */
   isMost: z.boolean(),
@@ -91,5 +95,5 @@ export const emptyMemory: Memory = {since: {}, primary: null, gap: noGap, troubl
 
 /** The memory after a time in which pgaf did not watch. No condition is known to have held during that time. */
 export function afterPause(memory: Memory): Memory {
-  return {...memory, since: {}, gap: {...memory.gap, isUnseen: memory.gap.since !== undefined}};
+  return {...memory, since: {}};
 }

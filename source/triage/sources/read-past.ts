@@ -5,7 +5,6 @@ import type {Reach} from '../reach.ts';
 import {type Observation, ObservationReader} from '../recording/recording.ts';
 import type {DamageListener} from '../recording/recording-files.ts';
 import {clocksOf} from '../story/clocks.ts';
-import {commitStory} from '../story/commit-story.ts';
 import {lockStory} from '../story/lock-story.ts';
 import {type Story, storyOf} from '../story/story.ts';
 import {type WriteGap, writeGapsOf} from '../story/write-gaps.ts';
@@ -47,7 +46,7 @@ export async function readPast(options: PastOptions): Promise<Past> {
   ]);
   const {ofThisMachine} = clocksOf(options.snapshot);
   const observations = recorded.map(({at, snapshot}) => ({at: ofThisMachine(at), snapshot}));
-  const facts = [...commitStory(recorded), ...lockStory(recorded)].map(line => ({...line, at: ofThisMachine(line.at)}));
+  const facts = lockStory(recorded).map(line => ({...line, at: ofThisMachine(line.at)}));
   const missing = [
     ...(audit.ok ? [] : [{what: 'what operators did', problem: audit.problem}]),
     ...read.missing,

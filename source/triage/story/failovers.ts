@@ -3,6 +3,7 @@ import {type EndedOutage, type Outage, outagesOf} from '../../cluster/analysis/h
 import type {ClusterEvent} from '../../cluster/snapshot.ts';
 import type {NamedContainerEvent} from './container-story.ts';
 import {type DataLoss, dataLossOf} from './data-loss.ts';
+import {switchoverActions} from './operator-story.ts';
 import type {StoryFact} from './story-line.ts';
 import type {WriteGap} from './write-gaps.ts';
 
@@ -55,24 +56,44 @@ function summedUp(
   group: number,
   {containers, gaps, facts, audit}: Witnesses,
 ): SummedUp {
-  const {cause, from, to, beganAt, endedAt} = outage;
-  const isAsked = cause === 'switchover' || cause === 'maintenance';
-  const stopped = stoppedAt(from, beganAt, containers);
-  const seen = isAsked ? undefined : seenAt(outage, gaps);
-  const known =
-    stopped === undefined || seen === undefined ? (stopped ?? seen) : seen < stopped - lateMs ? seen : stopped;
-  const lastCommit = isAsked || known !== undefined ? undefined : lastCommitAt(outage, facts);
-  const writesEndedAt = Math.min(outage.writesEndedAt, known ?? lastCommit ?? outage.writesEndedAt);
-  const during = events.filter(({at}) => at >= beganAt && (endedAt === null || at <= endedAt));
+  const {cause, from, to, beganAt, endedAt: reportedAt} = outage;
+  const gap = gapOf(outage, gaps);
+  const {at: writesEndedAt, bound} =
+    gap?.sawBegin === true ? {at: gap.from, bound: null} : unwatchedStart(outage, containers, facts);
+  const seenUntil = gap?.sawEnd === true && reportedAt !== null ? gap.until : null;
+  const endedAt =
+    reportedAt === null
+      ? null
+      : Math.max(writesEndedAt, seenUntil !== null && seenUntil < reportedAt + followMs ? seenUntil : reportedAt);
+  const during = events.filter(({at}) => at >= beganAt && (reportedAt === null || at <= reportedAt));
   const before = events.filter(({at}) => at < beganAt);
   return {
     ...{group, cause, from, to, writesEndedAt, endedAt},
     secondsWithoutWrites: endedAt === null ? null : (ownFigure(outage, audit) ?? (endedAt - writesEndedAt) / 1000),
-    isLeast: !isAsked && known === undefined && lastCommit === undefined,
-    isMost: lastCommit !== undefined,
-    phases: phasesOf({...outage, writesEndedAt}, during),
+    isLeast: bound === 'least',
+    isMost: bound === 'most',
+    phases: phasesOf(outage, {from: writesEndedAt, until: endedAt}, during),
     dataLoss: dataLossOf(outage, during, before),
   };
+}
+
+/** Commits that wait for more than this many milliseconds after a promotion are an outage of their own. */
+const followMs = 15_000;
+
+/** When writes ended if no console was open. Docker, the new primary's log and the monitor's events stand in for the answers of the nodes. */
+function unwatchedStart(
+  outage: AnyOutage,
+  containers: readonly NamedContainerEvent[],
+  facts: readonly StoryFact[],
+): {at: number; bound: 'least' | 'most' | null} {
+  const {cause, from, beganAt, writesEndedAt} = outage;
+  const stopped = stoppedAt(from, beganAt, containers);
+  if (stopped !== undefined) return {at: Math.min(stopped, writesEndedAt), bound: null};
+  const lastCommit = lastCommitAt(outage, facts);
+  // The old primary accepts writes until it has obeyed the monitor.
+  if (cause === 'switchover' || cause === 'maintenance')
+    return {at: Math.max(writesEndedAt, lastCommit ?? 0), bound: null};
+  return lastCommit === undefined ? {at: writesEndedAt, bound: 'least'} : {at: lastCommit, bound: 'most'};
 }
 
 /** A primary whose container exited at most this many milliseconds before the monitor acted counts as the cause of the failover. */
@@ -89,16 +110,14 @@ function stoppedAt(node: string, beganAt: number, containers: readonly NamedCont
   return start > end && beganAt - start > recoveredMs ? undefined : end;
 }
 
-/** If a container exited this many milliseconds after writes ended, it was hanging before it exited. */
-const lateMs = 3000;
-
-/** When a console saw writes end. A gap that began long before the failover belongs to another failure, and is ignored. */
-function seenAt({beganAt}: Outage, gaps: readonly WriteGap[]): number | undefined {
-  const gap = gaps.find(
+/** The time without writes that a console saw during an outage. A gap that began long before belongs to another failure, and is ignored. */
+function gapOf({beganAt, endedAt}: AnyOutage, gaps: readonly WriteGap[]): WriteGap | undefined {
+  return gaps.findLast(
     ({from, until, sawEnd}) =>
-      from <= beganAt + lateMs && (until === null || until >= beganAt || !sawEnd) && beganAt - from <= noticedWithinMs,
+      from <= (endedAt ?? Number.POSITIVE_INFINITY) &&
+      (until === null || until >= beganAt || !sawEnd) &&
+      beganAt - from <= noticedWithinMs,
   );
-  return gap?.sawBegin === true ? gap.from : undefined;
 }
 
 /** The monitor notices a lost primary within this many milliseconds. An older last commit only means that the application was idle. */
@@ -113,18 +132,15 @@ function lastCommitAt(
     ({about, at, committedAt}) => committedAt !== undefined && about === to && at >= beganAt && at <= (endedAt ?? 0),
   );
   const at = promotion?.committedAt;
-  return at !== undefined && at <= writesEndedAt && writesEndedAt - at <= unnoticedMs ? at : undefined;
+  return at !== undefined && at <= (endedAt ?? at) && writesEndedAt - at <= unnoticedMs ? at : undefined;
 }
 
-/** The actions that move the primary once, and do nothing else that stops writes. */
-const switchovers = ['switchover', 'promote', 'maintenance-on'];
-
-/** The seconds without writes that pgaf measured during its own switchover, from the audit log. */
+/** The seconds without writes that pgaf has shown at its own switchover, from the audit log. The action saw more readings than a recording keeps. */
 function ownFigure({cause, beganAt}: Outage, audit: readonly AuditEntry[]): number | undefined {
   const run = audit.find(({line: {action, outcome, at, durationSeconds}}) => {
     const sinceMs = Date.parse(at) - beganAt;
     return (
-      switchovers.includes(action) &&
+      switchoverActions.includes(action) &&
       outcome === 'done' &&
       sinceMs >= 0 &&
       sinceMs <= (durationSeconds ?? 0) * 1000 + 1000
@@ -134,21 +150,26 @@ function ownFigure({cause, beganAt}: Outage, audit: readonly AuditEntry[]): numb
 }
 
 /** Splits the time without writes into phases, such as election and promotion. An ongoing outage lacks its last phase. */
-function phasesOf({from, to, writesEndedAt, beganAt, endedAt}: AnyOutage, during: readonly ClusterEvent[]): Phase[] {
+function phasesOf(
+  {from, to, beganAt}: AnyOutage,
+  gap: Pick<WriteGap, 'from' | 'until'>,
+  during: readonly ClusterEvent[],
+): Phase[] {
   const assigned = (states: readonly string[], isPart: (name: string) => boolean) =>
     during.find(({assignedState, nodeName}) => states.includes(assignedState) && isPart(nodeName))?.at;
   const isNext = (name: string) => (to === null ? name !== from : name === to);
   const fenced = assigned(['stop_replication'], isNext);
   const marks = [
-    {name: 'until the monitor acted', at: writesEndedAt},
+    {name: 'until the monitor acted', at: gap.from},
     {name: 'election', at: beganAt},
     {name: 'promotion', at: assigned(['prepare_promotion', 'fast_forward'], isNext)},
     {name: 'wait until the old primary had certainly stopped', at: fenced},
     {name: 'end of the promotion', at: fenced === undefined ? undefined : assigned(['wait_primary'], isNext)},
-    {name: '', at: endedAt ?? undefined},
+    {name: '', at: gap.until ?? undefined},
   ].filter((mark): mark is {name: string; at: number} => mark.at !== undefined);
+  const within = (at: number) => Math.min(Math.max(at, gap.from), gap.until ?? Number.POSITIVE_INFINITY);
   return marks.slice(0, -1).flatMap(({name, at}, index) => {
-    const seconds = ((marks[index + 1]?.at ?? at) - at) / 1000;
+    const seconds = (within(marks[index + 1]?.at ?? at) - within(at)) / 1000;
     return seconds < shortestPhase ? [] : [{name, seconds}];
   });
 }

@@ -16,10 +16,16 @@ export function operatorStory(entries: readonly AuditEntry[]): readonly StoryFac
   });
 }
 
-function resultOf({outcome, message, durationSeconds, withoutWritesSeconds}: AuditEntry['line']) {
+/** The actions that move the primary once, and do nothing else that stops writes. */
+export const switchoverActions: readonly string[] = ['switchover', 'promote', 'maintenance-on'];
+
+function resultOf({action, outcome, message, durationSeconds, withoutWritesSeconds}: AuditEntry['line']) {
   const why = message === null ? '' : `, ${message}`;
   const took = durationSeconds === null ? '' : ` after ${exactDuration(durationSeconds)}`;
-  const writes = withoutWritesSeconds === null ? '' : `, no writes for ${gapLength(withoutWritesSeconds)}`;
+  // The summary of a switchover has this figure.
+  const isSummedUp = outcome === 'done' && switchoverActions.includes(action);
+  const writes =
+    withoutWritesSeconds === null || isSummedUp ? '' : `, no writes for ${gapLength(withoutWritesSeconds)}`;
   switch (outcome) {
     case 'done':
       return {words: `done${took}${writes}`, tone: 'good' as const};

@@ -1,7 +1,7 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import type {ClusterEvent} from '../../cluster/snapshot.ts';
 import type {Observation} from '../recording/recording.ts';
-import {gapLength} from '../time-text.ts';
+import {commitStory} from './commit-story.ts';
 import {connectionStory} from './connection-story.ts';
 import {containerStory, type NamedContainerEvent} from './container-story.ts';
 import {type Failover, reasonOf} from './failover-reason.ts';
@@ -22,7 +22,7 @@ export type StorySources = {
   audit?: readonly AuditEntry[];
   /** What a console on this machine saw, oldest first. */
   observations?: readonly Observation[];
-  /** Story lines that were built earlier, from logs that are not kept and from commits that waited. */
+  /** Story lines that were built earlier, from logs that are not kept and from waits for locks. */
   facts?: readonly StoryFact[];
   gaps?: readonly WriteGap[];
 };
@@ -42,6 +42,7 @@ export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY)
   );
   const facts = [
     ...before,
+    ...commitStory(gaps),
     ...operatorStory(audit),
     ...connectionStory(observations),
     ...containerStory(containers),
@@ -53,10 +54,10 @@ export function storyOf(sources: StorySources, since = Number.NEGATIVE_INFINITY)
   return {lines, failovers: failovers.map(failover => ({...failover, reason: reasonOf(failover, lines)}))};
 }
 
-function openedAgain(failover: SummedUp): readonly StoryFact[] {
-  const {to, endedAt, secondsWithoutWrites} = failover;
-  if (to === null || endedAt === null || secondsWithoutWrites === null) return [];
-  const text = `${to} accepts writes, after ${gapLength(secondsWithoutWrites, failover)} without writes`;
+/** The line for the end of a failover. The time without writes is in the failover's summary. */
+function openedAgain({to, endedAt}: SummedUp): readonly StoryFact[] {
+  if (to === null || endedAt === null) return [];
+  const text = `${to} accepts writes`;
   return [{at: endedAt, source: 'monitor', about: to, text, tone: 'good', isTurn: true}];
 }
 

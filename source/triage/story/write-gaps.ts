@@ -1,10 +1,8 @@
-import {assess} from '../../cluster/assess.ts';
-import type {Assessment} from '../../cluster/assessment.ts';
-import {latest} from '../../cluster/sample.ts';
-import type {Snapshot} from '../../cluster/snapshot.ts';
+import {type Assessed, assess} from '../../cluster/assess.ts';
+import {followWrites, type WriteWatch} from '../../cluster/writes/gaps.ts';
 import type {Observation} from '../recording/recording.ts';
 
-/** A period in which a console could not confirm that the application can write. Times are milliseconds since 1970. */
+/** A time without writes, as a console saw it. Times are milliseconds since 1970. */
 export type WriteGap = {
   from: number;
   /** When writes worked again. null while the gap lasts. */
@@ -14,50 +12,73 @@ export type WriteGap = {
   sawEnd: boolean;
   /** The console's explanation when it first became certain that nobody could write. null if it never became certain. */
   why: string | null;
+  /** The primary ran, and its commits waited for a standby. */
+  isWait?: boolean;
 };
 
 /** If two observations are further apart than this, no console was open between them. */
 const unwatchedMs = 30_000;
 /** An open console may take up to this many milliseconds to save an observation. */
 const unwrittenMs = 90_000;
-/** On average, a primary failed this many milliseconds after its last answer, because pgaf polls it once a second. */
-const afterAnswerMs = 500;
+/** For this many milliseconds, waiting commits may be only a first guess about a primary that hangs. */
+const guessMs = 2000;
 /** The most gaps that are kept, because a console may be open for months. */
 const mostGaps = 500;
 
-/** When writes stopped and came back, as a console saw it. The monitor notices a lost machine up to half a minute later. */
+/** The times without writes that a console has seen, with their reasons. */
 export class WriteGaps {
   #gaps: readonly WriteGap[] = [];
-  #seenAt = Number.NEGATIVE_INFINITY;
+  #watch: WriteWatch = {};
+  #seenAt: number | undefined;
+  /** Whether the console that is open now has seen writes work. */
+  #sawWrites = false;
 
-  /** The times without writes, oldest first. */
+  /** The times without writes, oldest first. The same array is returned until they change. */
   get gaps(): readonly WriteGap[] {
     return this.#gaps;
   }
 
-  /** Takes an observation. `corrected` converts the local time `at` to the story's clock. Without an assessment, the cluster is healthy. */
-  see(at: number, snapshot: Snapshot, assessment: Assessment | undefined, corrected: (at: number) => number): void {
-    const seenAt = this.#seenAt;
-    const wasWatched = at - seenAt <= unwatchedMs;
-    this.#seenAt = at;
-    const isWritable = assessment === undefined || assessment.verdict.writable === true;
-    if (this.#open() !== undefined && (isWritable || at - seenAt > unwrittenMs))
-      this.#change({until: corrected(wasWatched ? at : seenAt), sawEnd: wasWatched});
-    if (isWritable) return;
-    const {verdict, findings} = assessment;
-    // Before its first bootstrap, a cluster has not failed.
-    if (this.#open() === undefined && verdict.isCreated !== false) {
-      const began = corrected(wasWatched ? Math.max(at - unwatchedMs, lastWriteAt(snapshot, at)) : at);
-      const from = Math.max(began, this.#gaps.at(-1)?.until ?? began);
-      this.#gaps = [...this.#gaps, {from, until: null, sawBegin: wasWatched, sawEnd: true, why: null}].slice(-mostGaps);
-    }
-    if (this.#open()?.why === null && verdict.writable === false)
-      this.#change({why: findings[0]?.title ?? verdict.summary});
+  /** Whether the last observation was in a time without writes. */
+  get isOpen(): boolean {
+    return this.#watch.open !== undefined;
   }
 
-  #open(): WriteGap | undefined {
+  /** Takes an observation at the time `at` of the story's clock. */
+  see(assessed: Assessed, at: number): void {
+    const pause = at - (this.#seenAt ?? Number.NEGATIVE_INFINITY);
+    if (
+      this.isOpen &&
+      (pause > unwrittenMs || (pause > unwatchedMs && assessed.assessment.verdict.writable === true))
+    ) {
+      this.#change({until: at - pause, sawEnd: false});
+      this.#watch = {countedUntil: at - pause};
+    }
+    this.#seenAt = at;
+    this.#sawWrites = assessed.assessment.verdict.writable === true || (this.#sawWrites && pause <= unwatchedMs);
+    const wasOpen = this.isOpen;
+    const {watch, ended} = followWrites(this.#watch, assessed, at);
+    this.#watch = watch;
+    // The story has the monitor's events itself, so it needs no gap that only they show.
+    const [gap] = ended;
+    if (wasOpen && gap !== undefined) this.#change({until: gap.until});
+    if (watch.open === undefined) return;
+    const {from, certainAt} = watch.open;
+    if (!wasOpen)
+      this.#gaps = [...this.#gaps, {from, until: null, sawBegin: this.#sawWrites, sawEnd: true, why: null}].slice(
+        -mostGaps,
+      );
+    const {verdict, findings} = assessed.assessment;
     const last = this.#gaps.at(-1);
-    return last?.until === null ? last : undefined;
+    const why = last?.why ?? (certainAt === undefined ? null : (findings[0]?.title ?? verdict.summary));
+    const isWait = verdict.level === 'blocked' || (last?.isWait === true && at - (certainAt ?? at) > guessMs);
+    if (from !== last?.from || why !== last.why || isWait !== last.isWait) this.#change({from, why, isWait});
+  }
+
+  /** Takes an observation of a healthy cluster outside of a gap, which needs no assessment. */
+  pass(at: number): void {
+    this.#seenAt = at;
+    this.#sawWrites = true;
+    this.#watch = {countedUntil: this.#watch.countedUntil ?? at};
   }
 
   #change(more: Partial<WriteGap>): void {
@@ -65,25 +86,15 @@ export class WriteGaps {
   }
 }
 
-/** When writes really ended: at the primary's last answer, or when commits began to wait. The verdict changes only some seconds later. */
-function lastWriteAt({hosts}: Snapshot, at: number): number {
-  const times = hosts.flatMap(({postgres}) => {
-    const answer = latest(postgres);
-    if (answer === undefined || answer.value.inRecovery) return [];
-    const stalledMs = (answer.value.commitsStalledSeconds ?? 0) * 1000;
-    return stalledMs > 0 ? answer.at - stalledMs : answer.at + afterAnswerMs;
-  });
-  return times.length === 0 ? at : Math.min(at, Math.max(...times));
-}
-
-/** The times without writes, according to the recordings of consoles. */
+/** The times without writes, according to the recordings of consoles. `corrected` converts a local time to the story's clock. */
 export function writeGapsOf(
   observations: readonly Observation[],
   corrected: (at: number) => number,
 ): readonly WriteGap[] {
   const story = new WriteGaps();
   for (const {at, snapshot, level} of observations) {
-    story.see(at, snapshot, level === 'healthy' ? undefined : assess(snapshot, at), corrected);
+    if (level === 'healthy' && !story.isOpen) story.pass(corrected(at));
+    else story.see({snapshot, assessment: assess(snapshot, at), now: at}, corrected(at));
   }
   return story.gaps;
 }

@@ -13,11 +13,11 @@ describe('an action from its confirmation to its outcome', () => {
     const {ended} = await cluster.start();
     await cluster.see(electing, 500);
     expect(cluster.last()?.waitingFor).toContain('pg_node1: draining -> report_lsn');
-    expect(cluster.last()).toMatchObject({withoutWritesSeconds: 0.5, lacksWrites: true});
+    expect(cluster.last()).toMatchObject({withoutWritesSeconds: 0, lacksWrites: true});
     await cluster.see(electing, 1000);
     await cluster.see(switched, 1000);
-    // The command still runs, and writes are back.
-    expect(cluster.last()).toMatchObject({phase: 'running', withoutWritesSeconds: 1.5, lacksWrites: false});
+    // The command still runs, and writes are back: midway between the answers of pg_node2 after 1.3 s and 2.3 s.
+    expect(cluster.last()).toMatchObject({phase: 'running', withoutWritesSeconds: 1.3, lacksWrites: false});
     cluster.command.resolve(good({exitCode: 0}));
     const run = await ended;
     expect(run.outcome).toEqual({kind: 'done', message: 'pg_node2 is the primary on the monitor, timeline 6'});
@@ -26,7 +26,7 @@ describe('an action from its confirmation to its outcome', () => {
       'draining',
       'secondary',
     ]);
-    expect(run.withoutWritesSeconds).toBe(1.5);
+    expect(run.withoutWritesSeconds).toBe(1.3);
     expect(run.steps[0]).toMatchObject({
       state: 'succeeded',
       exitCode: 0,
@@ -44,7 +44,7 @@ describe('an action from its confirmation to its outcome', () => {
     await cluster.see({...switched, time}, 1000);
     const {startedAt = 0, endedAt = 0, transitions, withoutWritesSeconds} = await ended;
     expect((endedAt - startedAt) / 1000).toBe(15);
-    expect(withoutWritesSeconds).toBe(5);
+    expect(withoutWritesSeconds).toBe(4);
     expect(
       transitions.filter(each => each.node === 'pg_node1').map(({at: moved}) => (moved - startedAt) / 1000),
     ).toEqual([0, 5, 15]);

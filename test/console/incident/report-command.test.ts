@@ -10,6 +10,7 @@ import {reportCommand} from '../../../source/console/incident/triage-page.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import {encodeObservation} from '../../../source/triage/recording/recording.ts';
 import {cluster, now} from '../../cluster/example-cluster.ts';
+import {play} from '../../cluster/play.ts';
 
 /** A host that was connected a moment ago, and has dropped every packet since. */
 function silentHost(name: string, asked: string[]): HostConnection {
@@ -58,17 +59,17 @@ test('the part on writes says for how long commits waited, as a console has reco
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-report-'));
   onTestFinished(() => rmSync(folder, {recursive: true, force: true}));
   const file = join(folder, 'incident.md');
-  const snapshot = cluster();
+  const seconds = play(['5 poweroff vm2', '5 kill pg_node3', '45 start pg_node3'], 60);
+  const last = seconds.at(-1);
+  if (last === undefined) throw new Error('there are seconds');
   const command = reportCommand({
-    situation: () => situationOf({snapshot, assessment: assess(snapshot, now), now}),
+    situation: () => situationOf({...last, assessment: last}),
     host: () => undefined,
-    recorded: () => [
-      encodeObservation({snapshot, at: now - 60_000}, undefined, 'blocked'),
-      encodeObservation({snapshot, at: now - 18_000}, undefined, 'degraded'),
-    ],
-    clock: {now: () => now, random: () => 0},
+    recorded: () =>
+      seconds.map(({snapshot, now: at, verdict}) => encodeObservation({snapshot, at}, undefined, verdict.level)),
+    clock: {now: () => last.now, random: () => 0},
   });
   expect(await command.run([file], file)).toMatchObject({ok: true});
   const [, writes = ''] = readFileSync(file, 'utf8').split('## Writes\n');
-  expect(writes.split('\n## ')[0]).toMatch(/commits get through again, after 42 s\n/);
+  expect(writes.split('\n## ')[0]).toMatch(/commits get through again, after 4\d s\n/);
 });

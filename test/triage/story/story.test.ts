@@ -6,8 +6,8 @@ import {replicationStates} from '../../../source/cluster/replication-state.ts';
 import type {ClusterEvent} from '../../../source/cluster/snapshot.ts';
 import {levelOfServerLog} from '../../../source/logs/severity.ts';
 import {runCommand} from '../../../source/simulator/model/command.ts';
-import {commitStory} from '../../../source/triage/story/commit-story.ts';
 import {type Story, storyOf} from '../../../source/triage/story/story.ts';
+import {WriteGaps, writeGapsOf} from '../../../source/triage/story/write-gaps.ts';
 import {play} from '../../cluster/play.ts';
 import {readTrace} from '../../cluster/trace.ts';
 import {anEntry} from '../../logs/an-entry.ts';
@@ -27,13 +27,20 @@ describe('the events of a real monitor', () => {
     expect(textsOf(story)).toEqual([
       'switchover: pg_node1 stops accepting writes',
       'pg_node2 is chosen as the new primary',
-      'pg_node2 accepts writes, after 1.9 s without writes',
+      'pg_node2 accepts writes',
       'pg_node1 follows the primary',
       'pg_node3 follows the primary',
       'a standby acknowledges the commits on pg_node2',
     ]);
     expect(story.failovers).toMatchObject([
-      {cause: 'switchover', from: 'pg_node1', to: 'pg_node2', isLeast: false, dataLoss: {possible: false}},
+      {
+        cause: 'switchover',
+        from: 'pg_node1',
+        to: 'pg_node2',
+        secondsWithoutWrites: 1.93,
+        isLeast: false,
+        dataLoss: {possible: false},
+      },
     ]);
   });
 
@@ -121,17 +128,22 @@ test('a power cut is in the story, when a console was open', () => {
 test('commits that waited for a standby are in the story, when a console was open', () => {
   const steps = ['5 poweroff vm2', '5 kill pg_node3', '35 start pg_node3'];
   const observations = play(steps, 60).map(({snapshot, now, verdict}) => ({snapshot, at: now, level: verdict.level}));
-  expect(textsOf(storyOf({events: [], facts: commitStory(observations)}))).toEqual([
+  expect(textsOf(storyOf({events: [], gaps: writeGapsOf(observations, at => at)}))).toEqual([
     'commits wait: no standby acknowledges them',
     expect.stringMatching(/^commits get through again, after (?:2[5-9]|3\d) s$/),
   ]);
 });
 
 test('a primary that hangs does not make commits wait for a standby', () => {
-  const [{snapshot} = {snapshot: undefined}] = play([], 1);
-  if (snapshot === undefined) throw new Error('there is a first second');
-  const levels = ['healthy', 'blocked', 'down', 'down'] as const;
-  expect(commitStory(levels.map((level, index) => ({snapshot, at: index * 500, level})))).toEqual([]);
+  const [second] = play([], 1);
+  if (second === undefined) throw new Error('there is a first second');
+  const writes = new WriteGaps();
+  for (const [index, level] of (['healthy', 'blocked', 'down', 'down'] as const).entries()) {
+    const verdict = {...second.verdict, level, writable: level === 'healthy'};
+    writes.see({...second, assessment: {...second, verdict}}, second.now + index * 500);
+  }
+  expect(writes.gaps).toHaveLength(1);
+  expect(textsOf(storyOf({events: [], gaps: writes.gaps}))).toEqual([]);
 });
 
 test('operators stand in the story at the moment when they began', () => {
@@ -142,8 +154,10 @@ test('operators stand in the story at the moment when they began', () => {
     ...{checks: [], steps: [], outcome: 'done', message: null, durationSeconds: 4, withoutWritesSeconds: 1.25},
   };
   const {lines} = storyOf({events: [], audit: [{line, ended: true}]});
-  expect(lines).toMatchObject([
-    {at: Date.parse('2026-01-15T03:12:06Z'), text: 'anna: Switchover: done after 4 s, no writes for 1.3 s'},
+  expect(lines).toMatchObject([{at: Date.parse('2026-01-15T03:12:06Z'), text: 'anna: Switchover: done after 4 s'}]);
+  const restart = {...line, action: 'restart', title: 'Restart'};
+  expect(textsOf(storyOf({events: [], audit: [{line: restart, ended: true}]}))).toEqual([
+    'anna: Restart: done after 4 s, no writes for 1.3 s',
   ]);
 });
 

@@ -1,0 +1,34 @@
+import {expect, test} from 'vitest';
+import {switchover} from '../../../source/actions/primary/switchover.ts';
+import {assess} from '../../../source/cluster/assess.ts';
+import type {ClusterEvent} from '../../../source/cluster/snapshot.ts';
+import {at, snapshot} from '../../snapshots/snapshot.ts';
+import {readTrace} from '../trace.ts';
+
+function planAfter(events: readonly ClusterEvent[]) {
+  const seen = {...snapshot(), events};
+  return switchover.of({}).plan({snapshot: seen, assessment: assess(seen, at), now: at, docker: new Map()});
+}
+
+/** The recorded switchover of 1.9 s, once for each factor by which it is slowed down. */
+function switchovers(...factors: readonly number[]): readonly ClusterEvent[] {
+  const recorded = readTrace('events_monitor1.csv', 1, 47);
+  const begin = recorded.find(({id}) => id === 24)?.at ?? 0;
+  return factors.flatMap((factor, index) =>
+    recorded.map(event => ({
+      ...event,
+      at: (index + 1) * 86_400_000 + (event.at - begin) * (event.id < 24 ? 1 : factor),
+    })),
+  );
+}
+
+test.each([
+  [[], 'about 3 s without a writable primary (typical, not measured here)', 3],
+  [[1], 'about 2 s without a writable primary (as in the last switchover)', 2],
+  [[1, 5, 6], 'about 10 s without a writable primary (as in the last 3 switchovers)', 10],
+  [[1, 300], 'about 2 s without a writable primary (as in the last switchover)', 2],
+])('after switchovers slowed by %j the dialog promises %s', (factors, words, seconds) => {
+  const plan = planAfter(switchovers(...factors));
+  expect(plan.meaning.join('\n')).toContain(`clients see ${words};`);
+  expect(Math.round(plan.usualSeconds)).toBe(seconds);
+});
