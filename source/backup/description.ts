@@ -1,4 +1,4 @@
-import {z} from 'zod';
+import * as z from 'zod';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 
 /** The version of the layout of a backup's folder. pgaf does not touch a backup with a version that it does not know. */

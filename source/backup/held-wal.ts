@@ -1,4 +1,4 @@
-import {z} from 'zod';
+import * as z from 'zod';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import {postgresProblem} from '../postgres/postgres-problem.ts';

@@ -1,6 +1,6 @@
 import {mkdir, open, readdir, readFile, rename, rm, statfs, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
-import {z} from 'zod';
+import * as z from 'zod';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import {size} from '../text/size.ts';
 import {partialSuffix, type Writer, writerFile} from './backups-folder.ts';

@@ -1,6 +1,6 @@
 import {readFile} from 'node:fs/promises';
 import {join} from 'node:path';
-import {z} from 'zod';
+import * as z from 'zod';
 import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
 import {parseJson} from '../text/json.ts';
 

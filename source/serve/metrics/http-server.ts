@@ -1,4 +1,4 @@
-import {createServer, type IncomingMessage, type Server} from 'node:http';
+import type {IncomingMessage, Server} from 'node:http';
 import type {Socket} from 'node:net';
 import {type Page, textPage} from './pages.ts';
 
@@ -35,6 +35,8 @@ export function createPageServer(
   }
 
   const {headerBytes: maxHeaderSize, requestMs} = limits;
+  // In the bundle, an import of node:http would load Node's whole HTTP client before every command.
+  const {createServer} = process.getBuiltinModule('node:http');
   const server = createServer(
     {maxHeaderSize, headersTimeout: requestMs, requestTimeout: requestMs, connectionsCheckingInterval: 1000},
     async (request, response) => {

@@ -1,4 +1,4 @@
-import {z} from 'zod';
+import * as z from 'zod';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {withoutNeedlessQuotes} from '../../config/parsing/needless-quotes.ts';
 import {parseYaml} from '../../config/parsing/parse-yaml.ts';

@@ -1,4 +1,4 @@
-import {z} from 'zod';
+import * as z from 'zod';
 import type {Outcome} from '../../../cluster/problem.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
