@@ -34,6 +34,14 @@ export function isSettled(snapshot: Snapshot): boolean {
   return hosts && hasTried && (hasSpoken || (monitorAway && isAlone));
 }
 
+/** Whether a reading or a problem has arrived. A host that is only connected adds nothing to the screen, and a frame for it would delay the first table. */
+export function hasArrived({monitor, hosts}: Snapshot): boolean {
+  return (
+    monitor !== undefined ||
+    hosts.some(({link, containers, postgres}) => (problemOf(link) ?? containers ?? postgres) !== undefined)
+  );
+}
+
 /** Whether every existing container of a node has reported which node it is. */
 export function isIdentified({hosts}: Snapshot): boolean {
   return hosts.every(

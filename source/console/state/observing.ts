@@ -3,7 +3,7 @@ import type {Assessed} from '../../cluster/assess.ts';
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {createThrottle} from '../../scheduling/throttle.ts';
-import {isSettled} from '../../watch/settled.ts';
+import {hasArrived, isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {expired} from '../window-state.ts';
 import {assessing} from './assessing.ts';
@@ -73,7 +73,7 @@ export function observing({
     const inAction = action !== undefined && action.phase !== 'ended';
     isUrgent ||= urgent;
     // Routine samples wait for the next tick, except during an action and at startup.
-    if (urgent || inAction || !isSettled(snapshot)) promptly.request();
+    if (urgent || inAction || (!isSettled(snapshot) && hasArrived(collector.snapshot()))) promptly.request();
   });
   return {
     observe: assessor.atOnce,
