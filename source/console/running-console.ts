@@ -5,6 +5,7 @@ import type {Operator} from '../audit/operator.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
 import type {Alerting} from '../cluster/snapshot.ts';
+import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
@@ -65,6 +66,7 @@ export type ConsoleEnvironment = AdapterClock & {
   readOnly: boolean;
   /** The actions that can be started. The default is pgaf's built-in actions. */
   kinds?: readonly ActionKind[];
+  lastLogin?: LoginMemory;
   /** The user's custom keys, already validated. */
   keys?: ChosenKeys;
   /** The pane that the user had last time. Without it, the console opens the usual pane and remembers nothing. */

@@ -85,7 +85,12 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const monitor =
     options &&
     watchMonitor(
-      {...options, schedule: pollScheduleOf(0, environment.round), wantsHolder: environment.wantsHolder},
+      {
+        ...options,
+        schedule: pollScheduleOf(0, environment.round),
+        wantsHolder: environment.wantsHolder,
+        lastLogin: environment.lastLogin,
+      },
       ({reading, newEvents, newMessages: messages, isAnother, lockedBy, lockedFor}) => {
         monitorFirst.monitorSpoke();
         refusals?.see(reading);

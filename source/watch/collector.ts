@@ -2,6 +2,7 @@ import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
 import type {LocalBackups} from '../cluster/readings/backup-readings.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
+import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {PollRound} from '../scheduling/poll-schedule.ts';
@@ -66,6 +67,7 @@ export type CollectorEnvironment = AdapterClock & {
   turns?: Slots;
   /** If this function is given, the snapshot has `lockedBy`. It returns whether the lock's holder is likely to change now, even without an event. */
   wantsHolder?: () => boolean;
+  lastLogin?: LoginMemory;
   round?: PollRound;
   /** Read every source only once. No source then waits for the monitor, and as little as possible runs on the hosts. */
   once?: boolean;

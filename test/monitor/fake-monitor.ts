@@ -10,6 +10,9 @@ type Welcome = 'trust' | 'password' | 'silent' | {code: string; message: string}
 export type FakeMonitor = {
   port: number;
   welcome: Welcome;
+  /** The password that it accepts, and all that it was given. */
+  password: string;
+  passwords: string[];
   /** The JSON that the next reading returns; a function sees the reading's parameters. An error instead is sent as one. */
   reading: unknown | ((parameters: (string | null)[]) => unknown);
   /** Readings answered so far; with `hold` they wait for release(). */
@@ -79,7 +82,8 @@ export async function startFakeMonitor(): Promise<FakeMonitor> {
     const onMessage = (type: string, body: Buffer) => {
       if (type === 'p') {
         const given = body.toString('utf8').replace(/\0$/, '');
-        socket.write(given === 'open sesame' ? letIn : errorMessage('28P01', 'password authentication failed'));
+        monitor.passwords.push(given);
+        socket.write(given === monitor.password ? letIn : errorMessage('28P01', 'password authentication failed'));
       } else if (type === 'Q') {
         monitor.statements.push(body.toString('utf8').replace(/\0$/, ''));
         socket.write(
@@ -102,6 +106,8 @@ export async function startFakeMonitor(): Promise<FakeMonitor> {
   const monitor: FakeMonitor = {
     port: portOf(server.address()),
     welcome: 'trust',
+    password: 'open sesame',
+    passwords: [],
     reading: undefined,
     readings: 0,
     hold: false,

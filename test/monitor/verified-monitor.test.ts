@@ -128,6 +128,14 @@ describe.skipIf(!hasOpenssl())('the certificate of the monitor is verified', () 
     }
   });
 
+  test('a remembered login does not send the password before the certificate is verified', async () => {
+    fake.write('password', 'open sesame\n');
+    trust('other', name, 'verify-full');
+    const lastLogin = {passwordPlace: () => 'container' as const, keep: () => undefined};
+    expect(await problemWith({lastLogin})).toBe('monitor-tls');
+    expect(monitor.passwords).not.toContain('open sesame');
+  });
+
   test('another authority is refused, and so is another name for verify-full', async () => {
     trust('ca', 'db.example.com');
     expect(await problemWith({sslMode: 'verify-ca', password})).toBeUndefined();

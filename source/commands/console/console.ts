@@ -21,6 +21,7 @@ import {hasWindowTitle} from '../../terminal/capabilities.ts';
 import {recordedSince} from '../../triage/recording/recording-files.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';
 import type {collect} from '../../watch/collect.ts';
+import {lastLoginIn} from '../../watch/last-login.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {openPager} from './open-pager.ts';
@@ -145,6 +146,7 @@ export async function openConsole(
         readAgain: options.readAgain,
         ...(environment.lastBackup && {lastBackup: environment.lastBackup}),
       }),
+    ...(recordings !== undefined && {lastLogin: lastLoginIn(recordings)}),
     probe: probeWrites,
     page: pieces => openPager(pieces, terminal, process.env),
     handover: {lend: use => terminal.lend(use), type: terminalType(process.env.TERM), newMark: randomUUID},

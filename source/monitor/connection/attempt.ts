@@ -47,6 +47,8 @@ export type Way = {
   user: string;
   database: string;
   password: string | undefined;
+  /** Gives the password when the server asks for it, if `password` is not known yet. */
+  laterPassword?: (() => Promise<string | undefined>) | undefined;
   /** `name`: the name that the certificate must have, if not the address. `isUsual`: `mode` is only the default, not a configured value. */
   tls: {mode: SslMode; rootCertificatePath: string | undefined; name?: string | undefined; isUsual?: boolean};
 };
@@ -102,6 +104,7 @@ async function attempt(
   const tunnel = await way.route.open(way.address, way.port);
   const socket = new TunnelSocket(() => Promise.resolve(tunnel));
   let passwordAsked = false;
+  let {password} = way;
   const client = new Client({
     stream: () => socket,
     host: way.address,
@@ -111,10 +114,11 @@ async function attempt(
     // The password is a function, because otherwise `pg` would look for this machine's ~/.pgpass and PGPASSWORD.
     password: async () => {
       passwordAsked = true;
-      if (way.password === undefined) return '';
+      password ??= await way.laterPassword?.();
+      if (password === undefined) return '';
       if (way.tls.isUsual === true && (await demandsVerification(monitor, client.connection.stream)))
         throw new UnverifiedMonitor();
-      return way.password;
+      return password;
     },
     ssl: ssl ?? false,
     application_name: purpose.applicationName ?? 'pgaf',
@@ -134,7 +138,7 @@ async function attempt(
   } catch (error) {
     socket.destroy();
     if (error instanceof UnverifiedMonitor) return {ok: false, problem: error.problem, passwordAsked};
-    const unknownPassword = passwordAsked && way.password === undefined;
+    const unknownPassword = passwordAsked && password === undefined;
     return {
       ok: false,
       problem: unknownPassword ? passwordMissing(target) : monitorProblem(error, target),

@@ -7,12 +7,13 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type MonitorConnection, type Purpose, type Route, tryWay, type Way} from './attempt.ts';
 import type {ConnectionTarget, SslMode} from './connection-string.ts';
 import {credentialsOfContainer, passwordInContainer, passwordsOnHost} from './credentials.ts';
+import type {LoginMemory, PasswordPlace} from './login-memory.ts';
 import type {KeeperAnswers, OtherHost} from './other-hosts.ts';
 import type {NodeAddress} from './own-reports.ts';
 import {portRoute, routeIntoContainer} from './routes.ts';
 
 /** Remembers the connection settings that worked last, so that a reconnection tries them first, and the port that Docker reported last. */
-export type WayMemory = {way?: Way; answered?: KeeperAnswers; hostPort?: HostPort};
+export type WayMemory = {way?: Way; answered?: KeeperAnswers; hostPort?: HostPort; hasTriedLastLogin?: true};
 
 export type MonitorOptions = {
   host: HostConnection;
@@ -36,6 +37,7 @@ export type MonitorOptions = {
   others?: readonly OtherHost[];
   /** The configured addresses of the data nodes. */
   nodes?: readonly NodeAddress[];
+  lastLogin?: LoginMemory | undefined;
   clock: AdapterClock;
 };
 
@@ -119,8 +121,27 @@ export async function connectThroughOwnHost(
   const tryPlainly = (more: Partial<Way>) =>
     tryAll(addresses.map(address => ({...plain, ...more, address, route: port})));
 
+  const loggedIn = (connection: MonitorConnection, place: PasswordPlace | undefined) => {
+    options.lastLogin?.keep(place);
+    return good(withProof(connection, options.port, asked, memory));
+  };
+
+  const lastPlace =
+    password === undefined && plain.user === defaultUser ? options.lastLogin?.passwordPlace() : undefined;
+  if (lastPlace !== undefined && memory.hasTriedLastLogin !== true) {
+    memory.hasTriedLastLogin = true;
+    const later = passwordAsBefore(options, lastPlace, asked);
+    const quick = await tryPlainly({laterPassword: later.give});
+    if (quick.ok) {
+      // A reconnection uses only the password that this login has sent.
+      if (memory.way !== undefined) memory.way = {...memory.way, password: later.given(), laterPassword: undefined};
+      return loggedIn(quick.value, later.given() === undefined ? undefined : lastPlace);
+    }
+    if (!mayDifferElsewhere(quick, host)) return quick;
+  }
+
   const first = await tryPlainly({});
-  if (first.ok) return good(withProof(first.value, options.port, asked, memory));
+  if (first.ok) return loggedIn(first.value, undefined);
   if (!mayDifferElsewhere(first, host)) return first;
   const found = await withinMs(asked, proofMs);
   if (found !== undefined && found !== options.port) return connectAt(found);
@@ -131,10 +152,12 @@ export async function connectThroughOwnHost(
   if (asksForPassword && plain.user !== defaultUser) return first;
   for (const ofHost of asksForPassword ? await passwordsOnHost(host, container, options.folder) : []) {
     const withIt = await tryPlainly({password: ofHost});
-    if (withIt.ok) return good(withProof(withIt.value, options.port, asked, memory));
+    if (withIt.ok) return loggedIn(withIt.value, 'host');
   }
   const kept = asksForPassword ? await passwordInContainer(host, docker, container) : undefined;
   const again = kept === undefined ? first : await tryPlainly({password: kept});
+  // A monitor that is only down says nothing about its password.
+  if (asksForPassword) options.lastLogin?.keep(again.ok ? 'container' : undefined);
   if (again.ok) return again;
   const credentials = await credentialsOfContainer(host, docker, container, pgdata);
   if (!credentials.ok) {
@@ -153,6 +176,30 @@ export async function connectThroughOwnHost(
   const second = better(again, await tryAll(waysOf(target, options, port)));
   if (second.ok) return second;
   return better(second, await tryInside(second.problem, wayOf(target, options, inside), tryAll));
+}
+
+/**
+ * Reads the password where it was found last time, while the connection is opened. As in a first login, it is given only to a server that asks for it,
+ * and not if Docker says that the port leads elsewhere.
+ */
+function passwordAsBefore(
+  {host, docker, container, folder, port}: MonitorOptions,
+  place: PasswordPlace,
+  asked: Promise<HostPort | undefined>,
+): {give(): Promise<string | undefined>; given(): string | undefined} {
+  const reading =
+    place === 'host'
+      ? passwordsOnHost(host, container, folder).then(([first]) => first)
+      : passwordInContainer(host, docker, container);
+  let given: string | undefined;
+  return {
+    async give() {
+      const found = await withinMs(asked, proofMs);
+      given = found === undefined || found === port ? await reading : undefined;
+      return given;
+    },
+    given: () => given,
+  };
 }
 
 /** Connects through `docker exec`, for a monitor without a published port. */
