@@ -38,7 +38,7 @@ export function openContext(
   const docker = dockerByHost(cluster);
   const situation = () => situationOf(store.getState(), docker);
   const screens = navigation({store, set, now, closeLog});
-  const {observe, stop} = observing({collector, store, set, situation, now});
+  const {observe, stop} = observing({collector, store, set, situation, now, environment});
   const selectedServer = () => {
     const top = screens.screen();
     return top.name === 'node' ? top.node : selectedKey(store.getState());

@@ -11,6 +11,7 @@ import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
 import type {BootstrapPage, OpenBootstrap} from './bootstrap/bootstrap-state.ts';
+import type {ReadPastCurves} from './curves/keep-curves.ts';
 import type {Command} from './keys/binding.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
 import type {Navigation} from './keys/navigation.ts';
@@ -84,6 +85,7 @@ export type ConsoleEnvironment = AdapterClock & {
   /** Reads the audit log of the cluster on this machine. */
   audit?: ReadAudit;
   recorded?: ReadRecorded;
+  pastCurves?: ReadPastCurves | undefined;
   /** Returns the time of the simulated cluster; absent for a real cluster. */
   time?: () => ClusterTime | undefined;
   operator: Operator;

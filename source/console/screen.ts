@@ -26,6 +26,8 @@ export type Screen =
   | ({name: 'bootstrap'} & DialogPlace)
   /** The events screen. It shows the summarized story, or with `isSingle` the monitor's individual events. */
   | ({name: 'events'; isSingle?: boolean} & Scrolled & Filtered)
+  /** The curves in the whole window. `span` indexes `curveSpans`. */
+  | {name: 'curves'; span: number}
   | ({name: 'triage'} & Scrolled)
   /** The sessions screen. `order` indexes the sort orders of the view. `selected` also keeps its row index, in case the session ends. */
   | ({
@@ -46,7 +48,7 @@ export type ScreenNamed<Name extends ScreenName> = Extract<Screen, {name: Name}>
 /** Every screen of a console. The general keys work on these. */
 export const everywhere: readonly ScreenName[] = [
   ...(['cluster', 'node', 'finding', 'log', 'action'] as const),
-  ...(['bootstrap', 'events', 'triage', 'sessions', 'help', 'page'] as const),
+  ...(['bootstrap', 'events', 'triage', 'sessions', 'curves', 'help', 'page'] as const),
 ];
 /** The screens on which the navigation keys work. Dialogs are left out, because they consume all keys. */
 export const lists: readonly ScreenName[] = everywhere.filter(name => name !== 'action' && name !== 'bootstrap');

@@ -2,6 +2,7 @@ import {createStore, type StoreApi} from 'zustand/vanilla';
 import type {ActionKind} from '../actions/action.ts';
 import type {ActionRun} from '../actions/run/action-run.ts';
 import type {Assessment} from '../cluster/assessment.ts';
+import type {CurveHistory} from '../cluster/curves/history.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Timeline} from '../triage/recording/player.ts';
 import type {BootstrapState} from './bootstrap/bootstrap-state.ts';
@@ -20,8 +21,8 @@ export type ConsoleState = WindowState &
   PaneState & {
     snapshot: Snapshot;
     assessment: Assessment;
-    /** The highest lag in each interval of a few seconds, newest last, by node name. */
-    lagHistory: ReadonlyMap<string, readonly LagPoint[]>;
+    /** The points of the curves, for up to a day. */
+    curves: CurveHistory;
     /** The time of each recent change of a node's field, with keys such as `pg_node1.reportedState`. */
     changes: ReadonlyMap<string, number>;
     /** What is known about past events. It is updated only while the user views it. */
@@ -43,8 +44,6 @@ export type ConsoleState = WindowState &
     kinds: readonly ActionKind[];
   };
 
-export type LagPoint = {at: number; bytes: number | null};
-
 export type ConsoleStore = StoreApi<ConsoleState>;
 
 export type StateChanges = Pick<ConsoleStore, 'subscribe'>;
@@ -58,7 +57,7 @@ export function createConsoleStore(
 ): ConsoleStore {
   return createStore<ConsoleState>(() => ({
     ...newWindow({name: 'cluster'}, bindings, now),
-    ...{snapshot, assessment, kinds, lagHistory: new Map(), changes: new Map(), past: nothingPast},
+    ...{snapshot, assessment, kinds, curves: [], changes: new Map(), past: nothingPast},
     selectedNode: undefined,
     chosenFinding: undefined,
     pane: usualPane,

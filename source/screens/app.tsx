@@ -12,6 +12,7 @@ import {InputRow, usesInputRow} from './chrome/input-row.tsx';
 import {QuestionDialog} from './chrome/question-dialog.tsx';
 import {leastWithAction} from './cluster/cluster-layout.ts';
 import {ClusterScreen} from './cluster/cluster-screen.tsx';
+import {CurvesScreen} from './curves/curves-screen.tsx';
 import {EventsScreen} from './events/events-screen.tsx';
 import {FindingScreen} from './finding/finding-screen.tsx';
 import {HelpScreen} from './help/help-screen.tsx';
@@ -86,6 +87,8 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
       return <FindingScreen screen={screen} />;
     case 'events':
       return <EventsScreen screen={screen} />;
+    case 'curves':
+      return <CurvesScreen screen={screen} />;
     case 'triage':
       return <TriageScreen screen={screen} />;
     case 'sessions':

@@ -1,6 +1,7 @@
 // The entry point of the simulator. The rest of pgaf imports no other file of this folder.
 import {Worker} from 'node:worker_threads';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
+import type {CurveHistory} from '../cluster/curves/history.ts';
 import {bad, errorText, type Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {clearAbandonedKeys, writeKeys} from '../config/demo-folder.ts';
@@ -30,6 +31,8 @@ export type EmbeddedThread = {
   listen(listener: (message: FromThread) => void): () => void;
   /** The simulated time; undefined until the thread has reported it. */
   time(): ClusterTime | undefined;
+  /** Resolves with the curves of the minutes before the start, if the cluster has such a past. */
+  past: Promise<CurveHistory>;
   /** Resolves with the error if the thread crashes. */
   died: Promise<unknown>;
   /** Stops every server and deletes the keys. */
@@ -57,6 +60,7 @@ export async function startEmbeddedThread(program: URL, setup: Setup): Promise<E
   const waiting = new Map<number, (outcome: Outcome<Reply>) => void>();
   const ready = Promise.withResolvers<FromThread & {say: 'ready'}>();
   const death = Promise.withResolvers<unknown>();
+  const past = Promise.withResolvers<CurveHistory>();
   let lastId = 0;
   let ended: string | undefined;
   let closing: Promise<void> | undefined;
@@ -66,6 +70,7 @@ export async function startEmbeddedThread(program: URL, setup: Setup): Promise<E
     if (!isFromThread(message)) return;
     if (message.say === 'ready') ready.resolve(message);
     else if (message.say === 'time') time = timeAfter(time, message);
+    else if (message.say === 'past') past.resolve(message.curves);
     else if (message.say !== 'reply') {
       if (listeners.size === 0) unheard.push(message);
       for (const listener of listeners) listener(message);
@@ -112,6 +117,7 @@ export async function startEmbeddedThread(program: URL, setup: Setup): Promise<E
       return () => listeners.delete(listener);
     },
     time: () => time,
+    past: past.promise,
     died: death.promise,
     close() {
       closing ??= end();

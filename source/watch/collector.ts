@@ -1,4 +1,5 @@
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
+import type {CurveHistory} from '../cluster/curves/history.ts';
 import type {Outcome} from '../cluster/problem.ts';
 import type {LocalBackups} from '../cluster/readings/backup-readings.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
@@ -51,6 +52,8 @@ export type Collector = {
   lock(operator: string, work?: string, onTaken?: (by: string) => void): Promise<KeptLock>;
   /** Only in a replayed recording: an overview of the whole recording. */
   timeline?(): Timeline;
+  /** Only in a replayed recording that has curves: those up to the moment that is shown. */
+  curves?(): CurveHistory | undefined;
   close(): Promise<void>;
 };
 

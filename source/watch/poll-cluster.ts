@@ -14,6 +14,7 @@ import {openHost} from '../ssh/keep-connected.ts';
 import {snapshotOfMonitor} from './cluster-summary.ts';
 import {collect} from './collect.ts';
 import type {Collector} from './collector.ts';
+import {withMeasuredMachines} from './measure-machines.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {answerMs} from './settled.ts';
 
@@ -183,8 +184,9 @@ export async function readClusterOnce(
     const giveUpAt = performance.now() + deadlineMs;
     await collector.settled(deadlineMs);
     await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
-    if (measuresMachines && performance.now() < giveUpAt) await collector.readMachines?.();
-    return {snapshot: collector.snapshot(), at: environment.now()};
+    const [snapshot, at] = [collector.snapshot(), environment.now()];
+    const measures = measuresMachines && performance.now() < giveUpAt;
+    return {snapshot: measures ? await withMeasuredMachines(snapshot, collector) : snapshot, at};
   } finally {
     signal.removeEventListener('abort', end);
     await collector.close();

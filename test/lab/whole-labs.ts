@@ -13,6 +13,7 @@ export const longLabFiles = [
   'test/backup/*.lab.test.ts',
   'test/bootstrap/{bootstrap,interrupted,quick-failover,rebuild,released,ubuntu}.lab.test.ts',
   'test/commands/act/act.lab.test.ts',
+  'test/console/curves.lab.test.ts',
   'test/lab/{bridge,lab,serve,truth,two}.lab.test.ts',
   'test/router/{dead-peers,logins,outages,own-router}.lab.test.ts',
   'test/triage/report.lab.test.ts',

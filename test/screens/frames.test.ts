@@ -23,15 +23,15 @@ import {type FrameSize, frameText, type Look, styledText} from './fixtures/frame
 import {logOf} from './fixtures/log-lines.ts';
 import {eventful} from './fixtures/past.ts';
 import {connecting, partlyDown, seenWithEvents, withSilentNode} from './fixtures/snapshots.ts';
-import {consoleState, lagHistory, logPaneState} from './fixtures/states.ts';
+import {consoleState, curveHistory, logPaneState} from './fixtures/states.ts';
 
 const small = {columns: 80, rows: 24};
 const medium = {columns: 120, rows: 35};
 const large = {columns: 200, rows: 50};
 
-const history = lagHistory('pg_node2', 'pg_node3');
-const calm = consoleState(seenWithEvents, healthy, {past: eventful, lagHistory: history});
-const troubled = consoleState(partlyDown, degraded, {past: eventful, lagHistory: history, selectedNode: 'pg_node3'});
+const history = curveHistory('pg_node2', 'pg_node3');
+const calm = consoleState(seenWithEvents, healthy, {past: eventful, curves: history});
+const troubled = consoleState(partlyDown, degraded, {past: eventful, curves: history, selectedNode: 'pg_node3'});
 const twelve = manyNodes(12);
 const groups = manyGroups(100);
 const grouped = consoleState(groups.seen, groups.assessment, {selectedNode: 'pg_node14'});
@@ -52,7 +52,7 @@ const findingScreen = {
 const sessionsScreen = {name: 'sessions', view: 'now', scope: 'all', order: 0} as const;
 
 const readOnly = consoleState({...seenWithEvents, cluster: {...seenWithEvents.cluster, readOnly: true}}, healthy, {
-  lagHistory: history,
+  curves: history,
 });
 const ended = {...running(seenWithEvents), phase: 'ended' as const, endedAt: at + 800, lacksWrites: false};
 

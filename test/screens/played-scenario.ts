@@ -1,5 +1,5 @@
 import {assess} from '../../source/cluster/assess.ts';
-import {addLag} from '../../source/console/state/lag-history.ts';
+import {withPresent} from '../../source/cluster/curves/history.ts';
 import {noteChanges} from '../../source/console/state/observing.ts';
 import type {ConsoleState} from '../../source/console/store.ts';
 import {createWorld} from '../../source/simulator/model/create-world.ts';
@@ -25,8 +25,8 @@ export function* playedScenario(scenario: Scenario, seconds: number): Generator<
       const assessment = assess(snapshot, now);
       const changes =
         state === undefined ? new Map<string, number>() : noteChanges(state.changes, state.assessment, assessment, now);
-      const lagHistory = addLag(state?.lagHistory ?? new Map(), assessment.nodes, now);
-      state = consoleState(snapshot, assessment, {now, changes, lagHistory});
+      const curves = withPresent(state?.curves ?? [], {snapshot, assessment, now});
+      state = consoleState(snapshot, assessment, {now, changes, curves});
       yield state;
     }
   } finally {

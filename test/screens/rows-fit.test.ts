@@ -20,7 +20,7 @@ import {frameLines, frameText} from './fixtures/frame-text.tsx';
 import {logOf} from './fixtures/log-lines.ts';
 import {eventful} from './fixtures/past.ts';
 import {connecting, partlyDown, seenWithEvents} from './fixtures/snapshots.ts';
-import {consoleState, lagHistory, logPaneState} from './fixtures/states.ts';
+import {consoleState, curveHistory, logPaneState} from './fixtures/states.ts';
 
 /** Text as it comes from outside: words, wide characters, and everything that could move a terminal's cursor. */
 const text = fc.oneof(
@@ -141,7 +141,7 @@ const screens: fc.Arbitrary<Screen> = fc.oneof(
 );
 
 /** Short, so that a failure can be read. */
-const shortHistory = new Map([...lagHistory('pg_node2', 'pg_node3')].map(([name, points]) => [name, points.slice(-3)]));
+const shortHistory = curveHistory('pg_node2', 'pg_node3').slice(-3);
 
 const runs: readonly (ActionRun | undefined)[] = [undefined, opened(seenWithEvents), running(seenWithEvents)];
 
@@ -195,7 +195,7 @@ const states: fc.Arbitrary<ConsoleState> = fc
       {
         ...more,
         screens: [screen],
-        lagHistory: shortHistory,
+        curves: shortHistory,
         logPane: logPaneState({
           ...{search: filter, editingFilter: true, connection: filter, wrap: true},
           draft: filter.length % 2 === 0 ? undefined : {text: filter, hides: true, chosen: 0},

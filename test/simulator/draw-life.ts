@@ -1,8 +1,8 @@
 import {actionKinds} from '../../source/actions/registry.ts';
 import {openAction} from '../../source/actions/run/action-run.ts';
+import {type CurveHistory, withPresent} from '../../source/cluster/curves/history.ts';
 import type {Screen} from '../../source/console/screen.ts';
-import {addLag} from '../../source/console/state/lag-history.ts';
-import type {ConsoleState, LagPoint} from '../../source/console/store.ts';
+import type {ConsoleState} from '../../source/console/store.ts';
 import type {Random} from '../../source/simulator/engine/random.ts';
 import {displayWidth} from '../../source/terminal/width.ts';
 import {requestOf} from '../actions/request-of.ts';
@@ -19,16 +19,16 @@ const usual: readonly FrameSize[] = [
 
 /** A console for a simulated cluster. `see` passes it each reading. `misfits` draws every screen and returns the rows that do not fit the window. */
 export function createDrawer(random: Random) {
-  let lagHistory: ReadonlyMap<string, readonly LagPoint[]> = new Map();
+  let curves: CurveHistory = [];
   return {
-    see({assessment, at}: Look): void {
-      lagHistory = addLag(lagHistory, assessment.nodes, at);
+    see({snapshot, assessment, at}: Look): void {
+      curves = withPresent(curves, {snapshot, assessment, now: at});
     },
-    kept: () => [...lagHistory.values()].reduce((points, each) => points + each.length, 0),
+    kept: () => curves.length,
     misfits(look: Look): readonly string[] {
       const size = {columns: 1 + Math.floor(random.next() * 90), rows: 1 + Math.floor(random.next() * 30)};
       return screensOf(look).flatMap(screen => {
-        const state = stateOf(look, screen, lagHistory, random);
+        const state = stateOf(look, screen, curves, random);
         return [choose(random, usual) ?? size, size].flatMap(each => misfits(state, look, each));
       });
     },
@@ -42,25 +42,21 @@ function screensOf({assessment, lately}: Look): readonly Screen[] {
     ...nodes,
     {name: 'events', scroll: 0},
     {name: 'help', scroll: 0},
+    {name: 'curves', span: 2},
     {name: 'log'},
     {name: 'action'},
     {name: 'page', title: 'lately', lines: lately, scroll: 0},
   ];
 }
 
-function stateOf(
-  {snapshot, assessment, at}: Look,
-  screen: Screen,
-  lagHistory: ReadonlyMap<string, readonly LagPoint[]>,
-  random: Random,
-): ConsoleState {
+function stateOf({snapshot, assessment, at}: Look, screen: Screen, curves: CurveHistory, random: Random): ConsoleState {
   const situation = {snapshot, assessment, now: at, docker: new Map()};
   const selected = choose(random, assessment.nodes);
   const kind = choose(random, actionKinds);
   return consoleState(snapshot, assessment, {
     now: at,
     screens: [screen],
-    lagHistory,
+    curves,
     selectedNode: selected?.name,
     logPane: logPaneState(),
     action:

@@ -68,14 +68,14 @@ function lived(seed: number, levels: Set<string>, falseWords: ReturnType<typeof 
 }
 
 /** Everything that pgaf keeps in memory must stay bounded, however long it runs. */
-function piles({snapshot, assessment, world}: Look, lagPoints: number): readonly string[] {
+function piles({snapshot, assessment, world}: Look, points: number): readonly string[] {
   const containers = world.hosts().flatMap(({name}) => world.containers(name));
   const kept: readonly [what: string, count: number, most: number][] = [
     ['nodes', assessment.nodes.length, 6],
     ['findings', assessment.findings.length, 30],
     ['events seen', snapshot.events.length, 500],
     ['messages', snapshot.monitorMessages.length, 500],
-    ['points of lag', lagPoints, 600 * assessment.nodes.length],
+    ['points of the curves', points, 3300],
     ['containers', containers.length, 4],
     ['rows of the monitor', world.monitor.nodes().length, 6],
     ['events of the monitor', world.monitor.events(0).length, 25_000],

@@ -17,7 +17,8 @@ export function withWork(
   const {transactions, currentLsn: lsn, serverTime: time, startedAt} = after.value;
   if (transactions === undefined || lsn === undefined) return after;
   const old = current(before);
-  const work = nextWork(old?.startedAt === startedAt ? old.work : undefined, {...transactions, time, lsn});
+  const continues = old?.startedAt === startedAt && after.at - (before?.at ?? 0) <= longestMs;
+  const work = nextWork(continues ? old.work : undefined, {...transactions, time, lsn});
   return {...after, value: {...after.value, work}};
 }
 
@@ -26,7 +27,7 @@ function nextWork(work: Work | undefined, now: Counted): Work {
   if (work === undefined) return first;
   const {last} = work;
   const apartMs = now.time - last.time;
-  if (!(apartMs >= 0 && apartMs <= longestMs) || now.ended < last.ended || now.lsn < last.lsn) return first;
+  if (!(apartMs >= 0) || now.ended < last.ended || now.lsn < last.lsn) return first;
   if (apartMs < shortestMs) return work;
   const isDue = now.time - work.compared.time >= comparisonMs;
   const shares = isDue ? ([work.shares[1], commitShare(work.compared, now)] as const) : work.shares;

@@ -18,6 +18,7 @@ import {changeHook} from '../../serve/messages/on-change.ts';
 import type {RecordSession} from '../../session/session-record.ts';
 import {terminalType} from '../../session/terminal-type.ts';
 import {hasWindowTitle} from '../../terminal/capabilities.ts';
+import {recordedCurves} from '../../triage/recording/recorded-curves.ts';
 import {recordedSince} from '../../triage/recording/recording-files.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';
 import type {collect} from '../../watch/collect.ts';
@@ -65,6 +66,8 @@ export type ConsoleOptions = {
   replay?: {now(): number; open: typeof collect};
   /** The folder in which the console records its snapshots. */
   recordings?: string;
+  /** Reads the past of the curves, for a console without recordings. */
+  pastCurves?: ConsoleEnvironment['pastCurves'];
   /** The console closes when this promise resolves, for example because the simulated cluster has died. */
   ended?: Promise<unknown>;
 };
@@ -125,6 +128,7 @@ export async function openConsole(
     ...(options.audit === undefined ? {} : {audit: options.audit}),
     ...(recordings === undefined ? {} : {recorded: (since, damaged) => recordedSince(recordings, since, damaged)}),
     ...(recordings === undefined ? {} : {pane: keptPane(recordings)}),
+    pastCurves: recordings === undefined ? options.pastCurves : ms => recordedCurves(recordings, ms, Date.now()),
     record: run => options.record(run),
     recordSession: options.recordSession,
     ...(options.handlers === undefined ? {} : {handlers: options.handlers}),

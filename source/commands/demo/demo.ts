@@ -25,6 +25,7 @@ export async function demo(options: DemoOptions, program: URL): Promise<Outcome<
       ...recorded(cluster),
       commands: demoCommands(cluster),
       time: cluster.time,
+      pastCurves: () => cluster.past,
       ended: cluster.died,
       opened(running) {
         running.notify(firstWords(options, scenario.value, cluster.access), 'info', {stays: true});
@@ -67,6 +68,7 @@ export async function openCluster(
     kind: 'pgaf embedded cluster',
     ...{seed, speed, groups, scenario, drill},
     paused: step,
+    isLively: !drill,
     startAt: Date.now(),
     nodesPerGroup: nodes / groups,
   });

@@ -6,6 +6,7 @@ import {changeHook} from '../../serve/messages/on-change.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
+import {withMeasuredMachines} from '../../watch/measure-machines.ts';
 import {withFormerBackup} from '../backup/newest-backup.ts';
 import {exitStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -30,9 +31,10 @@ export async function status(
     cluster.onChange === undefined || !watches
       ? () => undefined
       : changeHook(cluster.onChange, ({message}) => io.stderr(`pgaf: ${safeLine(message)}\n`));
-  const print = async () => {
-    const snapshot = await withFormerBackup(cluster, collector.snapshot());
+  const print = async (measuresMachines = false) => {
+    const read = await withFormerBackup(cluster, collector.snapshot());
     const now = Date.now();
+    const snapshot = measuresMachines ? await withMeasuredMachines(read, collector) : read;
     const assessment = assess(snapshot, now);
     hook({snapshot, assessment, now});
     const condition = conditionOf(assessment);
@@ -49,9 +51,7 @@ export async function status(
     const giveUpAt = performance.now() + options.timeout * 1000;
     await collector.settled(options.timeout * 1000);
     await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
-    // Measure the VMs last, so that the other readings do not count as their load.
-    if (options.json && !watches && performance.now() < giveUpAt) await collector.readMachines?.();
-    let last = await print();
+    let last = await print(options.json && !watches && performance.now() < giveUpAt);
     while (watches && !io.signal.aborted) {
       await io.sleep(watchMs);
       if (!io.signal.aborted) last = await print();

@@ -55,5 +55,6 @@ export type Command =
   | `log:${string}`
   | `pane:${string}`
   | `sessions:${string}`
+  | `curves:${string}`
   | `replay:${string}`
   | `action:${string}`;

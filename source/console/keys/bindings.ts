@@ -1,6 +1,7 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {actionKinds} from '../../actions/registry.ts';
 import {sessionsBindings} from '../activity/sessions-bindings.ts';
+import {curvesBindings} from '../curves/curves-bindings.ts';
 import {incidentBindings} from '../incident/incident-bindings.ts';
 import {logBindings} from '../log/log-bindings.ts';
 import {paneBindings} from '../pane/pane-bindings.ts';
@@ -10,7 +11,7 @@ import type {Binding, Command} from './binding.ts';
 
 /** Commands that were added after the first release. If a configured action uses the key of one of them, the action keeps the key. */
 export const overridableCommands: readonly Command[] = [
-  ...(['connect', 'findings', 'previous-cluster', 'remedy'] as const),
+  ...(['connect', 'curves', 'findings', 'previous-cluster', 'remedy'] as const),
   ...(['sessions', 'single-events', 'suspend', 'triage'] as const),
 ];
 
@@ -97,6 +98,7 @@ function allBindings(kinds: readonly ActionKind[]): readonly Binding[] {
       group: 'look',
     },
     {id: 'wrap', keys: ['w'], title: 'wrap long lines', short: 'wrap', screens: ['log'], group: 'look'},
+    ...curvesBindings,
     ...sessionsBindings,
     ...logBindings(kinds),
     ...actionBindings(kinds),

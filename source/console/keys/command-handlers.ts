@@ -20,6 +20,8 @@ export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, pr
     ...incident.handlers,
     ...parts.activity.handlers,
     ...parts.pane.handlers,
+    'curves:longer': () => parts.move(1),
+    'curves:shorter': () => parts.move(-1),
     'sessions:filter': lineFilter.edit,
     open() {
       if (!incident.findings.open()) describe();

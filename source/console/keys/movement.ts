@@ -1,4 +1,5 @@
 import type {ConsoleContext} from '../console-context.ts';
+import {curveSpans} from '../curves/spans.ts';
 import {listedEvents} from '../incident/marked-event.ts';
 import type {LogPane} from '../log/log-pane.ts';
 import {isWatchingAction} from '../pane/pane-state.ts';
@@ -28,6 +29,9 @@ export function movement(
         return;
       case 'log':
         moveLog(by);
+        return;
+      case 'curves':
+        replace({...top, span: Math.max(0, Math.min(curveSpans.length - 1, top.span + by))});
         return;
       case 'clusters':
         return;

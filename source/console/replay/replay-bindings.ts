@@ -1,6 +1,6 @@
 import type {Binding} from '../keys/binding.ts';
 
-const screens: Binding['screens'] = ['cluster', 'node', 'events', 'help', 'page'];
+const screens: Binding['screens'] = ['cluster', 'node', 'curves', 'events', 'help', 'page'];
 
 /** The keys that exist only while a recording is replayed. */
 export const replayBindings: readonly Binding[] = [

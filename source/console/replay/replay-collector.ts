@@ -33,6 +33,7 @@ export function replayCollector(player: Player, machineNow: () => number): Colle
     retryNow: () => undefined,
     refresh: notify,
     timeline: () => player.timeline,
+    curves: () => player.curves,
     setReadOnly: () => undefined,
     lock: () => Promise.resolve({kind: 'unknown', release: () => undefined}),
     close() {

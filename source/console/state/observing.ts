@@ -5,9 +5,9 @@ import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {createThrottle} from '../../scheduling/throttle.ts';
 import {hasArrived, isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
+import {keepCurves} from '../curves/keep-curves.ts';
 import {expired} from '../window-state.ts';
 import {assessing} from './assessing.ts';
-import {addLag} from './lag-history.ts';
 import {withProbe} from './probe-state.ts';
 import {monitorCalled} from './selection.ts';
 
@@ -23,7 +23,8 @@ export function observing({
   set,
   situation,
   now,
-}: Pick<ConsoleContext, 'collector' | 'store' | 'set' | 'situation' | 'now'>): Pick<
+  environment,
+}: Pick<ConsoleContext, 'environment' | 'collector' | 'store' | 'set' | 'situation' | 'now'>): Pick<
   ConsoleContext,
   'observe' | 'stop'
 > {
@@ -31,6 +32,7 @@ export function observing({
     () => ({now: now(), snapshot: withProbe(collector.snapshot(), store.getState().probe)}),
     show,
   );
+  const kept = keepCurves(store, collector, environment.pastCurves, curves => set({curves}, true));
   function show({snapshot, assessment: found, now: at}: Assessed, urgent: boolean): void {
     const before = store.getState();
     const isCreating = before.bootstrap?.phase === 'running' && before.bootstrap.isFirst === true;
@@ -43,7 +45,11 @@ export function observing({
     // When no findings are left, the focus returns to the nodes.
     const chosenFinding = assessment.findings.length === 0 ? undefined : before.chosenFinding;
     const timeline = collector.timeline?.();
-    set({snapshot, assessment, now: at, changes, selectedNode, chosenFinding, timeline}, urgent || moved || starting);
+    const curves = collector.curves?.() ?? before.curves;
+    set(
+      {snapshot, assessment, now: at, changes, selectedNode, chosenFinding, timeline, curves},
+      urgent || moved || starting,
+    );
     const run = store.getState().action;
     // Run the checks of an open confirmation again, so that they are as fresh as the table of nodes.
     if (run?.phase === 'confirm') set({action: {...run, checks: checksOf(run.action, run.plan, situation())}}, false);
@@ -55,7 +61,7 @@ export function observing({
   function tick(): void {
     void assessor.betweenKeys(true);
     const state = store.getState();
-    set({lagHistory: addLag(state.lagHistory, state.assessment.nodes, state.now), ...expired(state, state.now)}, true);
+    set({curves: kept.next(), ...expired(state, state.now)}, true);
     clock = nextTick();
   }
   // Assessing many nodes takes time, and keys must not wait behind a queue of assessments.
@@ -81,6 +87,7 @@ export function observing({
       clearTimeout(clock);
       unsubscribe();
       assessor.stop();
+      kept.stop();
       promptly.stop();
     },
   };

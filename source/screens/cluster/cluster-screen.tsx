@@ -6,6 +6,7 @@ import {isWatchingAction} from '../../console/pane/pane-state.ts';
 import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {SideArea} from '../../widgets/border.tsx';
 import {Line} from '../../widgets/label.tsx';
+import {Curves} from '../curves/curves.tsx';
 import {FindingItem} from '../finding/finding-item.tsx';
 import {type FindingList, findingIndent} from '../finding/finding-layout.ts';
 import {useConsole} from '../hooks.tsx';
@@ -47,7 +48,9 @@ export const ClusterScreen = memo((): ReactNode => {
         <Spacer />
         {curveRows > 0 && (
           <Stack bottom={isBeside || paneRows === 0 ? 0 : gap}>
-            <Area rows={curveRows} />
+            <Area rows={curveRows}>
+              <Curves />
+            </Area>
           </Stack>
         )}
       </Area>

@@ -30,7 +30,7 @@ const shownEvents = 20;
 export function NodeScreen({screen}: {screen: ScreenNamed<'node'>}): ReactNode {
   const columns = useColumns();
   const {scrolled} = useReports();
-  const view = useConsole(({snapshot, assessment, now, lagHistory}) => ({snapshot, assessment, now, lagHistory}));
+  const view = useConsole(({snapshot, assessment, now}) => ({snapshot, assessment, now}));
   const {snapshot, assessment, now} = view;
   const monitor = monitorCalled(screen.node, assessment);
   if (monitor !== undefined)

@@ -1,4 +1,3 @@
-import {Box} from 'ink';
 import type {ReactNode} from 'react';
 import type {NodeAssessment} from '../../cluster/assessment.ts';
 import {latest} from '../../cluster/sample.ts';
@@ -7,14 +6,13 @@ import type {ConsoleState} from '../../console/store.ts';
 import type {Column} from '../../terminal/columns.ts';
 import {widestOf} from '../../terminal/span.ts';
 import {Stack, useColumns} from '../../widgets/area.tsx';
-import {Line} from '../../widgets/label.tsx';
 import {Table} from '../../widgets/table.tsx';
-import {LagChart, worstLag} from '../cluster/lag-charts.tsx';
-import {bytesCell, bytesText, secondsCell} from '../measures.ts';
+import {LagCurve} from '../curves/lag-curve.tsx';
+import {bytesCell, secondsCell} from '../measures.ts';
 import {sourceText} from './node-facts.ts';
 import {labelWidth, SourceSection} from './source-section.tsx';
 
-type Props = {view: Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'lagHistory'>; node: NodeAssessment};
+type Props = {view: Pick<ConsoleState, 'snapshot' | 'assessment' | 'now'>; node: NodeAssessment};
 type Standby = ReplicationRow & {name: string};
 
 /** Replication as the primary sees it: all standbys for the primary, and its own row for a standby. */
@@ -23,7 +21,6 @@ export function Replication({
     snapshot,
     assessment: {nodes},
     now,
-    lagHistory,
   },
   node,
 }: Props): ReactNode {
@@ -37,8 +34,6 @@ export function Replication({
     .filter(({nodeId}) => isPrimary || (nodeId !== undefined && nodeId === node.id))
     .map(row => ({...row, name: nodes.find(({id}) => id !== null && id === row.nodeId)?.name ?? row.applicationName}));
   const isAlone = primary !== undefined && standbys.length === 0 && postgres !== undefined;
-  const points = isPrimary ? [] : (lagHistory.get(node.name) ?? []);
-  const chartWidth = Math.min(60, columns - 46);
   return (
     <SourceSection
       title={primary === undefined || isPrimary ? 'REPLICATION' : `REPLICATION as ${primary.name} sees it`}
@@ -55,17 +50,7 @@ export function Replication({
           />
         </Stack>
       )}
-      {points.length > 0 && chartWidth >= 10 && (
-        <Box>
-          <Line left={3} columns={labelWidth} tone="dim">
-            lag, 10 min
-          </Line>
-          <LagChart points={points} columns={chartWidth} now={now} />
-          <Line left={2} columns={columns - 5 - labelWidth - chartWidth} tone="dim">
-            {`max ${bytesText(worstLag(points))}, now ${bytesText(node.lagBytes)}`}
-          </Line>
-        </Box>
-      )}
+      {!isPrimary && <LagCurve node={node} labelWidth={labelWidth} />}
     </SourceSection>
   );
 }

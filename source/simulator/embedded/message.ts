@@ -1,3 +1,4 @@
+import type {CurveHistory} from '../../cluster/curves/history.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import type {Truth} from '../model/truth.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
@@ -15,6 +16,8 @@ export type Setup = {
   scenario: Scenario;
   /** Whether the scenario is a drill, in which the user's moves are recorded and scored. */
   drill: boolean;
+  /** A scenario without a load of its own gets one that moves, and curves of the minutes before its start. */
+  isLively?: boolean;
 };
 
 const setupKind = 'pgaf embedded cluster';
@@ -41,6 +44,8 @@ export type FromThread =
   | {say: 'reply'; id: number; outcome: Outcome<Reply>}
   /** The simulated time and its speed, sent once a second and after each speed change or step. `turns` counts those changes and steps. */
   | {say: 'time'; at: number; clock: number; pace: number; turns: number}
+  /** The curves of the minutes before the start. */
+  | {say: 'past'; curves: CurveHistory}
   /** A notice to show to the user. */
   | {say: 'notice'; text: string; tone: 'info' | 'warning'}
   /** The drill is solved: the cluster is healthy again, and the user has named the cause. */

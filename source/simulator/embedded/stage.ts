@@ -15,6 +15,7 @@ import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import {startClock} from './clock.ts';
 import type {FromThread, Reply, Setup, ThreadRequest} from './message.ts';
+import {moveLoad, pastMs, watchPast} from './moving-load.ts';
 import {replaceableWorld} from './replaceable-world.ts';
 
 /** A world with its clock, its scenario and an optional drill, but without the SSH servers. */
@@ -27,6 +28,9 @@ type Stage = {
 
 /** A new world runs for this many simulated milliseconds before the console first sees it. */
 const restMs = 20_000;
+
+/** Larger clusters have no past, because simulating it would take too long. */
+const mostNodesWithPast = 36;
 
 /** How often the thread reports the simulated time, in real milliseconds. */
 const reportMs = 1000;
@@ -63,7 +67,24 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
   reportTime();
 
   const notice = (text: string, tone: 'info' | 'warning') => say({say: 'notice', text, tone});
+  const isLively = ({load, steps}: Scenario) =>
+    setup.isLively === true && load === undefined && !steps.some(step => setsLoad(step.do));
+  let steadyLoad = () => {};
+  const hasPast =
+    isLively(setup.scenario) &&
+    setup.scenario.begin !== 'empty' &&
+    setup.nodesPerGroup * setup.groups <= mostNodesWithPast;
+  const endPast = hasPast
+    ? watchPast(
+        makeWorld(setup.scenario, {startAt: setup.startAt - pastMs}),
+        setup.startAt + restMs / 2,
+        timer,
+        curves => say({say: 'past', curves}),
+      )
+    : undefined;
   const play = (scenario: Scenario) => {
+    steadyLoad();
+    if (isLively(scenario)) steadyLoad = moveLoad(world);
     endScenario = playScenario(world, scenario, step => {
       if (!step.ok) notice(`a step of the scenario failed: ${step.problem.message}`, 'warning');
     });
@@ -104,6 +125,7 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
       return bad('configuration', 'a drill has no repair for everything', {remedy: 'end each fault: :fault lists how'});
     }
     const outcome = runCommand(world, line);
+    if (outcome.ok && setsLoad(line)) steadyLoad();
     drill?.moved(line, outcome.ok ? undefined : outcome.problem.message, again => void runCommand(again, line));
     return outcome.ok ? reply(`${line.trim()}: done`) : outcome;
   }
@@ -163,11 +185,16 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
     },
     close() {
       clock.close();
+      endPast?.();
       stopReporting();
       endScenario();
       drill?.end();
     },
   };
+}
+
+function setsLoad(command: string): boolean {
+  return /^\s*load\s/.test(command);
 }
 
 function reply(text: string, lines: readonly string[] = []): Outcome<Reply> {

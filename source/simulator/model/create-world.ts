@@ -144,6 +144,7 @@ function createSimulation(options: WorldOptions): Simulation {
     },
     groups: [],
     nodes: [],
+    moreClients: 0,
     transactionsPerSecond: options.transactionsPerSecond ?? 25,
     touched: new Set(),
     lastPid: 1000,

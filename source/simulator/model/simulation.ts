@@ -14,6 +14,8 @@ export type Simulation = {
   groups: ReplicationGroup[];
   nodes: DataNode[];
   transactionsPerSecond: number;
+  /** The idle sessions on each primary, beside the application's usual pool. */
+  moreClients: number;
   /** The groups that may have changed since the last scheduled call. */
   touched: Set<ReplicationGroup>;
   /** The last process id that was assigned on any host. */

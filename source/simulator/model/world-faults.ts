@@ -103,9 +103,10 @@ export function createFaults(simulation: Simulation): {faults: Faults; inPlace: 
     slow(name, milliseconds) {
       hostNamed(simulation, name).delay = milliseconds;
     },
-    load(transactionsPerSecond) {
+    load(transactionsPerSecond, moreClients = 0) {
       settleAll(simulation);
       simulation.transactionsPerSecond = transactionsPerSecond;
+      simulation.moreClients = moreClients;
     },
     lag(name, bytesPerSecond, what = 'receive') {
       settleAll(simulation);

@@ -237,8 +237,8 @@ export type Faults = {
   /** Puts /tmp of a container on the disk, as a Compose file without `tmpfs` does. A pidfile then survives a power cut. */
   withoutTmpfs(container: string): void;
   slow(host: string, milliseconds: number): void;
-  /** Sets the transactions per second that the application writes. 0 stops the writes. */
-  load(transactionsPerSecond: number): void;
+  /** Sets the transactions per second that the application writes. 0 stops the writes. `moreClients` adds idle sessions on each primary. */
+  load(transactionsPerSecond: number, moreClients?: number): void;
   /** Limits the bytes a second that a standby receives, or with `replay` that it replays. undefined removes the limit. */
   lag(node: string, bytesPerSecond: number | undefined, what?: 'receive' | 'replay'): void;
   /** `fillDisk` fills a host's disk to a fraction from 0 to 1. `growDisk` fills it at a rate in bytes per second until it is full. */

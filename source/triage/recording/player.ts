@@ -1,6 +1,9 @@
 import {assess} from '../../cluster/assess.ts';
 import type {Level} from '../../cluster/assessment.ts';
+import type {CurveHistory} from '../../cluster/curves/history.ts';
+import type {Point} from '../../cluster/curves/point.ts';
 import type {ClusterEvent, MonitorMessage} from '../../cluster/snapshot.ts';
+import {pointOfLine} from './recorded-curves.ts';
 import {
   keptEvents,
   type Lines,
@@ -13,8 +16,8 @@ import {
 /** An observation as the number of its line, and the numbers of events and messages up to it. One day has tens of thousands. */
 type Kept = {at: number; level: Level; line: number; events: number; messages: number};
 
-/** The lines of a recording, with all their events and messages. */
-type Source = {lines: Lines; events: ClusterEvent[]; messages: MonitorMessage[]};
+/** The lines of a recording, with all their events, messages and points of the curves. */
+type Source = {lines: Lines; events: ClusterEvent[]; messages: MonitorMessage[]; points: Point[]};
 
 /** If two observations are more than this many milliseconds apart, no console was open between them. */
 const gapMs = 30_000;
@@ -34,6 +37,7 @@ export class Player {
   readonly #kept: readonly Kept[];
   readonly #source: Source;
   #index = 0;
+  #curves: CurveHistory = [];
   #observation: Observation;
   /** The local time at which the current observation was due to be shown. */
   #shownAt: number;
@@ -52,9 +56,11 @@ export class Player {
     const reader = new ObservationReader();
     let first: Observation | undefined;
     const kept: Kept[] = [];
-    const source: Source = {lines, events: [], messages: []};
+    const source: Source = {lines, events: [], messages: [], points: []};
     for (let line = 0; line < lines.length; line++) {
       const text = lines.at(line) ?? '';
+      const point = pointOfLine(text);
+      if (point !== undefined && point.at > (source.points.at(-1)?.at ?? 0)) source.points.push(point);
       const [last, at, quiet] = [kept.at(-1), timeOfLine(text), levelOfQuietLine(text)];
       if (last !== undefined && at !== undefined && quiet !== undefined) {
         if (at > last.at) kept.push({...last, at, level: quiet, line});
@@ -110,6 +116,14 @@ export class Player {
 
   get observation(): Observation {
     return this.#observation;
+  }
+
+  /** The curves up to the shown observation. Undefined if none were recorded until then, as in older recordings. */
+  get curves(): CurveHistory | undefined {
+    const {points} = this.#source;
+    const count = points.findLastIndex(({at}) => at <= this.#observation.at) + 1;
+    if (count !== this.#curves.length) this.#curves = points.slice(0, count);
+    return count === 0 ? undefined : this.#curves;
   }
 
   /** The times at which the recording begins and ends. */

@@ -1,4 +1,5 @@
-import type {Assessed} from '../../cluster/assess.ts';
+import {type CurveHistory, longestStepMs, type Present, withPresent} from '../../cluster/curves/history.ts';
+import {mergedPoint} from '../../cluster/curves/point.ts';
 import {withShortSetups} from '../../cluster/setup/recorded-setups.ts';
 import {encodeObservation, isWorthRecording, type Observation, type Recorded} from './recording.ts';
 import {appendRecording, packLines, packLinesSoon, pruneRecordings} from './recording-files.ts';
@@ -8,8 +9,11 @@ const writeMs = 60_000;
 /** After a change of the verdict, the recording is written this soon, because somebody may want a report at once. */
 const soonMs = 5000;
 
+/** The shortest time between two points of the curves. */
+const pointMs = 900;
+
 /** Call `see` with every assessment. `end` writes the lines that are still waiting. */
-type Recorder = {see(assessed: Assessed): void; end(): void};
+type Recorder = {see(present: Present): void; end(): void};
 
 /** Records snapshots in a folder, for `pgaf replay`. While the disk is full, the lines of that time are lost. */
 export function openRecorder(folder: string, now: () => number, owner: number): Recorder {
@@ -18,6 +22,9 @@ export function openRecorder(folder: string, now: () => number, owner: number): 
   const waiting = new Set<readonly string[]>();
   let before: Observation | undefined;
   let last: Recorded | undefined;
+  /** The points of the curves since the last line. The first `recordedPoints` of them are in that line. */
+  let points: CurveHistory = [];
+  let recordedPoints = 0;
   let writtenAt = now();
 
   const write = async () => {
@@ -37,12 +44,18 @@ export function openRecorder(folder: string, now: () => number, owner: number): 
     }
   };
   return {
-    see({snapshot, assessment, now: at}) {
+    see(present) {
+      const {snapshot, assessment, now: at} = present;
+      const apartMs = at - (points.at(-1)?.at ?? 0);
+      // A point must not reach across a suspend, or a clock that was set back.
+      if (apartMs < 0 || apartMs > longestStepMs) [points, recordedPoints] = [withPresent([], present), 0];
+      else if (apartMs >= pointMs) points = withPresent(points, present);
       const {level} = assessment.verdict;
       if (last !== undefined && at < last.at) last = undefined;
       if (!isWorthRecording(last, {at, level})) return;
       const observation = {at, snapshot: withShortSetups(snapshot, at)};
-      lines.push(encodeObservation(observation, before, level));
+      lines.push(encodeObservation(observation, before, level, mergedPoint(points.slice(recordedPoints))));
+      [points, recordedPoints] = [points.slice(-1), 1];
       before = observation;
       last = {at, level, since: last?.level === level ? last.since : at};
       // The clock may have been set back.

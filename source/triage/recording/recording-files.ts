@@ -51,12 +51,7 @@ export function readRecording(place: string, damaged: DamageListener): Outcome<L
   try {
     const paths = statSync(place).isDirectory() ? filesIn(place).map(({path}) => path) : [place];
     const all = paths.flatMap(path => linesOf(path, damaged));
-    const [lines, textOf] = [paths.length === 1 ? all : inOrder(all), lineReader()];
-    const at = (index: number) => {
-      const line = lines.at(index);
-      return line && textOf(line);
-    };
-    return good({length: lines.length, at});
+    return good(textsOf(paths.length === 1 ? all : inOrder(all)));
   } catch (error) {
     return bad('configuration', `${place} cannot be read as a recording: ${errorText(error)}`);
   }
@@ -86,6 +81,33 @@ export function recordedSince(
     damaged(folder, bad('configuration', errorText(error)).problem);
     return [];
   }
+}
+
+/** The lines since a moment, file by file. A file is read only when its turn has come. What cannot be read is left out. */
+export function* linesByFile(folder: string, since: number): Generator<Lines, void> {
+  for (const {path} of readableFilesIn(folder).filter(({changedAt}) => changedAt >= since)) {
+    const lines = linesOf(path, () => undefined).filter(({at}) => at >= since);
+    yield textsOf(lines);
+  }
+}
+
+function readableFilesIn(folder: string): ReturnType<typeof filesIn> {
+  try {
+    return filesIn(folder);
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    return [];
+  }
+}
+
+/** Unpacks a line only when it is asked for. */
+function textsOf(lines: readonly StoredLine[]): Lines {
+  const textOf = lineReader();
+  const at = (index: number) => {
+    const line = lines.at(index);
+    return line && textOf(line);
+  };
+  return {length: lines.length, at};
 }
 
 function inOrder(lines: readonly StoredLine[]): readonly StoredLine[] {

@@ -1,4 +1,5 @@
 import type {Level} from '../../cluster/assessment.ts';
+import type {Point} from '../../cluster/curves/point.ts';
 import {parseLsn} from '../../cluster/lsn.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {ClusterEvent, MonitorMessage, Snapshot} from '../../cluster/snapshot.ts';
@@ -29,9 +30,14 @@ const mostEvents = 200;
 
 /**
  * Encodes an observation as one line, without secrets and without events or messages that were already recorded. The line includes `level`, so that a
- * reader need not assess the snapshot again.
+ * reader need not assess the snapshot again. `curves` has the figures since the line before.
  */
-export function encodeObservation({at, snapshot}: Observation, before: Observation | undefined, level?: Level): string {
+export function encodeObservation(
+  {at, snapshot}: Observation,
+  before: Observation | undefined,
+  level?: Level,
+  curves?: Point,
+): string {
   const lastEvent = before?.snapshot.events.at(-1)?.id ?? -1;
   const lastMessage = before?.snapshot.monitorMessages.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
   const events = snapshot.events.filter(({id}) => id > lastEvent).slice(-mostEvents);
@@ -39,7 +45,7 @@ export function encodeObservation({at, snapshot}: Observation, before: Observati
   const line = {
     format: 1,
     at,
-    ...(level === undefined ? {} : {level}),
+    ...(level === undefined ? {} : {level, curves}),
     snapshot: {...snapshot, events, monitorMessages},
   };
   return JSON.stringify(line, (key, value: unknown) => {

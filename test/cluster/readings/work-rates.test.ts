@@ -50,7 +50,7 @@ test.each([
   ['a restart', [reading(99, 900, 900, {startedAt: 1})]],
   ['a promotion', [sample(standbyReading())]],
   ['a failed attempt', [reading(98, 800), failedSample<PostgresReading>('timeout', 'no answer')]],
-  ['a long silence', [reading(10, 900)]],
+  ['a long silence', [{...reading(10, 900), at: 0}]],
   ['a clock that was set back', [reading(200, 900)]],
   ['a counter that went back', [reading(99, 5000)]],
 ])('the rates are unknown after %s', (_what, before) => {

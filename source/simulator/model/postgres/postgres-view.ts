@@ -15,7 +15,11 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
   const now = simulation.engine.now();
   const primary = !postgres.standby;
   const connected = postgres.stream !== undefined;
-  const sessions = clientSessions(postgres, Math.min(8, simulation.transactionsPerSecond), now);
+  const sessions = clientSessions(
+    postgres,
+    Math.min(8, simulation.transactionsPerSecond) + (primary ? simulation.moreClients : 0),
+    now,
+  );
   // A transaction whose commit waits for a standby has not ended.
   const commits = Math.round(transactionsAt(postgres.branch, postgres.lsn)) - postgres.waiting;
   const replicationSlots = slotsOf(simulation, node);

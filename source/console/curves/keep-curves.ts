@@ -1,0 +1,56 @@
+import {type CurveHistory, withPast, withPresent} from '../../cluster/curves/history.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {topScreen} from '../screen.ts';
+import type {ConsoleStore} from '../store.ts';
+import {curveSpans} from './spans.ts';
+
+/** Reads the curves of the last `ms` milliseconds from before the console was opened. */
+export type ReadPastCurves = (ms: number) => Promise<CurveHistory>;
+
+/** The past that the first screen needs. More is read only when the user asks for a longer span. */
+const firstPastMs = 20 * 60_000;
+
+type KeptCurves = {
+  /** Returns the curves for the state of a new second. */
+  next(): CurveHistory;
+  stop(): void;
+};
+
+/** Keeps the history of the curves: it adds the present, and reads as much of the past as the screen shows. */
+export function keepCurves(
+  store: ConsoleStore,
+  collector: Collector,
+  readPast: ReadPastCurves | undefined,
+  show: (curves: CurveHistory) => void,
+): KeptCurves {
+  /** The start of the first point of this console. */
+  let ownSince: number | undefined;
+  let askedMs = 0;
+  let isStopped = false;
+  const readShownPast = async () => {
+    const screen = topScreen(store.getState());
+    const ms = Math.max(firstPastMs, screen.name === 'curves' ? (curveSpans[screen.span]?.ms ?? 0) : 0);
+    if (readPast === undefined || ownSince === undefined || ms <= askedMs) return;
+    askedMs = ms;
+    // The axis is rounded up to whole steps, so it reaches further back than its span.
+    const past = await readPast(ms * 1.5);
+    if (!isStopped && ms === askedMs) show(withPast(store.getState().curves, past, ownSince));
+  };
+  const unsubscribe = store.subscribe((state, before) => {
+    if (state.screens !== before.screens) void readShownPast();
+  });
+  return {
+    next() {
+      const state = store.getState();
+      const curves = collector.curves?.() ?? withPresent(state.curves, state);
+      const [first] = curves;
+      ownSince ??= first && first.at - first.ms;
+      void readShownPast();
+      return curves;
+    },
+    stop() {
+      isStopped = true;
+      unsubscribe();
+    },
+  };
+}

@@ -1,0 +1,34 @@
+import type {ReactNode} from 'react';
+import {curveSpans} from '../../console/curves/spans.ts';
+import type {ScreenNamed} from '../../console/screen.ts';
+import type {Span} from '../../terminal/span.ts';
+import {useAppearance} from '../../widgets/appearance.ts';
+import {Area, useColumns, useRows} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {Curves} from './curves.tsx';
+import {unknownMarkOf} from './plot.ts';
+
+/** The curves in the whole window, below the spans that the user can choose. */
+export function CurvesScreen({screen}: {screen: ScreenNamed<'curves'>}): ReactNode {
+  const [columns, rows] = [useColumns(), useRows()];
+  const legend = `empty: no writes   ${unknownMarkOf(useAppearance().unicode).repeat(3)} not known`;
+  const reach = curveSpans[screen.span];
+  const choices = curveSpans.map(
+    (each): Span => (each === reach ? {text: `[${each.label}]`, tone: 'bold'} : {text: ` ${each.label} `, tone: 'dim'}),
+  );
+  const gap = rows >= 24 ? 1 : 0;
+  return (
+    <>
+      <Line
+        left={1}
+        right={1}
+        spans={[{text: 'CURVES ', tone: 'bold'}, ...choices]}
+        aside={columns >= 76 ? legend : ''}
+      />
+      <Area rows={gap} />
+      <Area rows={rows - 1 - gap}>
+        <Curves {...(reach && {reach})} />
+      </Area>
+    </>
+  );
+}

@@ -1,0 +1,56 @@
+import {isDeepStrictEqual} from 'node:util';
+import {Box, useIsScreenReaderEnabled} from 'ink';
+import {memo, type ReactNode} from 'react';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {type Reach, usualReach} from '../../cluster/curves/axis.ts';
+import {marksOf} from '../../cluster/curves/marks.ts';
+import {figuresOf, mostMachines} from '../../cluster/curves/point.ts';
+import {drawable, useAppearance} from '../../widgets/appearance.ts';
+import {useColumns, useRows} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {useClock, useConsole} from '../hooks.tsx';
+import type {Row, Subject} from './picture.ts';
+import {inOneRow, sideBySide} from './side-by-side.ts';
+import {spokenCurves} from './spoken.ts';
+import {stacked} from './stacked.ts';
+
+/** From this height on, the curves are one below the other. */
+const stackedRows = 14;
+
+/** Commits, clients, WAL and lag on one time axis. It fills the enclosing `Area`, and adds the curves of the VMs in a tall one. */
+export function Curves({reach = usualReach}: {reach?: Reach}): ReactNode {
+  const [columns, height] = [useColumns() - 2, useRows()];
+  const appearance = useAppearance();
+  const {timeOfDay} = useClock();
+  const isSpoken = useIsScreenReaderEnabled();
+  const view = useConsole(({curves, snapshot, assessment, now}) => ({curves, snapshot, assessment, now}));
+  const {curves: history, snapshot, assessment} = view;
+  if (height < 1 || columns < 20 || assessment.verdict.isCreated === false) return null;
+  const subject: Subject = {
+    history,
+    present: figuresOf(assessment, snapshot.hosts),
+    marks: marksOf(history, snapshot),
+    assessment,
+    hosts: snapshot.hosts.slice(0, mostMachines).map(({name}) => name),
+    now: clusterClock(snapshot, view.now),
+    reach,
+    unicode: appearance.unicode,
+    timeOfDay,
+  };
+  if (isSpoken)
+    return spokenCurves(subject, height >= stackedRows).map((sentence, index) => (
+      <Box key={index} aria-label={drawable(sentence, appearance)} />
+    ));
+  return rowsOf(subject, columns, height).map((spans, index) => <CurveRow key={index} spans={spans} />);
+}
+
+function rowsOf(subject: Subject, columns: number, height: number): readonly Row[] {
+  if (height === 1) return [inOneRow(subject, columns)];
+  return height < stackedRows ? sideBySide(subject, columns, height) : stacked(subject, columns, height);
+}
+
+/** Most rows stay the same for many seconds, and are then not measured again. */
+const CurveRow = memo(
+  ({spans}: {spans: Row}): ReactNode => <Line left={1} spans={spans} cutsWords />,
+  isDeepStrictEqual,
+);

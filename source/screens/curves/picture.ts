@@ -1,0 +1,55 @@
+import type {Assessment} from '../../cluster/assessment.ts';
+import {axisOf, type Reach} from '../../cluster/curves/axis.ts';
+import type {CurveHistory} from '../../cluster/curves/history.ts';
+import type {Mark} from '../../cluster/curves/marks.ts';
+import type {Figures} from '../../cluster/curves/point.ts';
+import {type Span, spansWidth} from '../../terminal/span.ts';
+import {truncate} from '../../terminal/width.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {type Canvas, canvasOf} from './plot.ts';
+import {clientsTrack, commits, lag, type Track, wal} from './tracks.ts';
+
+/** Everything that the curves are drawn from. */
+export type Subject = {
+  history: CurveHistory;
+  present: Figures;
+  marks: readonly Mark[];
+  assessment: Assessment;
+  /** The hosts whose VMs have curves. */
+  hosts: readonly string[];
+  /** The time by the cluster's clock. */
+  now: number;
+  reach: Reach;
+  unicode: boolean;
+  timeOfDay(at: number): string;
+};
+
+export type Row = readonly Span[];
+
+export function canvasFor({history, now, reach, unicode}: Subject, columns: number): Canvas {
+  return canvasOf(history, axisOf(history, now, Math.max(1, columns), reach), unicode);
+}
+
+/** The four curves of the database, the most important first. */
+export function databaseTracks({assessment: {nodes}}: Subject): readonly Track[] {
+  const limits = nodes.flatMap(({name, primary, clients}) => (name === primary ? (clients?.allowed ?? []) : []));
+  return [commits, clientsTrack(limits.length === 0 ? undefined : limits.reduce((sum, each) => sum + each)), wal, lag];
+}
+
+export function blanks(columns: number): Span {
+  return {text: ' '.repeat(Math.max(0, columns))};
+}
+
+/** Puts a value at the right edge of `columns`. A note follows the title if it has room. Only a name is cut to make it fit. */
+export function heading(title: Span, note: {text: string; isName: boolean}, value: Span, columns: number): Row {
+  const room = columns - spansWidth([title, value]) - (note.isName ? 2 : 4);
+  const text = safeLine(note.text);
+  const fitting = spansWidth([{text}]) <= room ? text : note.isName && room >= 4 ? endOf(text, room) : '';
+  const left: Row = [title, {text: fitting === '' ? '' : ` ${fitting}`, tone: 'dim'}];
+  return [...left, blanks(columns - spansWidth([...left, value])), value];
+}
+
+/** The names of VMs differ at their ends. */
+function endOf(name: string, columns: number): string {
+  return [...truncate([...name].reverse().join(''), columns, '…')].reverse().join('');
+}

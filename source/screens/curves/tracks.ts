@@ -1,0 +1,66 @@
+import type {Figure, MachineFigure} from '../../cluster/curves/point.ts';
+import {size} from '../../text/size.ts';
+import {grouped} from '../measures.ts';
+
+/** How one figure is drawn as a curve. */
+export type Track = {
+  figure: Figure;
+  title: string;
+  /** The VM that the curve belongs to. */
+  host?: string;
+  text(value: number): string;
+  /** The value of a full-height bar, unless a higher value is shown. It keeps noise from looking like load. */
+  ceiling: number;
+  /** A value from here on is near its limit. */
+  warnsFrom?: number;
+  /** An outage is a hole in this curve. */
+  hasHoles: boolean;
+};
+
+function perSecond(count: number): string {
+  return `${count > 0 && count < 0.95 ? Math.max(0.1, count).toFixed(1) : grouped(Math.round(count))}/s`;
+}
+
+export const commits: Track = {figure: 'commits', title: 'COMMITS', text: perSecond, ceiling: 10, hasHoles: true};
+export const rollbacks: Track = {...commits, figure: 'rollbacks', title: 'ROLLBACKS'};
+export const wal: Track = {
+  figure: 'wal',
+  title: 'WAL',
+  text: bytes => `${size(bytes)}/s`,
+  ceiling: 8192,
+  hasHoles: true,
+};
+
+/** By default, the monitor promotes no standby that is more than 16 MB behind. */
+export const lag: Track = {
+  figure: 'lag',
+  title: 'LAG',
+  text: size,
+  ceiling: 1024 ** 2,
+  warnsFrom: 16 * 1024 ** 2,
+  hasHoles: true,
+};
+
+/** `allowed` is the limit of all primaries together, if it is known. */
+export function clientsTrack(allowed: number | undefined): Track {
+  const track: Track = {
+    figure: 'clients',
+    title: 'CLIENTS',
+    text: count => grouped(Math.round(count)),
+    ceiling: 20,
+    hasHoles: true,
+  };
+  return allowed === undefined ? track : {...track, warnsFrom: allowed * 0.9};
+}
+
+export function machineTrack(host: string, figure: MachineFigure): Track {
+  return {
+    figure: `${host} ${figure}`,
+    title: figure.toUpperCase(),
+    host,
+    text: percent => `${Math.round(percent)} %`,
+    ceiling: 100,
+    warnsFrom: 90,
+    hasHoles: false,
+  };
+}

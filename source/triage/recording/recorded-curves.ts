@@ -1,0 +1,31 @@
+import {setImmediate} from 'node:timers/promises';
+import {type CurveHistory, compacted} from '../../cluster/curves/history.ts';
+import {type Figures, isFigure, type Point} from '../../cluster/curves/point.ts';
+import {number, parseJsonObject, record, text} from '../../text/json.ts';
+import {linesByFile} from './recording-files.ts';
+
+/** Reads the point of a recorded line without parsing its snapshot. Returns undefined if it has none, as in older recordings. */
+export function pointOfLine(line: string): Point | undefined {
+  const start = /^\{"format":1,"at":\d+,"level":"\w+","curves":/.exec(line)?.[0].length;
+  const row = start === undefined ? undefined : parseJsonObject(line.slice(start, line.indexOf(',"snapshot":', start)));
+  const [at, ms, action] = [number(row?.at), number(row?.ms), text(row?.action)];
+  if (at === undefined || ms === undefined || ms <= 0) return undefined;
+  const figures: Figures = {};
+  for (const [figure, value] of Object.entries(record(row?.figures)))
+    if (isFigure(figure) && typeof value === 'number' && Number.isFinite(value) && value >= 0) figures[figure] = value;
+  return {at, ms, figures, ...(action === undefined ? {} : {action})};
+}
+
+/** The recorded curves of the last `ms` milliseconds. It reads one file at a time, so that keys do not wait and little memory is needed. */
+export async function recordedCurves(folder: string, ms: number, now: number): Promise<CurveHistory> {
+  const points: Point[] = [];
+  for (const lines of linesByFile(folder, now - ms)) {
+    const found = Array.from({length: lines.length}, (_, index) => pointOfLine(lines.at(index) ?? '') ?? []).flat();
+    points.push(...compacted(found, now));
+    await setImmediate();
+  }
+  return compacted(
+    points.sort((one, other) => one.at - other.at),
+    now,
+  );
+}
