@@ -70,8 +70,7 @@ function closeOutage(points: Point[], {at, figures}: Omit<Point, 'ms'>): void {
   let first = points.length - 1;
   while (isDoubtful(points[first - 1]) && (points[first - 1]?.at ?? 0) > since) first--;
   if (!isStopped && points[first - 1]?.figures.stopped !== 1) return;
-  for (const [index, point] of points.slice(first, -1).entries())
-    points[first + index] = asStopped(point);
+  for (const [index, point] of points.slice(first, -1).entries()) points[first + index] = asStopped(point);
 }
 
 /** Drops the points that are older than a day, and merges the old ones. Those lose the lag of single standbys. */

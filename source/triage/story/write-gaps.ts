@@ -31,7 +31,7 @@ export class WriteGaps {
   #watch: WriteWatch = {};
   #seenAt: number | undefined;
   /** Whether the console that is open now has seen writes work. */
-  #sawWrites = false;
+  #sawWrites: boolean = false;
 
   /** The times without writes, oldest first. The same array is returned until they change. */
   get gaps(): readonly WriteGap[] {
