@@ -21,7 +21,7 @@ test('a screen reader gets each value of the table with its column, and the sele
 test('a screen reader gets each finding with its severity in words, and its whole title', () => {
   const text = spoken({chosenFinding: {key: 'R07 pg_node3 ', index: 0}});
   for (const {severity, title} of degraded.findings)
-    expect(text.replace('(selected) ', '')).toContain(`listitem: ${severity}: ${title}`);
+    expect(text.replaceAll('(selected) ', '')).toContain(`listitem: ${severity}: ${title}`);
 });
 
 test('a screen reader gets no clock and no chart, which would speak every second', () => {

@@ -47,7 +47,7 @@ export function layOutCluster(needs: Needs, window: {columns: number; rows: numb
   const isBeside = window.columns >= wideWindow && size !== 'hidden';
   const columns = isBeside ? besideColumns(window.columns, size) : window.columns;
   const isBelow = !isBeside && size !== 'hidden';
-  const tableRows = Math.min(needs.tableRows, mostTableRows(needs, rows, isBelow && size === 'large'));
+  const tableRows = Math.min(needs.tableRows, mostTableRows(needs, rows, isBelow ? size : 'hidden'));
   const gap = rows - tableRows < 10 ? 0 : 1;
   const withGap = (count: number) => (count === 0 ? 0 : count + gap);
   const below = rows - tableRows;
@@ -84,15 +84,10 @@ function besideColumns(columns: number, size: Needs['size']): number {
     : Math.min(columns - leastPaneColumns, Math.max(tableColumns, Math.floor(columns * 0.55)));
 }
 
-/** A long table scrolls. It leaves a few rows to the findings, and more to an action or a large pane. */
-function mostTableRows({isActing, size, findings}: Needs, rows: number, isPaneLarge: boolean): number {
-  const others = isActing
-    ? actionPane
-    : isPaneLarge
-      ? Math.floor((rows * 2) / 3)
-      : size === 'hidden'
-        ? 0
-        : Math.floor(rows / 3);
+/** A long table scrolls. It leaves a few rows to the findings, and more to an action or a large pane below it. */
+function mostTableRows({isActing, findings}: Needs, rows: number, paneBelow: Needs['size']): number {
+  const ofPane = {large: Math.floor((rows * 2) / 3), usual: Math.floor(rows / 3), hidden: 0};
+  const others = isActing && paneBelow !== 'hidden' ? actionPane : ofPane[paneBelow];
   return Math.max(2, Math.min(rows - (findings.length === 0 ? 0 : leastFindings + 1), Math.max(6, rows - others)));
 }
 

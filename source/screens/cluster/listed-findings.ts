@@ -15,12 +15,18 @@ const lasting: readonly FindingCode[] = [
   'sql-ascii',
 ];
 
-/** The findings that the first screen lists. Lasting notes are only counted, until the user goes to the findings. */
+/**
+ * The findings that the first screen lists. Some notes are only counted, until the user goes to the findings: the lasting ones, and those on a node that
+ * pg_autoctl has stopped on purpose, because its row says so.
+ */
 export function listedFindings({
-  assessment: {findings},
+  assessment: {findings, nodes},
   chosenFinding,
 }: Pick<ConsoleState, 'assessment' | 'chosenFinding'>): readonly Finding[] {
-  return chosenFinding === undefined
-    ? findings.filter(({severity, code}) => severity !== 'info' || !lasting.includes(code))
-    : findings;
+  if (chosenFinding !== undefined) return findings;
+  const isRestarting = (name: string | null) =>
+    nodes.some(node => node.name === name && node.condition.words === 'restarting');
+  return findings.filter(
+    ({severity, code, node}) => severity !== 'info' || !(lasting.includes(code) || isRestarting(node)),
+  );
 }

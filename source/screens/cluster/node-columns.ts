@@ -136,12 +136,13 @@ export const nodeColumns = {
     },
   },
   lagSeconds: {
-    header: 'TIME',
+    header: 'TIME ',
     align: 'right',
     gap: 1,
     rank: 10,
-    width: () => 5,
-    value: ({node, isPrimary}) => (isPrimary ? {text: '–  ', tone: 'dim'} : {text: secondsCell(node.lagSeconds)}),
+    width: () => 6,
+    value: ({node, isPrimary}) =>
+      isPrimary ? {text: '–   ', tone: 'dim'} : {text: `${secondsCell(node.lagSeconds)} `},
   },
   seen: {
     header: 'SEEN ',

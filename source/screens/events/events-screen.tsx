@@ -64,7 +64,10 @@ export function EventsScreen({screen}: Props): ReactNode {
 export function LatestStory(): ReactNode {
   const [clock, rows] = [useClock(), useRows()];
   const {story, earlier} = useConsole(({past}) => ({story: past.story, earlier: past.earlier}));
-  const items = [...storyItems(earlier).slice(-rows), ...storyItems(story).slice(-rows)].slice(-rows);
+  // The header tells of a change of the primary while it runs. Its summary follows here when it has ended.
+  const items = [...storyItems(earlier).slice(-rows), ...storyItems(story).slice(-rows - 1)]
+    .filter(item => item.kind === 'line' || item.failover.endedAt !== null)
+    .slice(-rows);
   const isDated = useConsole(({snapshot, now}) => needsDates(items, clusterClock(snapshot, now), clock));
   const isKnown = useConsole(({snapshot}) => latest(snapshot.monitor) !== undefined);
   if (items.length === 0)

@@ -34,7 +34,7 @@ export function LogScreen(): ReactNode {
 export function FollowedLog(): ReactNode {
   const {pane, lines, now} = useOpenLog();
   const remark =
-    pane === undefined ? 'no log is open' : (pane.connection ?? (pane.lines === 0 ? 'no lines yet' : undefined));
+    pane === undefined ? 'opening the log' : (pane.connection ?? (pane.lines === 0 ? 'no lines yet' : undefined));
   return (
     <>
       {remark !== undefined && (

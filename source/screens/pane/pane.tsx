@@ -2,7 +2,8 @@ import {memo, type ReactNode} from 'react';
 import type {PaneTab} from '../../console/pane/pane-choice.ts';
 import {openTab, tabsOf} from '../../console/pane/pane-state.ts';
 import {monitorCalled, selectedKey} from '../../console/state/selection.ts';
-import {Area, Filling, useRows} from '../../widgets/area.tsx';
+import {textWidth} from '../../terminal/span.ts';
+import {Area, Filling, useColumns, useRows} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
 import {ActionDetails, ActionSummary} from '../action/progress.tsx';
 import {LatestStory} from '../events/events-screen.tsx';
@@ -17,17 +18,21 @@ export const Pane = memo((): ReactNode => {
   const [tabs, tab] = [useConsole(tabsOf), useConsole(openTab)];
   const run = useConsole(({action}) => (tabs.includes('action') || action?.phase === 'running' ? action : undefined));
   const key = useConsole(selectedKey);
-  const name = useConsole(({assessment}) => (monitorCalled(key, assessment) === undefined ? key : 'monitor'));
+  const name = useConsole(({assessment}) => (monitorCalled(key, assessment) === undefined ? (key ?? '') : 'monitor'));
   const followed = useConsole(({logPane}) => logPane?.node);
   const {setPane} = useReports();
   return (
     <>
-      <TabBar ref={setPane} tabs={tabs} open={tab} note={noteOn(tab, name ?? '', followed)} />
+      <TabBar ref={setPane} tabs={tabs} open={tab} note={noteOn(tab, name, followed)} />
       <Area rows={useRows() - 1}>
         {run !== undefined && <ActionSummary run={run} />}
         <Filling>
           <WithoutReports>
-            {tab === 'action' ? run !== undefined && <ActionDetails run={run} /> : <Tab tab={tab} server={key} />}
+            {tab === 'action' ? (
+              run !== undefined && <ActionDetails run={run} />
+            ) : (
+              <Tab tab={tab} server={key} name={name} />
+            )}
           </WithoutReports>
         </Filling>
       </Area>
@@ -40,13 +45,40 @@ function noteOn(tab: PaneTab, name: string, followed: string | undefined): strin
   return {action: '', story: 'all nodes', log, sessions: name, node: name}[tab];
 }
 
-function Tab({tab, server}: {tab: Exclude<PaneTab, 'action'>; server: string | undefined}): ReactNode {
+/** The key of the selected row, and what the row is called. */
+type Selected = {server: string | undefined; name: string};
+
+function Tab({tab, server, name}: Selected & {tab: Exclude<PaneTab, 'action'>}): ReactNode {
   const isReplay = useConsole(({timeline}) => timeline !== undefined);
-  if (tab === 'story') return <LatestStory />;
+  if (tab === 'story') return <Story server={server} name={name} />;
   if (server === undefined) return <Remark>no node is known yet</Remark>;
   if (tab === 'node') return <NodeSections server={server} />;
   if (isReplay) return <Remark>{`a recording has no ${tab}`}</Remark>;
   return tab === 'log' ? <FollowedLog /> : <ServerSessions server={server} />;
+}
+
+/** From this height on, a pane of the usual size has room for more than the story. */
+const tallPane = 36;
+
+/** A story is short. In a tall pane, the selected node fills the rows below it. That needs no further reading. */
+function Story({server, name}: Selected): ReactNode {
+  const [columns, rows] = [useColumns(), useRows()];
+  const isLarge = useConsole(({pane}) => pane.size === 'large');
+  if (rows < tallPane || isLarge || server === undefined) return <LatestStory />;
+  const storyRows = Math.floor(rows / 3);
+  return (
+    <>
+      <Area rows={storyRows}>
+        <LatestStory />
+      </Area>
+      <Line left={1} right={1} tone="dim" cutsWords>
+        {`${'─'.repeat(Math.max(0, columns - 3 - textWidth(name)))} ${name}`}
+      </Line>
+      <Area rows={rows - storyRows - 1}>
+        <NodeSections server={server} />
+      </Area>
+    </>
+  );
 }
 
 function Remark({children}: {children: string}): ReactNode {

@@ -1,10 +1,12 @@
 import {assess} from '../../../source/cluster/assess.ts';
 import {type CurveHistory, withPresent} from '../../../source/cluster/curves/history.ts';
+import {nothingPast} from '../../../source/console/incident/past-state.ts';
 import type {ConsoleState} from '../../../source/console/store.ts';
 import {moveLoad} from '../../../source/simulator/embedded/moving-load.ts';
 import {createWorld} from '../../../source/simulator/model/create-world.ts';
 import {createObserver} from '../../../source/simulator/model/observer.ts';
 import type {World, WorldOptions} from '../../../source/simulator/model/world.ts';
+import {storyOf} from '../../../source/triage/story/story.ts';
 import {overSsh} from '../../cluster/over-ssh.ts';
 import {consoleState} from '../fixtures/states.ts';
 
@@ -28,7 +30,8 @@ export function watched(options: Partial<WorldOptions> = {}): Watched {
     watch(seconds) {
       for (let second = 1; second < seconds; second++) look();
       const {snapshot, assessment, now} = look();
-      return consoleState(snapshot, assessment, {now, curves});
+      const past = {...nothingPast, story: storyOf({events: snapshot.events})};
+      return consoleState(snapshot, assessment, {now, curves, past});
     },
   };
 }
