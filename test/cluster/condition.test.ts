@@ -23,3 +23,9 @@ test('a lost monitor has a bad row, and the nodes that answer stay good', () => 
   expect(last?.monitor?.condition.level).toBe('bad');
   expect(last?.nodes.map(({condition}) => condition.level).slice(0, 2)).toEqual(['good', 'good']);
 });
+
+test('in a failover only the lost node has a bad row, and not the standby that waits for the new primary', () => {
+  const standbys = played('power-cut', 90).flatMap(({nodes}) => nodes.slice(1));
+  expect(standbys.map(({condition}) => condition.words)).toContain('restarting');
+  expect(standbys.filter(({condition}) => condition.level === 'bad')).toEqual([]);
+});

@@ -32,10 +32,11 @@ export function replicationLag(node: NodeEvidence, primary: NodeEvidence | undef
  */
 export function positionOf(node: NodeEvidence, group: readonly NodeEvidence[]): Lsn | null {
   const own = ownPosition(node);
+  const isReplaced = group.some(({row}) => row !== undefined && row !== node.row && canTakeWrites(row.assignedState));
   const isPrimary =
     node.row === undefined
       ? node.postgres?.inRecovery === false
-      : canTakeWrites(node.row.reportedState) || canTakeWrites(node.row.assignedState);
+      : canTakeWrites(node.row.assignedState) || (canTakeWrites(node.row.reportedState) && !isReplaced);
   if (own === null || !isPrimary) return own;
   const received = group.flatMap(other => (other !== node && follows(other, node) ? (ownPosition(other) ?? []) : []));
   return [own, ...received].sort((one, other) => lsnDistance(other, one))[0] ?? own;

@@ -42,11 +42,13 @@ export function conditionOf(node: GroupNode, situation: GroupSituation | undefin
     : {level: 'unknown', words: 'not known'};
 }
 
-/** In planned work, pg_autoctl stops and starts PostgreSQL. That is no alarm. */
+/** pg_autoctl stops and starts PostgreSQL in planned work, and on a standby that waits for the new primary of a failover. That is no alarm. */
 function isStoppedOnPurpose({row}: GroupNode, situation: GroupSituation | undefined): boolean {
   const change = situation?.change;
+  if (row?.assignedState === 'maintenance') return true;
+  if (change === undefined || change.overdue) return false;
   return (
-    row?.assignedState === 'maintenance' || (change !== undefined && change.kind !== 'failover' && !change.overdue)
+    change.kind !== 'failover' || row?.reportedState === 'join_secondary' || row?.assignedState === 'join_secondary'
   );
 }
 

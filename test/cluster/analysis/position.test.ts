@@ -25,3 +25,10 @@ test('a primary has written what its standby has reported since', () => {
 test.each([0, 1])('a node that does not stream from the primary stays ahead of it, %i timelines apart', timeline => {
   expect(positionsAfter(['1 kill pg_node3'], timeline)).toEqual([false, false, true]);
 });
+
+test('a lost primary does not get the position of the standbys of its successor', () => {
+  const seconds = play(['1 poweroff vm1'], 70);
+  const positions = seconds.map(({nodes}) => nodes.find(({name}) => name === 'pg_node1')?.lsn ?? 0n);
+  expect(seconds.at(-1)?.verdict).toMatchObject({primary: 'pg_node2', writable: true});
+  expect(positions.filter(lsn => lsn > (positions[10] ?? 0n))).toEqual([]);
+});
