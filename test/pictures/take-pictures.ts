@@ -96,6 +96,9 @@ async function play(robot: Robot, take: Take): Promise<void> {
   take('log', 'A switchover in the logs of all containers');
 }
 
+/** A failover of the demo takes about a minute. */
+const longestFilm = 300;
+
 /** Films the failover, a screen for each second of the console's clock. The film plays twice as fast. */
 async function playPowerCut(robot: Robot, take: Take, files: Map<string, string>): Promise<void> {
   await endFirstWords(robot);
@@ -105,12 +108,13 @@ async function playPowerCut(robot: Robot, take: Take, files: Map<string, string>
       const time = robot.row(0).slice(-10);
       await robot.waitFor(() => robot.row(0).slice(-10) !== time && robot.screen().includes('q quit'), 60_000);
       screens.push(drawRows({columns, rows, cell: robot.cell}));
+      if (screens.length > longestFilm) throw new Error(`the console never showed ${end}:\n${robot.screen()}`);
     } while (!end.test(robot.screen()));
   };
   await filmUntil(/fails over in/);
   take('incident', 'The primary’s machine has lost its power');
   const still = screens.length - 1;
-  await filmUntil(/accepts writes, after/);
+  await filmUntil(/failover from pg_node1 to/);
   for (let second = 0; second < 10; second += 1) await filmUntil(/./);
   const title = 'A failover after a power cut, twice as fast as it happens';
   files.set('failover.svg', drawFilm({columns, rows, title}, screens, {secondsEach: 0.5, still}));
