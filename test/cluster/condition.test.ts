@@ -24,8 +24,11 @@ test('a lost monitor has a bad row, and the nodes that answer stay good', () => 
   expect(last?.nodes.map(({condition}) => condition.level).slice(0, 2)).toEqual(['good', 'good']);
 });
 
-test('in a failover only the lost node has a bad row, and not the standby that waits for the new primary', () => {
-  const standbys = played('power-cut', 90).flatMap(({nodes}) => nodes.slice(1));
-  expect(standbys.map(({condition}) => condition.words)).toContain('restarting');
-  expect(standbys.filter(({condition}) => condition.level === 'bad')).toEqual([]);
-});
+test.each(['power-cut', 'split-network'])(
+  'after a %s, a standby that turns to the new primary has no bad row',
+  name => {
+    const standbys = played(name, 90).flatMap(({nodes}) => nodes.slice(1));
+    expect(standbys.map(({condition}) => condition.words)).toContain('restarting');
+    expect(standbys.filter(({condition}) => condition.level === 'bad')).toEqual([]);
+  },
+);

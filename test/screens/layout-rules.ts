@@ -115,14 +115,14 @@ function statesIn({assessment}: ConsoleState): ReadonlyMap<string, string> {
 
 const known = new WeakMap<Drawing, ReadonlyMap<string, string>>();
 
-/** The verdict, the row of each node by its name, and the titles of the findings, without what changes with time alone. */
+/** The verdict, the row of each node by its name, and the titles of the findings, without the pane beside them and what changes with time alone. */
 function steadyRows(drawing: Drawing): ReadonlyMap<string, string> {
   const found = known.get(drawing);
   if (found !== undefined) return found;
   const rows = new Map<string, string>();
   for (const line of [
     drawing.lines[1] ?? '',
-    ...drawing.lines.filter(each => /^[ ▶](?:!!|! |· |\w+ {2})/.test(each)),
+    ...drawing.lines.filter(each => /^[ ▶](?:!!|! |· |[a-z]\w* {2})/.test(each)),
   ]) {
     const row = steady(line);
     rows.set(/^[ ▶](\w+) {2}/.exec(line)?.[1] ?? row, row);
@@ -133,6 +133,7 @@ function steadyRows(drawing: Drawing): ReadonlyMap<string, string> {
 
 function steady(line: string): string {
   return line
+    .replace(/│.*/, '')
     .replace(/[0-9A-F]+\/[0-9A-F]+|\d+(?:\.\d+)?/g, '#')
     .replace(/[▁▂▃▄▅▆▇█ ]+/g, ' ')
     .trim();

@@ -226,7 +226,7 @@ it('no row is wider than the window, there are never more rows, and nothing but 
         expect(rows).toHaveLength(size.rows);
         for (const row of rows) {
           expect(displayWidth(row)).toBeLessThanOrEqual(size.columns);
-          const bare = row.replaceAll(/\u001B\[(?:1|2|4|7|22|24|27|31|32|33|39)m/g, '');
+          const bare = row.replaceAll(/\u001B\[(?:1|2|4|7|22|24|27|31|32|33|36|39)m/g, '');
           expect(bare).not.toMatch(/[\u0000-\u001f\u007f-\u009f\u202a-\u202e]/);
           if (!unicode) expect(bare).toMatch(/^[\u0020-\u007e]*$/);
         }
@@ -264,8 +264,10 @@ it('an unknown number is a question mark, never a zero', () => {
     reportAgeSeconds: null,
     candidatePriority: null,
     id: null,
+    clients: null,
   };
-  const shown = consoleState(seenWithEvents, {...healthy, nodes: [node(1), node(2, unknown)]});
+  const known = consoleState(seenWithEvents, {...healthy, machines: [], nodes: [node(1), node(2, unknown)]});
+  const shown: ConsoleState = {...known, pane: {...known.pane, size: 'hidden'}};
   const row = frameText(shown, {columns: 200, rows: 30})
     .split('\n')
     .find(line => line.includes('pg_node2'));

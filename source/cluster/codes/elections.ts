@@ -8,7 +8,7 @@ export const electionCodes: readonly ExplainedCode[] = [
       'The monitor is not informed when a primary is stopped. By default, it waits 20 s before it gives the node up, and 30 s more before a standby accepts writes.',
     effect: 'Nobody can write for about 55 s (20 s with `failover: quick`). No acknowledged commit is lost.',
     whatToDo: [
-      'Before you stop a primary: `:switchover`, which takes about 3 s',
+      'Before you stop a primary: `:switchover`, which takes a few seconds',
       'If it is stopped already: wait. The top of the screen counts down to the failover',
     ],
     avoid: ['Do not stop a primary to move the role to another node'],

@@ -53,7 +53,7 @@ export const settingCodes: readonly ExplainedCode[] = [
     name: 'restarting all nodes one after the other',
     meaning:
       'Only one node may be away at a time, and nothing may be stopped while another change is under way. The primary comes last, after a switchover.',
-    effect: 'Nobody can write for about 3 s, during the switchover.',
+    effect: 'Nobody can write for a few seconds, during the switchover.',
     whatToDo: ['`:rolling-restart`'],
     avoid: ['Do not restart two nodes at the same time'],
   },
@@ -63,7 +63,7 @@ export const settingCodes: readonly ExplainedCode[] = [
     meaning:
       'The first report after a start says that PostgreSQL does not run, and the monitor starts an election at once. Nobody can write for about 10 s, or much longer if a standby is away.',
     effect: 'Nobody can write for about 10 s, or until a missing standby is back.',
-    whatToDo: ['Before the restart: `:switchover`, which takes about 3 s'],
+    whatToDo: ['Before the restart: `:switchover`, which takes a few seconds'],
     avoid: ['Do not restart the primary while a standby is away'],
   },
   {

@@ -22,8 +22,8 @@ export function axisOf(history: CurveHistory, now: number, columns: number, reac
   const {ms, grows, shortestStepMs = 0} = reach;
   const oldest = pointsAfter(history, now - ms)[0];
   const knownMs = oldest === undefined ? 0 : Math.min(ms, now - oldest.at + oldest.ms);
-  // An axis that grows rather cuts off its oldest part than begins with a wide gap.
-  const wantedMs = grows ? knownMs * 0.85 : ms;
+  // An axis that grows keeps all that is known. At its full reach, it rather cuts off its oldest part than begins with a gap.
+  const wantedMs = grows ? Math.min(knownMs, ms * 0.85) : ms;
   const stepMs =
     stepsMs.find(step => step >= shortestStepMs && step * columns >= wantedMs) ?? Math.ceil(wantedMs / columns);
   // A point is taken a moment after a full second, and belongs to the second before.

@@ -26,11 +26,13 @@ export function conditionOf(node: GroupNode, situation: GroupSituation | undefin
   if (node.gone !== null) return silentFor(node.gone);
   const primary = situation?.group.primary;
   if (node.proof.writable === true && primary !== undefined && primary.name !== node.name) return bad('writes too');
-  if (problem?.kind === 'postgres-down' && isStoppedOnPurpose(node, situation))
+  const failsCheck = node.rowCurrent && row?.health === 'bad' && node.postgres === undefined;
+  const seemsDown = problem === undefined ? failsCheck : problem.kind === 'postgres-down';
+  if (seemsDown && isStoppedOnPurpose(node, situation))
     return {level: 'unknown', words: row?.assignedState === 'maintenance' ? 'stopped' : 'restarting'};
   const proof = problem && proofs[problem.kind];
   if (proof !== undefined) return proof;
-  if (node.rowCurrent && row?.health === 'bad' && node.postgres === undefined) return bad('unhealthy');
+  if (failsCheck) return bad('unhealthy');
   if (problem !== undefined) return doubtful(hiddenBy(problem, node));
   if (node.pending) return connecting;
   if (node.rowCurrent && !reports(node)) return doubtful('no reports');
@@ -42,13 +44,18 @@ export function conditionOf(node: GroupNode, situation: GroupSituation | undefin
     : {level: 'unknown', words: 'not known'};
 }
 
-/** pg_autoctl stops and starts PostgreSQL in planned work, and on a standby that waits for the new primary of a failover. That is no alarm. */
-function isStoppedOnPurpose({row}: GroupNode, situation: GroupSituation | undefined): boolean {
+/** The monitor checks the health of a node every 5 s, so for this long it may not know that a standby is back. */
+const checkSeconds = 6;
+
+/** pg_autoctl stops and starts PostgreSQL in planned work, and on a standby that turns to a new primary. That is no alarm. */
+function isStoppedOnPurpose({row, stateAge}: GroupNode, situation: GroupSituation | undefined): boolean {
   const change = situation?.change;
   if (row?.assignedState === 'maintenance') return true;
-  if (change === undefined || change.overdue) return false;
+  if (row === undefined || change === undefined || change.overdue) return false;
+  if (change.kind === 'switchover' || change.kind === 'maintenance') return true;
+  if (row.reportedState === 'join_secondary' || row.assignedState === 'join_secondary') return true;
   return (
-    change.kind !== 'failover' || row?.reportedState === 'join_secondary' || row?.assignedState === 'join_secondary'
+    row.reportedState === 'secondary' && row.assignedState === 'secondary' && (stateAge ?? checkSeconds) < checkSeconds
   );
 }
 

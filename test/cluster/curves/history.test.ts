@@ -81,3 +81,11 @@ test('the axis begins with a second for each column, and grows to ten minutes', 
     ).stepMs;
   expect([5, 120, 600, 1100].map(stepAfter)).toEqual([1000, 4000, 20_000, 20_000]);
 });
+
+test('an axis that grows does not drop a point and show it again', () => {
+  for (let seconds = 5; seconds < 400; seconds += 1) {
+    const history = historyOf(seconds, () => ({commits: 1}));
+    const axis = axisOf(history, start + seconds * 1000, 22, usualReach);
+    expect(axis.start, `after ${seconds} s`).toBeLessThanOrEqual(start + 2);
+  }
+});
