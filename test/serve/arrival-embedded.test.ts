@@ -147,7 +147,7 @@ test('an open console follows the receivers: of its own file, and of a serve tha
     columns: 160,
     rows: 50,
   });
-  const nobody = 'nobody gets a message';
+  const nobody = 'alerts none';
   await robot.waitFor(nobody);
   appendFileSync(config, `notify: [{webhook: "${webhook.url}"}]\n`);
   await robot.waitUntilGone(nobody);

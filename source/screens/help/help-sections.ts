@@ -90,9 +90,10 @@ const legend: Legend = [
   ['14 s!', 'the last report of the node is this old'],
   ['4!', 'not the timeline of the primary: the node needs pg_rewind or a new copy'],
   ['a → b', 'the node reports state a, and the monitor has assigned b; in a narrow window only: → b'],
-  ['ok rw', 'pgaf reaches the node, and it accepts writes'],
-  ['RW TOO', 'accepts writes although another node is the primary: stop this node'],
-  ['which node?', 'pgaf does not know yet which node this container is, and changes nothing in it'],
+  ['● ! ✖', 'the health of a server: good, in doubt, bad'],
+  ['writes too', 'accepts writes although another node is the primary: stop this node'],
+  ['unconfirmed', 'pgaf does not know yet which node this container is, and changes nothing in it'],
+  ['✖ ▲', 'below a curve: a failover, and a switchover or an action. A hole is a time without writes'],
   ['underlined', 'changed in the last seconds'],
 ];
 
