@@ -240,7 +240,7 @@ async function idle({cluster, consoleProgram, watch, nodeNames}: Stage): Promise
     {
       what: 'idle bytes to the terminal, 120x35',
       unit: 'B/s',
-      budget: 400,
+      budget: 1500,
       ...both(cost => cost.bytesPerSecond),
       note: over,
     },

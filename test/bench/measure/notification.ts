@@ -4,6 +4,9 @@ import {showsWholeTable} from '../screen-marks.ts';
 import {median, worst} from '../statistics.ts';
 import {type Subject, whileOpen} from '../subject.ts';
 
+/** At this width the table has the column PRIO, and the pane is still below it. */
+const tableColumns = 159;
+
 type Times = {median: number; worst: number};
 
 /** Milliseconds from the monitor's notification to the event at the terminal. */
@@ -21,7 +24,7 @@ export async function measureNotification(
 ): Promise<NotificationTimes> {
   const consoleTimes: number[] = [];
   const watchTimes: number[] = [];
-  await whileOpen(subjects.console, 200, 50, ours =>
+  await whileOpen(subjects.console, tableColumns, 50, ours =>
     whileOpen(subjects.watch, 200, 50, async theirs => {
       await Promise.all([ours, theirs].map(robot => robot.waitFor(showsWholeTable(nodeNames), 20_000)));
       await withChangingPriority(cluster, async change => {
@@ -29,13 +32,12 @@ export async function measureNotification(
           await atRest(cluster);
           // A random delay keeps the changes out of step with the programs' polling.
           await new Promise(resolve => setTimeout(resolve, Math.random() * 600));
-          const priority = unseenNumber([ours, theirs]);
-          const seen = numberPattern(priority);
+          const priority = unseenNumber(theirs);
           const [notified, committed, painted, watched] = await Promise.all([
             nextNotification(cluster),
             change(priority).then(() => performance.now()),
-            ours.waitFor(seen, 5000),
-            theirs.waitFor(seen, 5000),
+            ours.waitFor(new RegExp(`(?:quorum|sync) +${priority} `), 5000),
+            theirs.waitFor(numberPattern(priority), 5000),
           ]);
           const cause = Math.min(notified, committed);
           consoleTimes.push(Math.max(0, painted - cause));
@@ -74,12 +76,12 @@ async function withChangingPriority(
   }
 }
 
-/** A priority that no event on the screens names. */
-function unseenNumber(robots: readonly Robot[]): number {
+/** A priority that no event in `pg_autoctl watch` names. */
+function unseenNumber(watch: Robot): number {
   for (let number = 51; number < 100; number += 1) {
-    if (!robots.some(robot => numberPattern(number).test(robot.screen()))) return number;
+    if (!numberPattern(number).test(watch.screen())) return number;
   }
-  throw new Error('every priority from 51 to 99 is on a screen');
+  throw new Error('every priority from 51 to 99 is on the screen');
 }
 
 /** Matches the text of the event, because the number alone could also be the ID of an event. */
