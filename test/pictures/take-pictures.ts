@@ -64,6 +64,9 @@ async function inDemo(
 
 const healthy = (screen: string) => /HEALTHY/.test(screen) && /pg_node3 +secondary +. good/.test(screen);
 
+/** The load of the VMs needs two readings, and the story follows the table. */
+const isFilled = (screen: string) => !/ \? (?!help)/.test(screen) && screen.includes('follows the primary');
+
 /** Leaves the first screen and returns to it. This removes the hint about a second terminal, which names a temporary folder. */
 async function endFirstWords(robot: Robot): Promise<void> {
   await robot.waitFor('in a second terminal');
@@ -75,7 +78,7 @@ async function endFirstWords(robot: Robot): Promise<void> {
 
 async function play(robot: Robot, take: Take): Promise<void> {
   await endFirstWords(robot);
-  await robot.waitFor(healthy);
+  await robot.waitFor(screen => healthy(screen) && isFilled(screen));
   take('cluster', 'The cluster at a glance');
   robot.press('S');
   await robot.waitFor('(anything else cancels)');
@@ -102,6 +105,7 @@ const longestFilm = 300;
 /** Films the failover, a screen for each second of the console's clock. The film plays twice as fast. */
 async function playPowerCut(robot: Robot, take: Take, files: Map<string, string>): Promise<void> {
   await endFirstWords(robot);
+  await robot.waitFor('follows the primary');
   const screens: (readonly string[])[] = [];
   const filmUntil = async (end: RegExp) => {
     do {
