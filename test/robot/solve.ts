@@ -1,3 +1,4 @@
+import {isFirstScreen} from './driver/cluster-table.ts';
 import {readDialog, typeLine} from './driver/open-demo.ts';
 import type {Robot} from './driver/robot.ts';
 import {nextMove} from './next-move.ts';
@@ -8,9 +9,9 @@ type ShownFinding = {title: string; code: string; remedy: string; isInfo: boolea
 /** Wide and high enough for a finding in full. */
 export const window = {columns: 200, rows: 50};
 
-/** Returns the first finding on the screen; undefined if there is none. */
+/** Returns the first finding on the screen, without the pane beside it; undefined if there is none. */
 function firstFinding(screen: string): ShownFinding | undefined {
-  const rows = screen.split('\n');
+  const rows = screen.split('\n').map(row => row.replace(/[│|].*/, ''));
   const isFinding = (row: string) => /^ (?:!!|! |· ) \S/.test(row);
   const begin = rows.findIndex(isFinding);
   if (begin < 0) return undefined;
@@ -75,6 +76,8 @@ async function seconds(robot: Robot, count: number): Promise<void> {
   }
 }
 
+const isOver = (screen: string) => isFirstScreen(screen) || screen.includes(score);
+
 const asked = /Type (\S+) and press enter/;
 
 /** Starts an action and answers its dialog with what it asks for. If the action is refused, nothing happens, and the next finding says more. */
@@ -84,7 +87,7 @@ async function confirmed(robot: Robot, {remedy}: ShownFinding, start: () => Prom
   if (/:(terminate|cancel) /.test(remedy)) await robot.waitFor(/^ (Termination of|Cancel in) |Your score/m);
   await seconds(robot, 1);
   // No dialog opened, because the action is no longer needed.
-  if (/^ +NODE |Your score/m.test(robot.screen())) return;
+  if (isOver(robot.screen())) return;
   await readDialog(robot);
   await robot.waitFor(/anything else cancels|Refused: /);
   const words = asked.exec(robot.screen())?.[1];
@@ -95,6 +98,6 @@ async function confirmed(robot: Robot, {remedy}: ShownFinding, start: () => Prom
     await robot.waitFor(/(?:done|failed|refused) after|no answer from |Refused: |nothing was changed|Your score/);
   }
   if (robot.screen().includes(score)) return;
-  if (!/^ +NODE /m.test(robot.screen())) robot.press('esc');
-  await robot.waitFor(/^ +NODE |Your score/m);
+  if (!isFirstScreen(robot.screen())) robot.press('esc');
+  await robot.waitFor(isOver);
 }
