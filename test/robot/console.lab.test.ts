@@ -18,18 +18,22 @@ closeRobotsAfterEach();
 // A primary on vm3 would go down together with the monitor, and nothing would be left to report a failover.
 beforeAll(() => movePrimary(lab, 'pg_node1'));
 
-test('the table, a switchover from the keyboard, and the promotion in the log of the new primary', async () => {
+test('a switchover from the keyboard with the table and the log in view, and the promotion in the log of the new primary', async () => {
   const robot = await openOnTheTable();
   expect(tableIn(robot.screen())).toEqual(statesOf(await lab.showState()));
   expect(robot.row(0)).toMatch(/ LAB +\S+ +HEALTHY +can write +primary pg_node1 /);
 
+  robot.press(']');
+  await robot.waitFor(/\[Log\].* pg_node1, following/);
   robot.press('S');
   await robot.waitFor('Type y and press enter to start it');
   robot.press('tab');
   await robot.waitFor('docker exec -e PGUSER= pg_monitor psql -XAtq');
   await confirm(robot, 'y');
-  await robot.waitFor(/^ Switchover +running/m);
+  await robot.waitFor(screen => tableIn(screen).length === 3 && /\[Log\].*\n Switchover +running/.test(screen));
   await robot.waitFor(/^ Switchover +✔ done after/m, patience);
+  await robot.waitFor(/\[Log\][\s\S]* INFO +pg_node[23] is primary/, patience);
+  expect(tableIn(robot.screen())).toHaveLength(3);
   const [, promoted = ''] = /^ (pg_node[23]) is the primary on the monitor/m.exec(robot.screen()) ?? [];
   expect((await lab.showState()).find(node => node.nodename === promoted)?.current_group_state).toBe('primary');
 
