@@ -10,6 +10,7 @@ import {openContext} from './open-context.ts';
 import {consoleCommands} from './prompt/console-commands.ts';
 import {promptLine} from './prompt/prompt-line.ts';
 import type {ConsoleEnvironment, RunningConsole} from './running-console.ts';
+import {awaitSnapshot} from './state/awaiting.ts';
 
 /** Starts the watchers and the store. `open` creates the watchers; tests pass their own. */
 export function startConsole(
@@ -43,6 +44,7 @@ export function startConsole(
     setRowLookup: parts.pointing.setRowLookup,
     setPane: parts.pane.setDrawn,
     setVisible: context.setVisible,
+    awaitSnapshot: (holds, deadlineMs) => awaitSnapshot(context, holds, deadlineMs),
     ...{notify, showPage, onDraw, onRedraw, resize, scrolled},
     left: left.promise,
     async close() {

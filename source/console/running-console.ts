@@ -4,7 +4,7 @@ import type {KnownBackup} from '../application/last-backup.ts';
 import type {Operator} from '../audit/operator.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {Outcome} from '../cluster/problem.ts';
-import type {Alerting} from '../cluster/snapshot.ts';
+import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {RecordSession} from '../session/session-record.ts';
@@ -41,6 +41,8 @@ export type RunningConsole = {
   setPane(tabAt: TabAt | null): void;
   /** Sets whether the user sees this console, and so can answer SSH prompts. */
   setVisible(visible: boolean): void;
+  /** Resolves when the store has a snapshot that passes `holds`, and at the latest after `deadlineMs`. */
+  awaitSnapshot(holds: (snapshot: Snapshot) => boolean, deadlineMs: number): Promise<void>;
   resize: Navigation['resize'];
   scrolled: Navigation['scrolled'];
   onDraw(listener: (urgency: Urgency) => void): () => void;

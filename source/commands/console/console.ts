@@ -12,6 +12,7 @@ import type {ClusterConfiguration, ConsoleSettings} from '../../config/configura
 import type {SavedLogs} from '../../console/log/saved-logs.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import type {ConsoleEnvironment, OtherClusters, RunningConsole} from '../../console/running-console.ts';
+import {hasLoggedIn} from '../../console/state/awaiting.ts';
 import type {StateChanges} from '../../console/store.ts';
 import {ownDocker} from '../../docker/own-docker.ts';
 import {changeHook} from '../../serve/messages/on-change.ts';
@@ -71,6 +72,10 @@ export type ConsoleOptions = {
   /** The console closes when this promise resolves, for example because the simulated cluster has died. */
   ended?: Promise<unknown>;
 };
+
+/** The first frame waits at most this long for the login to the monitor's host, and then for the monitor's answer. */
+const loginMs = 400;
+const answerMs = 250;
 
 /** `pgaf`: opens the console, and resolves with the exit status when the user quits. */
 export async function consoleCommand(cluster: ClusterConfiguration, options: ConsoleOptions): Promise<number> {
@@ -181,14 +186,26 @@ export async function openConsole(
   };
   // Also save at exit, because a signal or a crash ends the process without closing the console.
   process.on('exit', saveWhatIsPending);
-  // Yield to the event loop, so that the first connection opens and its host answers while React and Ink load.
+  // The list of clusters has loaded the screens already, and a replay connects to nothing.
+  const isFirst = replay === undefined && options.clusters === undefined;
+  const attend = () => {
+    hear(event => running.press(event));
+    running.setVisible(true);
+  };
+  if (isFirst) {
+    // A key or a question of ssh that comes before the first frame is kept for it.
+    attend();
+    // Loading React and Ink would stall the SSH handshake. After the login, the monitor's host has work to do in that time.
+    await running.awaitSnapshot(hasLoggedIn, loginMs);
+  }
   await setImmediate();
   const {startScreens, windowLines} = await import('../../screens/start-screens.tsx');
+  // A frame without the table would take longer than the rest of the monitor's answer.
+  if (isFirst) await running.awaitSnapshot(({monitor}) => monitor !== undefined, answerMs);
   return {
     running,
     show() {
-      hear(event => running.press(event));
-      running.setVisible(true);
+      attend();
       const screens = startScreens(running, terminal, remembered);
       const unsignal = signalVerdict(running.store, terminal.screen, {
         bell: cluster.bell,
