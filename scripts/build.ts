@@ -39,8 +39,6 @@ const {outputFiles, metafile} = await build({
     'process.env.DEV': '"false"',
     PGAF_VERSION: JSON.stringify(shownVersion),
   },
-  // With fast-string-width, pgaf starts 70 ms sooner and measures a row six times as fast.
-  alias: {'string-width': 'fast-string-width'},
   // ssh2 and pg work without their native accelerators, and Ink without its tools for developers.
   external: ['cpu-features', 'pg-native', '*/devtools.js'],
   loader: {'.node': 'empty'},
