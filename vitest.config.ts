@@ -1,6 +1,7 @@
 import {availableParallelism} from 'node:os';
 import {defineConfig} from 'vitest/config';
 import {BaseSequencer, type TestSpecification} from 'vitest/node';
+import {ProgressReporter} from './scripts/progress-reporter.ts';
 import {longLabFiles, shortLabs} from './test/lab/whole-labs.ts';
 
 /** An idle lab uses half a core. With too few cores, keepers report late, and the monitor considers healthy nodes dead. */
@@ -54,8 +55,8 @@ const raiseOwnLabs = [
  */
 export default defineConfig({
   test: {
-    // Prints the failures and a summary. `--reporter=verbose` lists every test with its time.
-    reporters: ['minimal'],
+    // `--reporter=verbose` lists every test with its time.
+    reporters: [new ProgressReporter(), 'minimal'],
     sequence: {sequencer: LongestFirst},
     projects: [
       {

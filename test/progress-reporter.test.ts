@@ -1,0 +1,25 @@
+import {afterEach, expect, test, vi} from 'vitest';
+import {ProgressReporter} from '../scripts/progress-reporter.ts';
+
+afterEach(() => void vi.useRealTimers());
+
+test('a run says how far it is, and why a test has failed before its file ends', () => {
+  vi.useFakeTimers();
+  const lines: string[] = [];
+  const reporter = new ProgressReporter(line => lines.push(line));
+  const [first, second] = ['a.test.ts', 'b.test.ts'].map(path => ({relativeModuleId: path, errors: () => []}));
+  const errors = [{message: 'expected 1 to be 2', diff: '- 2\n+ 1'}];
+  const tell = (event: keyof ProgressReporter, subject?: unknown) =>
+    Reflect.apply(reporter[event], reporter, [subject]);
+
+  tell('onTestRunStart', [first, second]);
+  tell('onTestModuleQueued', first);
+  tell('onTestModuleEnd', first);
+  tell('onTestModuleQueued', second);
+  tell('onTestCaseResult', {module: second, fullName: 'it adds', result: () => ({state: 'failed', errors})});
+  expect(lines).toEqual(['FAILED b.test.ts > it adds\nexpected 1 to be 2\n- 2\n+ 1\n']);
+  vi.advanceTimersByTime(30_000);
+  expect(lines.at(-1)).toBe('0:30  1 of 2 files, 1 failed; now b.test.ts');
+  tell('onTestRunEnd');
+  expect(vi.getTimerCount()).toBe(0);
+});
