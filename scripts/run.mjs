@@ -22,9 +22,17 @@ const scripts = {
   test: (...argv) => {
     scripts.build();
     if (argv.length === 0) scripts.check();
-    run(node, ['scripts/test.ts', ...argv]);
+    run(node, ['scripts/test.ts', 'test', ...argv]);
   },
-  quick: (...argv) => run(node, ['scripts/test.ts', '--quick', ...argv]),
+  'test:quick': (...argv) => run(node, ['scripts/test.ts', 'test:quick', ...argv]),
+  'test:lab': (...argv) => {
+    scripts.build();
+    run(node, ['scripts/test.ts', 'test:lab', ...argv]);
+  },
+  'test:all': (...argv) => {
+    scripts.build();
+    run(node, ['scripts/test.ts', 'test:all', ...argv]);
+  },
   lab: (...argv) => {
     if (argv.length > 0) return run(node, ['test/lab/cli.ts', ...argv]);
     scripts.build();

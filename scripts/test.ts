@@ -1,66 +1,68 @@
 import {existsSync} from 'node:fs';
-import {createVitest, parseCLI, startVitest} from 'vitest/node';
+import {parseCLI, startVitest} from 'vitest/node';
+import type {Project} from '../test/suites.ts';
 import {endWithChildren} from './end-with-children.ts';
+import {selectTests} from './select-tests.ts';
 
 /**
- * Runs the tests: `node scripts/test.ts [--quick] [files and options of vitest]`. --quick leaves out what starts a server or needs a terminal. The lab
- * needs root on Debian with network namespaces; elsewhere its tests are left out and the run says so. In CI a lab that cannot run is a
- * failure.
+ * Runs the tests: `node scripts/test.ts COMMAND [files or suites, and options of vitest]`. COMMAND is the name of the npm script. The lab needs root on
+ * Debian with network namespaces. Elsewhere `npm test` leaves out its tests and says so; in CI and for the other commands that is a failure.
  */
-const isQuick = process.argv[2] === '--quick';
-const {filter: filters, options} = parseCLI(['vitest', ...process.argv.slice(isQuick ? 3 : 2)]);
-const labMissing = isQuick ? undefined : reasonWithoutLab();
-/** The rounds run one after the other. An idle lab uses half a core, so no lab runs beside other tests, and at most two labs run at a time. */
-const rounds = isQuick
-  ? [['unit']]
-  : labMissing === undefined
-    ? [['unit', 'programs', 'robot'], ['lab'], ['own-lab']]
-    : [['unit', 'programs', 'robot']];
-if (labMissing !== undefined && process.env.CI === 'true') {
-  console.error(`The lab tests cannot run here: ${labMissing}. In CI that is a failure.`);
+const [command = 'test', ...argv] = process.argv.slice(2);
+const {filter: words, options} = parseCLI(['vitest', ...argv]);
+const selection = selectTests(command, words);
+if ('refusal' in selection) {
+  console.error(selection.refusal);
+  process.exit(64);
+}
+const onLab: readonly Project[] = ['lab', 'own-lab'];
+const needsLab = selection.parts.some(({files}) => files.some(({project}) => onLab.includes(project)));
+const labMissing = needsLab ? reasonWithoutLab() : undefined;
+if (labMissing !== undefined && (process.env.CI === 'true' || command !== 'test')) {
+  console.error(`The lab tests cannot run here: ${labMissing}.`);
   process.exit(1);
 }
+/** The rounds run one after the other. An idle lab uses half a core, so no lab runs beside other tests, and at most two labs run at a time. */
+const rounds: readonly (readonly Project[])[] = [
+  ['unit', 'programs', 'robot'],
+  ...(labMissing === undefined ? onLab.map(project => [project]) : []),
+];
 
 endWithChildren();
-
-// A file that is named on the command line runs all its tests, not only the short selection.
-if (filters.length === 0) process.env.PGAF_SHORT_LABS = '1';
+process.env.PGAF_SHORT_RUN = selection.isShort ? '1' : '0';
 
 const counts = {passed: 0, failed: 0, skipped: 0};
 /** Failures are repeated at the end, where people start to read a long log. */
 const failures: string[] = [];
-let failedToRun = false;
-for (const project of rounds) {
-  if (filters.length > 0 && !(await hasFiles(project))) continue;
-  console.log(`Running ${project.join(', ')} ...`);
-  const vitest = await startVitest('test', filters, {...options, run: true, watch: false, project});
+const times: string[] = [];
+for (const {name, files} of selection.parts) {
+  const startedAt = Date.now();
+  for (const projects of rounds) {
+    const paths = files.filter(({project}) => projects.includes(project)).map(({path}) => path);
+    if (paths.length > 0) await runRound(name, projects, paths);
+  }
+  times.push(`${name} took ${((Date.now() - startedAt) / 60_000).toFixed(1)} min`);
+}
+
+for (const failure of failures) console.log(`FAILED ${failure}`);
+if (labMissing !== undefined) console.error(`\nWARNING: THE LAB TESTS DID NOT RUN: ${labMissing}.\n`);
+console.log(times.join('\n'));
+console.log(`${counts.passed} passed, ${Math.max(counts.failed, failures.length)} failed, ${counts.skipped} skipped`);
+process.exit(failures.length > 0 || counts.passed === 0 ? 1 : 0);
+
+async function runRound(name: string, projects: readonly Project[], paths: string[]): Promise<void> {
+  console.log(`Running ${name}: ${projects.join(', ')} ...`);
+  const before = failures.length;
+  const vitest = await startVitest('test', paths, {...options, run: true, watch: false, project: [...projects]});
   const files = vitest.state.getFiles();
   for (const file of files) count(file, file.name);
   for (const error of vitest.state.getUnhandledErrors()) failures.push(`outside a test: ${withCauses(error)}`);
   for (const file of files)
     if (file.result === undefined || file.result.state === 'run') failures.push(`${file.name} did not end`);
-  failedToRun ||=
-    vitest.state.getCountOfFailedTests() > 0 ||
-    vitest.state.getUnhandledErrors().length > 0 ||
-    files.some(file => file.result?.state === 'fail');
+  if (files.length < paths.length) failures.push(`${name}: only ${files.length} of ${paths.length} files have run`);
+  if (failures.length === before && files.some(file => file.result?.state === 'fail'))
+    failures.push(`${name}: a file has failed`);
   await vitest.close();
-}
-
-if (counts.passed + counts.failed + counts.skipped === 0 && filters.length > 0)
-  failures.push(`no test ran for: ${filters.join(' ')}`);
-for (const failure of failures) console.log(`FAILED ${failure}`);
-if (labMissing !== undefined) console.error(`\nWARNING: THE LAB TESTS DID NOT RUN: ${labMissing}.\n`);
-console.log(
-  `${counts.passed} passed, ${Math.max(counts.failed, failedToRun ? 1 : 0)} failed, ${counts.skipped} skipped`,
-);
-process.exit(failedToRun || counts.passed === 0 ? 1 : 0);
-
-/** Whether a filter matches a file of these projects. Without one, vitest would print all patterns of each project. */
-async function hasFiles(project: string[]): Promise<boolean> {
-  const vitest = await createVitest('test', {watch: false, project});
-  const files = await vitest.globTestSpecifications(filters);
-  await vitest.close();
-  return files.length > 0;
 }
 
 type Task = {

@@ -19,4 +19,4 @@ jobs:
       options: --privileged --init --volume /var/lib/pgaf-lab
     steps:
       - uses: actions/checkout@v4
-      - run: npm test
+      - run: .ci/run

@@ -19,9 +19,9 @@ import {lostRows} from '../lab/clients/lost-rows.ts';
 import {isSettled} from '../lab/cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {shortLabs} from '../lab/whole-labs.ts';
 import {isHealthy as showsHealthy} from '../robot/driver/cluster-table.ts';
 import {pictures} from '../robot/driver/robot.ts';
+import {isShortRun} from '../short-run.ts';
 import {doneInActionsTest} from './done-on-lab.ts';
 import {type Hands, openHands} from './hands.ts';
 import {whileItOnlyRuns} from './only-run.ts';
@@ -161,7 +161,7 @@ describe('each action, from keypress or command to the outcome on the monitor', 
       [keys, promotion],
       [command, failover],
     ] as const;
-    for (const [way, kind] of shortLabs ? eachOnce : [...eachOnce, ...theOtherWay]) {
+    for (const [way, kind] of isShortRun ? eachOnce : [...eachOnce, ...theOtherWay]) {
       const {primary, standby} = roles();
       const said = await way.done(kind, kind === promotion ? {node: standby} : {});
       await healthy(kind === promotion ? standby : undefined);
@@ -170,7 +170,7 @@ describe('each action, from keypress or command to the outcome on the monitor', 
     }
   });
 
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'a node with candidate priority 0 is not promoted; by force it is, since the monitor asks only for its state',
     async () => {
       const {keys, command} = hands;
@@ -213,7 +213,7 @@ describe('each action, from keypress or command to the outcome on the monitor', 
 });
 
 describe('what is refused, and what would have been', () => {
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'R07: a switchover with a silent quorum standby is refused; by force there is no primary until that is started',
     async () => {
       const {keys, command} = hands;
@@ -246,7 +246,7 @@ describe('what is refused, and what would have been', () => {
     },
   );
 
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'R06: with a standby in maintenance nothing that elects is allowed, and no second maintenance; by force none may fail any more, and an election waits; on a small screen',
     async () => {
       const {keys, command} = hands;
@@ -276,7 +276,7 @@ describe('what is refused, and what would have been', () => {
     },
   );
 
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'R03: number-sync-standbys 0 too early is refused; by force the primary is stuck, which its priority set again ends (R04)',
     async () => {
       const {keys, command} = hands;
@@ -328,7 +328,7 @@ describe('what is refused, and what would have been', () => {
     },
   );
 
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'R58, R19: the last standby that acknowledges is not stopped, nor the monitor without it; by force commits wait, and then the primary stops itself',
     async () => {
       const {keys, command} = hands;
@@ -358,7 +358,7 @@ describe('what is refused, and what would have been', () => {
     },
   );
 
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'R59: a node is not restarted without the monitor; by force, where it has no gate, it comes up only when the monitor is started',
     async () => {
       const {keys, command} = hands;
@@ -385,7 +385,7 @@ describe('what is refused, and what would have been', () => {
   );
 
   // The monitor usually holds an election, and usually the same node wins.
-  it.each(shortLabs ? [containerRestart] : [restart, containerRestart])(
+  it.each(isShortRun ? [containerRestart] : [restart, containerRestart])(
     'R56: the $id of the primary comes to its end',
     async kind => {
       const {primary} = roles();
@@ -413,6 +413,6 @@ describe('what is refused, and what would have been', () => {
   });
 });
 
-it.skipIf(shortLabs)('each of these actions was done from the keyboard and by command', () => {
+it.skipIf(isShortRun)('each of these actions was done from the keyboard and by command', () => {
   expect(hands.doneBothWays()).toEqual(expect.arrayContaining(doneInActionsTest));
 });

@@ -3,17 +3,15 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {z} from 'zod';
 import {ended} from '../commands/run-pgaf.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {wholeLabs} from '../lab/whole-labs.ts';
 import {watchArgv} from './argv-watch.ts';
 import {type BareLab, bareLab, killed} from './bare-lab.ts';
 import {interruptEach} from './interrupting.ts';
 
 /*
- * On three bare machines, one after the other: what is refused; a bootstrap whose machines lose power; another one that is killed at each kind of step; and on
+ * On three bare machines, one after the other: what is refused; a bootstrap whose machines lose power; another one that is killed at every step of every host; and on
  * the cluster that this has made, power cuts. From the environment, for a thorough look:
  *   PGAF_CUT_AT=every     power is cut at every step of a host, not only where a container starts
  *   PGAF_POWER_CUTS=N     cuts the power of all machines N times instead of once, then that of each one alone, and lets each one stay dark
- *   PGAF_WHOLE_LABS=1     the other bootstrap is killed at every step of every host, not once at each kind of step
  *   PGAF_TEST_BARE_LAB    the name of a bare lab that stands
  */
 const minutes = 60_000;
@@ -170,8 +168,6 @@ describe('an interrupted bootstrap', () => {
 
   /** The step at which the host is lost. */
   const cutOff = 'vm2: start pg_node2';
-  /** What a step does, whatever the host and node. */
-  const workOf = (title: string) => title.replaceAll(/\d/g, '');
 
   const planned = z.object({plan: z.object({steps: z.array(z.object({kind: z.string()}))})});
 
@@ -186,8 +182,6 @@ describe('an interrupted bootstrap', () => {
         () => bare.start('--yes', '--resume'),
         async (title, program, before) => {
           if (before.includes(title)) return undefined;
-          const isKnown = before.some(each => workOf(each) === workOf(title));
-          if (isKnown && !wholeLabs && title !== cutOff) return undefined;
           if (title === cutOff) {
             const end = ended(program);
             await bare.lab.fault('partition', 'vm2');
@@ -206,9 +200,7 @@ describe('an interrupted bootstrap', () => {
       );
       // A setting that is already correct once the nodes exist needs no step.
       const certain = steps.filter(({kind}) => kind !== 'setting');
-      expect(interrupted.length).toBeGreaterThanOrEqual(
-        wholeLabs ? certain.length : new Set(certain.map(({kind}) => kind)).size,
-      );
+      expect(interrupted.length).toBeGreaterThanOrEqual(certain.length);
       await expectMadeOnce();
       for (const host of machines) {
         const restarts = await inside(host, 'docker inspect -f "{{.RestartCount}}" $(docker ps -aq) | sort -u');

@@ -19,7 +19,6 @@ import {setFailover} from '../lab/program/failover.ts';
 import {shapeOf} from '../lab/shape.ts';
 import {labOfShape} from '../lab/shared-lab.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {wholeLabs} from '../lab/whole-labs.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {addressOf} from '../serve/metrics/served-address.ts';
 import {startServe} from '../serve/run-serve.ts';
@@ -76,7 +75,7 @@ describe('three nodes with `failover: quick`', () => {
     10 * minutes,
   );
 
-  failsOver(lab, wholeLabs ? 10 : 3);
+  failsOver(lab, 10);
   outlastsItsMonitor(lab);
 
   test('stop a primary that has lost the monitor and both standbys, and start it again with the monitor (R19)', async () => {
@@ -150,7 +149,7 @@ describe('two nodes with `failover: quick`', () => {
     });
   });
 
-  failsOver(lab, wholeLabs ? 3 : 1);
+  failsOver(lab, 3);
   outlastsItsMonitor(lab);
 
   test('continue without a lost standby, and do not promote it over the commits that it lacks', async () => {

@@ -10,7 +10,6 @@ import type {NodeState} from '../lab/cluster.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {wholeLabs} from '../lab/whole-labs.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {killed, says} from './bare-lab.ts';
 
@@ -119,7 +118,7 @@ describe('a cluster that is written to all the time', () => {
     4 * minutes,
   );
 
-  test.runIf(wholeLabs)(
+  test(
     'has its first node replaced after its disk was wiped, when that is asked for',
     async () => {
       expect(await pgaf(lab.configFile, 'switchover', '--to', 'pg_node2', '--yes')).toMatchObject({exitCode: 0});
@@ -164,7 +163,7 @@ describe('a cluster that is written to all the time', () => {
     4 * minutes,
   );
 
-  test.runIf(wholeLabs)(
+  test(
     "goes on where its primary's VM is at another address: nobody is promoted, and its standbys follow",
     async () => {
       await lab.fault('load', 0);

@@ -3,12 +3,12 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeEach, expect, it} from 'vitest';
 import {ended, runPgaf, spawnPgaf} from '../commands/run-pgaf.ts';
+import {isShortRun} from '../short-run.ts';
 import {primaryOf, witness} from './clients/witness.ts';
 import {isSettled, type NodeState} from './cluster.ts';
 import {beginElection} from './faults/begin-election.ts';
 import {followAdvice} from './faults/follow-advice.ts';
 import type {Lab, LabServer} from './lab.ts';
-import {shortLabs, wholeLabs} from './whole-labs.ts';
 
 const minutes = 60_000;
 /** A restore may have to recreate a node. */
@@ -16,7 +16,7 @@ const patience = 15 * minutes;
 
 /** The tests that a lab of any shape must pass without pgaf. */
 export function behavesAsLab(lab: () => Lab): void {
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'loses no row in a switchover, for which docker touches no container',
     async () => {
       const before = await primaryOf(lab());
@@ -32,7 +32,7 @@ export function behavesAsLab(lab: () => Lab): void {
     patience,
   );
 
-  it.runIf(wholeLabs)(
+  it.skipIf(isShortRun)(
     'comes to rest again after the power of the primary was cut',
     async () => {
       const {host: dark} = await primaryOf(lab());
@@ -83,7 +83,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
 
   afterAll(() => rmSync(home, {recursive: true, force: true}));
 
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'actions on nodes touch no container',
     async () => {
       const testimony = await witness(lab(), async () => {
@@ -102,7 +102,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     patience,
   );
 
-  it.skipIf(shortLabs)(
+  it.skipIf(isShortRun)(
     'actions on a container touch only that of the node that was named',
     async () => {
       const testimony = await witness(lab(), async () => {
@@ -125,7 +125,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     patience,
   );
 
-  it.runIf(wholeLabs)(
+  it.skipIf(isShortRun)(
     'settings, a failover, a planned outage and a restart of the monitor touch no container of a node',
     async () => {
       const testimony = await witness(lab(), async () => {
@@ -149,7 +149,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     patience,
   );
 
-  it.runIf(wholeLabs)(
+  it.skipIf(isShortRun)(
     'a rolling restart, a cold stop and a cold start lose no row',
     async () => {
       const {lostRows} = await witness(lab(), async () => {
@@ -170,7 +170,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     ['maintenance that was left on', () => autoctlIn(standby, 'enable', 'maintenance')],
     ['a standby that was dropped', dropStandby],
   ];
-  it.each(wholeLabs ? faults : faults.slice(0, 1))(
+  it.each(isShortRun ? faults.slice(0, 1) : faults)(
     '%s: following the first finding to the letter makes the cluster healthy',
     async (_fault, inject) => {
       const {lostRows} = await witness(lab(), async () => {

@@ -1,13 +1,13 @@
 import {expect, it} from 'vitest';
 import {runPgaf} from '../commands/run-pgaf.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
+import {isShortRun} from '../short-run.ts';
 import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
 import {recordContainers} from './clients/container-events.ts';
 import {isSettled, type NodeState} from './cluster.ts';
 import {inNode, restartStandby} from './faults/stale-timeline.ts';
 import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
-import {shortLabs} from './whole-labs.ts';
 
 // A cluster that pgaf did not create: container names repeat, one is the name of another node, and the nodes are registered under names that only the
 // machines know.
@@ -35,7 +35,7 @@ it('the shape foreign asks for passwords', async () => {
   expect(stderr).toContain('no password supplied');
 });
 
-it.skipIf(shortLabs)(
+it.skipIf(isShortRun)(
   'the pg_autoctl of a `create postgres --run` is restarted only from the second start of its container on',
   async () => {
     const row = (await lab().showState()).find(each => each.current_group_state === 'secondary');
@@ -78,7 +78,7 @@ it('config init finds every container through the jump host, in spite of greetin
   });
 }, 600_000);
 
-it.skipIf(shortLabs)('psql, a program and the logs reach the container that was meant', async () => {
+it.skipIf(isShortRun)('psql, a program and the logs reach the container that was meant', async () => {
   const pgaf = (...words: readonly string[]) => runPgaf('--config', lab().configFile, ...words);
   for (const {host, container} of lab().nodes) {
     const name = `${container}@${host}`;
@@ -93,7 +93,7 @@ it.skipIf(shortLabs)('psql, a program and the logs reach the container that was 
   expect(stdout).not.toContain('Welcome');
 });
 
-it.skipIf(shortLabs)('bootstrap --plan says what it would take over, and touches nothing', async () => {
+it.skipIf(isShortRun)('bootstrap --plan says what it would take over, and touches nothing', async () => {
   const record = recordContainers(lab());
   const {exitCode, stdout} = await runPgaf('--config', lab().configFile, 'bootstrap', '--plan', '--details');
   expect(stdout).toMatch(/orders-db-b: node_1 .*registered as node_2[\s\S]*pgaf did not create this cluster/);

@@ -5,9 +5,9 @@ import {endedBySignal} from '../lab/ended-by-signal.ts';
 import {beginElection} from '../lab/faults/begin-election.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {shortLabs} from '../lab/whole-labs.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
+import {isShortRun} from '../short-run.ts';
 import {until} from '../ssh/until.ts';
 
 // The monitor is easiest to crash with a group of two. Only its PostgreSQL log shows whether a signal ended a backend.
@@ -45,7 +45,7 @@ const loss: Change = [
 
 test.each<Change>([
   ['a switchover', () => beginElection(lab), () => Promise.resolve()],
-  ...(shortLabs ? [] : [loss, maintenance]),
+  ...(isShortRun ? [] : [loss, maintenance]),
 ])(
   'watched through %s, no backend of the monitor ends by a signal',
   {timeout: 4 * patience},

@@ -2,7 +2,7 @@ import {isDeepStrictEqual} from 'node:util';
 import {beforeAll, expect, test} from 'vitest';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {shortLabs} from '../lab/whole-labs.ts';
+import {isShortRun} from '../short-run.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {isHealthy, select, showsPrimary, statesOf, tableIn} from './driver/cluster-table.ts';
 import {openConsole, temporaryFolder} from './driver/console-program.ts';
@@ -59,7 +59,7 @@ test('a switchover from the keyboard with the table and the log in view, and the
   expect(robot.modes.leftOver()).toEqual([]);
 });
 
-test.skipIf(shortLabs)(
+test.skipIf(isShortRun)(
   'a power cut of the primary: when the monitor fails over, who takes over, and healthy again',
   async () => {
     await movePrimary(lab, 'pg_node1');

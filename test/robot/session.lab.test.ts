@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {shortLabs} from '../lab/whole-labs.ts';
+import {isShortRun} from '../short-run.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {isHealthy, tableIn} from './driver/cluster-table.ts';
 import {consoleEnvironment, consoleProgram, openConsole, temporaryFolder} from './driver/console-program.ts';
@@ -307,7 +307,7 @@ test('a killed container and a frozen docker give the screen back', async () => 
   await untilNoRemoteProcess(await sshOf('vm2'), left, 30_000);
 });
 
-test.skipIf(shortLabs)(
+test.skipIf(isShortRun)(
   'a cut network ends a session here with its reason, and there once the host can be reached again',
   async () => {
     restoreAfterwards();

@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
 import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
+import {isShortRun} from '../short-run.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {consoleEnvironment, consoleProgram, temporaryFolder} from './driver/console-program.ts';
 import {typeLine} from './driver/open-demo.ts';
@@ -9,7 +10,6 @@ import {score, solve, window} from './solve.ts';
 closeRobotsAfterEach();
 
 /** All scenarios together take a quarter of an hour. test/triage tests each of them without a terminal. */
-const isWhole = process.env.PGAF_WHOLE_ROBOTS === '1';
 const broken = scenarios.filter(({steps}) => steps.length > 0).map(({name}) => name);
 
 /** On a busy machine the monitor may be gone before the console has read it once. */
@@ -28,7 +28,7 @@ function openSimulated(...args: string[]): Robot {
   });
 }
 
-test.each(isWhole ? broken : ['monitor-lost', 'stale-pidfile'])(
+test.each(isShortRun ? ['monitor-lost', 'stale-pidfile'] : broken)(
   '%s is solved from the console by what the first finding names, and by nothing else',
   async name => {
     const robot = openSimulated('demo', '--scenario', name);
@@ -37,7 +37,7 @@ test.each(isWhole ? broken : ['monitor-lost', 'stale-pidfile'])(
   },
 );
 
-test.each(isWhole ? broken : ['wedged-switchover'])(
+test.each(isShortRun ? ['wedged-switchover'] : broken)(
   'the drill %s is solved in the same way, and has a score',
   async name => {
     const robot = openSimulated('drill', name);

@@ -5,7 +5,7 @@ import {primaryOf} from '../lab/clients/witness.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {shortLabs} from '../lab/whole-labs.ts';
+import {isShortRun} from '../short-run.ts';
 import {playOutage} from './outage.ts';
 import {routedLab} from './routed-lab.ts';
 
@@ -77,7 +77,7 @@ test.each(['switchover', 'poweroff'] as const)(
   patience,
 );
 
-describe.skipIf(shortLabs)('with routers', {timeout: patience}, () => {
+describe.skipIf(isShortRun)('with routers', {timeout: patience}, () => {
   test('a second bootstrap has nothing to do, and the checks leave no line in the log of a node', async () => {
     await movePrimary(lab, 'pg_node1');
     await routed.untilRoutersKnow('pg_node1');

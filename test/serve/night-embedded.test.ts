@@ -1,15 +1,10 @@
 import {expect, test} from 'vitest';
-import {wholeLabs} from '../lab/whole-labs.ts';
 import {manyClusters} from '../simulator/many-clusters.ts';
 import {liveThroughNight} from './night.ts';
 
 // This takes four minutes of real time.
-test.runIf(wholeLabs)(
-  'the night of the lab test passes on the simulated cluster too',
-  async () => {
-    const {config, play} = await manyClusters(1);
-    const {withoutWrites} = await liveThroughNight({config, power: (state, host) => play(`1:power${state} ${host}`)});
-    expect(withoutWrites).toBeGreaterThan(40);
-  },
-  900_000,
-);
+test('the night of the lab test passes on the simulated cluster too', async () => {
+  const {config, play} = await manyClusters(1);
+  const {withoutWrites} = await liveThroughNight({config, power: (state, host) => play(`1:power${state} ${host}`)});
+  expect(withoutWrites).toBeGreaterThan(40);
+}, 900_000);

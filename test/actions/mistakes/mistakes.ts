@@ -9,7 +9,7 @@ export type Mistake = {
   advice?: 'none' | 'hint';
   /** A script that undoes changes outside the files of PGDATA, which are restored anyway. */
   undo?: string;
-  /** Whether this case also runs in `npm test`. */
+  /** Whether this case also runs in `npm run test:lab`. */
   isShort?: true;
 };
 

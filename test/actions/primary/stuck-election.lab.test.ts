@@ -18,7 +18,6 @@ import type {Lab, LabServer} from '../../lab/lab.ts';
 import {setFailover} from '../../lab/program/failover.ts';
 import {labOfShape} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
-import {wholeLabs} from '../../lab/whole-labs.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
 import {openHands} from '../hands.ts';
 
@@ -131,7 +130,7 @@ describe.each([
     expect(seen).toMatchObject({touched: [], lostRows: 0});
   });
 
-  const rounds = wholeLabs ? 30 : 4;
+  const rounds = 30;
   test(`with no pgaf running, writes come back after each of ${rounds} switchovers with a stop of the new primary`, {
     timeout: rounds * 5 * minutes,
   }, async () => {

@@ -6,10 +6,10 @@ import {sharedLab} from '../../lab/shared-lab.ts';
 import {openShop, type Shop} from '../../lab/truth/shop.ts';
 import {sql} from '../../lab/truth/trouble.ts';
 import {waitUntil} from '../../lab/wait.ts';
-import {shortLabs} from '../../lab/whole-labs.ts';
 import {closeRobotsAfterEach} from '../../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../../robot/driver/console-program.ts';
 import {confirm, typeLine} from '../../robot/driver/open-demo.ts';
+import {isShortRun} from '../../short-run.ts';
 import {doneInSessionsTest} from '../done-on-lab.ts';
 
 const lab = await sharedLab();
@@ -85,7 +85,7 @@ test('a, K and the confirmation end the transaction at the root of a queue, and 
   );
 });
 
-test.skipIf(shortLabs)(
+test.skipIf(isShortRun)(
   '! ends a leak through the open psql, although even the reserved connections are taken',
   async () => {
     const innocent = await shop.open();
@@ -102,25 +102,28 @@ test.skipIf(shortLabs)(
   },
 );
 
-test.skipIf(shortLabs)('a pgaf that gets no connection lists the processes, and ends the leak from there', async () => {
-  const innocent = await shop.open();
-  await shop.admin('postgres', 'alter role till superuser');
-  await leak();
-  expect((await pgaf('sessions', shop.primary.name)).stdout).toContain('according to its list of processes');
-  const robot = openOnLab();
-  await robot.waitFor('no free connection', patience);
-  robot.press('a');
-  await robot.waitFor('this is its list of processes', patience);
-  robot.press('tab');
-  await robot.waitFor(new RegExp(`▶${shop.primary.name} +till`), patience);
-  robot.press('K');
-  await confirm(robot, 'y');
-  await robot.waitFor('the sessions are gone', patience);
-  await writes();
-  expect(await succeeds(innocent.query('select 1'))).toBe(true);
-});
+test.skipIf(isShortRun)(
+  'a pgaf that gets no connection lists the processes, and ends the leak from there',
+  async () => {
+    const innocent = await shop.open();
+    await shop.admin('postgres', 'alter role till superuser');
+    await leak();
+    expect((await pgaf('sessions', shop.primary.name)).stdout).toContain('according to its list of processes');
+    const robot = openOnLab();
+    await robot.waitFor('no free connection', patience);
+    robot.press('a');
+    await robot.waitFor('this is its list of processes', patience);
+    robot.press('tab');
+    await robot.waitFor(new RegExp(`▶${shop.primary.name} +till`), patience);
+    robot.press('K');
+    await confirm(robot, 'y');
+    await robot.waitFor('the sessions are gone', patience);
+    await writes();
+    expect(await succeeds(innocent.query('select 1'))).toBe(true);
+  },
+);
 
-test.skipIf(shortLabs)('a session that has only the number of the confirmed one gets no signal', async () => {
+test.skipIf(isShortRun)('a session that has only the number of the confirmed one gets no signal', async () => {
   const session = await shop.open();
   const pid = await pidOf(session);
   const planned = JSON.parse((await pgaf('terminate', shop.primary.name, `${pid}`, '--dry-run', '--json')).stdout);
@@ -134,7 +137,7 @@ test.skipIf(shortLabs)('a session that has only the number of the confirmed one 
   expect(await shop.admin('postgres', statement)).toBe('1 signalled');
 });
 
-test.skipIf(shortLabs)(
+test.skipIf(isShortRun)(
   'pgaf cancel ends a statement, and refuses a commit that waits for a standby, also with --force',
   async () => {
     const session = await shop.open();
@@ -163,7 +166,7 @@ test.skipIf(shortLabs)(
   },
 );
 
-test.skipIf(shortLabs)(
+test.skipIf(isShortRun)(
   'pgaf terminate idle leaves pg_autoctl, replication and a busy client alone, as pgaf sessions shows',
   async () => {
     const [idle, busy] = [await shop.open(), await shop.open()];
@@ -189,7 +192,7 @@ test.skipIf(shortLabs)(
   },
 );
 
-test.skipIf(shortLabs)('the query for which the replay of a standby waits is named', async () => {
+test.skipIf(isShortRun)('the query for which the replay of a standby waits is named', async () => {
   const [standby] = lab.nodes.filter(({name}) => name !== shop.primary.name);
   if (standby === undefined) throw new Error('the lab has a standby');
   // PostgreSQL would otherwise end the query after 30 s.
@@ -223,7 +226,7 @@ test.skipIf(shortLabs)('the query for which the replay of a standby waits is nam
   }
 });
 
-test.skipIf(shortLabs)('each signal works from the keyboard and by command', async () => {
+test.skipIf(isShortRun)('each signal works from the keyboard and by command', async () => {
   const robot = openOnLab();
   await robot.waitFor('can write', patience);
   const byKeys = async (words: string) => {

@@ -18,7 +18,7 @@ export type ClientTrouble = {
   /** The manual steps that the remedy describes before its commands. */
   byHand?(shop: Shop): Promise<unknown>;
   tidy?(shop: Shop): Promise<unknown>;
-  /** Whether this case also runs in `npm test`. */
+  /** Whether this case also runs in `npm run test:lab`. */
   isShort?: true;
 };
 

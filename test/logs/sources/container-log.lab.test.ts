@@ -3,7 +3,7 @@ import {damageText, followContainerLog, type LogLine} from '../../../source/logs
 import {safeLine} from '../../../source/text/safe-line.ts';
 import {openLabHost} from '../../docker/lab-host.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
-import {shortLabs} from '../../lab/whole-labs.ts';
+import {isShortRun} from '../../short-run.ts';
 
 const lab = await sharedLab();
 const soon = {timeout: 60_000, interval: 20};
@@ -30,7 +30,7 @@ afterEach(async () => {
 });
 
 describe("the log of a real cluster's container", () => {
-  test.skipIf(shortLabs)(
+  test.skipIf(isShortRun)(
     'goes on through a restart of the container and a power cut of its host, without a line twice or lost',
     async () => {
       const {lines} = follow('vm2', 'pg_node2');

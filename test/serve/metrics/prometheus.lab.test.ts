@@ -7,8 +7,8 @@ import {installPackages} from '../../lab/machines/packages.ts';
 import {builtProgram} from '../../lab/program/built-program.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
-import {shortLabs} from '../../lab/whole-labs.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
+import {isShortRun} from '../../short-run.ts';
 import {startServe} from '../run-serve.ts';
 import {rulesFile, startPrometheus} from './prometheus.ts';
 import {addressOf} from './served-address.ts';
@@ -45,7 +45,7 @@ test('promtool accepts the metrics of a real cluster', async () => {
   expectAccepted(['check', 'metrics'], metrics);
 });
 
-test.skipIf(shortLabs)(
+test.skipIf(isShortRun)(
   'the alerts of a real Prometheus fire at a power cut, and end',
   async () => {
     await movePrimary(lab, 'pg_node1');

@@ -1,0 +1,54 @@
+name: All tests
+
+on:
+  schedule:
+    - cron: '23 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  suite:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The suites of test/suites.ts.
+        suite:
+          - actions
+          - application
+          - archiving
+          - backups
+          - bootstrap
+          - bridge
+          - console
+          - elections
+          - examples
+          - foreign
+          - install
+          - interrupted
+          - local
+          - members
+          - mistakes
+          - outages
+          - quick-failover
+          - readings
+          - rebuild
+          - released
+          - routers
+          - scenarios
+          - serve
+          - truth
+          - two-nodes
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # The same container as in test.yml.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --volume /var/lib/pgaf-lab
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The suite released builds the released commits.
+          fetch-depth: 0
+      - run: npm run test:all -- ${{ matrix.suite }}

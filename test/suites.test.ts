@@ -1,0 +1,43 @@
+import {readFileSync} from 'node:fs';
+import {expect, test} from 'vitest';
+import {parse} from 'yaml';
+import {selectTests} from '../scripts/select-tests.ts';
+import {placeOf, suiteNames, testFiles} from './suites.ts';
+
+const read = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
+
+function pathsOf(command: string, ...words: readonly string[]): readonly string[] {
+  const selection = selectTests(command, words);
+  if ('refusal' in selection) throw new Error(selection.refusal);
+  return selection.parts.flatMap(({files}) => files.map(({path}) => path));
+}
+
+test('the suites together have every file once, and none is empty', () => {
+  const paths = testFiles().map(({path}) => path);
+  expect(new Set(pathsOf('test:all'))).toEqual(new Set(paths));
+  expect(pathsOf('test:all')).toHaveLength(paths.length);
+  expect(suiteNames.filter(name => pathsOf('test:all', name).length === 0)).toEqual([]);
+});
+
+test('a new test of a real cluster needs a row, because it would otherwise never run', () => {
+  expect(() => placeOf('test/undo/undo.lab.test.ts')).toThrow('add it to test/suites.ts');
+  expect(placeOf('test/undo/undo.test.tsx')).toMatchObject({project: 'unit', command: 'test'});
+});
+
+test('the workflow of the night has a job for each suite, and the manual a row', () => {
+  expect(parse(read('.github/workflows/night.yml')).jobs.suite.strategy.matrix.suite).toEqual(suiteNames);
+  const page = read('docs/development.md');
+  expect(suiteNames.filter(name => !page.includes(`\n| \`${name}\` |`))).toEqual([]);
+});
+
+test('a named file runs its long tests, as its suite does', () => {
+  expect(selectTests('test', ['test/lab/two.lab'])).toMatchObject({isShort: false});
+  expect(selectTests('test:all', ['two-nodes'])).toMatchObject({isShort: false});
+  expect(pathsOf('test', './test/lab/two.lab.test.ts')).toEqual(pathsOf('test:all', 'two-nodes'));
+  expect(selectTests('test:lab', [])).toMatchObject({isShort: true});
+});
+
+test('an unknown suite or file is refused, with the names of the suites', () => {
+  expect(() => pathsOf('test:all', 'backup')).toThrow(/There is no suite backup\..* backups, /);
+  expect(() => pathsOf('test', 'test/nowhere')).toThrow('No file of `npm run test` matches: test/nowhere');
+});
