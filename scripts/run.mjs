@@ -74,10 +74,10 @@ if (!isInstalled()) install();
 script(...argv);
 
 function introduceTests() {
-  console.error(`npm test checks types and style and runs the tests, also on a real cluster: up to 30 minutes on two cores.
+  console.error(`npm test checks types and style and runs the tests, also one story on a real cluster: about 20 minutes on two cores.
   It installs what is missing: npm packages (400 MB, in node_modules) and, as root on Debian 12, Docker, sshd and their
   tools with apt. It builds an image of PostgreSQL in ~/.cache/pgaf-lab, and removes the cluster at the end.
-  Without root the tests on a real cluster are left out.
+  Without root that story is left out. The other main tests on real clusters: npm run test:lab
   The quick part alone, in two minutes, without root: npm run test:quick
 `);
 }
