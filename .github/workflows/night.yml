@@ -2,7 +2,7 @@ name: All tests
 
 on:
   schedule:
-    - cron: '23 1 * * *'
+    - cron: "23 1 * * *"
   workflow_dispatch:
 
 permissions:
