@@ -93,7 +93,7 @@ const legend: Legend = [
   ['● ! ✖', 'the health of a server: good, in doubt, bad'],
   ['writes too', 'accepts writes although another node is the primary: stop this node'],
   ['unconfirmed', 'pgaf does not know yet which node this container is, and changes nothing in it'],
-  ['✖ ▲', 'below a curve: a failover, and a switchover or an action. A hole is a time without writes'],
+  ['✖ ▲', 'below a curve: failover; switchover or action'],
   ['underlined', 'changed in the last seconds'],
 ];
 
