@@ -36,7 +36,11 @@ export function conditionOf(node: GroupNode, situation: GroupSituation | undefin
   if (problem !== undefined) return doubtful(hiddenBy(problem, node));
   if (node.pending) return connecting;
   if (node.rowCurrent && !reports(node)) return doubtful('no reports');
-  if (node.rowCurrent && row?.health === 'bad' && !isStoppedOnPurpose(node, situation)) return doubtful('unhealthy');
+  // The monitor has not yet checked a standby that has just joined, and the header says so.
+  const isJoining =
+    situation?.change?.kind === 'join' && !situation.change.overdue && row?.reportedState === 'secondary';
+  if (node.rowCurrent && row?.health === 'bad' && !isJoining && !isStoppedOnPurpose(node, situation))
+    return doubtful('unhealthy');
   // pgaf does not know which node this container is, so no action can change that node.
   if (node.configured && !node.identified) return doubtful('unconfirmed');
   return node.postgres !== undefined || (node.rowCurrent && row?.health === 'good')
