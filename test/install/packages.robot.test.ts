@@ -22,8 +22,10 @@ async function demoRuns(command: string, searchPath: string): Promise<void> {
 /** An unpacked pgaf has the notices of its libraries, and every file that its README links to. */
 function expectComplete(folder: string): void {
   const notices = readFileSync(join(folder, 'dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
-  const bundled = ['ink', 'react', 'pg', 'ssh2', 'yaml', 'zod', 'fast-string-width', 'https-proxy-agent'];
-  expect(bundled.filter(name => !notices.includes(`\n== ${name} ${devDependencies[name]} (`))).toEqual([]);
+  const bundled = ['ink', 'react', 'pg', 'ssh2', 'yaml', 'zod', 'string-width', 'https-proxy-agent'];
+  // The notice of an alias has the name of the package that is installed in its place.
+  const titleOf = (name: string) => `${name} ${devDependencies[name]}`.replace(/^\S+ npm:(.+)@/, '$1 ');
+  expect(bundled.filter(name => !notices.includes(`\n== ${titleOf(name)} (`))).toEqual([]);
   expect(
     notices.split('\n== ').filter((notice, index) => index > 0 && !/copyright|public domain/i.test(notice)),
   ).toEqual([]);
