@@ -1,6 +1,8 @@
 import {expect, test} from 'vitest';
+import {assess} from '../../source/cluster/assess.ts';
 import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
 import {playedScenario} from '../screens/played-scenario.ts';
+import {at, snapshot} from '../snapshots/snapshot.ts';
 
 /** The assessments of a scenario, one for each second. */
 function played(name: string, seconds: number) {
@@ -32,3 +34,17 @@ test.each(['power-cut', 'split-network'])(
     expect(standbys.filter(({condition}) => condition.level === 'bad')).toEqual([]);
   },
 );
+
+test('a monitor behind an sshd that refuses is not said to lack PostgreSQL', () => {
+  const refused = (kind: 'refused' | 'monitor-refused') => ({
+    error: {kind, message: 'nothing listens'},
+    at,
+    since: at,
+    source: 'ssh',
+  });
+  const seen = snapshot();
+  const hosts = seen.hosts.map(host => ({...host, link: refused('refused')}));
+  const monitor = refused('monitor-refused');
+  expect(assess({...seen, hosts, monitor}, at).monitor?.condition).toEqual({level: 'doubtful', words: 'no ssh'});
+  expect(assess({...seen, monitor}, at).monitor?.condition).toEqual({level: 'bad', words: 'no postgres'});
+});

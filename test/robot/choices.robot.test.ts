@@ -67,7 +67,9 @@ test('a click selects a node, and the wheel scrolls; mouse: false leaves the mou
 
 test('keys: gives a command another key, which footer and help show', async () => {
   const robot = await openWith('keys: {events: f5, help: [H, "?"]}');
-  await robot.waitFor(/f5 events.* H help/);
+  // A narrower footer has no room for the events while there are findings.
+  robot.resize(200, 50);
+  await robot.waitFor(/refused the connection[\s\S]*f5 events.* H help/);
   robot.press('e', 'f5');
   await robot.waitFor(/Events +of the last 24 hours/);
   robot.press('H');

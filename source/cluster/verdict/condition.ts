@@ -1,6 +1,7 @@
 import type {Evidence} from '../analysis/evidence.ts';
 import {silenceOfMachine} from '../analysis/gone-machine.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
+import {monitorReachability} from '../analysis/monitor-reachability.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Condition, Finding, MonitorAssessment, NodeAssessment, Verdict} from '../assessment.ts';
 import type {Problem, ProblemKind} from '../problem.ts';
@@ -88,8 +89,10 @@ export function assessMonitor({snapshot, monitor, now, nodeOn}: Evidence): Monit
   const state = containers?.find(({name}) => name === place.container)?.state;
   if (containers !== undefined && state !== 'running')
     return {...place, condition: bad(state === undefined ? 'missing' : 'stopped')};
-  const problem = problemOf(snapshot.monitor);
-  const condition = problem && (proofs[problem.kind] ?? doubtful(hiddenBy(problem, {host})));
+  // Without ssh, a refused connection says nothing about PostgreSQL.
+  const {state: reach, problem} = monitorReachability(snapshot, nodeOn);
+  const proof = problem && reach === 'down' ? proofs[problem.kind] : undefined;
+  const condition = proof ?? (problem && doubtful(hiddenBy(problem, {host})));
   return {...place, condition: condition ?? doubtful('no answer')};
 }
 
