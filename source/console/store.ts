@@ -57,12 +57,20 @@ export function createConsoleStore(
 ): ConsoleStore {
   return createStore<ConsoleState>(() => ({
     ...newWindow({name: 'cluster'}, bindings, now),
-    ...{snapshot, assessment, kinds, curves: [], changes: new Map(), past: nothingPast},
+    snapshot,
+    assessment,
+    kinds,
+    curves: [],
+    changes: new Map(),
+    past: nothingPast,
     selectedNode: undefined,
     chosenFinding: undefined,
     pane: usualPane,
     isPaneDrawn: false,
-    ...{action: undefined, probe: undefined, bootstrap: undefined, logPane: undefined},
+    action: undefined,
+    probe: undefined,
+    bootstrap: undefined,
+    logPane: undefined,
   }));
 }
 
