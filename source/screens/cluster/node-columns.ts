@@ -1,6 +1,6 @@
 import type {Condition, MachineAssessment, MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import {defaultMonitorSettings, type HostSnapshot} from '../../cluster/snapshot.ts';
 import {type Column, tableWidth} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
 import type {Tones} from '../../terminal/style.ts';
@@ -50,7 +50,7 @@ type NodeColumn = {
 const freshReportSeconds = 5;
 const widestName = 24;
 /** pg_auto_failover promotes no standby that is further behind than this (the default of its own threshold). */
-const promotableLagBytes = 16_777_216;
+const promotableLagBytes = defaultMonitorSettings.promoteWalLogThreshold;
 
 /** The columns of the node table, from left to right. A new column only needs an entry here. */
 export const nodeColumns = {

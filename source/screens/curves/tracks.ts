@@ -1,4 +1,5 @@
 import type {Figure, MachineFigure} from '../../cluster/curves/point.ts';
+import {defaultMonitorSettings} from '../../cluster/snapshot.ts';
 import {size} from '../../text/size.ts';
 import {grouped} from '../measures.ts';
 
@@ -37,7 +38,7 @@ export const lag: Track = {
   title: 'LAG',
   text: size,
   ceiling: 1024 ** 2,
-  warnsFrom: 16 * 1024 ** 2,
+  warnsFrom: defaultMonitorSettings.promoteWalLogThreshold,
   hasHoles: true,
 };
 
