@@ -36,7 +36,8 @@ export function positionOf(node: NodeEvidence, group: readonly NodeEvidence[]): 
   const isPrimary =
     node.row === undefined
       ? node.postgres?.inRecovery === false
-      : canTakeWrites(node.row.assignedState) || (canTakeWrites(node.row.reportedState) && !isReplaced);
+      : canTakeWrites(node.row.assignedState) ||
+        (!isReplaced && (canTakeWrites(node.row.reportedState) || node.row.reportedState === 'draining'));
   if (own === null || !isPrimary) return own;
   const received = group.flatMap(other => (other !== node && follows(other, node) ? (ownPosition(other) ?? []) : []));
   return [own, ...received].sort((one, other) => lsnDistance(other, one))[0] ?? own;

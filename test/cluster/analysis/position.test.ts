@@ -32,3 +32,16 @@ test('a lost primary does not get the position of the standbys of its successor'
   expect(seconds.at(-1)?.verdict).toMatchObject({primary: 'pg_node2', writable: true});
   expect(positions.filter(lsn => lsn > (positions[10] ?? 0n))).toEqual([]);
 });
+
+test('the old primary of a switchover has written what its standbys have received', () => {
+  const last = play([], 5).at(-1);
+  const reading = current(last?.snapshot.monitor);
+  if (last === undefined || reading === undefined) throw new Error('the monitor answers');
+  const nodes = reading.nodes.map(row =>
+    row.reportedState === 'primary'
+      ? {...row, reportedState: 'draining' as const, assignedState: 'report_lsn' as const}
+      : {...row, assignedState: 'report_lsn' as const, lsn: ahead},
+  );
+  const monitor = {value: {...reading, nodes}, at: last.now, source: 'monitor'};
+  expect(assess({...last.snapshot, monitor}, last.now).nodes.map(({lsn}) => lsn)).toEqual([ahead, ahead, ahead]);
+});
