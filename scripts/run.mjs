@@ -78,7 +78,7 @@ function introduceTests() {
   It installs what is missing: npm packages (400 MB, in node_modules) and, as root on Debian 12, Docker, sshd and their
   tools with apt. It builds an image of PostgreSQL in ~/.cache/pgaf-lab, and removes the cluster at the end.
   Without root that story is left out. The other main tests on real clusters: npm run test:lab
-  The quick part alone, in two minutes, without root: npm run test:quick
+  The quick part alone, in two to three minutes, without root: npm run test:quick
 `);
 }
 
