@@ -11,8 +11,9 @@ import {killProcesses, labProcesses} from './processes.ts';
 export async function removeLab(name: string): Promise<void> {
   checkedName(name);
   refuseOthers(name);
-  await killProcesses(name, role => role === 'watchdog');
   await withLock(`lab-${name}`, () => removeRemains(name));
+  // The watchdog ends last: it finishes a removal that ctrl-C interrupts.
+  await killProcesses(name, role => role === 'watchdog');
 }
 
 /** Removes everything of a lab but its watchdog, whose process may be the one that does this. The caller holds the lab's lock. */
