@@ -1,4 +1,5 @@
 import {availableParallelism} from 'node:os';
+import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
 import {BaseSequencer, type TestSpecification} from 'vitest/node';
 import {ProgressReporter} from './scripts/progress-reporter.ts';
@@ -22,7 +23,32 @@ class InListedOrder extends BaseSequencer {
 }
 
 /** This timeout only ends a test that hangs. It is long, because it costs nothing when tests pass, and a machine may be slow or busy. */
-const patienceMs = 300_000;
+const patienceMs = 600_000;
+
+const everyProject = {
+  // Node loads the modules itself, which is quicker than vite's runner, and keeps their compiled code for the next worker and the built console.
+  experimental: {viteModuleRunner: false, nodeLoader: false},
+  execArgv: ['--import', new URL('test/load-tsx.ts', import.meta.url).href],
+  env: {
+    NODE_COMPILE_CACHE: fileURLToPath(new URL('node_modules/.cache/compiled', import.meta.url)),
+    // React runs as it does in the built console.
+    NODE_ENV: 'production',
+  },
+  // A failed comparison shows the whole value, such as the stderr beside an exit status.
+  chaiConfig: {truncateThreshold: 4000},
+  hookTimeout: patienceMs,
+  testTimeout: patienceMs,
+};
+
+const local = {
+  ...everyProject,
+  // Their files leave nothing behind, so a worker need not load the same modules again for each.
+  isolate: false,
+  setupFiles: ['test/seed.ts', 'test/nothing-left.ts'],
+  // About half of their time is waiting.
+  maxWorkers: 2 * availableParallelism(),
+  sequence: {groupOrder: 0},
+};
 
 /**
  * unit: tests that start no program, which is all of `npm run test:quick`; programs: servers on loopback, shells, terminals; robot: the built console in
@@ -34,59 +60,27 @@ export default defineConfig({
     reporters: [new ProgressReporter(), 'minimal'],
     sequence: {sequencer: InListedOrder},
     projects: [
+      {test: {...local, name: 'unit', include: filesOf('unit')}},
+      {test: {...local, name: 'programs', include: filesOf('programs')}},
+      {test: {...local, name: 'robot', include: filesOf('robot')}},
       {
         test: {
-          name: 'unit',
-          include: filesOf('unit'),
-          // These files leave nothing behind, so a worker need not load the same modules again for each.
-          isolate: false,
-          setupFiles: ['test/seed.ts', 'test/nothing-left.ts'],
-          testTimeout: patienceMs,
-          maxWorkers: '100%',
-          sequence: {groupOrder: 0},
-        },
-      },
-      {
-        test: {
-          name: 'programs',
-          setupFiles: ['test/seed.ts'],
-          include: filesOf('programs'),
-          testTimeout: patienceMs,
-          hookTimeout: patienceMs,
-          maxWorkers: '100%',
-          sequence: {groupOrder: 0},
-        },
-      },
-      {
-        test: {
-          name: 'robot',
-          include: filesOf('robot'),
-          testTimeout: patienceMs,
-          hookTimeout: patienceMs,
-          maxWorkers: 2,
+          ...everyProject,
+          name: 'lab',
+          include: filesOf('lab'),
+          globalSetup: ['test/lab/global-setup.ts'],
+          maxWorkers: standingLabs ?? labsAtOnce,
           sequence: {groupOrder: 1},
         },
       },
       {
         test: {
-          name: 'lab',
-          include: filesOf('lab'),
-          globalSetup: ['test/lab/global-setup.ts'],
-          testTimeout: 240_000,
-          hookTimeout: 300_000,
-          maxWorkers: standingLabs ?? labsAtOnce,
-          sequence: {groupOrder: 2},
-        },
-      },
-      {
-        test: {
+          ...everyProject,
           name: 'own-lab',
           include: filesOf('own-lab'),
           globalSetup: ['test/lab/standing-labs.ts'],
-          testTimeout: 240_000,
-          hookTimeout: 300_000,
           maxWorkers: labsAtOnce,
-          sequence: {groupOrder: 3},
+          sequence: {groupOrder: 2},
         },
       },
     ],

@@ -1,6 +1,6 @@
 import {existsSync} from 'node:fs';
 import {parseCLI, startVitest} from 'vitest/node';
-import type {Project} from '../test/suites.ts';
+import type {Project, TestFile} from '../test/suites.ts';
 import {endWithChildren} from './end-with-children.ts';
 import {selectTests} from './select-tests.ts';
 
@@ -29,7 +29,6 @@ const rounds: readonly (readonly Project[])[] = [
 ];
 
 endWithChildren();
-process.env.PGAF_SHORT_RUN = selection.isShort ? '1' : '0';
 
 const counts = {passed: 0, failed: 0, skipped: 0};
 /** Failures are repeated at the end, where people start to read a long log. */
@@ -38,8 +37,8 @@ const times: string[] = [];
 for (const {name, files} of selection.parts) {
   const startedAt = Date.now();
   for (const projects of rounds) {
-    const paths = files.filter(({project}) => projects.includes(project)).map(({path}) => path);
-    if (paths.length > 0) await runRound(name, projects, paths);
+    const chosen = files.filter(({project}) => projects.includes(project));
+    if (chosen.length > 0) await runRound(name, chosen);
   }
   times.push(`${name} took ${((Date.now() - startedAt) / 60_000).toFixed(1)} min`);
 }
@@ -50,10 +49,12 @@ console.log(times.join('\n'));
 console.log(`${counts.passed} passed, ${Math.max(counts.failed, failures.length)} failed, ${counts.skipped} skipped`);
 process.exit(failures.length > 0 || counts.passed === 0 ? 1 : 0);
 
-async function runRound(name: string, projects: readonly Project[], paths: string[]): Promise<void> {
+async function runRound(name: string, chosen: readonly TestFile[]): Promise<void> {
+  const projects = [...new Set(chosen.map(({project}) => project))];
+  const paths = chosen.map(({path}) => path);
   console.log(`Running ${name}: ${projects.join(', ')} ...`);
   const before = failures.length;
-  const vitest = await startVitest('test', paths, {...options, run: true, watch: false, project: [...projects]});
+  const vitest = await startVitest('test', paths, {...options, run: true, watch: false, project: projects});
   const files = vitest.state.getFiles();
   for (const file of files) count(file, file.name);
   for (const error of vitest.state.getUnhandledErrors()) failures.push(`outside a test: ${withCauses(error)}`);

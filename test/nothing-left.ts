@@ -1,6 +1,6 @@
 import {afterAll, expect, vi} from 'vitest';
 
-// Runs with each file of the project "unit". These files share a worker, so a server or a connection that one leaves open disturbs the next.
+// Runs with each file that needs no lab. These files share a worker, so a server or a connection that one leaves open disturbs the next.
 
 const isOpen = /^(?:TCPServerWrap|TCPSocketWrap|ProcessWrap)$/;
 const countOpen = () => process.getActiveResourcesInfo().filter(kind => isOpen.test(kind)).length;

@@ -30,11 +30,11 @@ test('the workflow of the night has a job for each suite, and the manual a row',
   expect(suiteNames.filter(name => !page.includes(`\n| \`${name}\` |`))).toEqual([]);
 });
 
-test('a named file runs its long tests, as its suite does', () => {
-  expect(selectTests('test', ['test/lab/two.lab'])).toMatchObject({isShort: false});
-  expect(selectTests('test:all', ['two-nodes'])).toMatchObject({isShort: false});
-  expect(pathsOf('test', './test/lab/two.lab.test.ts')).toEqual(pathsOf('test:all', 'two-nodes'));
-  expect(selectTests('test:lab', [])).toMatchObject({isShort: true});
+test('a named file runs as it does in its suite', () => {
+  const [named] = [selectTests('test', ['./test/lab/truth.lab.test.ts'])].flatMap(each =>
+    'parts' in each ? each.parts : [],
+  );
+  expect(selectTests('test:all', ['truth'])).toEqual({parts: [{name: 'truth', files: named?.files}]});
 });
 
 test('an unknown suite or file is refused, with the names of the suites', () => {

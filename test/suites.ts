@@ -5,7 +5,7 @@ import {fileURLToPath} from 'node:url';
 /** The project of vitest that runs a file. docs/development.md says what each one provides. */
 export type Project = 'unit' | 'programs' | 'robot' | 'lab' | 'own-lab';
 
-/** A command that runs the short tests of a file. `npm run test:all` runs all tests of every file. */
+/** The command that runs a file, besides `npm run test:all`. */
 export type Command = 'test' | 'test:lab';
 
 type Row = readonly [files: string, project: Project, suite: string, command?: Command];
@@ -16,42 +16,55 @@ type Row = readonly [files: string, project: Project, suite: string, command?: C
  */
 const rows: readonly Row[] = [
   // The contract needs a fresh lab, because it was recorded on one.
-  ['contract/contract.lab', 'lab', 'readings', 'test:lab'],
+  ['contract/contract.lab', 'lab', 'readings'],
   ['robot/console.lab', 'lab', 'console', 'test'],
-  ['actions/{actions,two-nodes}.lab', 'lab', 'actions', 'test:lab'],
-  ['commands/act/act.lab', 'lab', 'actions'],
-  ['actions/members/members.lab', 'lab', 'members'],
-  ['actions/{mistakes/mistakes,sessions/sessions}.lab', 'lab', 'mistakes', 'test:lab'],
-  ['actions/primary/stuck-election.lab', 'own-lab', 'elections'],
-  ['cluster/application.lab', 'lab', 'application', 'test:lab'],
-  ['lab/truth.lab', 'own-lab', 'truth'],
-  ['{commands/config,commands/status,docker,logs,monitor,postgres}/**/*.lab', 'lab', 'readings', 'test:lab'],
-  ['robot/{lifeline,session}.lab', 'lab', 'console', 'test:lab'],
-  ['{robot/remote,robot/stalled-terminal,console/curves,triage/report}.lab', 'lab', 'console'],
-  ['serve/metrics/prometheus.lab', 'lab', 'serve', 'test:lab'],
-  ['lab/serve.lab', 'own-lab', 'serve'],
-  ['serve/night-embedded', 'programs', 'serve'],
+  [
+    '{commands/config/config-check,commands/status/problems,docker/*,monitor/monitor,postgres/*}.lab',
+    'lab',
+    'readings',
+    'test:lab',
+  ],
+  ['{commands/status/status,logs/**/*,monitor/two-nodes}.lab', 'lab', 'readings'],
+  ['robot/lifeline.lab', 'lab', 'console', 'test:lab'],
+  ['{robot/*,console/curves,triage/report}.lab', 'lab', 'console'],
   ['bootstrap/files/carried-values.lab', 'lab', 'bootstrap', 'test:lab'],
-  ['bootstrap/{bootstrap,ubuntu}.lab', 'own-lab', 'bootstrap'],
-  ['bootstrap/interrupted.lab', 'own-lab', 'interrupted'],
-  ['bootstrap/rebuild.lab', 'own-lab', 'rebuild'],
-  ['bootstrap/released.lab', 'own-lab', 'released'],
-  ['bootstrap/quick-failover.lab', 'own-lab', 'quick-failover'],
-  ['backup/{backup,schedule}.lab', 'own-lab', 'backups'],
-  ['backup/archiving.lab', 'own-lab', 'archiving'],
   ['router/router.lab', 'lab', 'routers', 'test:lab'],
   ['router/rules.lab', 'own-lab', 'routers', 'test:lab'],
-  ['router/logins.lab', 'lab', 'routers'],
+  ['router/{troubles,logins}.lab', 'lab', 'routers'],
   ['router/own-router.lab', 'own-lab', 'routers'],
   ['router/outages.lab', 'lab', 'outages'],
   ['router/dead-peers.lab', 'lab', 'examples'],
   ['application/examples.lab', 'own-lab', 'examples'],
+  ['actions/every-action-by-keys.lab', 'lab', 'every-action', 'test:lab'],
+  ['actions/every-action-by-command.lab', 'lab', 'every-action'],
+  ['{actions/actions,actions/two-nodes,commands/act/act}.lab', 'lab', 'actions'],
+  ['actions/{members/members,sessions/sessions}.lab', 'lab', 'members'],
+  ['actions/mistakes/mistakes.lab', 'lab', 'mistakes'],
+  ['actions/primary/stuck-election-15.lab', 'own-lab', 'elections-15'],
+  ['actions/primary/stuck-election-17.lab', 'own-lab', 'elections-17'],
+  ['cluster/application.lab', 'lab', 'application'],
+  ['lab/truth.lab', 'own-lab', 'truth'],
+  ['serve/metrics/prometheus.lab', 'lab', 'serve'],
+  ['lab/serve.lab', 'own-lab', 'serve'],
+  ['serve/night-embedded', 'programs', 'serve'],
+  ['{bootstrap/ubuntu,lab/postgres-17}.lab', 'own-lab', 'bootstrap', 'test:lab'],
+  ['bootstrap/bootstrap.lab', 'own-lab', 'bootstrap'],
+  ['bootstrap/interrupted.lab', 'own-lab', 'interrupted'],
+  ['bootstrap/rebuild.lab', 'own-lab', 'rebuild'],
+  ['bootstrap/released.lab', 'own-lab', 'released'],
+  ['bootstrap/quick/losses.lab', 'own-lab', 'quick-losses'],
+  ['bootstrap/quick/busy-cores.lab', 'own-lab', 'quick-busy'],
+  ['bootstrap/quick/{settings,two-nodes,name-server}.lab', 'own-lab', 'quick'],
+  ['backup/backup.lab', 'own-lab', 'backups', 'test:lab'],
+  ['backup/schedule.lab', 'own-lab', 'backups'],
+  ['backup/archiving.lab', 'own-lab', 'archiving'],
   ['lab/foreign.lab', 'own-lab', 'foreign', 'test:lab'],
+  ['lab/foreign-actions.lab', 'own-lab', 'foreign'],
   ['lab/two.lab', 'own-lab', 'two-nodes'],
   ['lab/{bridge,lab}.lab', 'own-lab', 'bridge'],
 
-  ['robot/solve.robot', 'robot', 'scenarios', 'test'],
-  ['install/documented-commands', 'programs', 'install', 'test'],
+  ['robot/solve-others.robot', 'robot', 'scenarios'],
+  ['install/documented-commands', 'programs', 'install'],
   ['**/*.robot', 'robot', 'local', 'test'],
   // The longest files start first, so that no worker is left with one at the end.
   ['{simulator/troubled-life,advice/advice,screens/hold-still,simulator/embedded/bare}', 'programs', 'local', 'test'],
@@ -59,11 +72,10 @@ const rows: readonly Row[] = [
   ['**/*-embedded', 'programs', 'local', 'test'],
   ['{screens/rows-fit,terminal/terminal,advice/host-dies,actions/run/host-dies}', 'programs', 'local', 'test'],
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'local', 'test'],
+  ['{postgres/write-probe,triage/reach}', 'programs', 'local', 'test'],
   ['logs/sources/{postgres-files,damaged-log,tar-archive}', 'programs', 'local', 'test'],
   ['{console/bootstrap/bootstrap-page,commands/act/act-cut-off}', 'programs', 'local', 'test'],
   ['bootstrap/{apply/container-scripts,apply/host-scripts,files/gate-script}', 'programs', 'local', 'test'],
-  // This file counts every timer of its process, so it cannot share a worker.
-  ['console/bootstrap/survey-progress', 'programs', 'local', 'test'],
   ['**/!(*.lab)', 'unit', 'local', 'test'],
 ];
 

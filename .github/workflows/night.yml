@@ -22,7 +22,9 @@ jobs:
           - bootstrap
           - bridge
           - console
-          - elections
+          - elections-15
+          - elections-17
+          - every-action
           - examples
           - foreign
           - install
@@ -31,7 +33,9 @@ jobs:
           - members
           - mistakes
           - outages
-          - quick-failover
+          - quick
+          - quick-busy
+          - quick-losses
           - readings
           - rebuild
           - released

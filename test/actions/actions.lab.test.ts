@@ -21,8 +21,6 @@ import {sharedLab} from '../lab/shared-lab.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {isHealthy as showsHealthy} from '../robot/driver/cluster-table.ts';
 import {pictures} from '../robot/driver/robot.ts';
-import {isShortRun} from '../short-run.ts';
-import {doneInActionsTest} from './done-on-lab.ts';
 import {type Hands, openHands} from './hands.ts';
 import {whileItOnlyRuns} from './only-run.ts';
 import {type Operator, openOperator} from './operator.ts';
@@ -151,17 +149,11 @@ describe('each action, from keypress or command to the outcome on the monitor', 
 
   it('the primary is moved by switchover, promotion and failover', async () => {
     const {keys, command} = hands;
-    const eachOnce = [
+    for (const [way, kind] of [
       [keys, switchover],
       [command, promotion],
       [keys, failover],
-    ] as const;
-    const theOtherWay = [
-      [command, switchover],
-      [keys, promotion],
-      [command, failover],
-    ] as const;
-    for (const [way, kind] of isShortRun ? eachOnce : [...eachOnce, ...theOtherWay]) {
+    ] as const) {
       const {primary, standby} = roles();
       const said = await way.done(kind, kind === promotion ? {node: standby} : {});
       await healthy(kind === promotion ? standby : undefined);
@@ -170,20 +162,17 @@ describe('each action, from keypress or command to the outcome on the monitor', 
     }
   });
 
-  it.skipIf(isShortRun)(
-    'a node with candidate priority 0 is not promoted; by force it is, since the monitor asks only for its state',
-    async () => {
-      const {keys, command} = hands;
-      const {standby} = roles();
-      await command.done(setPriority, {node: standby, value: '0'});
-      await keys.refused(promotion, {node: standby}, `${standby} has the candidate priority 0`);
-      await keys.forced(promotion, {node: standby});
-      await keys.robot.waitFor(/✔ done after/, 60_000);
-      expect(nodeNamed(observer.situation(), standby)?.candidatePriority).toBe(0);
-      await command.done(setPriority, {node: standby, value: '50'});
-      await healthy(standby);
-    },
-  );
+  it('a node with candidate priority 0 is not promoted; by force it is, since the monitor asks only for its state', async () => {
+    const {keys, command} = hands;
+    const {standby} = roles();
+    await command.done(setPriority, {node: standby, value: '0'});
+    await keys.refused(promotion, {node: standby}, `${standby} has the candidate priority 0`);
+    await keys.forced(promotion, {node: standby});
+    await keys.robot.waitFor(/✔ done after/, 60_000);
+    expect(nodeNamed(observer.situation(), standby)?.candidatePriority).toBe(0);
+    await command.done(setPriority, {node: standby, value: '50'});
+    await healthy(standby);
+  });
 
   it('Postgres reads its configuration again, and is restarted on standbys', async () => {
     const {keys, command} = hands;
@@ -213,188 +202,166 @@ describe('each action, from keypress or command to the outcome on the monitor', 
 });
 
 describe('what is refused, and what would have been', () => {
-  it.skipIf(isShortRun)(
-    'R07: a switchover with a silent quorum standby is refused; by force there is no primary until that is started',
-    async () => {
-      const {keys, command} = hands;
-      const {primary, standby, other} = roles();
-      await keys.done(containerStop, {node: other});
-      await observer.sees('it is silent', now => (nodeNamed(now, other)?.reportAgeSeconds ?? 0) > 6);
-      await keys.refused(switchover, {}, `${other} is in the quorum: an election would wait for it`);
-      await command.refused(switchover, {}, `${other} is in the quorum: an election would wait for it`);
-      await keys.refused(promotion, {node: standby}, `${other} is in the quorum: an election would wait for it`);
-      await command.refused(failover, {}, `${other} is in the quorum: an election would wait for it`);
-      await keys.refused(containerRestart, {node: primary}, `${other} is in the quorum: an election would wait for it`);
-      await keys.refused(maintenanceOn, {node: standby}, 'every commit would wait until');
-      await keys.refused(restart, {node: standby}, 'R58');
-      await keys.forced(switchover, {});
-      await observer.sees(
-        'an election without end, and no writes',
-        now => nodeNamed(now, standby)?.reportedState === 'report_lsn' && now.assessment.verdict.writable !== true,
-      );
-      // This is the command that the finding proposes.
-      expect(
-        observer
-          .situation()
-          .assessment.findings.map(finding => finding.remedy)
-          .join('\n'),
-      ).toContain(other);
-      await keys.leftToItself();
-      await keys.done(containerStart, {node: other});
-      await healthy();
-      await writesGoOn();
-    },
-  );
+  it('R07: a switchover with a silent quorum standby is refused; by force there is no primary until that is started', async () => {
+    const {keys, command} = hands;
+    const {primary, standby, other} = roles();
+    await keys.done(containerStop, {node: other});
+    await observer.sees('it is silent', now => (nodeNamed(now, other)?.reportAgeSeconds ?? 0) > 6);
+    await keys.refused(switchover, {}, `${other} is in the quorum: an election would wait for it`);
+    await command.refused(switchover, {}, `${other} is in the quorum: an election would wait for it`);
+    await keys.refused(promotion, {node: standby}, `${other} is in the quorum: an election would wait for it`);
+    await command.refused(failover, {}, `${other} is in the quorum: an election would wait for it`);
+    await keys.refused(containerRestart, {node: primary}, `${other} is in the quorum: an election would wait for it`);
+    await keys.refused(maintenanceOn, {node: standby}, 'every commit would wait until');
+    await keys.refused(restart, {node: standby}, 'R58');
+    await keys.forced(switchover, {});
+    await observer.sees(
+      'an election without end, and no writes',
+      now => nodeNamed(now, standby)?.reportedState === 'report_lsn' && now.assessment.verdict.writable !== true,
+    );
+    // This is the command that the finding proposes.
+    expect(
+      observer
+        .situation()
+        .assessment.findings.map(finding => finding.remedy)
+        .join('\n'),
+    ).toContain(other);
+    await keys.leftToItself();
+    await keys.done(containerStart, {node: other});
+    await healthy();
+    await writesGoOn();
+  });
 
-  it.skipIf(isShortRun)(
-    'R06: with a standby in maintenance nothing that elects is allowed, and no second maintenance; by force none may fail any more, and an election waits; on a small screen',
-    async () => {
-      const {keys, command} = hands;
-      const {primary, standby, other} = roles();
-      keys.robot.resize(80, 24);
-      await keys.done(maintenanceOn, {node: other});
-      await keys.refused(switchover, {}, 'R06');
-      await keys.refused(maintenanceOn, {node: standby}, 'every commit would wait until');
-      await keys.done(maintenanceOff, {node: other});
-      await command.done(maintenanceOn, {node: other});
-      await keys.forced(maintenanceOn, {node: standby});
-      // The standbys' PostgreSQL keeps running in maintenance, and acknowledges commits until somebody stops it.
-      await keys.robot.waitFor(/✔ done after[\s\S]*writes were possible all the time/, 60_000);
-      await observer.sees('that none may fail', now => now.assessment.verdict.toleratesFailures === 0);
-      await command.done(maintenanceOff, {node: standby});
-      keys.robot.resize(120, 35);
-      await keys.forced(switchover, {});
-      await observer.sees(
-        'an election that waits for it',
-        now => nodeNamed(now, standby)?.reportedState === 'report_lsn' && now.assessment.verdict.writable !== true,
-      );
-      await keys.leftToItself();
-      await command.done(maintenanceOff, {node: other});
-      await healthy();
-      await writesGoOn();
-      expect(roles().primary).not.toBe(primary);
-    },
-  );
+  it('R06: with a standby in maintenance nothing that elects is allowed, and no second maintenance; by force none may fail any more, and an election waits; on a small screen', async () => {
+    const {keys, command} = hands;
+    const {primary, standby, other} = roles();
+    keys.robot.resize(80, 24);
+    await keys.done(maintenanceOn, {node: other});
+    await keys.refused(switchover, {}, 'R06');
+    await keys.refused(maintenanceOn, {node: standby}, 'every commit would wait until');
+    await keys.done(maintenanceOff, {node: other});
+    await command.done(maintenanceOn, {node: other});
+    await keys.forced(maintenanceOn, {node: standby});
+    // The standbys' PostgreSQL keeps running in maintenance, and acknowledges commits until somebody stops it.
+    await keys.robot.waitFor(/✔ done after[\s\S]*writes were possible all the time/, 60_000);
+    await observer.sees('that none may fail', now => now.assessment.verdict.toleratesFailures === 0);
+    await command.done(maintenanceOff, {node: standby});
+    keys.robot.resize(120, 35);
+    await keys.forced(switchover, {});
+    await observer.sees(
+      'an election that waits for it',
+      now => nodeNamed(now, standby)?.reportedState === 'report_lsn' && now.assessment.verdict.writable !== true,
+    );
+    await keys.leftToItself();
+    await command.done(maintenanceOff, {node: other});
+    await healthy();
+    await writesGoOn();
+    expect(roles().primary).not.toBe(primary);
+  });
 
-  it.skipIf(isShortRun)(
-    'R03: number-sync-standbys 0 too early is refused; by force the primary is stuck, which its priority set again ends (R04)',
-    async () => {
-      const {keys, command} = hands;
-      const {primary, standby, other} = roles();
-      // The long timeout leaves the test time to act before the monitor considers the node dead.
-      await considerUnhealthyAfter(120);
-      await Promise.all([lab.fault('kill', standby), lab.fault('kill', other)]);
-      await observer.sees('no standby streams', now => postgresOf(now, primary)?.replication.length === 0);
-      await keys.refused(
-        setSyncStandbys,
-        {value: '0'},
-        `${standby} is down or cut off, but the monitor still counts it`,
-      );
-      await command.refused(setPriority, {node: standby, value: '60'}, 'R04');
-      await keys.refused(containerStop, {node: 'pg_monitor'}, 'R19');
-      await keys.forced(setSyncStandbys, {value: '0'});
-      await observer.sees(
-        'stuck',
-        now =>
-          nodeNamed(now, primary)?.reportedState === 'apply_settings' &&
-          (nodeNamed(now, primary)?.stateAgeSeconds ?? 0) > 6,
-      );
-      await keys.leftToItself();
-      await command.refused(switchover, {}, `${primary} is changing its state`);
-      await keys.forced(switchover, {});
-      await keys.failed("couldn't find the primary node");
-      await considerUnhealthyAfter(12);
-      await observer.sees('both silent for long', now =>
-        [standby, other].every(node => (nodeNamed(now, node)?.reportAgeSeconds ?? 0) > 13),
-      );
-      await command.done(setPriority, {node: standby, value: '50'});
-      await writesGoOn();
-      await considerUnhealthyAfter(20);
-      await Promise.all([lab.fault('start', standby), lab.fault('start', other)]);
-      await observer.sees(
-        'a primary with its standbys',
-        now =>
-          postgresOf(now, primary)?.replication.length === 2 &&
-          nodeNamed(now, primary)?.reportedState === 'primary' &&
-          monitorOf(now)?.nodes.every(node => node.reportedState === node.assignedState) === true &&
-          [standby, other].every(name => {
-            const node = nodeNamed(now, name);
-            return node?.reportedState === 'secondary' && node.health === 'good' && reportsNow(now, node);
-          }),
-        60_000,
-      );
-      await keys.done(setSyncStandbys, {value: '1'});
+  it('R03: number-sync-standbys 0 too early is refused; by force the primary is stuck, which its priority set again ends (R04)', async () => {
+    const {keys, command} = hands;
+    const {primary, standby, other} = roles();
+    // The long timeout leaves the test time to act before the monitor considers the node dead.
+    await considerUnhealthyAfter(120);
+    await Promise.all([lab.fault('kill', standby), lab.fault('kill', other)]);
+    await observer.sees('no standby streams', now => postgresOf(now, primary)?.replication.length === 0);
+    await keys.refused(setSyncStandbys, {value: '0'}, `${standby} is down or cut off, but the monitor still counts it`);
+    await command.refused(setPriority, {node: standby, value: '60'}, 'R04');
+    await keys.refused(containerStop, {node: 'pg_monitor'}, 'R19');
+    await keys.forced(setSyncStandbys, {value: '0'});
+    await observer.sees(
+      'stuck',
+      now =>
+        nodeNamed(now, primary)?.reportedState === 'apply_settings' &&
+        (nodeNamed(now, primary)?.stateAgeSeconds ?? 0) > 6,
+    );
+    await keys.leftToItself();
+    await command.refused(switchover, {}, `${primary} is changing its state`);
+    await keys.forced(switchover, {});
+    await keys.failed("couldn't find the primary node");
+    await considerUnhealthyAfter(12);
+    await observer.sees('both silent for long', now =>
+      [standby, other].every(node => (nodeNamed(now, node)?.reportAgeSeconds ?? 0) > 13),
+    );
+    await command.done(setPriority, {node: standby, value: '50'});
+    await writesGoOn();
+    await considerUnhealthyAfter(20);
+    await Promise.all([lab.fault('start', standby), lab.fault('start', other)]);
+    await observer.sees(
+      'a primary with its standbys',
+      now =>
+        postgresOf(now, primary)?.replication.length === 2 &&
+        nodeNamed(now, primary)?.reportedState === 'primary' &&
+        monitorOf(now)?.nodes.every(node => node.reportedState === node.assignedState) === true &&
+        [standby, other].every(name => {
+          const node = nodeNamed(now, name);
+          return node?.reportedState === 'secondary' && node.health === 'good' && reportsNow(now, node);
+        }),
+      60_000,
+    );
+    await keys.done(setSyncStandbys, {value: '1'});
+    await healthy(primary);
+  });
+
+  it('R58, R19: the last standby that acknowledges is not stopped, nor the monitor without it; by force commits wait, and then the primary stops itself', async () => {
+    const {keys, command} = hands;
+    const {primary, standby, other} = roles();
+    await loseMonitorOnce(primary);
+    await command.done(containerStop, {node: other});
+    await keys.refused(containerStop, {node: standby}, 'R58');
+    await keys.forced(containerStop, {node: standby});
+    await observer.sees(
+      'a primary whose commits wait',
+      now => postgresOf(now, primary)?.replication.length === 0 && now.assessment.verdict.writable !== true,
+    );
+    await keys.robot.waitFor(/✔ done after/, 30_000);
+    await keys.refused(containerStop, {node: 'pg_monitor'}, 'R19');
+    await keys.forced(containerStop, {node: 'pg_monitor'});
+    await observer.sees(
+      'neither a monitor nor a primary',
+      now => monitorOf(now) === undefined && postgresOf(now, primary) === undefined,
+      60_000,
+    );
+    await keys.robot.waitFor(/✔ done after/);
+    await command.done(containerStart, {node: 'pg_monitor'});
+    await command.done(containerStart, {node: standby});
+    await command.done(containerStart, {node: other});
+    await healthy();
+    await writesGoOn();
+  });
+
+  it('R59: a node is not restarted without the monitor; by force, where it has no gate, it comes up only when the monitor is started', async () => {
+    const {keys, command} = hands;
+    const {primary, standby} = roles();
+    await whileItOnlyRuns(lab, standby, async () => {
       await healthy(primary);
-    },
-  );
-
-  it.skipIf(isShortRun)(
-    'R58, R19: the last standby that acknowledges is not stopped, nor the monitor without it; by force commits wait, and then the primary stops itself',
-    async () => {
-      const {keys, command} = hands;
-      const {primary, standby, other} = roles();
-      await loseMonitorOnce(primary);
-      await command.done(containerStop, {node: other});
-      await keys.refused(containerStop, {node: standby}, 'R58');
-      await keys.forced(containerStop, {node: standby});
-      await observer.sees(
-        'a primary whose commits wait',
-        now => postgresOf(now, primary)?.replication.length === 0 && now.assessment.verdict.writable !== true,
-      );
-      await keys.robot.waitFor(/✔ done after/, 30_000);
-      await keys.refused(containerStop, {node: 'pg_monitor'}, 'R19');
-      await keys.forced(containerStop, {node: 'pg_monitor'});
-      await observer.sees(
-        'neither a monitor nor a primary',
-        now => monitorOf(now) === undefined && postgresOf(now, primary) === undefined,
-        60_000,
-      );
-      await keys.robot.waitFor(/✔ done after/);
-      await command.done(containerStart, {node: 'pg_monitor'});
-      await command.done(containerStart, {node: standby});
-      await command.done(containerStart, {node: other});
-      await healthy();
-      await writesGoOn();
-    },
-  );
-
-  it.skipIf(isShortRun)(
-    'R59: a node is not restarted without the monitor; by force, where it has no gate, it comes up only when the monitor is started',
-    async () => {
-      const {keys, command} = hands;
-      const {primary, standby} = roles();
-      await whileItOnlyRuns(lab, standby, async () => {
-        await healthy(primary);
-        await command.done(containerStop, {node: 'pg_monitor'});
-        await observer.sees('the monitor away', now => monitorOf(now) === undefined);
-        await keys.refused(containerRestart, {node: standby}, 'R59');
-        const before = startOfContainer(standby);
-        await keys.forced(containerRestart, {node: standby});
-        // Docker keeps restarting the container.
-        await observer.sees('it ends by itself', now => {
-          const inspected = placeOf(now, standby)?.inspected;
-          return inspected !== undefined && inspected.startedAt !== before && inspected.restarts > 1;
-        });
-        expect(postgresOf(observer.situation(), standby)).toBeUndefined();
-        await keys.leftToItself();
-        await command.done(containerStart, {node: 'pg_monitor'});
-        await healthy(primary);
+      await command.done(containerStop, {node: 'pg_monitor'});
+      await observer.sees('the monitor away', now => monitorOf(now) === undefined);
+      await keys.refused(containerRestart, {node: standby}, 'R59');
+      const before = startOfContainer(standby);
+      await keys.forced(containerRestart, {node: standby});
+      // Docker keeps restarting the container.
+      await observer.sees('it ends by itself', now => {
+        const inspected = placeOf(now, standby)?.inspected;
+        return inspected !== undefined && inspected.startedAt !== before && inspected.restarts > 1;
       });
+      expect(postgresOf(observer.situation(), standby)).toBeUndefined();
+      await keys.leftToItself();
+      await command.done(containerStart, {node: 'pg_monitor'});
       await healthy(primary);
-    },
-  );
+    });
+    await healthy(primary);
+  });
 
   // The monitor usually holds an election, and usually the same node wins.
-  it.each(isShortRun ? [containerRestart] : [restart, containerRestart])(
-    'R56: the $id of the primary comes to its end',
-    async kind => {
-      const {primary} = roles();
-      const began = startOfPostgres(primary);
-      await hands.keys.done(kind, {node: primary});
-      await observer.sees('Postgres is another', () => ![undefined, began].includes(startOfPostgres(primary)));
-      await healthy();
-    },
-  );
+  it.each([restart, containerRestart])('R56: the $id of the primary comes to its end', async kind => {
+    const {primary} = roles();
+    const began = startOfPostgres(primary);
+    await hands.keys.done(kind, {node: primary});
+    await observer.sees('Postgres is another', () => ![undefined, began].includes(startOfPostgres(primary)));
+    await healthy();
+  });
 
   it('nothing that was acknowledged is lost, on any node, and the console shows a healthy cluster', {
     timeout: 10 * 60_000,
@@ -411,8 +378,4 @@ describe('what is refused, and what would have been', () => {
     ] as const)
       await waitUntil(`all rows on ${node}`, 20_000, async () => (await lostRows(lab, host, node)) === 0);
   });
-});
-
-it.skipIf(isShortRun)('each of these actions was done from the keyboard and by command', () => {
-  expect(hands.doneBothWays()).toEqual(expect.arrayContaining(doneInActionsTest));
 });

@@ -3,7 +3,8 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect} from 'vitest';
 import type {ActionKind, Request} from '../../source/actions/action.ts';
-import {readUsage} from '../../source/actions/usage.ts';
+import {requestWords} from '../../source/actions/usage.ts';
+import {parseAuditLine} from '../../source/audit/audit-entries.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import type {Lab} from '../lab/lab.ts';
 import {isFirstScreen, isHealthy, tableIn} from '../robot/driver/cluster-table.ts';
@@ -46,8 +47,8 @@ type Keys = Way & {
 export type Hands = {
   keys: Keys;
   command: Way;
-  /** The IDs of the action kinds that ran both from the keyboard and as a command. */
-  doneBothWays(): readonly string[];
+  /** The IDs of the actions whose outcome in the audit log is `done`. */
+  recordedAsDone(): Promise<ReadonlySet<string>>;
   close(): Promise<void>;
 };
 
@@ -62,12 +63,14 @@ export async function openHands(lab: Lab): Promise<Hands> {
   const home = mkdtempSync(join(tmpdir(), 'pgaf-hands-'));
   const robot = openConsole({configuration: lab.configFile, home, columns: 120, rows: 35});
   await robot.waitFor(isHealthy, 30_000);
-  const pressed = new Set<string>();
-  const commanded = new Set<string>();
   return {
-    keys: keysOf(robot, lab, kind => pressed.add(kind)),
-    command: commandsOf(home, lab, kind => commanded.add(kind)),
-    doneBothWays: () => [...pressed].filter(kind => commanded.has(kind)),
+    keys: keysOf(robot, lab),
+    command: commandsOf(home, lab),
+    async recordedAsDone() {
+      const {stdout} = await ended(spawnPgaf(home, 'audit', '-n', '1000', '--json', '--config', lab.configFile));
+      const lines = stdout.split('\n').flatMap(text => parseAuditLine(text) ?? []);
+      return new Set(lines.filter(({outcome}) => outcome === 'done').map(({action}) => action));
+    },
     async close() {
       await robot.close();
       rmSync(home, {recursive: true, force: true});
@@ -75,7 +78,7 @@ export async function openHands(lab: Lab): Promise<Hands> {
   };
 }
 
-function keysOf(robot: Robot, lab: Lab, note: (kind: string) => void): Keys {
+function keysOf(robot: Robot, lab: Lab): Keys {
   async function toTheTable(): Promise<void> {
     if (!isFirstScreen(robot.screen())) robot.press('esc');
     await robot.waitFor(isFirstScreen);
@@ -101,10 +104,7 @@ function keysOf(robot: Robot, lab: Lab, note: (kind: string) => void): Keys {
   async function end(kind: ActionKind | undefined): Promise<string> {
     await robot.waitFor(outcome, patience);
     const screen = flat(robot.screen());
-    if (kind !== undefined) {
-      expect(robot.screen(), robot.picture()).toMatch(/✔ done after/);
-      note(kind.id);
-    }
+    if (kind !== undefined) expect(robot.screen(), robot.picture()).toMatch(/✔ done after/);
     return screen;
   }
 
@@ -154,7 +154,7 @@ function keysOf(robot: Robot, lab: Lab, note: (kind: string) => void): Keys {
   };
 }
 
-function commandsOf(home: string, lab: Lab, note: (kind: string) => void): Way {
+function commandsOf(home: string, lab: Lab): Way {
   async function run(kind: ActionKind, request: Request) {
     const child = spawnPgaf(home, ...wordsOf(kind, request), '--yes', '--json', '--config', lab.configFile);
     return ended(child);
@@ -167,7 +167,6 @@ function commandsOf(home: string, lab: Lab, note: (kind: string) => void): Way {
       expect(exitCode, stderr).toBe(0);
       const document = JSON.parse(stdout);
       expect(document).toMatchObject({action: kind.id, outcome: 'done'});
-      note(kind.id);
       return document.message;
     },
     refused: (kind, request, reason) =>
@@ -194,12 +193,8 @@ async function untouched(lab: Lab, refused: () => Promise<void>): Promise<void> 
 }
 
 /** The words that start an action, which are the same after `pgaf` and after `:`. */
-function wordsOf(kind: ActionKind, {node = '', value = '', since, options = []}: Request): readonly string[] {
-  const words = readUsage(kind.usage).parts.map(part => {
-    if (part.part === 'word') return part.word;
-    return part.part === 'choice' || part.placeholder === 'N' ? value : node;
-  });
-  return [...words, ...options.map(option => `--${option}`), ...(since === undefined ? [] : ['--since', since])];
+function wordsOf(kind: ActionKind, request: Request): readonly string[] {
+  return requestWords(kind, request).split(' ');
 }
 
 /**

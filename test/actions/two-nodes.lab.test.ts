@@ -4,7 +4,6 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, expect, it} from 'vitest';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {isShortRun} from '../short-run.ts';
 
 // The monitor has other rules for two data nodes than for three. This file reduces the lab from three nodes to two while it runs.
 const lab = await sharedLab();
@@ -46,7 +45,7 @@ it('the standby is stopped only from maintenance, so that no commit waits', asyn
   await done('maintenance', 'off', standby);
 });
 
-it.skipIf(isShortRun)('a stop of the primary’s container ends when the other node accepts writes', async () => {
+it('a stop of the primary’s container ends when the other node accepts writes', async () => {
   expect(await done('container', 'stop', primary)).toContain(`:container start ${primary}`);
   expect(await nodeIn('wait_primary')).toBe(standby);
   await done('container', 'start', primary);

@@ -60,7 +60,7 @@ export async function playOn(
       const complaint = await make(move, reader, world);
       if (complaint !== undefined) refused.push(complaint);
     }
-    await reader.wait(Math.max(0, (end - world.now()) / 1000));
+    await reader.leave(Math.max(0, (end - world.now()) / 1000));
     return {finding, ways, truth: truth(world), refused, shown};
   } finally {
     reader.close();

@@ -22,6 +22,8 @@ export type Reader = {
   situation(): Situation;
   /** Advances the time, with one reading per second. */
   wait(seconds: number): Promise<void>;
+  /** Advances the time, while nobody reads. */
+  leave(seconds: number): Promise<void>;
   /** Runs `:words`, confirms at once, and returns the outcome as text. */
   act(words: string): Promise<{kind: string; said: string}>;
   /** Runs a command line on a host. */
@@ -99,6 +101,9 @@ export function openReader(
         // Without regular readings, the console would not see how long commits have waited.
         situation();
       }
+    },
+    async leave(seconds) {
+      for (let second = 0; second < seconds; second += 1) await pass(1000);
     },
     async act(words) {
       const forced = words.startsWith('force ');

@@ -5,7 +5,6 @@ import {pipeline} from 'node:stream';
 import {beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {applicationFile} from '../../source/bootstrap/files/application.ts';
 import {orders} from '../bootstrap/fixtures.ts';
-import {installPackages} from '../lab/machines/packages.ts';
 import {prepareExamples} from '../router/drivers.ts';
 import {freePort} from '../ssh/sshd.ts';
 import {example} from './examples.ts';
@@ -20,8 +19,7 @@ describe('the example of docs/application.md', () => {
 
   beforeAll(async () => {
     commands = await prepareExamples();
-    await installPackages(() => undefined, [['pg_ctlcluster', 'postgresql']]);
-    const programs = serverPrograms();
+    const programs = await serverPrograms();
     if (programs === undefined) throw new Error('Debian’s package postgresql has no initdb');
     const started = await startPrimary(programs, {user: database.user, password, database: database.name});
     primary = started.primary;

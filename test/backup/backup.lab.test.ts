@@ -55,7 +55,7 @@ async function remains(): Promise<readonly string[]> {
 }
 
 test(
-  'a cluster that is made of a backup has every row that was acknowledged before the end of the backup',
+  'a backup passes its trial, and a cluster that is created from it has every row that was acknowledged before its end',
   async () => {
     const home = temporaryFolder();
     const folder = join(home, 'backups');
@@ -74,6 +74,8 @@ test(
     const [backup] = JSON.parse((await pgaf('backup', 'list', folder, '--json')).stdout);
     expect(backup).toMatchObject({cluster: name, takenFrom: {role: 'standby'}, folder: result.stdout.trim()});
     expect(await remains()).toEqual([]);
+    const tried = await pgaf('backup', 'try', backup.folder);
+    expect([tried.exitCode, tried.stderr]).toEqual([0, expect.stringContaining('has passed its trial')]);
     await lab.fault('load', 0);
 
     expect(await pgaf('bootstrap', '--yes', '--teardown', name)).toMatchObject({exitCode: 0});
@@ -94,5 +96,5 @@ test(
     expect(last.acknowledged).toBeGreaterThan(100);
     expect(Number(found)).toBe(last.acknowledged);
   },
-  4 * minutes,
+  20 * minutes,
 );

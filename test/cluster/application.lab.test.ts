@@ -17,7 +17,6 @@ import {archiveTroubles, type ClientTrouble, clientTroubles} from '../lab/truth/
 import {openShop, type Shop} from '../lab/truth/shop.ts';
 import {inContainer, sql} from '../lab/truth/trouble.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {isShortRun} from '../short-run.ts';
 
 // Every machine runs, and an ordinary application fails.
 
@@ -87,7 +86,7 @@ async function play(trouble: ClientTrouble): Promise<void> {
     });
     const seconds = (performance.now() - made) / 1000;
     console.log(`${trouble.name}, after ${seconds.toFixed(0)} s:${findingLines(findings.slice(0, 1)).join('\n')}`);
-    if (!isShortRun) expect(seconds).toBeLessThanOrEqual(known);
+    expect(seconds).toBeLessThanOrEqual(known);
     expect(failure === undefined, failure).toBe(writable === true);
     if (trouble.needsWatching !== true) expect(await oneLook()).toSatisfy(isNamed);
 
@@ -115,7 +114,7 @@ async function play(trouble: ClientTrouble): Promise<void> {
 }
 
 describe('the verdict agrees with the application, the first finding names the cause, and its remedy helps', () => {
-  test.each(clientTroubles.filter(({isShort}) => isShort === true || !isShortRun))('when $name', play);
+  test.each(clientTroubles)('when $name', play);
 });
 
 test('with its address, pgaf logs in as the application and notices a wrong password or a standby', async () => {
@@ -137,7 +136,7 @@ test('with its address, pgaf logs in as the application and notices a wrong pass
   ]);
 });
 
-test.skipIf(isShortRun)('a primary tells how full its sequences are without a lock on them', async () => {
+test('a primary tells how full its sequences are without a lock on them', async () => {
   await shop.admin(
     'till',
     'create sequence down as int increment -1',
@@ -158,7 +157,7 @@ test.skipIf(isShortRun)('a primary tells how full its sequences are without a lo
   ]);
 });
 
-describe.skipIf(isShortRun)('with settings that take a restart', () => {
+describe('with settings that take a restart', () => {
   /** Stops each PostgreSQL, which pg_autoctl starts again. No standby may be promoted in that time, because it could have other values. */
   async function restartWith(order: 'standbys first' | 'primary first', ...changes: readonly string[]): Promise<void> {
     const primary = await primaryOf(lab);

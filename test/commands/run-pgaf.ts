@@ -25,7 +25,8 @@ export function startPgafAt(home: string, ...argv: string[]): ChildProcess {
 
 /** Like `startPgafAt`, but the caller has to end the process. */
 export function spawnPgaf(home: string, ...argv: string[]): ChildProcess {
-  const environment = {PATH: process.env.PATH ?? '', HOME: home, LANG: 'C.UTF-8'};
+  const {PATH, NODE_COMPILE_CACHE} = process.env;
+  const environment = {PATH, NODE_COMPILE_CACHE, HOME: home, LANG: 'C.UTF-8'};
   return spawn(consoleProgram.node, [consoleProgram.bundle, ...argv], {
     env: environment,
     stdio: ['ignore', 'pipe', 'pipe'],

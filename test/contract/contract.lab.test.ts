@@ -1,11 +1,10 @@
 import {type Lab, raiseLab} from '../lab/lab.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {isShortRun} from '../short-run.ts';
 import type {Cluster} from './cluster.ts';
 import {contract} from './contract.ts';
 import {openLabCluster} from './lab-cluster.ts';
 
-contract(openLab, isShortRun);
+contract(openLab);
 
 /** Uses the shared lab, unless a test had to rebuild one of its nodes, because the recordings contain the node IDs. */
 async function openLab(): Promise<Cluster> {

@@ -24,10 +24,9 @@ import {
 
 /**
  * The behaviour that the console relies on, tested on both the real and the embedded cluster so that they cannot drift apart. Each test begins and ends
- * with a settled cluster whose primary is pg_node1. The short form omits the longest tests, whose recordings change only with the versions of the lab's
- * programs.
+ * with a settled cluster whose primary is pg_node1.
  */
-export function contract(open: () => Promise<Cluster>, isShort = false): void {
+export function contract(open: () => Promise<Cluster>): void {
   let cluster: Cluster;
   let access: ClusterAccess;
 
@@ -199,7 +198,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
       expectRecorded(cluster, 'promotion', `${said}${back}`);
     });
 
-    test.skipIf(isShort)('a failover that finds no candidate until one returns from maintenance', async context => {
+    test('a failover that finds no candidate until one returns from maintenance', async context => {
       let said = '';
       const text = await story(context, async before => {
         await autoctl('pg_node2', 'enable maintenance');
@@ -226,31 +225,28 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
       expectRecorded(cluster, 'maintenance-standby', `${said}${text}`);
     });
 
-    test.skipIf(isShort)(
-      'maintenance of the primary, whose PostgreSQL is down meanwhile, and of the last standby',
-      async context => {
-        let said = '';
-        const text = await story(context, async () => {
-          said += await autoctl('pg_node1', 'enable maintenance --allow-failover', 'pg_node1');
-          await access.waitFor(
-            'pg_node2 is the primary, pg_node3 its secondary',
-            nodes =>
-              is('pg_node1', 'maintenance/maintenance')(nodes) &&
-              is('pg_node2', 'primary/primary')(nodes) &&
-              is('pg_node3', 'secondary/secondary')(nodes),
-          );
-          said += await allOf(duringMaintenance);
-          said += await psql('pg_node1', 'select 1', ['-X', '-d', 'postgres']);
-          said += await autoctl('pg_node3', 'enable maintenance', 'pg_node3');
-          await access.waitFor('both are in maintenance', is('pg_node3', 'maintenance/maintenance'));
-          said += await autoctl('pg_node2', 'enable maintenance --allow-failover');
-          said += await autoctl('pg_node3', 'disable maintenance', 'pg_node3');
-          said += await autoctl('pg_node1', 'disable maintenance', 'pg_node1');
-          await rest();
-        });
-        expectRecorded(cluster, 'maintenance-primary', `${said}${text}`);
-      },
-    );
+    test('maintenance of the primary, whose PostgreSQL is down meanwhile, and of the last standby', async context => {
+      let said = '';
+      const text = await story(context, async () => {
+        said += await autoctl('pg_node1', 'enable maintenance --allow-failover', 'pg_node1');
+        await access.waitFor(
+          'pg_node2 is the primary, pg_node3 its secondary',
+          nodes =>
+            is('pg_node1', 'maintenance/maintenance')(nodes) &&
+            is('pg_node2', 'primary/primary')(nodes) &&
+            is('pg_node3', 'secondary/secondary')(nodes),
+        );
+        said += await allOf(duringMaintenance);
+        said += await psql('pg_node1', 'select 1', ['-X', '-d', 'postgres']);
+        said += await autoctl('pg_node3', 'enable maintenance', 'pg_node3');
+        await access.waitFor('both are in maintenance', is('pg_node3', 'maintenance/maintenance'));
+        said += await autoctl('pg_node2', 'enable maintenance --allow-failover');
+        said += await autoctl('pg_node3', 'disable maintenance', 'pg_node3');
+        said += await autoctl('pg_node1', 'disable maintenance', 'pg_node1');
+        await rest();
+      });
+      expectRecorded(cluster, 'maintenance-primary', `${said}${text}`);
+    });
 
     test('settings', async context => {
       let said = '';
@@ -303,7 +299,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
       expectRecorded(cluster, 'monitor-stopped', `${said}${text}`);
     });
 
-    test.skipIf(isShort)('the container of a standby that is killed, and one that is stopped', async context => {
+    test('the container of a standby that is killed, and one that is stopped', async context => {
       const docker = await listenToDocker(access, 'vm2');
       // A keeper's first report is that its PostgreSQL is not running yet.
       const told = await story(context, async before => {
@@ -325,7 +321,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
       expectRecorded(cluster, 'container-stopped', `${heard}${told}${toldAgain}`);
     });
 
-    test.skipIf(isShort)('a standby whose machine loses power and gets it back', async context => {
+    test('a standby whose machine loses power and gets it back', async context => {
       const text = await story(context, async before => {
         await cluster.fault('poweroff vm2');
         await access.waitForEvent('pg_node2', 'secondary/catchingup', before);
@@ -335,7 +331,7 @@ export function contract(open: () => Promise<Cluster>, isShort = false): void {
       expectRecorded(cluster, 'power-standby', text);
     });
 
-    test.skipIf(isShort)('a primary whose machine loses power and gets it back', async context => {
+    test('a primary whose machine loses power and gets it back', async context => {
       let said = '';
       const text = await story(context, async before => {
         await cluster.fault('poweroff vm1');

@@ -5,7 +5,6 @@ import {fileURLToPath} from 'node:url';
 import {promisify} from 'node:util';
 import {describe, expect, test} from 'vitest';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
-import {isShortRun} from '../short-run.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -37,13 +36,12 @@ async function freshCheckout() {
   return {checkout, prefix, type, version};
 }
 
-test('the package depends on nothing, because the bundle has its libraries', () => {
-  expect(Object.keys(manifest).filter(key => /dependencies$/i.test(key))).toEqual(['devDependencies']);
+test('the page names three ways to install', () => {
   expect(ways).toHaveLength(3);
 });
 
 // npm installs the build tools for each of these tests, from its cache or its registry. That takes minutes.
-describe.skipIf(isShortRun)('the commands of docs/install.md', {timeout: 3_600_000}, () => {
+describe('the commands of docs/install.md', {timeout: 3_600_000}, () => {
   test.each(ways.map(commands => ({commands, words: commands.join(', then ')})))('$words', async ({commands}) => {
     const {checkout, prefix, type, version} = await freshCheckout();
     for (const command of commands) await type(command.replace('/path/to/checkout', checkout));

@@ -9,7 +9,8 @@ import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driv
 import {openRobot} from '../robot/driver/robot.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const {version, devDependencies} = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const {version, devDependencies} = manifest;
 
 /** Opens the demo with a command, as a person does after installing it. */
 async function demoRuns(command: string, searchPath: string): Promise<void> {
@@ -106,4 +107,8 @@ describe('the built program', () => {
     const shown = execFileSync(consoleProgram.node, [join(clone, 'dist/cli.js'), '--version'], {encoding: 'utf8'});
     expect(shown).toBe(`${version} (commit ${git('rev-parse', '--short=10', 'HEAD')})\n`);
   });
+});
+
+test('the package depends on nothing, because the bundle has its libraries', () => {
+  expect(Object.keys(manifest).filter(key => /dependencies$/i.test(key))).toEqual(['devDependencies']);
 });

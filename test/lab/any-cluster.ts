@@ -3,11 +3,9 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeEach, expect, it} from 'vitest';
 import {ended, runPgaf, spawnPgaf} from '../commands/run-pgaf.ts';
-import {isShortRun} from '../short-run.ts';
 import {primaryOf, witness} from './clients/witness.ts';
 import {isSettled, type NodeState} from './cluster.ts';
 import {beginElection} from './faults/begin-election.ts';
-import {followAdvice} from './faults/follow-advice.ts';
 import type {Lab, LabServer} from './lab.ts';
 
 const minutes = 60_000;
@@ -16,7 +14,7 @@ const patience = 15 * minutes;
 
 /** The tests that a lab of any shape must pass without pgaf. */
 export function behavesAsLab(lab: () => Lab): void {
-  it.skipIf(isShortRun)(
+  it(
     'loses no row in a switchover, for which docker touches no container',
     async () => {
       const before = await primaryOf(lab());
@@ -32,7 +30,7 @@ export function behavesAsLab(lab: () => Lab): void {
     patience,
   );
 
-  it.skipIf(isShortRun)(
+  it(
     'comes to rest again after the power of the primary was cut',
     async () => {
       const {host: dark} = await primaryOf(lab());
@@ -67,8 +65,8 @@ export function isKnownToPgaf(lab: () => Lab): void {
 }
 
 /**
- * Runs every action, and follows the advice for every common fault, while an application writes. No acknowledged row may be lost, and Docker's events
- * must show that only the named node's container was touched.
+ * Runs every action while an application writes. No acknowledged row may be lost, and Docker's events must
+ * show that only the named node's container was touched.
  */
 export function isSafeWithPgaf(lab: () => Lab): void {
   const home = mkdtempSync(join(tmpdir(), 'pgaf-any-cluster-'));
@@ -78,12 +76,12 @@ export function isSafeWithPgaf(lab: () => Lab): void {
   beforeEach(async () => {
     // One failed test must not make the others fail.
     await lab().restore();
-    [primary, standby] = [await nodeIn('primary'), await nodeIn('secondary')];
+    [primary, standby] = [await nodeIn(lab(), 'primary'), await nodeIn(lab(), 'secondary')];
   });
 
   afterAll(() => rmSync(home, {recursive: true, force: true}));
 
-  it.skipIf(isShortRun)(
+  it(
     'actions on nodes touch no container',
     async () => {
       const testimony = await witness(lab(), async () => {
@@ -97,12 +95,12 @@ export function isSafeWithPgaf(lab: () => Lab): void {
         await done('switchover', '--to', at(primary));
       });
       expect(testimony).toMatchObject({touched: [], lostRows: 0});
-      expect(await nodeIn('primary')).toEqual(primary);
+      expect(await nodeIn(lab(), 'primary')).toEqual(primary);
     },
     patience,
   );
 
-  it.skipIf(isShortRun)(
+  it(
     'actions on a container touch only that of the node that was named',
     async () => {
       const testimony = await witness(lab(), async () => {
@@ -120,12 +118,12 @@ export function isSafeWithPgaf(lab: () => Lab): void {
         await done('reclone', at(standby), ...force);
       });
       expect(testimony).toMatchObject({touched: [placeOf(standby)], lostRows: 0});
-      expect(await nodeIn('primary')).toEqual(primary);
+      expect(await nodeIn(lab(), 'primary')).toEqual(primary);
     },
     patience,
   );
 
-  it.skipIf(isShortRun)(
+  it(
     'settings, a failover, a planned outage and a restart of the monitor touch no container of a node',
     async () => {
       const testimony = await witness(lab(), async () => {
@@ -149,7 +147,7 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     patience,
   );
 
-  it.skipIf(isShortRun)(
+  it(
     'a rolling restart, a cold stop and a cold start lose no row',
     async () => {
       const {lostRows} = await witness(lab(), async () => {
@@ -158,27 +156,6 @@ export function isSafeWithPgaf(lab: () => Lab): void {
         await done('cold', 'start');
       });
       expect(lostRows).toBe(0);
-    },
-    patience,
-  );
-
-  /** The first fault is one that no other test covers: a node that comes back and is no longer the primary. */
-  const faults: readonly [string, () => Promise<unknown>][] = [
-    ['a killed primary', () => lab().fault('kill', primary.name)],
-    ['a killed standby', () => lab().fault('kill', standby.name)],
-    ['a stopped monitor', () => lab().fault('stop', lab().monitor.name)],
-    ['maintenance that was left on', () => autoctlIn(standby, 'enable', 'maintenance')],
-    ['a standby that was dropped', dropStandby],
-  ];
-  it.each(isShortRun ? faults.slice(0, 1) : faults)(
-    '%s: following the first finding to the letter makes the cluster healthy',
-    async (_fault, inject) => {
-      const {lostRows} = await witness(lab(), async () => {
-        await inject();
-        await followAdvice(lab(), pgaf, 5 * minutes);
-      });
-      expect(lostRows).toBe(0);
-      await lab().restore();
     },
     patience,
   );
@@ -193,27 +170,6 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     return `${container}@${host}`;
   }
 
-  async function autoctlIn({host, container}: LabServer, ...words: readonly string[]): Promise<void> {
-    const {exitCode, stderr} = await lab().dockerExec(host, container, ['pg_autoctl', ...words], {
-      timeout: 2 * minutes,
-    });
-    if (exitCode !== 0) throw new Error(`pg_autoctl ${words.join(' ')}: ${stderr}`);
-  }
-
-  /** In its own container the command would end with pg_autoctl, which is the container's first process. */
-  async function dropStandby(): Promise<void> {
-    const row = (await lab().showState()).find(each => lab().nodeOf(each)?.name === standby.name);
-    await autoctlIn(lab().monitor, 'drop', 'node', '--name', row?.nodename ?? '');
-  }
-
-  async function nodeIn(state: string): Promise<LabServer> {
-    const inState = (row: NodeState) => row.current_group_state === state;
-    const row = (await lab().waitFor(rows => rows.some(inState), minutes)).find(inState);
-    const node = row && lab().nodeOf(row);
-    if (node === undefined) throw new Error(`no node of the lab is a ${state}`);
-    return node;
-  }
-
   /** Retries while a keeper reports late on a busy machine. A refused action has changed nothing. */
   async function done(...words: readonly string[]): Promise<void> {
     const giveUpAt = performance.now() + 90_000;
@@ -225,4 +181,13 @@ export function isSafeWithPgaf(lab: () => Lab): void {
   function pgaf(words: readonly string[]) {
     return ended(spawnPgaf(home, ...words, '--config', lab().configFile));
   }
+}
+
+/** The node that the monitor reports in this state. */
+export async function nodeIn(lab: Lab, state: string): Promise<LabServer> {
+  const inState = (row: NodeState) => row.current_group_state === state;
+  const row = (await lab.waitFor(rows => rows.some(inState), minutes)).find(inState);
+  const node = row && lab.nodeOf(row);
+  if (node === undefined) throw new Error(`no node of the lab is a ${state}`);
+  return node;
 }

@@ -3,6 +3,7 @@ import {type Ended, runPgaf} from '../commands/run-pgaf.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
 import {openRobot} from '../robot/driver/robot.ts';
+import {followsAdvice} from './advice-on-any-cluster.ts';
 import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
 import {recordContainers} from './clients/container-events.ts';
 import {isSettled} from './cluster.ts';
@@ -76,6 +77,7 @@ it('bootstrap --plan leaves the cluster as it is, says how it could be taken ove
 isKnownToPgaf(lab);
 behavesAsLab(lab);
 isSafeWithPgaf(lab);
+followsAdvice(lab);
 
 it('the cluster beside it was never touched', async () => {
   const argv = ['pg_autoctl', 'show', 'state', '--json'];

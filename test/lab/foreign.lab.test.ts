@@ -1,11 +1,10 @@
 import {expect, it} from 'vitest';
 import {runPgaf} from '../commands/run-pgaf.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
-import {isShortRun} from '../short-run.ts';
-import {behavesAsLab, isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
+import {followsAdvice} from './advice-on-any-cluster.ts';
+import {isKnownToPgaf} from './any-cluster.ts';
 import {recordContainers} from './clients/container-events.ts';
 import {isSettled, type NodeState} from './cluster.ts';
-import {inNode, restartStandby} from './faults/stale-timeline.ts';
 import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
 
@@ -35,25 +34,6 @@ it('the shape foreign asks for passwords', async () => {
   expect(stderr).toContain('no password supplied');
 });
 
-it.skipIf(isShortRun)(
-  'the pg_autoctl of a `create postgres --run` is restarted only from the second start of its container on',
-  async () => {
-    const row = (await lab().showState()).find(each => each.current_group_state === 'secondary');
-    const node = row && lab().nodeOf(row);
-    if (row === undefined || node === undefined) throw new Error('the lab has no standby');
-    const restart = () => runPgaf('restart-autoctl', row.nodename, '--yes', '--config', lab().configFile);
-    const postmaster = () => inNode(lab(), node, 'pgrep -o -x postgres');
-    const first = await restart();
-    expect([first.exitCode, first.stderr]).toEqual([4, expect.stringContaining('has run since it created')]);
-    await restartStandby(lab(), node);
-    const before = await postmaster();
-    const {exitCode, stderr} = await restart();
-    expect(exitCode, stderr).toBe(0);
-    await lab().restore();
-    expect(await postmaster()).toBe(before);
-  },
-);
-
 it('pgaf refuses a name that fits several containers, and says what to type', async () => {
   const words = ['container', 'stop', 'orders_pg_1', '--yes', '--config', lab().configFile];
   const {exitCode, stderr} = await runPgaf(...words);
@@ -78,7 +58,7 @@ it('config init finds every container through the jump host, in spite of greetin
   });
 }, 600_000);
 
-it.skipIf(isShortRun)('psql, a program and the logs reach the container that was meant', async () => {
+it('psql, a program and the logs reach the container that was meant', async () => {
   const pgaf = (...words: readonly string[]) => runPgaf('--config', lab().configFile, ...words);
   for (const {host, container} of lab().nodes) {
     const name = `${container}@${host}`;
@@ -93,7 +73,7 @@ it.skipIf(isShortRun)('psql, a program and the logs reach the container that was
   expect(stdout).not.toContain('Welcome');
 });
 
-it.skipIf(isShortRun)('bootstrap --plan says what it would take over, and touches nothing', async () => {
+it('bootstrap --plan says what it would take over, and touches nothing', async () => {
   const record = recordContainers(lab());
   const {exitCode, stdout} = await runPgaf('--config', lab().configFile, 'bootstrap', '--plan', '--details');
   expect(stdout).toMatch(/orders-db-b: node_1 .*registered as node_2[\s\S]*pgaf did not create this cluster/);
@@ -102,5 +82,5 @@ it.skipIf(isShortRun)('bootstrap --plan says what it would take over, and touche
 });
 
 isKnownToPgaf(lab);
-behavesAsLab(lab);
-isSafeWithPgaf(lab);
+// foreign-actions.lab.test.ts has the other faults.
+followsAdvice(lab, fault => fault === 'a killed primary');

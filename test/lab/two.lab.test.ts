@@ -1,4 +1,5 @@
 import {expect, it} from 'vitest';
+import {followsAdvice} from './advice-on-any-cluster.ts';
 import {behavesAsLab, isSafeWithPgaf} from './any-cluster.ts';
 import {isNotSlowedByWatching} from './clients/watched-switchovers.ts';
 import {isSettled} from './cluster.ts';
@@ -17,4 +18,5 @@ it('the shape two has two data nodes, and nothing beside the monitor on its mach
 
 behavesAsLab(lab);
 isSafeWithPgaf(lab);
+followsAdvice(lab);
 isNotSlowedByWatching(lab);

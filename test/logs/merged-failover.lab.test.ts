@@ -3,7 +3,6 @@ import {runPgaf} from '../commands/run-pgaf.ts';
 import {isSettled} from '../lab/cluster.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {isShortRun} from '../short-run.ts';
 
 const lab = await sharedLab();
 afterEach(async () => {
@@ -55,7 +54,7 @@ describe('the merged logs of a real cluster', () => {
     expect(stepsInOrder(entries, steps)).toEqual(steps.map(([what]) => what));
   });
 
-  test.skipIf(isShortRun)('tell a failover in order, with the last words of the primary that was killed', async () => {
+  test('tell a failover in order, with the last words of the primary that was killed', async () => {
     await movePrimary(lab, 'pg_node1');
     const begin = Date.now();
     await lab.fault('kill', 'pg_node1');

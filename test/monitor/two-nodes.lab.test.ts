@@ -7,7 +7,6 @@ import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
-import {isShortRun} from '../short-run.ts';
 import {until} from '../ssh/until.ts';
 
 // The monitor is easiest to crash with a group of two. Only its PostgreSQL log shows whether a signal ended a backend.
@@ -43,10 +42,7 @@ const loss: Change = [
   primary => lab.fault('start', primary),
 ];
 
-test.each<Change>([
-  ['a switchover', () => beginElection(lab), () => Promise.resolve()],
-  ...(isShortRun ? [] : [loss, maintenance]),
-])(
+test.each<Change>([['a switchover', () => beginElection(lab), () => Promise.resolve()], loss, maintenance])(
   'watched through %s, no backend of the monitor ends by a signal',
   {timeout: 4 * patience},
   async (_title, change, end) => {

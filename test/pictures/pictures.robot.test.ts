@@ -10,6 +10,11 @@ test('the pictures of the README show the console as it is (npm run pictures mak
     const kept = await readFile(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
     // Recordings differ in every number, so it is enough that the file exists and plays the same program.
     if (!name.endsWith('.svg')) expect(kept.split('\n')[0]).toBe(content.split('\n')[0]);
-    else expect(likeness(wordsOfSvg(kept), wordsOfSvg(content)), name).toBeGreaterThan(0.8);
+    else {
+      const [before, after] = [wordsOfSvg(kept), wordsOfSvg(content)];
+      const only = (one: ReadonlySet<string>, other: ReadonlySet<string>) => [...one].filter(word => !other.has(word));
+      const message = `${name} has lost: ${only(before, after)}; it has gained: ${only(after, before)}`;
+      expect(likeness(before, after), message).toBeGreaterThan(0.8);
+    }
   }
 });

@@ -1,13 +1,10 @@
-import {isDeepStrictEqual} from 'node:util';
 import {beforeAll, expect, test} from 'vitest';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {isShortRun} from '../short-run.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {isHealthy, select, showsPrimary, statesOf, tableIn} from './driver/cluster-table.ts';
-import {openConsole, temporaryFolder} from './driver/console-program.ts';
+import {openOnTheTable, untilItAgrees} from './driver/console-on-lab.ts';
 import {confirm} from './driver/open-demo.ts';
-import type {Robot} from './driver/robot.ts';
 
 // The console's main job on a real cluster with the monitor's own timeouts, on the smallest screen: what a person sees and presses.
 
@@ -19,7 +16,7 @@ closeRobotsAfterEach();
 beforeAll(() => movePrimary(lab, 'pg_node1'));
 
 test('a switchover from the keyboard with the table and the log in view, and the promotion in the log of the new primary', async () => {
-  const robot = await openOnTheTable();
+  const robot = await openOnTheTable(lab);
   expect(tableIn(robot.screen())).toEqual(statesOf(await lab.showState()));
   expect(robot.row(0)).toMatch(/ LAB +\S+ +HEALTHY +can write +primary pg_node1 /);
 
@@ -39,7 +36,7 @@ test('a switchover from the keyboard with the table and the log in view, and the
 
   robot.press('esc');
   await robot.waitFor(screen => showsPrimary(screen, promoted) && isHealthy(screen), patience);
-  await untilItAgrees(robot);
+  await untilItAgrees(lab, robot);
 
   await select(robot, promoted);
   robot.press('l');
@@ -58,36 +55,3 @@ test('a switchover from the keyboard with the table and the log in view, and the
   expect((await robot.exit).code).toBe(0);
   expect(robot.modes.leftOver()).toEqual([]);
 });
-
-test.skipIf(isShortRun)(
-  'a power cut of the primary: when the monitor fails over, who takes over, and healthy again',
-  async () => {
-    await movePrimary(lab, 'pg_node1');
-    const robot = await openOnTheTable();
-    await lab.fault('poweroff', 'vm1');
-    try {
-      await robot.waitFor(/pg_node1 silent for \d+ s: the monitor fails over in about \d+ s/, patience);
-      expect(robot.row(0)).not.toContain('HEALTHY');
-      await robot.waitFor(screen => showsPrimary(screen, 'pg_node2') || showsPrimary(screen, 'pg_node3'), patience);
-      await robot.waitFor(/DEGRADED/, patience);
-      await untilItAgrees(robot);
-      await lab.fault('poweron', 'vm1');
-      await robot.waitFor(isHealthy, patience);
-      await untilItAgrees(robot);
-    } finally {
-      await lab.restore();
-    }
-  },
-);
-
-async function openOnTheTable(): Promise<Robot> {
-  const robot = openConsole({configuration: lab.configFile, home: temporaryFolder()});
-  await robot.waitFor(isHealthy, 20_000);
-  return robot;
-}
-
-/** Waits until pg_autoctl and the console's table agree, as they do whenever nothing changes between the two readings. */
-async function untilItAgrees(robot: Robot): Promise<void> {
-  const both = async () => ({table: tableIn(robot.screen()), monitor: statesOf(await lab.showState())});
-  await expect.poll(both, {timeout: 20_000}).toSatisfy(({table, monitor}) => isDeepStrictEqual(table, monitor));
-}

@@ -6,7 +6,6 @@ import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
-import {isShortRun} from '../short-run.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {isHealthy, tableIn} from './driver/cluster-table.ts';
 import {consoleEnvironment, consoleProgram, openConsole, temporaryFolder} from './driver/console-program.ts';
@@ -307,19 +306,16 @@ test('a killed container and a frozen docker give the screen back', async () => 
   await untilNoRemoteProcess(await sshOf('vm2'), left, 30_000);
 });
 
-test.skipIf(isShortRun)(
-  'a cut network ends a session here with its reason, and there once the host can be reached again',
-  async () => {
-    restoreAfterwards();
-    const robot = await openOnTheTable();
-    await shellIn(robot, 'pg_node2');
-    robot.type('sleep 5571\r');
-    const ssh = await sshOf('vm2');
-    await expect.poll(() => remoteProcesses(ssh, /sleep 5571/), {timeout: 20_000}).not.toEqual([]);
-    await lab.fault('partition', 'vm2');
-    await robot.waitFor(/the shell in pg_node2 is lost: .*vm2/, 60_000);
-    expect(robot.modes.alternateScreen()).toBe(true);
-    await lab.fault('heal');
-    await untilNoRemoteProcess(ssh, /sleep 5571/, 60_000);
-  },
-);
+test('a cut network ends a session here with its reason, and there once the host can be reached again', async () => {
+  restoreAfterwards();
+  const robot = await openOnTheTable();
+  await shellIn(robot, 'pg_node2');
+  robot.type('sleep 5571\r');
+  const ssh = await sshOf('vm2');
+  await expect.poll(() => remoteProcesses(ssh, /sleep 5571/), {timeout: 20_000}).not.toEqual([]);
+  await lab.fault('partition', 'vm2');
+  await robot.waitFor(/the shell in pg_node2 is lost: .*vm2/, 60_000);
+  expect(robot.modes.alternateScreen()).toBe(true);
+  await lab.fault('heal');
+  await untilNoRemoteProcess(ssh, /sleep 5571/, 60_000);
+});

@@ -1,56 +1,5 @@
-import {expect, test} from 'vitest';
-import {scenarios} from '../../source/simulator/scenarios/scenarios.ts';
-import {isShortRun} from '../short-run.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from './driver/console-program.ts';
-import {typeLine} from './driver/open-demo.ts';
-import {openRobot, type Robot} from './driver/robot.ts';
-import {score, solve, window} from './solve.ts';
+import {mainCases, solves} from './solved-scenarios.ts';
 
 closeRobotsAfterEach();
-
-/** All scenarios together take a quarter of an hour. test/triage tests each of them without a terminal. */
-const broken = scenarios.filter(({steps}) => steps.length > 0).map(({name}) => name);
-
-/** On a busy machine the monitor may be gone before the console has read it once. */
-const firstSight = /pg_node1 +primary|the monitor is down/;
-
-function openSimulated(...args: string[]): Robot {
-  const home = temporaryFolder();
-  // At high speed, a flapping node is back before its finding can be read.
-  const speed = args.includes('flapping-node') ? '1' : '8';
-  return openRobot({
-    command: consoleProgram.node,
-    args: [consoleProgram.bundle, ...args, '--speed', speed],
-    env: {...consoleEnvironment(home), TMPDIR: home},
-    cwd: home,
-    ...window,
-  });
-}
-
-test.each(isShortRun ? ['monitor-lost', 'stale-pidfile'] : broken)(
-  '%s is solved from the console by what the first finding names, and by nothing else',
-  async name => {
-    const robot = openSimulated('demo', '--scenario', name);
-    await robot.waitFor(firstSight);
-    expect(await solve(robot)).not.toEqual([]);
-  },
-);
-
-test.each(isShortRun ? ['wedged-switchover'] : broken)(
-  'the drill %s is solved in the same way, and has a score',
-  async name => {
-    const robot = openSimulated('drill', name);
-    await robot.waitFor('Something breaks in a few seconds');
-    robot.press('esc');
-    await robot.waitFor(firstSight);
-    const named = new Set<string>();
-    await solve(robot, async ({code}) => {
-      if (code === '' || named.has(code)) return;
-      named.add(code);
-      await typeLine(robot, `diagnose ${code}`);
-    });
-    if (!robot.screen().includes(score)) await typeLine(robot, 'done');
-    await robot.waitFor(score);
-  },
-);
+solves(mainCases);

@@ -10,6 +10,9 @@ import {waitUntil} from '../lab/wait.ts';
 
 export type RoutedLab = ReturnType<typeof routedLab>;
 
+/** Polls a value that follows the cluster with a delay, as those of a router do. */
+export const soon = <T>(value: () => Promise<T>) => expect.poll(value, {timeout: 180_000, interval: 500});
+
 /** A lab's cluster with an application of its own, routers and quick failovers. The lab's own configuration stays as it is. */
 export function routedLab(lab: Lab) {
   const file = join(lab.directory, 'routed.yaml');
@@ -46,16 +49,28 @@ export function routedLab(lab: Lab) {
   /** `pg_node1|pg_node2,pg_node3`: where a router sends writes and reads. */
   const sends = async (host: string) =>
     (await lab.exec(host, ['docker', 'exec', container, 'cut', '-d|', '-f2,3', '/tmp/status'])).stdout.trim();
+  async function connected(host: string, port: number, as: object = login): Promise<pg.Client> {
+    const client = new pg.Client({...as, host: addressOf(host), port, ssl: {rejectUnauthorized: false}});
+    await client.on('error', () => undefined).connect();
+    return client;
+  }
   return {
     ...{file, login, container, settings, pgaf, bootstrap, asSuperuser, sends},
     files: async (host: string) => (await lab.exec(host, ['ls', folder])).stdout.trim().split('\n'),
     addressOf,
     configure,
-    async connected(host: string, port: number, as: object = login): Promise<pg.Client> {
-      const client = new pg.Client({...as, host: addressOf(host), port, ssl: {rejectUnauthorized: false}});
-      await client.on('error', () => undefined).connect();
-      return client;
+    connected,
+    /** `primary`, `standby`, or the error of a new connection through a router. */
+    async reaches(host: string, port = 5000, as?: object): Promise<string> {
+      try {
+        const client = await connected(host, port, as);
+        const {rows} = await client.query('select pg_is_in_recovery() as is_standby').finally(() => client.end());
+        return rows[0].is_standby ? 'standby' : 'primary';
+      } catch (error) {
+        return String(error);
+      }
     },
+    status: async () => JSON.parse((await pgaf('status', '--json')).stdout),
     async add(more: object = {}) {
       const said = await bootstrap({...settings, ...more});
       const {password, variables} = JSON.parse((await pgaf('connect', '--json', '--show-password')).stdout);

@@ -16,7 +16,6 @@ import {sharedLab} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {isHealthy as showsHealthy} from '../../robot/driver/cluster-table.ts';
 import {pictures} from '../../robot/driver/robot.ts';
-import {doneInMembersTest} from '../done-on-lab.ts';
 import {type Hands, openHands} from '../hands.ts';
 import {whileItOnlyRuns} from '../only-run.ts';
 import {type Operator, openOperator} from '../operator.ts';
@@ -168,8 +167,4 @@ it('no acknowledged row is lost by all that, and the console shows a healthy clu
     ['vm3', 'pg_node3'],
   ] as const)
     await waitUntil(`all rows on ${node}`, 30_000, async () => (await lostRows(lab, host, node)) === 0);
-});
-
-it('each of these actions was done from the keyboard and by command', () => {
-  expect(hands.doneBothWays()).toEqual(expect.arrayContaining(doneInMembersTest));
 });

@@ -9,7 +9,6 @@ import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {primaryOf} from '../../lab/clients/witness.ts';
 import type {LabServer} from '../../lab/lab.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
-import {isShortRun} from '../../short-run.ts';
 import {type Operator, openOperator, outcomeOf} from '../operator.ts';
 import {applicationWrites, createApplication, followFindings, inData} from './administrator.ts';
 import {mistakes} from './mistakes.ts';
@@ -69,9 +68,9 @@ async function keepFiles(undo = async (): Promise<unknown> => undefined): Promis
   }, patience);
 }
 
-for (const {title, on, shell, cause, advice, undo = '', isShort} of mistakes) {
+for (const {title, on, shell, cause, advice, undo = ''} of mistakes) {
   const ending = cause === undefined ? 'the actions run' : 'the actions are refused with the cause';
-  it.skipIf(isShortRun && isShort !== true)(
+  it(
     `${title}: ${ending}, and the application writes`,
     async () => {
       const {primary, standbys} = await roles();
@@ -137,7 +136,7 @@ it(
   patience,
 );
 
-it.skipIf(isShortRun)(
+it(
   'standbys that stop at a new tablespace get their folder, and one of them is re-cloned with it',
   async () => {
     const {primary, standbys} = await roles();

@@ -9,8 +9,6 @@ export type Mistake = {
   advice?: 'none' | 'hint';
   /** A script that undoes changes outside the files of PGDATA, which are restored anyway. */
   undo?: string;
-  /** Whether this case also runs in `npm run test:lab`. */
-  isShort?: true;
 };
 
 const set = (line: string, file = 'postgresql.conf') => `echo "${line}" >>${file}`;
@@ -26,7 +24,6 @@ export const mistakes: readonly Mistake[] = [
     on: 'all',
     shell: `${set('work_mem = 16megs')}; ${reload}`,
     cause: /line \d+ of postgresql\.conf: invalid value for parameter "work_mem"/,
-    isShort: true,
   },
   {
     title: 'a line has two values',
@@ -167,7 +164,6 @@ export const mistakes: readonly Mistake[] = [
     on: 'standby',
     shell: `sed -i '/^host orders /d' pg_hba.conf; ${reload}`,
     cause: /lacks the rule host orders orders samenet scram-sha-256/,
-    isShort: true,
   },
   {
     title: 'a standby rejects the application before its rule',
@@ -211,7 +207,6 @@ export const mistakes: readonly Mistake[] = [
     shell: `sql "select rolpassword from pg_authid where rolname = '${replicator}'" >/tmp/verifier; sql "alter role ${replicator} password 'rotated'"`,
     cause: /refuses a new connection for replication: password authentication failed/,
     undo: `sql "alter role ${replicator} password '$(cat /tmp/verifier)'"`,
-    isShort: true,
   },
   {
     title: 'the role of replication may no longer log in',

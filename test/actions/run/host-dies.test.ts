@@ -42,7 +42,7 @@ describe('a machine dies while an action runs', () => {
             /nobody can write now|writes may be blocked|It has no standby now, so nothing can take over/,
           );
         world.faults.powerOn(host);
-        await reader.wait(120);
+        await reader.leave(120);
         expect(truth(world), `after ${afterMs} ms`).toMatchObject({writesPossible: true, lostWrites: 0});
       }
     },
@@ -62,7 +62,7 @@ test.each([
     expect(truth(world).writesPossible).toBe(false);
     expect(ended).toMatchObject({kind: 'unknown', said: expect.stringContaining(`:${words}`)});
     expect(await reader.act(words)).toMatchObject({kind: 'done'});
-    await reader.wait(40);
+    await reader.leave(40);
     expect(truth(world)).toMatchObject({writesPossible: true, lostWrites: 0});
   },
 );

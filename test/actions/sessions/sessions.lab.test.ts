@@ -8,9 +8,7 @@ import {sql} from '../../lab/truth/trouble.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {closeRobotsAfterEach} from '../../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../../robot/driver/console-program.ts';
-import {confirm, typeLine} from '../../robot/driver/open-demo.ts';
-import {isShortRun} from '../../short-run.ts';
-import {doneInSessionsTest} from '../done-on-lab.ts';
+import {confirm} from '../../robot/driver/open-demo.ts';
 
 const lab = await sharedLab();
 const patience = 120_000;
@@ -85,45 +83,39 @@ test('a, K and the confirmation end the transaction at the root of a queue, and 
   );
 });
 
-test.skipIf(isShortRun)(
-  '! ends a leak through the open psql, although even the reserved connections are taken',
-  async () => {
-    const innocent = await shop.open();
-    await shop.admin('postgres', 'alter role till superuser');
-    const robot = openOnLab();
-    await robot.waitFor('can write', patience);
-    await leak();
-    await robot.waitFor(/:terminate\s+\S+\s+like/, patience);
-    robot.press('!');
-    await confirm(robot, 'y');
-    await robot.waitFor('the sessions are gone', patience);
-    await writes();
-    expect(await succeeds(innocent.query('select 1'))).toBe(true);
-  },
-);
+test('! ends a leak through the open psql, although even the reserved connections are taken', async () => {
+  const innocent = await shop.open();
+  await shop.admin('postgres', 'alter role till superuser');
+  const robot = openOnLab();
+  await robot.waitFor('can write', patience);
+  await leak();
+  await robot.waitFor(/:terminate\s+\S+\s+like/, patience);
+  robot.press('!');
+  await confirm(robot, 'y');
+  await robot.waitFor('the sessions are gone', patience);
+  await writes();
+  expect(await succeeds(innocent.query('select 1'))).toBe(true);
+});
 
-test.skipIf(isShortRun)(
-  'a pgaf that gets no connection lists the processes, and ends the leak from there',
-  async () => {
-    const innocent = await shop.open();
-    await shop.admin('postgres', 'alter role till superuser');
-    await leak();
-    expect((await pgaf('sessions', shop.primary.name)).stdout).toContain('according to its list of processes');
-    const robot = openOnLab();
-    await robot.waitFor('no free connection', patience);
-    robot.press('a');
-    await robot.waitFor('this is its list of processes', patience);
-    robot.press('tab');
-    await robot.waitFor(new RegExp(`▶${shop.primary.name} +till`), patience);
-    robot.press('K');
-    await confirm(robot, 'y');
-    await robot.waitFor('the sessions are gone', patience);
-    await writes();
-    expect(await succeeds(innocent.query('select 1'))).toBe(true);
-  },
-);
+test('a pgaf that gets no connection lists the processes, and ends the leak from there', async () => {
+  const innocent = await shop.open();
+  await shop.admin('postgres', 'alter role till superuser');
+  await leak();
+  expect((await pgaf('sessions', shop.primary.name)).stdout).toContain('according to its list of processes');
+  const robot = openOnLab();
+  await robot.waitFor('no free connection', patience);
+  robot.press('a');
+  await robot.waitFor('this is its list of processes', patience);
+  robot.press('tab');
+  await robot.waitFor(new RegExp(`▶${shop.primary.name} +till`), patience);
+  robot.press('K');
+  await confirm(robot, 'y');
+  await robot.waitFor('the sessions are gone', patience);
+  await writes();
+  expect(await succeeds(innocent.query('select 1'))).toBe(true);
+});
 
-test.skipIf(isShortRun)('a session that has only the number of the confirmed one gets no signal', async () => {
+test('a session that has only the number of the confirmed one gets no signal', async () => {
   const session = await shop.open();
   const pid = await pidOf(session);
   const planned = JSON.parse((await pgaf('terminate', shop.primary.name, `${pid}`, '--dry-run', '--json')).stdout);
@@ -137,62 +129,55 @@ test.skipIf(isShortRun)('a session that has only the number of the confirmed one
   expect(await shop.admin('postgres', statement)).toBe('1 signalled');
 });
 
-test.skipIf(isShortRun)(
-  'pgaf cancel ends a statement, and refuses a commit that waits for a standby, also with --force',
-  async () => {
-    const session = await shop.open();
-    const pid = await pidOf(session);
-    const slept = succeeds(session.query('select pg_sleep(600)'));
-    expect(await pgaf('cancel', shop.primary.name, `${pid}`, '--yes')).toMatchObject({exitCode: 0});
-    expect(await slept).toBe(false);
+test('pgaf cancel ends a statement, and refuses a commit that waits for a standby, also with --force', async () => {
+  const session = await shop.open();
+  const pid = await pidOf(session);
+  const slept = succeeds(session.query('select pg_sleep(600)'));
+  expect(await pgaf('cancel', shop.primary.name, `${pid}`, '--yes')).toMatchObject({exitCode: 0});
+  expect(await slept).toBe(false);
 
-    const standbys = lab.nodes.filter(({name}) => name !== shop.primary.name);
-    const receivers = await Promise.all(standbys.map(node => sql(lab, node, 'select pid from pg_stat_wal_receiver')));
-    const signal = (name: string) =>
-      Promise.all(standbys.map((node, index) => shop.inData(`kill -${name} ${receivers[index]}`, node)));
-    await signal('STOP');
-    let isAcknowledged = false;
-    const committed = session.query('insert into till default values').then(() => {
-      isAcknowledged = true;
-    });
-    try {
-      const refused = await pgaf('cancel', shop.primary.name, `${pid}`, '--yes', '--force');
-      expect(refused).toMatchObject({exitCode: 4, stderr: expect.stringContaining('waits for a standby')});
-      expect(isAcknowledged).toBe(false);
-    } finally {
-      await signal('CONT');
-    }
-    await committed;
-  },
-);
+  const standbys = lab.nodes.filter(({name}) => name !== shop.primary.name);
+  const receivers = await Promise.all(standbys.map(node => sql(lab, node, 'select pid from pg_stat_wal_receiver')));
+  const signal = (name: string) =>
+    Promise.all(standbys.map((node, index) => shop.inData(`kill -${name} ${receivers[index]}`, node)));
+  await signal('STOP');
+  let isAcknowledged = false;
+  const committed = session.query('insert into till default values').then(() => {
+    isAcknowledged = true;
+  });
+  try {
+    const refused = await pgaf('cancel', shop.primary.name, `${pid}`, '--yes', '--force');
+    expect(refused).toMatchObject({exitCode: 4, stderr: expect.stringContaining('waits for a standby')});
+    expect(isAcknowledged).toBe(false);
+  } finally {
+    await signal('CONT');
+  }
+  await committed;
+});
 
-test.skipIf(isShortRun)(
-  'pgaf terminate idle leaves pg_autoctl, replication and a busy client alone, as pgaf sessions shows',
-  async () => {
-    const [idle, busy] = [await shop.open(), await shop.open()];
-    const pid = await pidOf(busy);
-    void busy.query('select pg_sleep(600)').catch(() => undefined);
-    const listed = async () =>
-      JSON.parse((await pgaf('sessions', shop.primary.name, '--json')).stdout).nodes[0].sessions;
-    const senders = (sessions: {kind: string; pid: number}[]) =>
-      sessions
-        .filter(({kind}) => kind === 'replication')
-        .map(each => each.pid)
-        .toSorted((one, other) => one - other);
-    const before = await listed();
-    const ended = await pgaf('terminate', shop.primary.name, 'idle', '0', '--yes');
-    expect(ended).toMatchObject({exitCode: 0, stderr: expect.stringContaining('1 signalled')});
-    expect(await succeeds(idle.query('select 1'))).toBe(false);
-    const after = await listed();
-    expect(after).toContainEqual(
-      expect.objectContaining({pid, user: 'till', state: 'active', query: 'select pg_sleep(600)'}),
-    );
-    expect(senders(after)).toEqual(senders(before));
-    expect(senders(after)).toHaveLength(2);
-  },
-);
+test('pgaf terminate idle leaves pg_autoctl, replication and a busy client alone, as pgaf sessions shows', async () => {
+  const [idle, busy] = [await shop.open(), await shop.open()];
+  const pid = await pidOf(busy);
+  void busy.query('select pg_sleep(600)').catch(() => undefined);
+  const listed = async () => JSON.parse((await pgaf('sessions', shop.primary.name, '--json')).stdout).nodes[0].sessions;
+  const senders = (sessions: {kind: string; pid: number}[]) =>
+    sessions
+      .filter(({kind}) => kind === 'replication')
+      .map(each => each.pid)
+      .toSorted((one, other) => one - other);
+  const before = await listed();
+  const ended = await pgaf('terminate', shop.primary.name, 'idle', '0', '--yes');
+  expect(ended).toMatchObject({exitCode: 0, stderr: expect.stringContaining('1 signalled')});
+  expect(await succeeds(idle.query('select 1'))).toBe(false);
+  const after = await listed();
+  expect(after).toContainEqual(
+    expect.objectContaining({pid, user: 'till', state: 'active', query: 'select pg_sleep(600)'}),
+  );
+  expect(senders(after)).toEqual(senders(before));
+  expect(senders(after)).toHaveLength(2);
+});
 
-test.skipIf(isShortRun)('the query for which the replay of a standby waits is named', async () => {
+test('the query for which the replay of a standby waits is named', async () => {
   const [standby] = lab.nodes.filter(({name}) => name !== shop.primary.name);
   if (standby === undefined) throw new Error('the lab has a standby');
   // PostgreSQL would otherwise end the query after 30 s.
@@ -224,33 +209,4 @@ test.skipIf(isShortRun)('the query for which the replay of a standby waits is na
     await sql(lab, standby, "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'report'");
     await read;
   }
-});
-
-test.skipIf(isShortRun)('each signal works from the keyboard and by command', async () => {
-  const robot = openOnLab();
-  await robot.waitFor('can write', patience);
-  const byKeys = async (words: string) => {
-    await typeLine(robot, words);
-    await confirm(robot, 'y');
-    await robot.waitFor('✔ done', patience);
-    robot.press('esc');
-    await robot.waitUntilGone('✔ done');
-  };
-  const byCommand = async (words: string) =>
-    expect(await pgaf(...words.split(' '), '--yes')).toMatchObject({exitCode: 0});
-  for (const kind of doneInSessionsTest)
-    for (const run of [byKeys, byCommand]) {
-      const session = await shop.open();
-      const pid = await pidOf(session);
-      const slept = kind === 'cancel' ? succeeds(session.query('select pg_sleep(600)')) : undefined;
-      const {name} = shop.primary;
-      const words = {
-        cancel: `cancel ${name} ${pid}`,
-        terminate: `terminate ${name} ${pid}`,
-        'terminate-like': `terminate ${name} like ${pid}`,
-        'terminate-idle': `terminate ${name} idle 0`,
-      };
-      await run(words[kind]);
-      expect(await (slept ?? succeeds(session.query('select 1'))), kind).toBe(false);
-    }
 });

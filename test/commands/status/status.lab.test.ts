@@ -3,7 +3,6 @@ import type {NodeState} from '../../lab/cluster.ts';
 import {beginElection} from '../../lab/faults/begin-election.ts';
 import {movePrimary} from '../../lab/faults/move-primary.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
-import {isShortRun} from '../../short-run.ts';
 import {ended, runPgaf, startPgaf} from '../run-pgaf.ts';
 import {type StatusDocument, statusDocumentSchema} from './status-document.ts';
 
@@ -116,7 +115,7 @@ describe('pgaf status on a real cluster', () => {
     expect(documents.map(document => document.verdict.level)).toContain('changing');
   });
 
-  it.each(isShortRun ? ['vm1'] : ['vm1', 'vm2', 'vm3'])(
+  it.each(['vm1', 'vm2', 'vm3'])(
     'never says healthy while %s is without power, says why it is missing, and is healthy again after it',
     async host => {
       await lab.fault('poweroff', host);
@@ -144,7 +143,7 @@ describe('pgaf status on a real cluster', () => {
     expect((await agreement()).verdict.level).toBe('healthy');
   });
 
-  it.skipIf(isShortRun)('answers, and says why, when a host drops every packet', async () => {
+  it('answers, and says why, when a host drops every packet', async () => {
     await movePrimary(lab, 'pg_node1');
     await lab.fault('partition', 'vm2');
     const {document} = await status();

@@ -1,17 +1,15 @@
-import {afterEach, beforeEach, expect, test, vi} from 'vitest';
+import {afterEach, expect, test, vi} from 'vitest';
 import {bad, good} from '../../../source/cluster/problem.ts';
 import {followSurvey} from '../../../source/console/bootstrap/survey-progress.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 
-beforeEach(() => {
-  vi.useFakeTimers();
-});
 afterEach(() => {
   vi.useRealTimers();
 });
 
-/** Starts a survey of a host on which no command ever finishes. */
+/** Starts a survey of a host on which no command ever finishes. Time is advanced synchronously, so that no other file's code can add a timer. */
 function lookAtSilentHost() {
+  vi.useFakeTimers();
   const refused = () => Promise.resolve(bad('not-connected', 'nothing is connected in this test'));
   const signals: (AbortSignal | undefined)[] = [];
   const host: HostConnection = {
@@ -34,10 +32,10 @@ function lookAtSilentHost() {
 
 test('when a host does not answer, the survey names it and ends its commands', async () => {
   const {looked, said, isEnded} = lookAtSilentHost();
-  await vi.advanceTimersByTimeAsync(10_000);
+  vi.advanceTimersByTime(10_000);
   expect(said.at(-1)).toBe('  no answer yet from vm2');
   expect(isEnded()).toEqual([false]);
-  await vi.advanceTimersByTimeAsync(600_000);
+  vi.advanceTimersByTime(600_000);
   expect(await looked).toMatchObject({
     ok: false,
     problem: {kind: 'timeout', message: 'no answer from vm2 within 4 min'},
@@ -54,6 +52,7 @@ test('when the person leaves, the survey ends its commands', async () => {
 });
 
 test('when all hosts answer, the survey returns what they said', async () => {
+  vi.useFakeTimers();
   const {signal} = new AbortController();
   const looked = followSurvey(
     async () => 'three bare hosts',

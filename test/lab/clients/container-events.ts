@@ -138,3 +138,14 @@ function closed(child: ChildProcess | undefined): Promise<void> {
     child.once('close', () => resolve());
   });
 }
+
+/** The containers that Docker touches during some work, as HOST/CONTAINER. */
+export async function touchedBy(lab: Lab, work: () => Promise<unknown>): Promise<readonly string[]> {
+  const record = recordContainers(lab);
+  await work().catch(async error => {
+    await record.end();
+    throw error;
+  });
+  // Compose renames a container before it replaces it.
+  return touchedContainers(await record.end()).filter(name => !/\/[0-9a-f]{12}_/.test(name));
+}

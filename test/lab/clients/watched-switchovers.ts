@@ -2,7 +2,6 @@ import {expect, it} from 'vitest';
 import {ended, startPgaf} from '../../commands/run-pgaf.ts';
 import {openConsole, temporaryFolder} from '../../robot/driver/console-program.ts';
 import {closeRobots} from '../../robot/driver/robot.ts';
-import {isShortRun} from '../../short-run.ts';
 import {isSettled} from '../cluster.ts';
 import {endedBySignal} from '../ended-by-signal.ts';
 import {beginElection} from '../faults/begin-election.ts';
@@ -15,7 +14,7 @@ const rounds = 10;
 
 /** Alternates switchovers with and without the console and `status --watch` running. Watching must not delay the monitor's work for pg_autoctl. */
 export function isNotSlowedByWatching(lab: () => Lab): void {
-  it.skipIf(isShortRun)(
+  it(
     'ten switchovers that pgaf watches take no longer than ten that nobody watches, and nothing crashes',
     async () => {
       const before = await endedBySignal(lab());

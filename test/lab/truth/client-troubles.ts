@@ -18,8 +18,6 @@ export type ClientTrouble = {
   /** The manual steps that the remedy describes before its commands. */
   byHand?(shop: Shop): Promise<unknown>;
   tidy?(shop: Shop): Promise<unknown>;
-  /** Whether this case also runs in `npm run test:lab`. */
-  isShort?: true;
 };
 
 const setting = (change: string) => (shop: Shop) =>
@@ -98,7 +96,7 @@ export const clientTroubles: readonly ClientTrouble[] = [
   {
     name: 'the database is read-only',
     make: statement('alter database till set default_transaction_read_only = on'),
-    ...{code: 'read-only', writable: false, isShort: true},
+    ...{code: 'read-only', writable: false},
   },
   {
     name: 'the role is read-only in its database',
@@ -120,7 +118,7 @@ export const clientTroubles: readonly ClientTrouble[] = [
   {
     name: 'pg_hba.conf rejects the application',
     make: shop => shop.inData("sed -i '1i host till till all reject' pg_hba.conf && pg_ctl -s reload"),
-    ...{code: 'logins-refused', writable: false, isShort: true},
+    ...{code: 'logins-refused', writable: false},
   },
   {
     name: 'the first standby of its URL lacks its line of pg_hba.conf',

@@ -3,7 +3,6 @@ import {damageText, followContainerLog, type LogLine} from '../../../source/logs
 import {safeLine} from '../../../source/text/safe-line.ts';
 import {openLabHost} from '../../docker/lab-host.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
-import {isShortRun} from '../../short-run.ts';
 
 const lab = await sharedLab();
 const soon = {timeout: 60_000, interval: 20};
@@ -30,41 +29,38 @@ afterEach(async () => {
 });
 
 describe("the log of a real cluster's container", () => {
-  test.skipIf(isShortRun)(
-    'goes on through a restart of the container and a power cut of its host, without a line twice or lost',
-    async () => {
-      const {lines} = follow('vm2', 'pg_node2');
-      await vi.waitFor(() => expect(lines.length).toBeGreaterThan(5), soon);
-      await lab.fault('kill', 'pg_node2');
-      await vi.waitFor(
-        () => expect(lines.some(line => line.text === 'end of the log: pg_node2 has stopped')).toBe(true),
-        soon,
-      );
-      await lab.fault('start', 'pg_node2');
-      await vi.waitFor(() => expect(lines.some(line => line.text.startsWith('started again after'))).toBe(true), soon);
-      await lab.fault('poweroff', 'vm2');
-      await lab.fault('poweron', 'vm2');
-      await vi.waitFor(() => expect(lines.some(line => line.text.startsWith('reconnected after'))).toBe(true), soon);
-      await lab.restore();
+  test('goes on through a restart of the container and a power cut of its host, without a line twice or lost', async () => {
+    const {lines} = follow('vm2', 'pg_node2');
+    await vi.waitFor(() => expect(lines.length).toBeGreaterThan(5), soon);
+    await lab.fault('kill', 'pg_node2');
+    await vi.waitFor(
+      () => expect(lines.some(line => line.text === 'end of the log: pg_node2 has stopped')).toBe(true),
+      soon,
+    );
+    await lab.fault('start', 'pg_node2');
+    await vi.waitFor(() => expect(lines.some(line => line.text.startsWith('started again after'))).toBe(true), soon);
+    await lab.fault('poweroff', 'vm2');
+    await lab.fault('poweron', 'vm2');
+    await vi.waitFor(() => expect(lines.some(line => line.text.startsWith('reconnected after'))).toBe(true), soon);
+    await lab.restore();
 
-      // The lines received must match Docker's log exactly. The newest lines may still be on their way.
-      const whole = await lab.exec('vm2', ['docker', 'logs', '--timestamps', 'pg_node2']);
-      const held = `${whole.stdout}${whole.stderr}`
-        .split('\n')
-        .filter(line => line !== '')
-        .map(line => safeLine(line.slice(line.indexOf(' ') + 1)));
-      await vi.waitFor(() => {
-        const ours = lines.filter(line => line.stream !== 'gap').map(line => line.text);
-        const count = (all: string[]) => all.filter(text => held.includes(text)).length;
-        expect(count(ours)).toBeGreaterThanOrEqual(held.filter(text => ours.includes(text)).length);
-        expect(new Set(held.filter(text => !ours.includes(text)))).toEqual(new Set());
-      }, soon);
-      const stamped = lines.filter(line => line.stream !== 'gap').map(line => `${line.at} ${line.text}`);
-      const repeated = stamped.filter((line, index) => stamped.indexOf(line) !== index);
-      const inDocker = held.filter((text, index) => held.indexOf(text) !== index);
-      expect(repeated.filter(line => !inDocker.includes(line.slice(line.indexOf(' ') + 1)))).toEqual([]);
-    },
-  );
+    // The lines received must match Docker's log exactly. The newest lines may still be on their way.
+    const whole = await lab.exec('vm2', ['docker', 'logs', '--timestamps', 'pg_node2']);
+    const held = `${whole.stdout}${whole.stderr}`
+      .split('\n')
+      .filter(line => line !== '')
+      .map(line => safeLine(line.slice(line.indexOf(' ') + 1)));
+    await vi.waitFor(() => {
+      const ours = lines.filter(line => line.stream !== 'gap').map(line => line.text);
+      const count = (all: string[]) => all.filter(text => held.includes(text)).length;
+      expect(count(ours)).toBeGreaterThanOrEqual(held.filter(text => ours.includes(text)).length);
+      expect(new Set(held.filter(text => !ours.includes(text)))).toEqual(new Set());
+    }, soon);
+    const stamped = lines.filter(line => line.stream !== 'gap').map(line => `${line.at} ${line.text}`);
+    const repeated = stamped.filter((line, index) => stamped.indexOf(line) !== index);
+    const inDocker = held.filter((text, index) => held.indexOf(text) !== index);
+    expect(repeated.filter(line => !inDocker.includes(line.slice(line.indexOf(' ') + 1)))).toEqual([]);
+  });
 
   test('has the lines before and behind the zero bytes that a power cut leaves in the file of Docker', async () => {
     const inside = (script: string) => lab.exec('vm1', ['sh', '-ec', script]);

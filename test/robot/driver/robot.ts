@@ -226,6 +226,7 @@ function environment(changes: Readonly<Record<string, string | undefined>>): Rec
     USER: process.env.USER,
     TERM: 'xterm-256color',
     LANG: 'C.UTF-8',
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
   };
   const result: Record<string, string> = {};
   for (const [name, value] of Object.entries({...base, ...changes})) if (value !== undefined) result[name] = value;

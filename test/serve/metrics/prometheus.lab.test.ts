@@ -8,7 +8,6 @@ import {builtProgram} from '../../lab/program/built-program.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
-import {isShortRun} from '../../short-run.ts';
 import {startServe} from '../run-serve.ts';
 import {rulesFile, startPrometheus} from './prometheus.ts';
 import {addressOf} from './served-address.ts';
@@ -45,7 +44,7 @@ test('promtool accepts the metrics of a real cluster', async () => {
   expectAccepted(['check', 'metrics'], metrics);
 });
 
-test.skipIf(isShortRun)(
+test(
   'the alerts of a real Prometheus fire at a power cut, and end',
   async () => {
     await movePrimary(lab, 'pg_node1');

@@ -1,4 +1,4 @@
-import {afterEach, beforeAll, describe, expect, test} from 'vitest';
+import {afterEach, beforeAll, expect, test} from 'vitest';
 import {restart} from '../../../source/actions/maintenance/restart.ts';
 import {restartAutoctl} from '../../../source/actions/maintenance/restart-autoctl.ts';
 import {finishElection} from '../../../source/actions/primary/finish-election.ts';
@@ -15,6 +15,7 @@ import {
   stopWithMostWal,
 } from '../../lab/faults/stale-timeline.ts';
 import type {Lab, LabServer} from '../../lab/lab.ts';
+import type {SuiteName} from '../../lab/plan.ts';
 import {setFailover} from '../../lab/program/failover.ts';
 import {labOfShape} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
@@ -31,10 +32,8 @@ const stops = {
   'kill -9': (lab: Lab, node: LabServer) => inNode(lab, node, 'kill -9 "$(head -n 1 "$PGDATA/postmaster.pid")"'),
 };
 
-describe.each([
-  [15, 'bookworm'],
-  [17, 'trixie'],
-] as const)('on PostgreSQL %i', (_version, suite) => {
+/** Makes elections get stuck on a lab with the PostgreSQL of a Debian release, and repairs or prevents that. */
+export function endsStuckElections(suite: SuiteName): void {
   const lab = labOfShape('three', suite);
   beforeAll(() => setFailover(lab(), 'quick'));
   afterEach(() => lab().restore(), timeout);
@@ -173,7 +172,7 @@ describe.each([
     );
     expect(seen.lostRows).toBe(0);
   });
-});
+}
 
 async function aStandby(lab: Lab, index = 0): Promise<LabServer> {
   const {name} = await primaryOf(lab);

@@ -1,0 +1,210 @@
+import {afterAll, afterEach, beforeAll, beforeEach, expect, test} from 'vitest';
+import type {ActionKind, Request} from '../../source/actions/action.ts';
+import {containerRestart} from '../../source/actions/containers/container-restart.ts';
+import {containerStart} from '../../source/actions/containers/container-start.ts';
+import {containerStop} from '../../source/actions/containers/container-stop.ts';
+import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance/maintenance.ts';
+import {outageBegin, outageEnd} from '../../source/actions/maintenance/outage.ts';
+import {reload} from '../../source/actions/maintenance/reload.ts';
+import {restart} from '../../source/actions/maintenance/restart.ts';
+import {restartAutoctl} from '../../source/actions/maintenance/restart-autoctl.ts';
+import {drop} from '../../source/actions/members/drop.ts';
+import {reclone} from '../../source/actions/members/reclone.ts';
+import {rejoin} from '../../source/actions/members/rejoin.ts';
+import {failover} from '../../source/actions/primary/failover.ts';
+import {finishElection} from '../../source/actions/primary/finish-election.ts';
+import {promotion} from '../../source/actions/primary/promotion.ts';
+import {switchover} from '../../source/actions/primary/switchover.ts';
+import {coldStart} from '../../source/actions/procedures/cold-start.ts';
+import {coldStop} from '../../source/actions/procedures/cold-stop.ts';
+import {rollingRestart} from '../../source/actions/procedures/rolling-restart.ts';
+import {actionKinds} from '../../source/actions/registry.ts';
+import {cancel, terminate, terminateIdle, terminateLike} from '../../source/actions/sessions/signal.ts';
+import {setPriority} from '../../source/actions/settings/set-priority.ts';
+import {setQuorum} from '../../source/actions/settings/set-quorum.ts';
+import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
+import {primaryOf, witness} from '../lab/clients/witness.ts';
+import {isSettled} from '../lab/cluster.ts';
+import {endOfElection, inNode, primaryWithStaleTimeline, stopWithMostWal} from '../lab/faults/stale-timeline.ts';
+import type {Lab, LabServer} from '../lab/lab.ts';
+import {openShop} from '../lab/truth/shop.ts';
+import {pictures} from '../robot/driver/robot.ts';
+import {type Hands, openHands} from './hands.ts';
+
+const minutes = 60_000;
+const timeout = 15 * minutes;
+
+/**
+ * Runs every action of the registry once on a real cluster, in one of the two ways that people have. Each test looks at the effect without pgaf, and
+ * at the containers that Docker touched. The last test compares the audit log with the registry, so a new action fails until it is run here.
+ */
+export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
+  let hands: Hands;
+  let primary: LabServer;
+  let standby: LabServer;
+
+  beforeAll(async () => {
+    await lab.restore();
+    hands = await openHands(lab);
+    // The dialog of a re-clone needs more than 35 rows.
+    hands.keys.robot.resize(120, 50);
+  }, timeout);
+  beforeEach(async () => {
+    await lab.restore();
+    primary = await primaryOf(lab);
+    [standby = primary] = lab.nodes.filter(({name}) => name !== primary.name);
+  }, timeout);
+  afterEach(({task}) => {
+    if (task.result?.state === 'fail') console.error(pictures());
+  });
+  afterAll(async () => {
+    await hands.close();
+    await lab.restore();
+  }, timeout);
+
+  const done = (kind: ActionKind, request: Request = {}) => hands[way].done(kind, request);
+  const settled = () => lab.waitFor(rows => isSettled(rows, lab.nodes.length), 3 * minutes);
+  const rowOf = async ({name}: LabServer) => (await lab.showState()).find(({nodename}) => nodename === name);
+  const ask = (node: LabServer, sql: string) => inNode(lab, node, `psql -XAt -d postgres -c "${sql}"`);
+  const startOf = (node: LabServer) => ask(node, 'select pg_postmaster_start_time()');
+  const isRunning = async ({host, container}: LabServer) =>
+    (await lab.exec(host, ['docker', 'inspect', '--format', '{{.State.Running}}', container])).stdout === 'true\n';
+
+  /** Does the work under an application that writes. No acknowledged row may be lost, and Docker may touch only these containers. */
+  async function touching(servers: readonly LabServer[], work: () => Promise<void>): Promise<void> {
+    const {touched, lostRows} = await witness(lab, work);
+    expect(new Set(touched)).toEqual(new Set(servers.map(({host, container}) => `${host}/${container}`)));
+    expect(lostRows).toBe(0);
+  }
+
+  test('settings are changed and taken back, and PostgreSQL reads its files again', {timeout}, () =>
+    touching([], async () => {
+      const node = standby.name;
+      await done(setPriority, {node, value: '90'});
+      await done(setSyncStandbys, {value: '0'});
+      await done(setQuorum, {node, value: 'off'});
+      expect(await rowOf(standby)).toMatchObject({candidate_priority: 90, replication_quorum: false});
+      await done(setQuorum, {node, value: 'on'});
+      await done(setSyncStandbys, {value: '1'});
+      await done(setPriority, {node, value: '50'});
+      const loaded = await ask(standby, 'select pg_conf_load_time()');
+      await done(reload, {node});
+      expect(await ask(standby, 'select pg_conf_load_time()')).not.toBe(loaded);
+    }),
+  );
+
+  test('a switchover, a promotion and a failover each move the primary', {timeout}, () =>
+    touching([], async () => {
+      const first = primary.name;
+      await done(switchover);
+      await settled();
+      expect((await primaryOf(lab)).name).not.toBe(first);
+      await done(promotion, {node: first});
+      await settled();
+      expect((await primaryOf(lab)).name).toBe(first);
+      await done(failover);
+      await settled();
+      expect((await primaryOf(lab)).name).not.toBe(first);
+    }),
+  );
+
+  test('a standby goes through maintenance, a restart of PostgreSQL and a planned outage', {timeout}, () =>
+    touching([], async () => {
+      const node = standby.name;
+      await done(maintenanceOn, {node});
+      expect(await rowOf(standby)).toMatchObject({current_group_state: 'maintenance'});
+      await done(maintenanceOff, {node});
+      await settled();
+      const started = await startOf(standby);
+      await done(restart, {node});
+      expect(await startOf(standby)).not.toBe(started);
+      await settled();
+      await done(outageBegin, {node});
+      expect(await rowOf(standby)).toMatchObject({replication_quorum: false});
+      await done(outageEnd, {node});
+      expect(await rowOf(standby)).toMatchObject({replication_quorum: true});
+    }),
+  );
+
+  test('the container of a standby is stopped, started and restarted, and then its pg_autoctl', {timeout}, () =>
+    touching([standby], async () => {
+      const node = standby.name;
+      await done(containerStop, {node});
+      expect(await isRunning(standby)).toBe(false);
+      await done(containerStart, {node});
+      await settled();
+      const first = await startOf(standby);
+      await done(containerRestart, {node});
+      await settled();
+      const second = await startOf(standby);
+      expect(second).not.toBe(first);
+      const keeper = () => inNode(lab, standby, 'pgrep -f "pg_autoctl: node activ[e]"');
+      const before = await keeper();
+      await done(restartAutoctl, {node});
+      expect(await keeper()).not.toBe(before);
+      expect(await startOf(standby)).toBe(second);
+    }),
+  );
+
+  test('a statement is cancelled, and sessions are ended in three ways', {timeout}, async () => {
+    const shop = await openShop(lab, primary);
+    try {
+      for (const kind of [cancel, terminate, terminateLike, terminateIdle]) {
+        const session = await shop.open();
+        const {rows} = await session.query('select pg_backend_pid() as pid');
+        const errorOf = (sql: string) => session.query(sql).then(() => 'no error', String);
+        const slept = kind === cancel ? errorOf('select pg_sleep(600)') : undefined;
+        await done(kind, {node: primary.name, value: kind === terminateIdle ? '0' : String(rows[0].pid)});
+        expect(await (slept ?? errorOf('select 1')), kind.id).toMatch(kind === cancel ? /canceling/ : /connection/);
+      }
+    } finally {
+      await shop.closeAll();
+      await shop.remove();
+    }
+  });
+
+  test('an election that waits for ever is finished', {timeout}, async () => {
+    const stale = await primaryWithStaleTimeline(lab);
+    await touching([], async () => {
+      await stopWithMostWal(lab, stale);
+      expect(await endOfElection(lab)).toBe('stuck');
+      await done(finishElection, {node: stale.name});
+      expect(await primaryOf(lab)).toEqual(stale);
+    });
+  });
+
+  test('a standby is dropped, joins again, and is copied again', {timeout}, () =>
+    touching([standby], async () => {
+      const node = standby.name;
+      await done(drop, {node});
+      expect(await rowOf(standby)).toBeUndefined();
+      await done(rejoin, {node});
+      await settled();
+      await inNode(lab, standby, 'touch "$PGDATA/of-the-old-copy"');
+      await done(reclone, {node});
+      await settled();
+      expect(await inNode(lab, standby, 'ls "$PGDATA"')).not.toContain('of-the-old-copy');
+    }),
+  );
+
+  test('a rolling restart starts every node again', {timeout}, () =>
+    touching(lab.nodes, async () => {
+      await done(rollingRestart);
+      await settled();
+    }),
+  );
+
+  test('a cold stop and a cold start keep the primary', {timeout}, () =>
+    touching([...lab.nodes, lab.monitor], async () => {
+      await done(coldStop);
+      expect(await Promise.all([...lab.nodes, lab.monitor].map(isRunning))).not.toContain(true);
+      await done(coldStart);
+      await settled();
+      expect(await primaryOf(lab)).toEqual(primary);
+    }),
+  );
+
+  test('the audit log has every action of the registry as done', async () => {
+    expect(await hands.recordedAsDone()).toEqual(new Set(actionKinds.map(({id}) => id)));
+  });
+}

@@ -1,0 +1,3 @@
+import {endsStuckElections} from './stuck-elections.ts';
+
+endsStuckElections('trixie');
