@@ -54,8 +54,17 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
     primary = await primaryOf(lab);
     [standby = primary] = lab.nodes.filter(({name}) => name !== primary.name);
   }, timeout);
-  afterEach(({task}) => {
-    if (task.result?.state === 'fail') console.error(pictures());
+  afterEach(async ({task}) => {
+    if (task.result?.state !== 'fail') return;
+    console.error(pictures());
+    const fields = 'eventtime, nodename, reportedstate, goalstate, reportedtli, reportedlsn, description';
+    const events = await lab.monitorQuery(`select ${fields} from pgautofailover.event order by eventid desc limit 40`);
+    console.error(
+      events
+        .toReversed()
+        .map(event => Object.values(event).join(' '))
+        .join('\n'),
+    );
   });
   afterAll(async () => {
     await hands.close();
@@ -204,7 +213,7 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
     }),
   );
 
-  test('the audit log has every action of the registry as done', async () => {
-    expect(await hands.recordedAsDone()).toEqual(new Set(actionKinds.map(({id}) => id)));
+  test('the audit log has every action of the registry as done', () => {
+    expect(hands.recordedAsDone()).toEqual(new Set(actionKinds.map(({id}) => id)));
   });
 }

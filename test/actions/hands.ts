@@ -1,4 +1,4 @@
-import {mkdtempSync, rmSync} from 'node:fs';
+import {globSync, mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect} from 'vitest';
@@ -48,7 +48,7 @@ export type Hands = {
   keys: Keys;
   command: Way;
   /** The IDs of the actions whose outcome in the audit log is `done`. */
-  recordedAsDone(): Promise<ReadonlySet<string>>;
+  recordedAsDone(): ReadonlySet<string>;
   close(): Promise<void>;
 };
 
@@ -66,9 +66,14 @@ export async function openHands(lab: Lab): Promise<Hands> {
   return {
     keys: keysOf(robot, lab),
     command: commandsOf(home, lab),
-    async recordedAsDone() {
-      const {stdout} = await ended(spawnPgaf(home, 'audit', '-n', '1000', '--json', '--config', lab.configFile));
-      const lines = stdout.split('\n').flatMap(text => parseAuditLine(text) ?? []);
+    recordedAsDone() {
+      const texts = globSync('{.local/state,state}/pgaf/audit-*.jsonl', {cwd: home}).map(file =>
+        readFileSync(join(home, file), 'utf8'),
+      );
+      const lines = texts
+        .join('')
+        .split('\n')
+        .flatMap(text => parseAuditLine(text) ?? []);
       return new Set(lines.filter(({outcome}) => outcome === 'done').map(({action}) => action));
     },
     async close() {

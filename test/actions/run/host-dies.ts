@@ -38,6 +38,6 @@ export async function playDeath(
   const end = world.now() + horizon * 1000;
   world.schedule(afterMs, () => world.faults.powerOff(host));
   const ended = isStarted ? await reader.act(words) : undefined;
-  await reader.wait(Math.max(0, Math.ceil((end - world.now()) / 1000)));
+  await reader.leave(Math.max(0, Math.ceil((end - world.now()) / 1000)));
   return {ended, truth: truth(world), reader, world};
 }
