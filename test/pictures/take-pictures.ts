@@ -84,7 +84,7 @@ async function play(robot: Robot, take: Take): Promise<void> {
   await robot.waitFor('(anything else cancels)');
   take('switchover', 'A switchover, before it is confirmed');
   await confirm(robot, 'y');
-  await robot.waitFor(/done after/, 30_000);
+  await robot.waitFor(/done after/);
   robot.press('esc');
   await robot.waitFor(screen => healthy(screen) && isFirstScreen(screen));
   robot.press('L');
@@ -110,7 +110,7 @@ async function playPowerCut(robot: Robot, take: Take, files: Map<string, string>
   const filmUntil = async (end: RegExp) => {
     do {
       const time = robot.row(0).slice(-10);
-      await robot.waitFor(() => robot.row(0).slice(-10) !== time && robot.screen().includes('q quit'), 60_000);
+      await robot.waitFor(() => robot.row(0).slice(-10) !== time && robot.screen().includes('q quit'));
       screens.push(drawRows({columns, rows, cell: robot.cell}));
       if (screens.length > longestFilm) throw new Error(`the console never showed ${end}:\n${robot.screen()}`);
     } while (!end.test(robot.screen()));
@@ -125,7 +125,7 @@ async function playPowerCut(robot: Robot, take: Take, files: Map<string, string>
 }
 
 async function playLock(robot: Robot, take: Take): Promise<void> {
-  await robot.waitFor(':terminate pg_node1 4711', 60_000);
+  await robot.waitFor(':terminate pg_node1 4711');
   robot.press('a');
   await robot.waitFor(/pg_node3 \d+\/100[\s\S]*▶pg_node1 4711/);
   take('sessions', 'Who blocks whom');

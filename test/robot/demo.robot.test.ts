@@ -55,7 +55,6 @@ test('is a living cluster: a switchover from the keyboard, and the promotion in 
 
 test('a power cut of the primary: when the monitor fails over, who takes over', async () => {
   const robot = openDemo('--scenario', 'power-cut', '--speed', '3');
-  // The power fails within the first second, possibly before the console has read the whole cluster.
   await robot.waitFor(/pg_node1 +primary/);
   await robot.waitFor(/fails over in/);
   await typeLine(robot, 'step 60');

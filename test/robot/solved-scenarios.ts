@@ -7,8 +7,7 @@ import {score, solve, window} from './solve.ts';
 /** The few cases of `npm test`. The others take a quarter of an hour. test/triage tests each of them without a terminal. */
 export const mainCases = {scenarios: ['monitor-lost', 'stale-pidfile'], drills: ['wedged-switchover']};
 
-/** On a busy machine the monitor may be gone before the console has read it once. */
-const firstSight = /pg_node1 +primary|the monitor is down/;
+const firstSight = /pg_node1 +primary/;
 
 function openSimulated(...args: string[]): Robot {
   const home = temporaryFolder();

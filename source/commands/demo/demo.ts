@@ -1,6 +1,7 @@
 import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {type EmbeddedThread, type Scenario, startEmbeddedThread} from '../../simulator/simulator.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {isSettled} from '../../watch/settled.ts';
 import {auditWriter} from '../audit/audit-writer.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {failedStatus} from '../command-line/exit-status.ts';
@@ -16,7 +17,9 @@ export type DemoOptions = Flags<'drill'> & {nodes: number; scenario?: string | u
 export async function demo(options: DemoOptions, program: URL): Promise<Outcome<number>> {
   const scenario = await findScenario(options.scenario ?? 'healthy');
   if (!scenario.ok) return scenario;
-  const opened = await openCluster(options, scenario.value, false, program);
+  // The clock of a scenario starts when the console has seen the cluster, so that a slow machine does not miss the first fault.
+  const isHeld = !options.step && scenario.value.steps.length > 0;
+  const opened = await openCluster({...options, step: options.step || isHeld}, scenario.value, false, program);
   if (!opened.ok) return opened;
   const cluster = opened.value;
   try {
@@ -29,6 +32,7 @@ export async function demo(options: DemoOptions, program: URL): Promise<Outcome<
       ended: cluster.died,
       opened(running) {
         running.notify(firstWords(options, scenario.value, cluster.access), 'info', {stays: true});
+        if (isHeld) void running.awaitSnapshot(isSettled, firstLookMs).then(() => startTime(cluster));
         cluster.listen(message => {
           if (message.say === 'notice') running.notify(message.text, message.tone);
         });
@@ -38,6 +42,13 @@ export async function demo(options: DemoOptions, program: URL): Promise<Outcome<
   } finally {
     await cluster.close();
   }
+}
+
+const firstLookMs = 30_000;
+
+/** Starts the clock of a simulated cluster, unless it runs already. */
+export function startTime(cluster: EmbeddedThread): void {
+  if (cluster.time()?.pace === 0) void cluster.ask({ask: 'pause'});
 }
 
 /** The hint at the bottom of the first screen of a demo. */

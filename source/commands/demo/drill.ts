@@ -3,7 +3,7 @@ import type {RunningConsole} from '../../console/running-console.ts';
 import type {ConsoleStore} from '../../console/store.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {consoleCommand} from '../console/console.ts';
-import {type DemoOptions, openCluster, recorded, statusAfter} from './demo.ts';
+import {type DemoOptions, openCluster, recorded, startTime, statusAfter} from './demo.ts';
 import {drillCommands} from './demo-commands.ts';
 import {findScenario} from './find-scenario.ts';
 
@@ -52,8 +52,7 @@ export async function drill(name: string, options: DemoOptions, program: URL): P
         running = opened;
         opened.showPage({title: 'Drill', lines: introduction(scenario.value.story)});
         whenClosed(opened.store, () => {
-          const standsStill = cluster.time()?.pace === 0;
-          if (standsStill && !options.step) void cluster.ask({ask: 'pause'});
+          if (!options.step) startTime(cluster);
         });
         cluster.listen(message => {
           if (message.say === 'notice') opened.notify(message.text, message.tone);
