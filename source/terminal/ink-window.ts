@@ -7,6 +7,8 @@ export type InkWindow = {
   show(element: ReactNode): void;
   /** Forgets the last frame, so that the next one is drawn in full. */
   clear(): void;
+  /** Resolves when Ink has written the frame of the present state. */
+  drawn(): Promise<void>;
   suspend(): Promise<TerminalSuspension> | undefined;
   close(): void;
 };
@@ -29,6 +31,7 @@ export function openInkWindow(stdout: NodeJS.WritableStream, first: ReactNode): 
   return {
     show: element => ink.rerender(root(element)),
     clear: ink.clear,
+    drawn: ink.waitUntilRenderFlush,
     suspend: () => app.current?.suspendTerminal(),
     close: ink.unmount,
   };

@@ -102,6 +102,12 @@ export class TerminalScreen {
     this.#stream.aside(sequence);
   }
 
+  /** Sends a sequence that draws nothing, after the frame of the present state. */
+  async afterFrame(sequence: string): Promise<void> {
+    await this.#ink?.drawn();
+    this.#stream.write(sequence);
+  }
+
   /** Copies a text to the clipboard of the user's terminal, if the terminal allows that (OSC 52, xterm's control sequences). */
   copy(text: string): void {
     this.ask(`\u001B]52;c;${Buffer.from(text).toString('base64')}\u0007`);

@@ -30,6 +30,12 @@ type TerminalOptions = {
   onCrash?(error: unknown): void;
 };
 
+/**
+ * A program that drives pgaf through a terminal can send this OSC sequence behind its keys. pgaf sends it back when it has handled those keys and has
+ * drawn the result.
+ */
+const idleQuestion = /^7743;\d+$/;
+
 /** A terminal that this program owns until `close`. */
 export type Terminal = {
   readonly screen: TerminalScreen;
@@ -67,6 +73,7 @@ export function openTerminal(options: TerminalOptions): Terminal | undefined {
   const screen = new TerminalScreen({sink, columns, rows, mouse});
   if (theme === 'auto' && capabilities.colours > 0 && canBeAsked(environment)) screen.ask(backgroundQuestion);
   const onAnswer = (answer: string) => {
+    if (idleQuestion.test(answer)) void screen.afterFrame(`\u001B]${answer}\u0007`);
     const answered = isLightAnswer(answer);
     if (theme !== 'auto' || answered === undefined || answered === isLight) return;
     isLight = answered;

@@ -9,7 +9,7 @@ import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import type {Lab} from '../lab/lab.ts';
 import {isFirstScreen, isHealthy, tableIn} from '../robot/driver/cluster-table.ts';
 import {openConsole} from '../robot/driver/console-program.ts';
-import {readDialog, typeLine} from '../robot/driver/open-demo.ts';
+import {confirm, readDialog, typeLine} from '../robot/driver/open-demo.ts';
 import type {Robot, Target} from '../robot/driver/robot.ts';
 
 /** One way in which people run an action: with the console's keys, or as a command. */
@@ -62,7 +62,7 @@ const outcome = /^ .*(✔ done after|✖ failed|✖ refused)/m;
 export async function openHands(lab: Lab): Promise<Hands> {
   const home = mkdtempSync(join(tmpdir(), 'pgaf-hands-'));
   const robot = openConsole({configuration: lab.configFile, home, columns: 120, rows: 35});
-  await robot.waitFor(isHealthy, 30_000);
+  await robot.waitFor(isHealthy);
   return {
     keys: keysOf(robot, lab),
     command: commandsOf(home, lab),
@@ -202,30 +202,12 @@ function wordsOf(kind: ActionKind, request: Request): readonly string[] {
   return requestWords(kind, request).split(' ');
 }
 
-/**
- * Answers an action's confirmation as soon as it accepts keys. A key that comes too early is ignored, so it is pressed again. Extra keys that show up
- * late are deleted before the answer.
- */
+/** Answers an action's confirmation with the words that it asks for. */
 async function answer(robot: Robot): Promise<void> {
-  const question = /Type (\S+) and press enter to start it: +(\S+)?/;
-  const typed = (screen: string) => question.exec(screen)?.[2];
-  await readDialog(robot, 30_000);
-  await robot.waitFor(question, 30_000);
-  const [, wanted = ''] = question.exec(robot.screen()) ?? [];
-  const first = wanted.slice(0, 1);
-  for (let armed = false; !armed; ) {
-    robot.type(first);
-    armed = await robot
-      .waitFor(screen => typed(screen)?.startsWith(first) === true, 300)
-      .then(
-        () => true,
-        () => false,
-      );
-  }
-  robot.press('ctrl-u');
-  robot.type(wanted);
-  await robot.waitFor(screen => typed(screen) === wanted);
-  robot.press('enter');
+  const question = /Type (\S+) and press enter to start it/;
+  await readDialog(robot);
+  await robot.waitFor(question);
+  await confirm(robot, question.exec(robot.screen())?.[1] ?? '');
 }
 
 /** Moves the selection to a node, from the first one down. */

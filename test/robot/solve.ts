@@ -85,7 +85,7 @@ async function confirmed(robot: Robot, {remedy}: ShownFinding, start: () => Prom
   await start();
   // The dialog of a signal opens only after the sessions have been read again.
   if (/:(terminate|cancel) /.test(remedy)) await robot.waitFor(/^ (Termination of|Cancel in) |Your score/m);
-  await seconds(robot, 1);
+  await robot.idle();
   // No dialog opened, because the action is no longer needed.
   if (isOver(robot.screen())) return;
   await readDialog(robot);

@@ -260,3 +260,16 @@ describe('the kind of terminal', () => {
     await openUnreachable({env: {CI: 'true'}});
   });
 });
+
+test('the console says that it is idle only when the screen shows the result of every key', async () => {
+  const robot = await openUnreachable();
+  for (let round = 0; round < 20; round += 1) {
+    robot.press(':');
+    robot.type(`round ${round}`);
+    await robot.idle();
+    expect(robot.screen()).toContain(`round ${round}`);
+    robot.press('esc');
+    await robot.idle();
+    expect(robot.screen()).not.toContain('round');
+  }
+});

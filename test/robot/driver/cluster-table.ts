@@ -36,10 +36,8 @@ export function isHealthy(screen: string): boolean {
 export async function select(robot: Robot, node: string): Promise<void> {
   const selected = new RegExp(`^[▶>]${node} `, 'm');
   for (let row = 0; row < 3 && !selected.test(robot.screen()); row += 1) {
-    const before = selectionOf(robot.screen());
     robot.press('j');
-    // The clock changes the screen too, so only another selected row shows that the key has arrived.
-    await robot.waitFor(screen => selectionOf(screen) !== before);
+    await robot.idle();
   }
   await robot.waitFor(selected);
 }

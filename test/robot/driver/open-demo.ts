@@ -35,12 +35,10 @@ export async function typeLine(robot: Robot, line: string): Promise<void> {
 /** Waits for the dialog of an action or a bootstrap, and scrolls until it shows its input field or its refusal. */
 export async function readDialog(robot: Robot, deadlineMs?: number): Promise<void> {
   const unread = 'to read the rest before you confirm';
-  const below = (screen: string) => /(\d+) rows? below/.exec(screen)?.[1];
   await robot.waitFor(new RegExp(`${unread}|and press enter to start it|Refused: `), deadlineMs);
   while (robot.screen().includes(unread)) {
-    const before = below(robot.screen());
     robot.press('down');
-    await robot.waitFor(screen => below(screen) !== before || !screen.includes(unread));
+    await robot.idle();
   }
 }
 

@@ -135,7 +135,7 @@ describe('waiting', () => {
       process.stdout.write('ready');`);
     await robot.waitFor('ready');
     robot.press('enter');
-    await vi.waitFor(() => expect(robot.transcript().toString()).toContain('half'));
+    await vi.waitFor(() => expect(robot.transcript().toString()).toContain('half'), {timeout: 60_000});
     await expect(robot.waitFor('half', 20)).rejects.toThrow('synchronized output on');
     robot.press('enter');
     await robot.waitFor('whole');

@@ -31,7 +31,7 @@ export type Robot = {
   /** performance.now() at the program's first byte; undefined before it. */
   firstByteAt(): number | undefined;
   readonly modes: TerminalModes;
-  /** Sends keys by name; see keyBytes. After 'esc' wait for the screen before the next key, as a person would. */
+  /** Sends keys by name; see keyBytes. After 'esc' wait for `idle` or for the screen before the next key, as a person would. */
   press(...keys: string[]): void;
   /** Sends text as if typed. */
   type(text: string): void;
@@ -45,6 +45,8 @@ export type Robot = {
   waitFor(target: Target, deadlineMs?: number): Promise<number>;
   /** As waitFor, for a screen that does not match any more. */
   waitUntilGone(target: Target, deadlineMs?: number): Promise<number>;
+  /** Resolves when the console says that it has handled all keys, and has drawn the result. It does not wait for answers of the cluster. */
+  idle(): Promise<void>;
   /** All rows as text. */
   screen(): string;
   row(y: number): string;
@@ -69,6 +71,8 @@ export type Robot = {
 const openRobots = new Set<Robot>();
 /** The timeout is long, because a machine may be busy. It costs time only when a test fails. */
 const patienceMs = 120_000;
+/** The OSC sequence that source/terminal/terminal.ts sends back. */
+const idleCommand = 7743;
 const maximalTranscript = 4 * 1024 * 1024;
 
 /** Starts a program. It has to be closed: see closeRobots and closeRobotsAfterEach. */
@@ -128,6 +132,10 @@ export function openRobot(options: RobotOptions): Robot {
     if (ended === undefined) pty.write(bytes);
   };
   screen.onAnswer(send);
+  const idleness = {asked: 0, said: 0};
+  screen.onCommand(idleCommand, number => {
+    idleness.said = Number(number);
+  });
 
   const picture = () => {
     const state = ended === undefined ? 'running' : `ended with code ${ended.code}, signal ${ended.signal}`;
@@ -171,6 +179,12 @@ export function openRobot(options: RobotOptions): Robot {
     },
     waitFor: (target, deadlineMs = patienceMs) => wait(target, true, deadlineMs),
     waitUntilGone: (target, deadlineMs = patienceMs) => wait(target, false, deadlineMs),
+    idle: async () => {
+      idleness.asked += 1;
+      const {asked} = idleness;
+      send(`\u001B]${idleCommand};${asked}\u0007`);
+      await wait(() => idleness.said >= asked, true, patienceMs);
+    },
     screen: screen.text,
     row: screen.row,
     cell: screen.cell,

@@ -33,6 +33,8 @@ type Screen = {
   applicationCursorKeys(): boolean;
   /** Called with what the terminal answers to a program's questions (device attributes, cursor position). */
   onAnswer(listener: (answer: string) => void): void;
+  /** Called with the text of each OSC sequence of this number. */
+  onCommand(number: number, listener: (text: string) => void): void;
   dispose(): void;
 };
 
@@ -73,6 +75,11 @@ export function openScreen(columns: number, rows: number): Screen {
     onAnswer: listener => {
       terminal.onData(listener);
     },
+    onCommand: (number, listener) =>
+      terminal.parser.registerOscHandler(number, text => {
+        listener(text);
+        return true;
+      }),
     dispose: () => terminal.dispose(),
   };
 }
