@@ -25,7 +25,7 @@ import {setQuorum} from '../../source/actions/settings/set-quorum.ts';
 import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
 import {primaryOf, witness} from '../lab/clients/witness.ts';
 import {isSettled} from '../lab/cluster.ts';
-import {endOfElection, inNode, primaryWithStaleTimeline, stopWithMostWal} from '../lab/faults/stale-timeline.ts';
+import {inNode, whileStuck} from '../lab/faults/stale-timeline.ts';
 import type {Lab, LabServer} from '../lab/lab.ts';
 import {openShop} from '../lab/truth/shop.ts';
 import {pictures} from '../robot/driver/robot.ts';
@@ -173,13 +173,11 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
   });
 
   test('an election that waits for ever is finished', {timeout}, async () => {
-    const stale = await primaryWithStaleTimeline(lab);
-    await touching([], async () => {
-      await stopWithMostWal(lab, stale);
-      expect(await endOfElection(lab)).toBe('stuck');
-      await done(finishElection, {node: stale.name});
-      expect(await primaryOf(lab)).toEqual(stale);
+    const testimony = await whileStuck(lab, async winner => {
+      await done(finishElection, {node: winner.name});
+      expect(await primaryOf(lab)).toEqual(winner);
     });
+    expect(testimony).toMatchObject({touched: [], lostRows: 0});
   });
 
   test('a standby is dropped, joins again, and is copied again', {timeout}, () =>

@@ -13,6 +13,7 @@ import {
   primaryWithStaleTimeline,
   restartStandby,
   stopWithMostWal,
+  whileStuck,
 } from '../../lab/faults/stale-timeline.ts';
 import type {Lab, LabServer} from '../../lab/lab.ts';
 import type {SuiteName} from '../../lab/plan.ts';
@@ -68,11 +69,8 @@ export function endsStuckElections(suite: SuiteName): void {
   });
 
   test('an old timeline leaves the election stuck, and the key ! repairs it', {timeout}, async () => {
-    const primary = await primaryWithStaleTimeline(lab());
     const hands = await openHands(lab());
-    const seen = await witness(lab(), async () => {
-      await stopWithMostWal(lab(), primary);
-      expect(await endOfElection(lab())).toBe('stuck');
+    const seen = await whileStuck(lab(), async primary => {
       await hands.keys.sees(`${primary.name} has won the election, but waits for WAL from itself`);
       expect(await hands.keys.remedied(finishElection)).toContain(`${primary.name} is the primary`);
       // The node can follow another primary.
@@ -82,11 +80,8 @@ export function endsStuckElections(suite: SuiteName): void {
   });
 
   test('`pgaf finish-election` repairs it too, and promotes no other node', {timeout}, async () => {
-    const primary = await primaryWithStaleTimeline(lab());
-    const other = await aStandby(lab());
-    const seen = await witness(lab(), async () => {
-      await stopWithMostWal(lab(), primary);
-      expect(await endOfElection(lab())).toBe('stuck');
+    const seen = await whileStuck(lab(), async primary => {
+      const [other = primary] = lab().nodes.filter(({name}) => name !== primary.name);
       expect((await pgaf(lab(), 'finish-election', other.name, '--yes', '--force')).exitCode).toBe(4);
       const {exitCode, stderr} = await pgaf(lab(), 'finish-election', primary.name, '--yes');
       expect(exitCode, stderr).toBe(0);

@@ -5,7 +5,7 @@ import {type ContainerEvent, recordContainers, touchedContainers} from './contai
 import {lostRows} from './lost-rows.ts';
 
 /** What was observed during some work on a lab. */
-type Testimony = {
+export type Testimony = {
   /** HOST/CONTAINER of each container that Docker started, stopped, killed, removed or created. */
   touched: readonly string[];
   events: readonly ContainerEvent[];

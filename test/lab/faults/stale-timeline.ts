@@ -1,5 +1,5 @@
 import {restartNotes} from '../../../source/docker/keeper-process.ts';
-import {primaryOf} from '../clients/witness.ts';
+import {primaryOf, type Testimony, witness} from '../clients/witness.ts';
 import {isSettled, monitorPsql} from '../cluster.ts';
 import {type Lab, type LabServer, planOf} from '../lab.ts';
 import {waitUntil} from '../wait.ts';
@@ -97,4 +97,22 @@ export function endOfElection(lab: Lab): Promise<'settled' | 'stuck'> {
     const writes = (lab.loadProgress()?.acknowledged ?? 0) > before + 100;
     return writes && isSettled(await lab.showState(), lab.nodes.length) ? 'settled' : undefined;
   });
+}
+
+/**
+ * Makes an election get stuck under an application that writes, and calls `repair` with its winner. On a busy machine an election can still end by
+ * itself, so this tries three times.
+ */
+export async function whileStuck(lab: Lab, repair: (winner: LabServer) => Promise<void>): Promise<Testimony> {
+  for (let round = 0; round < 3; round += 1) {
+    const winner = await primaryWithStaleTimeline(lab);
+    let isStuck = false;
+    const testimony = await witness(lab, async () => {
+      await stopWithMostWal(lab, winner);
+      isStuck = (await endOfElection(lab)) === 'stuck';
+      if (isStuck) await repair(winner);
+    });
+    if (isStuck) return testimony;
+  }
+  throw new Error('three elections have ended by themselves, although their winners had an old timeline');
 }
