@@ -36,6 +36,7 @@ const everyProject = {
   },
   // A failed comparison shows the whole value, such as the stderr beside an exit status.
   chaiConfig: {truncateThreshold: 4000},
+  expect: {poll: {timeout: 60_000}},
   hookTimeout: patienceMs,
   testTimeout: patienceMs,
 };

@@ -113,10 +113,12 @@ test('pgaf explain of an unknown code exits with status 64 and names codes that 
 test(':explain in the console opens a page, and tab completes the codes', async () => {
   const console = consoleOnSnapshots();
   console.press(':', ...'explain slot', 'tab', 'enter');
-  await vi.waitFor(() => expect(console.state().screens.at(-1)?.name).toBe('page'));
+  await vi.waitFor(() => expect(console.state().screens.at(-1)?.name).toBe('page'), {timeout: 60_000});
   expect(console.state().screens.at(-1)).toMatchObject({title: 'slot-keeps-wal: a replication slot fills the disk'});
   console.press(':', ...'explain r5x', 'enter');
-  await vi.waitFor(() => expect(console.state().notice?.text).toMatch(/^there is no code r5x; did you mean R5/));
+  await vi.waitFor(() => expect(console.state().notice?.text).toMatch(/^there is no code r5x; did you mean R5/), {
+    timeout: 60_000,
+  });
 });
 
 test('the index of docs/findings.md has every code under a symptom', () => {

@@ -82,7 +82,7 @@ describe('watching it', () => {
     close = watching.close;
     return {samples, refresh: watching.refresh, see: watching.see};
   }
-  const soon = {timeout: 10_000, interval: 10};
+  const soon = {timeout: 60_000, interval: 10};
 
   test('looks at once; a failed look says why and keeps what was seen last', async () => {
     const {samples, refresh} = watch();

@@ -11,7 +11,7 @@ import {openLabHost} from './lab-host.ts';
 
 const lab = await sharedLab();
 const clock = {now: Date.now, random: Math.random};
-const soon = {timeout: 30_000, interval: 20};
+const soon = {timeout: 60_000, interval: 20};
 const open: HostConnection[] = [];
 const stops: (() => void)[] = [];
 

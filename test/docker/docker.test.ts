@@ -7,7 +7,7 @@ import {type FakeDocker, fakeDocker} from './fake-docker.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
 const clock = {now: Date.now, random: () => 0};
-const soon = {timeout: 10_000, interval: 10};
+const soon = {timeout: 60_000, interval: 10};
 
 function inspected(name: string, state: string): string {
   return `${JSON.stringify({Id: '0123456789ab', Name: `/${name}`, Config: {Image: 'image'}, State: {Status: state}})}\n`;

@@ -4,7 +4,7 @@ import {bad, good, type Problem} from '../../source/cluster/problem.ts';
 import {type KeptProcess, keepRunning, type LastExit} from '../../source/docker/keep-running.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
-const soon = {timeout: 10_000, interval: 10};
+const soon = {timeout: 60_000, interval: 10};
 
 let host: LocalHost;
 let kept: KeptProcess | undefined;

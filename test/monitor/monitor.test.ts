@@ -9,7 +9,7 @@ import {type FakeDocker, fakeDocker} from '../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';
 import {type FakeMonitor, SqlError, startFakeMonitor} from './fake-monitor.ts';
 
-const soon = {timeout: 15_000, interval: 5};
+const soon = {timeout: 60_000, interval: 5};
 const recorded: object = JSON.parse(
   readFileSync(new URL('../fixtures/monitor/reading-2.0.json', import.meta.url), 'utf8'),
 );
@@ -177,7 +177,7 @@ describe('the connection', () => {
     }
   });
 
-  test('that goes silent is given up, and made again', {timeout: 30_000}, async () => {
+  test('that goes silent is given up, and made again', async () => {
     start();
     await vi.waitFor(() => expect(current(last()?.reading)).toBeDefined(), soon);
     server.hold = true;

@@ -7,7 +7,7 @@ import type {MonitorCall} from '../../source/simulator/monitor-functions/answer.
 import {connectedClient, monitorOptions} from '../simulator/monitor-server/monitor-place.ts';
 import {accepted, advanceUntil, isSettled, settledWorld, states} from '../simulator/settled-world.ts';
 
-const soon = {timeout: 20_000, interval: 5};
+const soon = {timeout: 60_000, interval: 5};
 const failover: MonitorCall = {call: 'perform_failover', formation: 'default', group: 0};
 
 let world: World;

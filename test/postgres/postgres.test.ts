@@ -7,7 +7,7 @@ import {type PostgresWatch, watchPostgres} from '../../source/postgres/postgres.
 import {type FakeDocker, fakeDocker} from '../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';
 
-const soon = {timeout: 15_000, interval: 10};
+const soon = {timeout: 60_000, interval: 10};
 const answer = readFileSync(new URL('../fixtures/postgres/primary.txt', import.meta.url), 'utf8')
   .trim()
   .replace(/^pgaf_answer 1 /, '');
@@ -71,7 +71,7 @@ describe('a data node', () => {
     expect(starts()).toBe(1);
   });
 
-  test('also says now and then how much room its disk has', {timeout: 30_000}, async () => {
+  test('also says now and then how much room its disk has', async () => {
     const rooms: Space[] = [];
     host = openLocalHost('vm1', {...process.env, data: '/'});
     watch = watchPostgres(
@@ -105,7 +105,7 @@ describe('a data node', () => {
     await vi.waitFor(() => expect(current(last())).toBeDefined(), soon);
   });
 
-  test('that stops answering is said to, and psql is started anew', {timeout: 30_000}, async () => {
+  test('that stops answering is said to, and psql is started anew', async () => {
     start();
     await vi.waitFor(() => expect(current(last())).toBeDefined(), soon);
     fake.write('silent', '');

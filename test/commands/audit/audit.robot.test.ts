@@ -24,7 +24,7 @@ test('pgaf audit tells what was done, by whom and what came of it; what has no e
   });
   await pgaf('maintenance', 'on', 'pg_node1', '--yes');
   await pgaf('maintenance', 'on', 'pg_node3', '--yes');
-  await until(() => /Maintenance of pg_node3.*\n {4}done after/.test(followed), 10_000);
+  await until(() => /Maintenance of pg_node3.*\n {4}done after/.test(followed));
   following.kill('SIGTERM');
   expect((await ended(following)).exitCode).toBe(0);
   expect(followed).toMatch(/Maintenance of pg_node3.*\n {4}UNFINISHED/);

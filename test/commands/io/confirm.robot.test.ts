@@ -93,6 +93,6 @@ test('a terminal that hangs up while it runs: what is known of it is written dow
   terminal.kill('SIGHUP');
   const file = join(cluster.folder, 'state/pgaf/audit-demo.jsonl');
   const lines = () => readFileSync(file, 'utf8').trimEnd().split('\n');
-  await until(() => lines().length === 2, 40_000);
+  await until(() => lines().length === 2);
   expect(lines().map(line => JSON.parse(line).outcome)).toEqual([null, 'unknown']);
 });

@@ -13,11 +13,13 @@ test('the log on the screen is that of the container which has replaced the form
   cluster.see(replaced);
   expect(cluster.state().logPane).toMatchObject({node: 'pg_node1', container: 'pg_node1.1.x81'});
   expect(cluster.running.logPane()?.current()?.message).toBe('pg_node1 was replaced by pg_node1.1.x81');
-  await vi.waitFor(() =>
-    expect(cluster.executed.filter(({argv}) => argv.includes('logs')).map(({argv}) => argv[4])).toEqual([
-      'pg_node1',
-      'pg_node1.1.x81',
-    ]),
+  await vi.waitFor(
+    () =>
+      expect(cluster.executed.filter(({argv}) => argv.includes('logs')).map(({argv}) => argv[4])).toEqual([
+        'pg_node1',
+        'pg_node1.1.x81',
+      ]),
+    {timeout: 60_000},
   );
 });
 

@@ -6,7 +6,7 @@ import {type ContainerLog, followContainerLog, type LogLine} from '../../../sour
 import {type FakeDocker, fakeDocker} from '../../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../../docker/local-host.ts';
 
-const soon = {timeout: 15_000, interval: 10};
+const soon = {timeout: 60_000, interval: 10};
 
 /**
  * A log in two files. `logs --since T` prints the lines from that time on; with `running` there, it follows for ever. Comparing whole

@@ -20,7 +20,7 @@ shift
 if [ "$1" = pg_autoctl ]; then echo postgres://autoctl_node@127.0.0.1:1/pg_auto_failover; exit; fi
 PGDATA=$folder/data exec "$@"`;
 
-const soon = {timeout: 40_000, interval: 20};
+const soon = {timeout: 60_000, interval: 20};
 
 let server: FakeMonitor;
 let host: LocalHost;

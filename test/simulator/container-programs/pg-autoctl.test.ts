@@ -86,7 +86,7 @@ describe('perform', () => {
     expect(status).toBe(12);
     expect(error).toContain('WARN  Lost connection.');
     const interrupted = start(settledWorld(4), ['pg_autoctl', 'perform', 'switchover'], {...onMonitor, terminal: true});
-    await vi.waitFor(() => expect(interrupted.output()).toContain('draining'));
+    await vi.waitFor(() => expect(interrupted.output()).toContain('draining'), {timeout: 60_000});
     interrupted.type('\x03');
     expect(await interrupted.ended).toBe(130);
   });

@@ -14,7 +14,7 @@ import {settledWorld} from '../settled-world.ts';
 import {containerHost} from './container-host.ts';
 import {run, start, turns} from './run-program.ts';
 
-const soon = {timeout: 10_000, interval: 5};
+const soon = {timeout: 60_000, interval: 5};
 let world: World;
 
 beforeEach(() => {

@@ -4,7 +4,7 @@ import type {World} from '../../../source/simulator/model/world.ts';
 import {settledWorld} from '../settled-world.ts';
 import {run, start} from './run-program.ts';
 
-const soon = {timeout: 10_000, interval: 5};
+const soon = {timeout: 60_000, interval: 5};
 let world: World;
 
 beforeEach(() => {

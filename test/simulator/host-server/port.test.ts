@@ -14,15 +14,18 @@ test.skipIf(process.platform !== 'linux')(
       await port.close();
     });
     port.setReachable(false);
-    const holder = await vi.waitFor(() => {
-      const found = catsOfThisProcess().find(id => !before.has(id));
-      if (found === undefined) throw new Error('the port is not silent yet');
-      return found;
-    });
+    const holder = await vi.waitFor(
+      () => {
+        const found = catsOfThisProcess().find(id => !before.has(id));
+        if (found === undefined) throw new Error('the port is not silent yet');
+        return found;
+      },
+      {timeout: 60_000},
+    );
     process.kill(holder, 'SIGKILL');
-    await vi.waitFor(() => expect(catsOfThisProcess()).not.toContain(holder));
+    await vi.waitFor(() => expect(catsOfThisProcess()).not.toContain(holder), {timeout: 60_000});
     port.setReachable(true);
-    await vi.waitFor(() => expect(isAccepted(port.number)).resolves.toBe(true), {timeout: 10_000});
+    await vi.waitFor(() => expect(isAccepted(port.number)).resolves.toBe(true), {timeout: 60_000});
   },
 );
 

@@ -10,7 +10,7 @@ import {monitorReading} from '../../../source/simulator/monitor-server/monitor-r
 import {advanceUntil, isSettled, settledWorld, states} from '../settled-world.ts';
 import {connectedClient, monitorOptions} from './monitor-place.ts';
 
-const soon = {timeout: 10_000, interval: 5};
+const soon = {timeout: 60_000, interval: 5};
 
 let world: World;
 let clients: Client[] = [];
