@@ -120,7 +120,7 @@ test('a trial counts the tables of every database, and the console shows it', as
   expect(trial.host).not.toBe((await primaryOf(lab())).host);
   expect(await containers()).toEqual([]);
   const robot = openConsole({configuration: config, home: temporaryFolder()});
-  await robot.waitFor(/backup .* old; last tried one .* old, restored in \d+ s/, minutes);
+  await robot.waitFor(/backup .* ago, tried: restored in \d+ s/, minutes);
 });
 
 test.each(['SIGINT', 'SIGKILL'] as const)(

@@ -54,7 +54,7 @@ test('is a living cluster: a switchover from the keyboard, and the promotion in 
 });
 
 test('a power cut of the primary: when the monitor fails over, who takes over', async () => {
-  const robot = openDemo('--scenario', 'power-cut', '--speed', '3');
+  const robot = openDemo('--scenario', 'power-cut');
   await robot.waitFor(/pg_node1 +primary/);
   await robot.waitFor(/fails over in/);
   await typeLine(robot, 'step 60');
@@ -66,8 +66,13 @@ test('the prompt plays a scenario, mends it and tells the truth; an unknown word
   await robot.waitFor(table);
   await typeLine(robot, 'scenaro power-cut');
   await robot.waitFor('there is no :scenaro; did you mean :scenario?');
+  // A running clock could pass the seconds before the failover between two frames.
+  await typeLine(robot, 'pause');
   await typeLine(robot, 'sc\tpow\t');
+  await robot.waitFor('it begins on a new cluster');
+  await typeLine(robot, 'step 12');
   await robot.waitFor(/pg_node1 silent for \d+ s: the monitor fails over in about \d+ s/);
+  await typeLine(robot, 'pause');
   await typeLine(robot, 'step 60');
   await robot.waitFor(/^ SIMULATED .* DEGRADED +can write +primary pg_node[23]/);
   await typeLine(robot, 'truth');
