@@ -51,6 +51,8 @@ const local = {
   sequence: {groupOrder: 0},
 };
 
+const onLabs = {...everyProject, setupFiles: ['test/lab/keep-evidence.ts']};
+
 /**
  * unit: tests that start no program, which is all of `npm run test:quick`; programs: servers on loopback, shells, terminals; robot: the built console in
  * a PTY; lab: the real cluster, a lab for each worker; own-lab: files that start their own lab.
@@ -66,7 +68,7 @@ export default defineConfig({
       {test: {...local, name: 'robot', include: filesOf('robot')}},
       {
         test: {
-          ...everyProject,
+          ...onLabs,
           name: 'lab',
           include: filesOf('lab'),
           globalSetup: ['test/lab/global-setup.ts'],
@@ -76,7 +78,7 @@ export default defineConfig({
       },
       {
         test: {
-          ...everyProject,
+          ...onLabs,
           name: 'own-lab',
           include: filesOf('own-lab'),
           globalSetup: ['test/lab/standing-labs.ts'],

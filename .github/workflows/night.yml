@@ -56,3 +56,8 @@ jobs:
           # The suite released builds the released commits.
           fetch-depth: 0
       - run: npm run test:all -- ${{ matrix.suite }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.suite }}
+          path: failed-*.log

@@ -54,17 +54,8 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
     primary = await primaryOf(lab);
     [standby = primary] = lab.nodes.filter(({name}) => name !== primary.name);
   }, timeout);
-  afterEach(async ({task}) => {
-    if (task.result?.state !== 'fail') return;
-    console.error(pictures());
-    const fields = 'eventtime, nodename, reportedstate, goalstate, reportedtli, reportedlsn, description';
-    const events = await lab.monitorQuery(`select ${fields} from pgautofailover.event order by eventid desc limit 40`);
-    console.error(
-      events
-        .toReversed()
-        .map(event => Object.values(event).join(' '))
-        .join('\n'),
-    );
+  afterEach(({task}) => {
+    if (task.result?.state === 'fail') console.error(pictures());
   });
   afterAll(async () => {
     await hands.close();

@@ -126,9 +126,17 @@ export async function raiseLab(options: RaiseOptions): Promise<Lab> {
   return openLab(name);
 }
 
+const opened = new Set<string>();
+
+/** The labs that this process has opened, and that still exist. */
+export function openedLabs(): readonly Lab[] {
+  return [...opened].filter(name => readPlan(name) !== undefined).map(openLab);
+}
+
 /** Opens a running lab by its name. */
 export function openLab(name: string): Lab {
   const plan = planOf(name);
+  opened.add(name);
   const exec: Lab['exec'] = (host, argv, options) => runInside(name, machineNamed(plan, host), argv, options);
   const {nodes, monitor, application} = shapeOf(plan);
   const describeServer = (server: Server) => {
