@@ -8,7 +8,7 @@ import {monitorStatements} from './statements.ts';
 
 /** The result of locking a formation: pgaf holds the lock until `release` or a lost connection, somebody else holds it, or the monitor did not answer. */
 export type FormationLock =
-  | {kind: 'held'; lost: Promise<unknown>; release(): void}
+  | {kind: 'held'; lost: Promise<unknown>; release(): Promise<void>}
   | {kind: 'taken'; by: string}
   | {kind: 'unknown'};
 
@@ -32,7 +32,7 @@ export async function lockFormation(options: MonitorOptions, operator: string, w
     applicationName: sessionName(operator, work),
   });
   if (!connected.ok) return {kind: 'unknown'};
-  const release = () => void connected.value.close();
+  const release = () => connected.value.close();
   try {
     if (await tryLock(connected.value, options.formation)) {
       // This work stops the monitor before a watch next reads the lock. A failure costs only the name of the work in a message.
@@ -41,11 +41,11 @@ export async function lockFormation(options: MonitorOptions, operator: string, w
       return {kind: 'held', lost: connected.value.lost, release};
     }
     const by = (await holderOf(connected.value, options.formation))?.words ?? 'its action has just ended, so try again';
-    release();
+    void release();
     return {kind: 'taken', by};
   } catch {
     // The monitor has gone away in the meantime. The action's own checks report that more clearly.
-    release();
+    void release();
     return {kind: 'unknown'};
   }
 }

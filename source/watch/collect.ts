@@ -6,7 +6,7 @@ import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.t
 import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {lockFormation} from '../monitor/formation-lock.ts';
-import {keepLock} from '../monitor/kept-lock.ts';
+import {lockKeeper} from '../monitor/kept-lock.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
 import {pollScheduleOf} from '../scheduling/poll-schedule.ts';
@@ -167,6 +167,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     listeners.add(onReading);
     return promise;
   };
+  const keepLock = lockKeeper(nextReading);
 
   return {
     snapshot: withTime,
@@ -208,7 +209,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     setReadOnly: readOnly => change({cluster: {...snapshot.cluster, readOnly}}),
     lock(operator, work, onTaken = () => undefined) {
       if (options === undefined) return Promise.resolve({kind: 'unknown', release: () => undefined});
-      return keepLock(() => lockFormation(options, operator, work), nextReading, onTaken);
+      return keepLock(() => lockFormation(options, operator, work), onTaken);
     },
     async close() {
       over.resolve();

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import type {FormationLock} from '../../source/monitor/formation-lock.ts';
-import {keepLock} from '../../source/monitor/kept-lock.ts';
+import {lockKeeper} from '../../source/monitor/kept-lock.ts';
 
 /** Keeps a lock that the test can revoke and grant, and records the reactions. */
 function stage(...answers: readonly ('held' | 'taken' | 'unknown')[]) {
@@ -19,18 +19,14 @@ function stage(...answers: readonly ('held' | 'taken' | 'unknown')[]) {
     connection.promise.then(() => {
       held -= 1;
     });
-    return {kind, lost: connection.promise, release: () => connection.resolve('released')};
+    return {kind, lost: connection.promise, release: async () => connection.resolve('released')};
   };
+  const keepLock = lockKeeper(() => new Promise(resolve => waiting.push(resolve)));
   return {
     told,
     held: () => held,
     asked: () => answers.length - left.length,
-    keep: () =>
-      keepLock(
-        take,
-        () => new Promise(resolve => waiting.push(resolve)),
-        by => told.push(by),
-      ),
+    keep: () => keepLock(take, by => told.push(by)),
     async lose() {
       connections.at(-1)?.resolve(new Error('the connection was closed'));
       await turn();
@@ -85,4 +81,31 @@ test('one that is taken from the beginning is not asked for again', async () => 
   expect(await cluster.keep()).toEqual({kind: 'taken', by: 'ann@bastion, for 12 s'});
   await cluster.monitorSpeaks();
   expect([cluster.asked(), cluster.told]).toEqual([1, []]);
+});
+
+test('the next action waits for a lock that was still being taken when the last action ended', async () => {
+  const slow = Promise.withResolvers<FormationLock>();
+  const spoken = Promise.withResolvers<void>();
+  const keepLock = lockKeeper(() => spoken.promise);
+  const answers = [Promise.resolve<FormationLock>({kind: 'unknown'}), slow.promise];
+  const first = await keepLock(() => answers.shift() ?? slow.promise, expect.unreachable);
+  if (first.kind === 'taken') throw new Error('it is taken');
+  spoken.resolve();
+  await turn();
+  first.release();
+
+  let isFree = false;
+  const held = (release: () => Promise<void>): FormationLock => ({
+    kind: 'held',
+    lost: new Promise(() => undefined),
+    release,
+  });
+  const next = keepLock(async () => (isFree ? held(turn) : {kind: 'taken', by: 'this console'}), expect.unreachable);
+  slow.resolve(
+    held(async () => {
+      await turn();
+      isFree = true;
+    }),
+  );
+  expect(await next).toMatchObject({kind: 'held'});
 });
