@@ -143,6 +143,7 @@ export type Progress =
   | {state: 'pending'; waitingFor: string}
   /** `endsWrites`: the action stops writes on purpose, so it does not wait for them to come back. */
   | {state: 'done'; message: string; endsWrites?: true}
-  | {state: 'unchanged'; message: string}
+  /** `listedAt`: when the list of containers was read that shows it. An older list than the command proves nothing. */
+  | {state: 'unchanged'; message: string; listedAt?: number}
   /** pgaf will never learn the outcome. */
   | {state: 'lost'; message: string};

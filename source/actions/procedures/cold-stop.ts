@@ -235,6 +235,7 @@ function verify(_before: Situation, now: Situation): Progress {
     ? {
         state: 'unchanged',
         message: `${first.container} is ${containerOfPlace(now, first)?.state ?? 'not known to docker'}`,
+        listedAt: first.host.containers?.at ?? now.now,
       }
     : {state: 'unchanged', message: `${first.container} cannot be reached: ${first.host.name} does not answer`};
 }

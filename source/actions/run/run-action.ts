@@ -159,7 +159,10 @@ export async function runAction(
       stepsEndedAt !== undefined && (each.endsWrites === true || writesAreBack(before, situation));
     if (progress.state === 'done' && (waited || over(progress))) finished.resolve(progress);
     // A command that only begins an election may end long before the monitor is read again.
-    const isOld = stepsEndedAt !== undefined && monitorOf(situation) !== undefined && !isHeard(stepsEndedAt, situation);
+    const isOld =
+      stepsEndedAt !== undefined &&
+      ((monitorOf(situation) !== undefined && !isHeard(stepsEndedAt, situation)) ||
+        !isListed(stepsEndedAt, progress, situation));
     if (settled && ((progress.state === 'unchanged' && !isOld) || stoppedEarly(run)))
       finished.resolve({state: 'unchanged', message: endMessage(run, progress)});
     const hosts = lostHosts(run, situation);
@@ -292,7 +295,8 @@ function untilSettled(
   const evaluate = () => {
     const situation = adapters.situation();
     const progress = until(before, situation);
-    if (progress.state === 'pending' || (progress.state === 'unchanged' && !isHeard(since, situation))) return;
+    const isCertain = isHeard(since, situation) && isListed(since, progress, situation);
+    if (progress.state === 'pending' || (progress.state === 'unchanged' && !isCertain)) return;
     waiters.delete(evaluate);
     resolve(progress);
   };
@@ -307,6 +311,11 @@ function isHeard(since: number, {snapshot: {monitor}, now}: Situation): boolean 
   if (monitor === undefined) return false;
   const tookMs = 'value' in monitor ? (monitor.tookMs ?? 0) : 0;
   return monitor.at - tookMs - since >= settleMs;
+}
+
+/** Whether the list of containers behind a progress was read after a command. Also true once no list is expected any more. */
+function isListed(since: number, progress: Progress, {now}: Situation): boolean {
+  return progress.state !== 'unchanged' || (progress.listedAt ?? now) >= since || now - since >= silenceMs;
 }
 
 /** The outcome of a run. `outage` is set if nobody can write any more. The last message must state that, whatever the command printed. */

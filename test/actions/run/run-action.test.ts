@@ -1,10 +1,11 @@
 import {describe, expect, it} from 'vitest';
 import type {Situation, StepResult} from '../../../source/actions/action.ts';
+import {containerRestart} from '../../../source/actions/containers/container-restart.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {byExitStatus} from '../../../source/actions/run/by-exit-status.ts';
 import {runAction} from '../../../source/actions/run/run-action.ts';
 import {bad, good} from '../../../source/cluster/problem.ts';
-import {at, host, monitorNode, snapshot, withNodes} from '../../snapshots/snapshot.ts';
+import {at, container, host, monitorNode, snapshot, withNodes} from '../../snapshots/snapshot.ts';
 import {electing, settled, steeredSwitchover, switched, switchover} from '../primary/steered-switchover.ts';
 
 describe('an action from its confirmation to its outcome', () => {
@@ -362,5 +363,33 @@ describe('an action from its confirmation to its outcome', () => {
     const run = await ended;
     expect(run.outcome?.kind).toBe('failed');
     expect(run.steps[0]?.exitCode).toBe(6);
+  });
+});
+
+describe('a restart of a container whose host lists its containers late', () => {
+  const listed = (listedAt: number) => {
+    const containers = {value: [container('pg_node2')], at: listedAt, source: 'docker vm2'};
+    return snapshot({hosts: [host(1), host(2, {containers}), host(3)]});
+  };
+
+  async function restarted() {
+    const cluster = steeredSwitchover();
+    const action = containerRestart.of({node: 'pg_node2'});
+    void runAction(openAction(action, cluster.situation()), action.identity(cluster.situation()), cluster.adapters);
+    cluster.command.resolve(good({exitCode: 0}));
+    await settled();
+    await cluster.see(snapshot(), 8000);
+    return cluster;
+  }
+
+  it('has not failed because of the list from before the command', async () => {
+    const cluster = await restarted();
+    expect(cluster.last()).toMatchObject({phase: 'running', steps: [{state: 'succeeded'}]});
+  });
+
+  it('has failed when a later list shows the old start', async () => {
+    const cluster = await restarted();
+    await cluster.see(listed(at + 8500), 1000);
+    expect(cluster.last()?.outcome).toEqual({kind: 'failed', message: 'the container of pg_node2 was not started'});
   });
 });
