@@ -1,3 +1,4 @@
+import {monitorOf} from '../../source/actions/checks/cluster-facts.ts';
 import type {World, WorldOptions} from '../../source/simulator/model/world.ts';
 import {serveWorld} from '../simulator/embedded/serve-world.ts';
 import {settledWorld} from '../simulator/settled-world.ts';
@@ -17,5 +18,6 @@ export async function clusterWithOperator(
   const world = settledWorld(1, more);
   const {configuration} = closeAfterTest(await serveWorld(world, speed, forbidsTunnels));
   const operator = closeAfterTest(await openOperator(configuration, {readMs}));
+  await operator.sees('the monitor', now => monitorOf(now) !== undefined, 120_000);
   return {world, operator};
 }

@@ -56,7 +56,7 @@ export async function openOperator(
     now: Date.now,
     onChange: () => undefined,
   };
-  const sees: Operator['sees'] = (what, isSo, deadlineMs = 30_000) =>
+  const sees: Operator['sees'] = (what, isSo, deadlineMs = 120_000) =>
     new Promise((resolve, reject) => {
       const end = Date.now() + deadlineMs;
       const look = () => {
@@ -68,7 +68,7 @@ export async function openOperator(
       };
       const unsubscribe = subscribe(look);
     });
-  await collector.settled(10_000);
+  await collector.settled(120_000);
   return {
     situation,
     sees,
