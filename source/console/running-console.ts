@@ -7,6 +7,7 @@ import type {Outcome} from '../cluster/problem.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import type {Timer} from '../scheduling/timer.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
@@ -65,6 +66,8 @@ export type OtherClusters = {
 };
 
 export type ConsoleEnvironment = AdapterClock & {
+  /** The timer of the console's seconds. The default is that of this machine. */
+  ticks?: Pick<Timer, 'after'>;
   /** True when the console is read-only, and `:write` cannot change that. */
   readOnly: boolean;
   /** The actions that can be started. The default is pgaf's built-in actions. */

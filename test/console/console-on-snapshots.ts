@@ -80,6 +80,8 @@ export function consoleOnSnapshots(
     cluster,
     {
       now: () => now,
+      // Only keys move the time of this console, so a slow machine must not add a tick.
+      ticks: {after: () => () => undefined},
       random: () => 0.5,
       readOnly: options.readOnly === true,
       ...(options.kinds === undefined ? {} : {kinds: options.kinds}),

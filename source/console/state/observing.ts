@@ -3,6 +3,7 @@ import type {Assessed} from '../../cluster/assess.ts';
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {asBeingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {createThrottle} from '../../scheduling/throttle.ts';
+import {machineTimer} from '../../scheduling/timer.ts';
 import {hasArrived, isSettled} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {keepCurves} from '../curves/keep-curves.ts';
@@ -56,13 +57,14 @@ export function observing({
   }
 
   // Ages, countdowns and the clock move once a second, on the second.
-  const nextTick = () => setTimeout(tick, Math.max(shortestTickMs, 1000 - (now() % 1000) + pastSecondMs));
-  let clock = nextTick();
+  const {after} = environment.ticks ?? machineTimer;
+  const nextTick = () => after(Math.max(shortestTickMs, 1000 - (now() % 1000) + pastSecondMs), tick);
+  let stopTicks = nextTick();
   function tick(): void {
     void assessor.betweenKeys(true);
     const state = store.getState();
     set({curves: kept.next(), ...expired(state, state.now)}, true);
-    clock = nextTick();
+    stopTicks = nextTick();
   }
   // Assessing many nodes takes time, and keys must not wait behind a queue of assessments.
   const promptly = createThrottle(
@@ -84,7 +86,7 @@ export function observing({
   return {
     observe: assessor.atOnce,
     stop() {
-      clearTimeout(clock);
+      stopTicks();
       unsubscribe();
       assessor.stop();
       kept.stop();
