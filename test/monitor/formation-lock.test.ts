@@ -17,11 +17,11 @@ test('the lock of a formation is held by one; the other is told who, from where 
   });
   const other = await lockFormation({...options, formation: 'other'}, 'bob@laptop');
   expect(other.kind).toBe('held');
-  if (other.kind === 'held') other.release();
-  first.release();
+  if (other.kind === 'held') await other.release();
+  await first.release();
   await until(async () => {
     const again = await lockFormation(options, 'bob@laptop');
-    if (again.kind === 'held') again.release();
+    if (again.kind === 'held') await again.release();
     return again.kind === 'held';
   });
 });
@@ -30,7 +30,7 @@ test('the name of who holds it is without control sequences', async () => {
   const world = settledWorld(7);
   const first = await lockFormation(monitorOptions(world), '\u001b[2Jann');
   expect(await lockFormation(monitorOptions(world), 'bob')).toEqual({kind: 'taken', by: 'ann from 127.0.0.1, for 0 s'});
-  if (first.kind === 'held') first.release();
+  if (first.kind === 'held') await first.release();
 });
 
 test('a monitor that does not answer holds nobody up', async () => {
@@ -47,7 +47,7 @@ test('the lock names its work within the 63 bytes that PostgreSQL keeps, also be
   const reader = await connectMonitor(options, {readOnly: true, statementTimeoutMs: 60_000});
   if (lock.kind !== 'held' || !reader.ok) throw new Error('the monitor answers');
   const holder = await holderOf(reader.value, options.formation);
-  lock.release();
+  await lock.release();
   await reader.value.close();
   expect(holder).toMatchObject({name: 'j?rgen (root)@ip-10-20-30-40.eu-centra', work: 'Teardown of orders'});
 });
