@@ -11,12 +11,11 @@ import {interruptEach} from './interrupting.ts';
  * On three bare machines, one after the other: what is refused; a bootstrap whose machines lose power; another one that is killed at every step of every host; and on
  * the cluster that this has made, power cuts. From the environment, for a thorough look:
  *   PGAF_CUT_AT=every     power is cut at every step of a host, not only where a container starts
- *   PGAF_POWER_CUTS=N     cuts the power of all machines N times instead of once, then that of each one alone, and lets each one stay dark
+ *   PGAF_POWER_CUTS=N     cuts the power of all machines N times instead of once
  *   PGAF_TEST_BARE_LAB    the name of a bare lab that stands
  */
 const minutes = 60_000;
 const cutAtEvery = process.env.PGAF_CUT_AT === 'every';
-const thorough = process.env.PGAF_POWER_CUTS !== undefined;
 const cuts = Number(process.env.PGAF_POWER_CUTS ?? '1');
 const machines = ['vm1', 'vm2', 'vm3'] as const;
 let bare: BareLab;
@@ -298,7 +297,7 @@ describe('the cluster that was made', () => {
     6 * minutes,
   );
 
-  test.skipIf(!thorough).each(machines)(
+  test.each(machines)(
     'comes back by itself when %s alone loses power',
     async host => {
       await bare.settled();
@@ -310,7 +309,7 @@ describe('the cluster that was made', () => {
     5 * minutes,
   );
 
-  test.skipIf(!thorough).each(['vm2', 'vm1'])(
+  test.each(['vm2', 'vm1'])(
     'takes writes when all lost power and %s stays dark',
     async dark => {
       await bare.settled();
