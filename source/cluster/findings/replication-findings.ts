@@ -162,7 +162,8 @@ function asynchronous(evidence: Evidence, situation: GroupSituation): readonly F
   if (primary === undefined || primary.proof.writable !== true) return [];
   if (change !== undefined && !change.overdue && change.kind !== 'join') return [];
   const names = primary.postgres?.synchronousStandbyNames;
-  const alone = group.nodes.length === 1;
+  // Without the monitor, pgaf knows only the nodes of its configuration. The primary itself shows whether others follow it.
+  const alone = group.nodes.length === 1 && (primary.row !== undefined || primary.postgres?.replication.length === 0);
   const waiting = primary.row?.assignedState === 'wait_primary' && (primary.stateAge ?? 0) > 60;
   if (alone) {
     return [

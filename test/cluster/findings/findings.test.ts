@@ -3,6 +3,7 @@ import {assess} from '../../../source/cluster/assess.ts';
 import type {Finding} from '../../../source/cluster/assessment.ts';
 import {problemOf} from '../../../source/cluster/sample.ts';
 import type {HostSnapshot, MonitorNode, MonitorReading} from '../../../source/cluster/snapshot.ts';
+import {withoutMonitor} from '../../../source/watch/first-snapshot.ts';
 import {
   cluster,
   container,
@@ -465,3 +466,15 @@ test('a node that was dropped and stopped is first called dropped: starting its 
   const codes = assess(snapshot, now).findings.flatMap(({code, node}) => (node === 'pg_node2' ? [code] : []));
   expect(codes).toEqual(['not-registered', 'R37']);
 });
+
+test.each([
+  ['two standbys follow it', [replicationRow(2), replicationRow(3)], false],
+  ['no standby follows it', [], true],
+])(
+  'without a monitor, the only configured node shows itself whether it is single: %s',
+  (_case, replication, isSingle) => {
+    const hosts = [host(1, {postgres: sample({...primaryReading(), replication})})];
+    const {findings} = assess({...cluster(), hosts, monitor: withoutMonitor(now)}, now);
+    expect(findings.some(({code}) => code === 'single')).toBe(isSingle);
+  },
+);

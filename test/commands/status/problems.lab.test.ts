@@ -91,7 +91,7 @@ describe('the host key', () => {
       expect(asked).toContain(hostKeyOf(/vm\d/.exec(asked)?.[0] ?? 'none'));
       await answer(robot, 'yes');
     }
-    await robot.waitFor(/HEALTHY/, 20_000);
+    await robot.waitFor(/HEALTHY/);
     expect(readFileSync(knownHostsFile, 'utf8').match(/ssh-ed25519/g)).toHaveLength(3);
   });
 
@@ -135,7 +135,7 @@ describe('the password', () => {
     const robot = openConsole({configuration: config, home: folder, columns: 100, rows: 30});
     await answer(robot, 'wrong', 'of operator on vm1');
     await answer(robot, operatorPassword, 'That was wrong');
-    await robot.waitFor(/pg_node1 {2,}.* good/, 20_000);
+    await robot.waitFor(/pg_node1 {2,}.* good/);
     expect(robot.screen()).not.toContain(operatorPassword);
   });
 
@@ -154,11 +154,11 @@ describe('the password', () => {
       cwd: folder,
     });
     for (let attempt = 1; attempt <= 3; attempt += 1) {
-      await robot.waitFor(screen => screen.match(/Password of operator on vm1/g)?.length === attempt, 20_000);
+      await robot.waitFor(screen => screen.match(/Password of operator on vm1/g)?.length === attempt);
       robot.type('wrong');
       robot.press('enter');
     }
-    await robot.waitFor(/not tried/, 20_000);
+    await robot.waitFor(/not tried/);
     expect(inOneLine(robot.screen())).toMatch(/does not let operator in: tried .*keyboard-interactive \(refused\)/);
     expect(robot.screen()).toContain('->');
     expect(robot.screen()).not.toMatch(stackLine);
@@ -212,7 +212,7 @@ describe('the monitor', () => {
     expect(status.words).toMatch(/monitor pg_monitor@vm3 not reachable: .*pg_monitor/);
     expect(status.words).toContain('pgaf container start pg_monitor');
     const robot = openConsole({configuration: lab.configFile, home: temporaryFolder(), columns: 100, rows: 30});
-    await robot.waitFor(/:container start pg_monitor/, 20_000);
+    await robot.waitFor(/:container start pg_monitor/);
     expect(robot.row(0)).not.toContain('HEALTHY');
   });
 
@@ -263,11 +263,11 @@ function dialogIn(screen: string): string {
 
 /** Answers the question that the console asks, once it looks as expected, and waits until it is gone. */
 async function answer(robot: Robot, text: string, expected = ''): Promise<void> {
-  await robot.waitFor(screen => dialogIn(screen) !== '' && dialogIn(screen).includes(expected), 20_000);
+  await robot.waitFor(screen => dialogIn(screen) !== '' && dialogIn(screen).includes(expected));
   const asked = dialogIn(robot.screen());
   const before = robot.screen();
   robot.type(text);
   await robot.waitFor(screen => screen !== before);
   robot.press('enter');
-  await robot.waitUntilGone(screen => dialogIn(screen) === asked, 20_000);
+  await robot.waitUntilGone(screen => dialogIn(screen) === asked);
 }
