@@ -1,5 +1,6 @@
 import {existsSync} from 'node:fs';
 import {parseCLI, startVitest} from 'vitest/node';
+import {installPackages} from '../test/lab/machines/packages.ts';
 import type {Project, TestFile} from '../test/suites.ts';
 import {endWithChildren} from './end-with-children.ts';
 import {selectTests} from './select-tests.ts';
@@ -29,6 +30,15 @@ const rounds: readonly (readonly Project[])[] = [
 ];
 
 endWithChildren();
+// Tests of programs skip what is missing. Root on Debian gets all of it, before the first of them looks.
+const needsPrograms = selection.parts.some(({files}) => files.some(({project}) => project !== 'unit'));
+if (needsPrograms && reasonWithoutLab() === undefined)
+  await installPackages(console.log, [
+    ['pg_ctlcluster', 'postgresql'],
+    ['zsh', 'zsh'],
+    ['busybox', 'busybox'],
+    ['less', 'less'],
+  ]);
 
 const counts = {passed: 0, failed: 0, skipped: 0};
 /** Failures are repeated at the end, where people start to read a long log. */

@@ -19,7 +19,7 @@ describe('the example of docs/application.md', () => {
 
   beforeAll(async () => {
     commands = await prepareExamples();
-    const programs = await serverPrograms();
+    const programs = serverPrograms();
     if (programs === undefined) throw new Error('Debian’s package postgresql has no initdb');
     const started = await startPrimary(programs, {user: database.user, password, database: database.name});
     primary = started.primary;

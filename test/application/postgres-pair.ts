@@ -5,22 +5,12 @@ import path from 'node:path';
 import {promisify} from 'node:util';
 import pg from 'pg';
 import {vi} from 'vitest';
-import {installPackages, mayInstallPackages} from '../lab/machines/packages.ts';
 import {freePort} from '../ssh/sshd.ts';
 
 const run = promisify(execFile);
 
-/** Returns the folder of the PostgreSQL server programs. Root on Debian gets them installed. Elsewhere it warns if they are missing. */
-export async function serverPrograms(): Promise<string | undefined> {
-  if (installedPrograms() === undefined && mayInstallPackages())
-    await installPackages(console.warn, [['pg_ctlcluster', 'postgresql']]);
-  const folder = installedPrograms();
-  if (folder === undefined)
-    console.warn('WARNING: initdb IS MISSING: THE TESTS THAT NEED A POSTGRESQL SERVER DO NOT RUN.');
-  return folder;
-}
-
-function installedPrograms(): string | undefined {
+/** Returns the folder of the PostgreSQL server programs; undefined if they are not installed. */
+export function serverPrograms(): string | undefined {
   const debian = '/usr/lib/postgresql';
   const versions = existsSync(debian) ? readdirSync(debian).toSorted((a, b) => Number(b) - Number(a)) : [];
   const folders = [...versions.map(each => `${debian}/${each}/bin`), ...(process.env.PATH ?? '').split(':')];

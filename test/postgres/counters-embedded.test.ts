@@ -6,7 +6,7 @@ import {parseAnswer} from '../../source/postgres/reading.ts';
 import {executeStatement, prepareStatement} from '../../source/postgres/reading-query.ts';
 import {serverPrograms, startPrimary} from '../application/postgres-pair.ts';
 
-const programs = await serverPrograms();
+const programs = serverPrograms();
 
 describe.skipIf(programs === undefined)('the counters of a real server', () => {
   let server: Awaited<ReturnType<typeof startPrimary>>;

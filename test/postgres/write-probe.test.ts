@@ -58,7 +58,7 @@ describe('the write probe keeps out of the way of pg_autoctl', () => {
   });
 });
 
-const programs = await serverPrograms();
+const programs = serverPrograms();
 
 describe.skipIf(programs === undefined)('the script of the write probe against a real server', () => {
   let server: Awaited<ReturnType<typeof startPrimary>>;

@@ -6,7 +6,7 @@ import {tmpdir, userInfo} from 'node:os';
 import path from 'node:path';
 import {promisify} from 'node:util';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
-import {installPackages, mayInstallPackages} from '../lab/machines/packages.ts';
+import {installPackages} from '../lab/machines/packages.ts';
 import {signalProcess} from '../lab/machines/processes.ts';
 import {localProcesses, processTree} from '../robot/driver/local-processes.ts';
 import {until} from './until.ts';
@@ -38,7 +38,7 @@ export type Sshd = {
 
 /** Installs sshd if possible. Without sshd it prints a warning, and the tests that need it are skipped. */
 export async function haveSshd(): Promise<boolean> {
-  if (!existsSync(program) && mayInstallPackages()) {
+  if (!existsSync(program) && process.getuid?.() === 0 && existsSync('/etc/debian_version')) {
     await installPackages(line => console.warn(line));
   }
   if (existsSync(program)) return true;

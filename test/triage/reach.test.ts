@@ -43,7 +43,7 @@ describe('the layer that fails is named', () => {
   });
 });
 
-const programs = await serverPrograms();
+const programs = serverPrograms();
 
 describe.skipIf(programs === undefined)('the script against a real server', () => {
   let server: Awaited<ReturnType<typeof startPrimary>>;

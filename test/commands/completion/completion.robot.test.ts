@@ -87,7 +87,7 @@ describe.skipIf(!isInstalled('bash'))('bash completes', () => {
 test.skipIf(!isInstalled('zsh'))('zsh reads its script', () => {
   const file = join(folder, 'script');
   writeFileSync(file, execFileSync('pgaf', ['completion', 'zsh'], {env: environment}));
-  execFileSync('zsh', ['--no-execute', file], {env: environment});
+  execFileSync('zsh', ['--no-exec', file], {env: environment});
 });
 
 test.skipIf(!isInstalled('fish'))('fish completes commands, actions and options', () => {

@@ -27,11 +27,6 @@ const packageOfCommand: Packages = [
   ['tcsh', 'tcsh'],
 ];
 
-/** Whether this is root on Debian. */
-export function mayInstallPackages(): boolean {
-  return process.getuid?.() === 0 && existsSync('/etc/debian_version');
-}
-
 /** Installs the missing Debian packages without starting their services, such as dockerd or sshd. `more` lists packages for a single test. */
 export async function installPackages(say: (line: string) => void, more: Packages = []): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error('the lab makes network namespaces and mounts: run it as root');
