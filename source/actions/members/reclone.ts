@@ -38,7 +38,10 @@ export const reclone: ActionKind = {
         return place === undefined ? [] : guards(situation, reading, place, isDeletedFirst(options));
       }),
     plan: situation => plan(situation, name, isDeletedFirst(options)),
-    verify(before, now) {
+    verify(before, now, ran) {
+      // A run ends a few seconds after its end state. Deleting a large database takes longer.
+      if (!isDeletedFirst(options) && ran.at(-1)?.state === 'running')
+        return {state: 'pending', waitingFor: 'the old data to be deleted'};
       const place = placeOf(before, name);
       return place === undefined
         ? {state: 'unchanged', message: `the configuration has no container of ${name}`}

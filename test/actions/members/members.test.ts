@@ -291,3 +291,11 @@ function withoutNode(of: Snapshot, id: number): Snapshot['monitor'] {
   const nodes = reading.nodes.filter(node => node.id !== id);
   return withNodes(nodes, {formation: reading.formation}).monitor;
 }
+
+it('a re-clone is not done while it deletes the old data', () => {
+  const situation = situationOf(cluster());
+  const progress = (state: 'running' | 'succeeded') =>
+    reclone.of({node: 'pg_node3'}).verify(situation, situation, [{state, exitCode: null}]);
+  expect(progress('running')).toEqual({state: 'pending', waitingFor: 'the old data to be deleted'});
+  expect(progress('succeeded')).toMatchObject({state: 'done'});
+});
