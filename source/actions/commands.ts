@@ -1,7 +1,7 @@
 import {latest} from '../cluster/sample.ts';
 import type {Container} from '../cluster/snapshot.ts';
-import {asOwner} from '../docker/container-owner.ts';
-import {dockerExec} from '../docker/docker.ts';
+import {dockerExec, dockerOn} from '../docker/container-command.ts';
+import {psqlArgv} from '../postgres/psql-command.ts';
 import type {Situation, Step} from './action.ts';
 import {isReachable, monitorPlace, nodePlaces, type Place} from './checks/cluster-facts.ts';
 import {containerProof} from './checks/container-proof.ts';
@@ -17,8 +17,8 @@ export function inContainer(
   environment: Readonly<Record<string, string>> = {},
 ): Step {
   const {host, container, role} = place;
-  const options = asOwner(ownerIn(place), environment);
-  const step = {host: host.name, argv: dockerExec(dockerOn(situation, host.name), container, argv, options)};
+  const options = {owner: ownerIn(place), environment};
+  const step = {host: host.name, argv: dockerExec(dockerOn(situation.docker, host.name), container, argv, options)};
   return role === 'monitor' ? step : {...step, proof: now => containerProof(situation, now, place)};
 }
 
@@ -29,7 +29,7 @@ export function ownerIn({host, container}: Place): Container['owner'] {
 
 /** A step that runs `docker …` on the host of a container. Before a command that stops or changes the container, the host checks its identity. */
 export function docker(situation: Situation, place: Place, argv: readonly string[]): Step {
-  const step = {host: place.host.name, argv: [...dockerOn(situation, place.host.name), ...argv]};
+  const step = {host: place.host.name, argv: [...dockerOn(situation.docker, place.host.name), ...argv]};
   const [verb = ''] = argv;
   return harmless.includes(verb) ? step : {...step, proof: now => containerProof(situation, now, place)};
 }
@@ -82,11 +82,7 @@ export function withNodesLocked(statement: string): string {
 export function monitorQuery(situation: Situation, sql: string, more: readonly string[] = []): Step | undefined {
   const place = monitorPlace(situation);
   if (place === undefined) return undefined;
-  const psql = ['psql', '-XAtq', '-d', 'pg_auto_failover', '-p', String(place.port)];
+  const psql = psqlArgv({database: 'pg_auto_failover', port: place.port, options: more, statements: [sql]});
   // The container's environment may name an application's role, which is not allowed to read or change the monitor.
-  return inContainer(situation, place, [...psql, ...more, '-c', sql], {PGUSER: ''});
-}
-
-function dockerOn({docker: prefixes}: Situation, host: string): readonly string[] {
-  return prefixes.get(host) ?? ['docker'];
+  return inContainer(situation, place, psql, {PGUSER: ''});
 }

@@ -1,5 +1,6 @@
 import {urlVariables} from '../bootstrap/files/application.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import {typedExec} from '../docker/container-command.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import {pastedCommand} from '../ssh/quote.ts';
 import {type Handover, nodePostgresNote, routerUrl, urlsOf} from './handover.ts';
@@ -65,7 +66,7 @@ export function loginTestCommand({hosts}: ClusterConfiguration, handover: Handov
   if (file === undefined || host?.node === undefined) return pastedCommand(['psql', urlsOf(handover).writes]);
   return pastedCommand([
     ...['ssh', '-t', ...wayTo(host.ssh)],
-    ...[...host.docker, 'exec', '-it', '--env-file', file.path, host.node.container, 'psql'],
+    ...typedExec(host.docker, ['-it', '--env-file', file.path], host.node.container, ['psql']),
   ]);
 }
 

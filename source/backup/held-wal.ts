@@ -2,6 +2,7 @@ import * as z from 'zod';
 import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import {postgresProblem} from '../postgres/postgres-problem.ts';
+import {psqlArgv} from '../postgres/psql-command.ts';
 import {lastWords, type NodePlace, openConnected} from './node-session.ts';
 
 /** The timeout of a query. Adding up the sizes of very many databases takes a while, and so does waiting for a lagging standby. */
@@ -43,8 +44,7 @@ function holdStatement(slot: string): string {
 
 export async function holdWal(place: NodePlace, mark: string, signal: AbortSignal): Promise<Outcome<HeldWal>> {
   const {node, docker} = place;
-  const psql = ['psql', '-X', '-q', '-A', '-t', '-v', 'ON_ERROR_STOP=1'];
-  const opened = await openConnected(place, psql, `wal${mark}`, signal);
+  const opened = await openConnected(place, psqlArgv({}), `wal${mark}`, signal);
   if (!opened.ok) return opened;
   const session = opened.value;
   const stderr = lastWords(session.stderr);

@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {dockerExec} from '../docker/container-command.ts';
 import {type ContainerOwner, containerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
-import {dockerExec} from '../docker/docker.ts';
 import {findServingServer} from '../postgres/serving-server.ts';
 import {endRemains, markVariable} from '../session/end-remains.ts';
 import type {HostConnection, Session} from '../ssh/host-connection.ts';
@@ -39,10 +39,9 @@ exec "$@"`.trim();
 export function connectedArgv({node, docker, owner}: NodePlace, argv: readonly string[], mark = ''): readonly string[] {
   return dockerExec(docker, node.container, ['sh', '-c', connectScript, 'sh', ...argv], {
     interactive: true,
-    ...(owner.user === undefined ? {} : {user: owner.user}),
+    owner,
     environment: {
       ...(mark === '' ? {} : {[markVariable]: mark}),
-      ...(owner.pgdata === undefined ? {} : {PGDATA: owner.pgdata}),
       PGUSER: '',
       PGPORT: String(node.port),
       PGDATABASE: 'postgres',
@@ -60,11 +59,10 @@ export function openConnected(
   mark: string,
   signal: AbortSignal,
 ): Promise<Outcome<Session>> {
-  const user = place.owner.user === undefined ? {} : {user: place.owner.user};
   return place.host.session(connectedArgv(place, argv, mark), {
     deadlineMs: startDeadlineMs,
     signal,
-    afterLoss: dockerExec(place.docker, place.node.container, endRemains(mark), user),
+    afterLoss: dockerExec(place.docker, place.node.container, endRemains(mark), {owner: {user: place.owner.user}}),
   });
 }
 

@@ -1,6 +1,7 @@
 import {join} from 'node:path';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupNode, BackupSource} from './choose-source.ts';
@@ -198,7 +199,7 @@ function waitStatement(lsn: Lsn): string {
 async function writtenOn(primary: BackupNode, adapters: BackupAdapters): Promise<Lsn | undefined> {
   const place = await nodePlaceOf(primary, adapters);
   if (!place.ok) return undefined;
-  const psql = ['psql', '-X', '-q', '-A', '-t', '-c', 'select pg_current_wal_flush_lsn()'];
+  const psql = psqlArgv({statements: ['select pg_current_wal_flush_lsn()']});
   const answer = await place.value.host.run(connectedArgv(place.value, psql), {
     deadlineMs: shortDeadlineMs,
     signal: adapters.signal,

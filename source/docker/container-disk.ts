@@ -5,9 +5,8 @@ import type {DiskReading, Filesystem} from '../cluster/snapshot.ts';
 import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {checksScript, parseChecks} from './container-checks.ts';
-import {configuredData} from './container-owner.ts';
+import {runInContainer} from './container-command.ts';
 import {dataScript} from './data-directory.ts';
-import {dockerExec} from './docker.ts';
 import {dockerProblem} from './docker-problem.ts';
 import {hasMoved, type Space} from './free-space.ts';
 
@@ -33,7 +32,6 @@ const idleMs = 30_000;
 const soonMs = 10_000;
 /** The longest pause between failed readings. The pause grows, because on a hanging disk each reading leaves processes in the container. */
 const hangingMs = 300_000;
-const deadlineMs = 8000;
 
 /** Periodic readings of the disk that holds a container's PGDATA. */
 export type DiskWatch = {
@@ -112,10 +110,11 @@ export async function readDisk(
   signal?: AbortSignal,
   pgdata?: string,
 ): Promise<Outcome<DiskReading>> {
-  const argv = dockerExec(docker, container, ['sh', '-c', diskScript], {
-    environment: {LC_ALL: 'C', ...configuredData(pgdata).environment},
+  const outcome = await runInContainer({host, docker, container}, ['sh', '-c', diskScript], {
+    owner: {pgdata},
+    environment: {LC_ALL: 'C'},
+    ...(signal === undefined ? {} : {signal}),
   });
-  const outcome = await host.run(argv, {deadlineMs, ...(signal === undefined ? {} : {signal})});
   if (!outcome.ok) return outcome;
   const {exitCode, stdout, stderr} = outcome.value;
   const reading = exitCode === 0 ? parseDisk(stdout) : undefined;

@@ -1,7 +1,7 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
+import {runInContainer} from './container-command.ts';
 import {dataScript} from './data-directory.ts';
-import {dockerExec} from './docker.ts';
 import {dockerProblem} from './docker-problem.ts';
 
 /** The user that should run pg_autoctl and psql in a container. `user` is undefined if that is the container's default user. */
@@ -22,17 +22,6 @@ ${dataScript}
 echo "$(id -u) $(stat -c %u "$data" 2>/dev/null || echo -) $data"
 sed -n '4s/^/port /p' "$data/postmaster.pid" 2>/dev/null || true`.trim();
 
-/** The options of `docker exec` for a program that has to run as the owner of PGDATA. */
-export function asOwner(
-  owner: ContainerOwner | undefined,
-  environment: Readonly<Record<string, string>> = {},
-): {user?: string; environment: Readonly<Record<string, string>>} {
-  return {
-    ...(owner?.user === undefined ? {} : {user: owner.user}),
-    environment: {...environment, ...(owner?.pgdata === undefined ? {} : {PGDATA: owner.pgdata})},
-  };
-}
-
 /** Runs a script in a container to find the owner of PGDATA. `pgdata` is the configured path, if any. */
 export async function containerOwner(
   host: HostConnection,
@@ -40,7 +29,8 @@ export async function containerOwner(
   container: string,
   {deadlineMs = 5000, pgdata: configured}: {deadlineMs?: number; pgdata?: string | undefined} = {},
 ): Promise<Outcome<ContainerOwner>> {
-  const outcome = await host.run(dockerExec(docker, container, ['sh', '-c', ownerScript], configuredData(configured)), {
+  const outcome = await runInContainer({host, docker, container}, ['sh', '-c', ownerScript], {
+    owner: {pgdata: configured},
     deadlineMs,
   });
   if (!outcome.ok) return outcome;
@@ -57,9 +47,4 @@ export async function containerOwner(
     pgdata: owner === '-' ? configured : pgdata,
     ...(port === undefined ? {} : {port: Number(port)}),
   });
-}
-
-/** Passes the configured PGDATA to a script that would otherwise search for it. */
-export function configuredData(pgdata: string | undefined): {environment?: Readonly<Record<string, string>>} {
-  return pgdata === undefined ? {} : {environment: {PGDATA: pgdata}};
 }

@@ -8,34 +8,6 @@ import {dockerProblem, dockerSilent, saysMissing} from './docker-problem.ts';
 import {keepRunning} from './keep-running.ts';
 import {searchReasons} from './restart-reason.ts';
 
-/** The argv of `docker exec` in a container; `docker` is the configured prefix such as ['sudo', '-n', 'docker'] or ['podman']. */
-export function dockerExec(
-  docker: readonly string[],
-  container: string,
-  argv: readonly string[],
-  options: {
-    interactive?: boolean;
-    terminal?: boolean;
-    user?: string;
-    environment?: Readonly<Record<string, string>>;
-  } = {},
-): string[] {
-  const environment = Object.entries(options.environment ?? {}).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
-  return [
-    ...docker,
-    'exec',
-    ...(options.interactive === true ? ['-i'] : []),
-    ...(options.terminal === true ? ['-t', '--detach-keys', detachKeys] : []),
-    ...(options.user === undefined ? [] : ['-u', options.user]),
-    ...environment,
-    container,
-    ...argv,
-  ];
-}
-
-/** A detach sequence that nobody types. Docker holds back its first key, and the default (ctrl-p, ctrl-q) has keys that shells need. */
-const detachKeys = 'ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@';
-
 /** The most containers in one `docker inspect`. A command line has room for 128 kB, and an id takes 65 bytes. */
 const inspectedAtOnce = 500;
 

@@ -2,8 +2,7 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
-import {asOwner} from './container-owner.ts';
-import {dockerExec} from './docker.ts';
+import {dockerExec} from './container-command.ts';
 import {identityScript, outsideIdentityScript, parseIdentity} from './node-identity.ts';
 import {isInLoop} from './restart-loop.ts';
 
@@ -15,7 +14,7 @@ type IdentifiedContainer = {
 
 /** The command that asks a running container which node it is. */
 export function identityInside(docker: readonly string[], container: string, owner?: Container['owner']): string[] {
-  return dockerExec(docker, container, ['sh', '-c', identityScript], asOwner(owner));
+  return dockerExec(docker, container, ['sh', '-c', identityScript], {owner});
 }
 
 /** The command that reads which node a container is without running anything in it. `dataDirectory` is its PGDATA, if Docker knows it. */

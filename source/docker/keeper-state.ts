@@ -2,8 +2,7 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {parseReplicationState, type ReplicationState} from '../cluster/replication-state.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
-import {asOwner} from './container-owner.ts';
-import {dockerExec} from './docker.ts';
+import {runInContainer} from './container-command.ts';
 
 /** The states in the state file of a node's pg_autoctl. They are the node's own view, and can be read without the monitor. */
 export type KeeperState = {currentRole: ReplicationState; assignedRole: ReplicationState};
@@ -18,7 +17,7 @@ export async function readKeeperState(
   {name, owner}: Pick<Container, 'name' | 'owner'>,
   options: {deadlineMs: number; signal?: AbortSignal},
 ): Promise<Outcome<KeeperState>> {
-  const outcome = await host.run(dockerExec(docker, name, command, asOwner(owner)), options);
+  const outcome = await runInContainer({host, docker, container: name}, command, {owner, ...options});
   if (!outcome.ok) return outcome;
   const state = parseKeeperState(outcome.value.stdout);
   if (state !== undefined) return good(state);

@@ -3,7 +3,7 @@ import type {RouterReading} from '../cluster/readings/router-reading.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
-import {dockerExec} from './docker.ts';
+import {dockerExec} from './container-command.ts';
 import {keepRunning} from './keep-running.ts';
 
 /** Answers each line of its input with the time and the status that router.lua has written. It starts no program, and ends with its input. */

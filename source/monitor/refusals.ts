@@ -2,13 +2,13 @@ import {refusedNodes} from '../cluster/analysis/health-check.ts';
 import {current, type Sample} from '../cluster/sample.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {MonitorNode, MonitorReading, Refusal} from '../cluster/snapshot.ts';
-import {dockerExec} from '../docker/docker.ts';
+import {runInContainer} from '../docker/container-command.ts';
+import {psqlArgv} from '../postgres/psql-command.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {monitorStatements} from './statements.ts';
 
 const restMs = 60_000;
-const deadlineMs = 8000;
 /** The most nodes that pgaf examines. If the monitor cannot connect to more nodes than this, the failures have a common cause. */
 const mostNodes = 3;
 
@@ -31,8 +31,7 @@ export function watchRefusals(
   };
 
   const ask = async (node: MonitorNode): Promise<readonly Refusal[]> => {
-    const outcome = await host.run(dockerExec(docker, monitor.container, healthCheck(node)), {
-      deadlineMs,
+    const outcome = await runInContainer({host, docker, container: monitor.container}, healthCheck(node), {
       signal: abort.signal,
     });
     if (!outcome.ok || outcome.value.exitCode === 0) return [];
@@ -62,5 +61,5 @@ export function watchRefusals(
 /** A command that connects to a node as the monitor's own health check does (health_check_worker.c). */
 function healthCheck({host, port}: MonitorNode): string[] {
   const target = `host='${host.replaceAll(/['\\]/g, '\\$&')}' port=${port} user=pgautofailover_monitor dbname=postgres connect_timeout=5`;
-  return ['psql', '-X', '-w', '-A', '-t', '-d', target, '-c', monitorStatements.healthCheck];
+  return psqlArgv({database: target, options: ['-w'], statements: [monitorStatements.healthCheck]});
 }

@@ -1,8 +1,8 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
-import {asOwner, containerOwner} from '../docker/container-owner.ts';
+import {runInContainer} from '../docker/container-command.ts';
+import {containerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
-import {dockerExec} from '../docker/docker.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type JsonObject, number, parseJson, record, records, text} from '../text/json.ts';
 import {counted} from '../text/words.ts';
@@ -51,8 +51,12 @@ export async function readArchiveBackups(
     ...{PGUSER: '', PGPORT: String(owner.value.port ?? port), PGDATABASE: 'postgres'},
     ...{PGAPPNAME: 'pgaf', PGCONNECT_TIMEOUT: '5', LC_ALL: 'C'},
   };
-  const argv = dockerExec(docker, container, ['sh', '-c', archiveScript], asOwner(owner.value, environment));
-  const ran = await host.run(argv, {deadlineMs, signal});
+  const ran = await runInContainer({host, docker, container}, ['sh', '-c', archiveScript], {
+    owner: owner.value,
+    environment,
+    deadlineMs,
+    signal,
+  });
   if (!ran.ok) return ran;
   const {exitCode, stdout, stderr} = ran.value;
   if (exitCode === withoutStatus) return good({tool: 'other'});

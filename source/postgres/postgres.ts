@@ -8,8 +8,8 @@ import {withWork} from '../cluster/readings/work-rates.ts';
 import {failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {killsLine, parseKills} from '../docker/container-checks.ts';
-import {asOwner, type ContainerOwner, configuredData} from '../docker/container-owner.ts';
-import {dockerExec} from '../docker/docker.ts';
+import {dockerExec} from '../docker/container-command.ts';
+import {type ContainerOwner} from '../docker/container-owner.ts';
 import {parseSpace, type Space, spaceLine} from '../docker/free-space.ts';
 import {keepRunning, type LastExit} from '../docker/keep-running.ts';
 import {machineLine, parseMachine} from '../docker/machine-load.ts';
@@ -20,6 +20,7 @@ import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-sc
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {asOwnerOnly, parseOwner} from './owner-only.ts';
 import {postgresProblem} from './postgres-problem.ts';
+import {psqlArgv} from './psql-command.ts';
 import {parseAnswer} from './reading.ts';
 import {executeStatement, prepareStatement} from './reading-query.ts';
 import {askSeldom, parseSeldom} from './seldom-reading.ts';
@@ -196,7 +197,7 @@ export function watchPostgres(
     host,
     clock,
     stdin: true,
-    argv: async () => good(psqlArgv(options, owner)),
+    argv: async () => good(watchingPsql(options, owner)),
     deadlineMs: 8000,
     settledAfterMs: 3000,
     maxBackOffMs: 3000,
@@ -275,33 +276,22 @@ exec psql "$@"`.trim();
  * The command that runs psql over the container's own socket, as the owner of PGDATA and with the role of the same name. PGUSER is emptied to get
  * libpq's default, because the container may set it for pg_autoctl. `script` starts psql with its arguments.
  */
-export function psqlArgv(
+export function watchingPsql(
   options: Omit<PostgresOptions, 'host'>,
   owner: ContainerOwner | undefined,
   script: string = psqlScript,
 ): string[] {
-  const psql = [
-    '-X',
-    '-q',
-    '-A',
-    '-t',
-    '-v',
-    'ON_ERROR_STOP=1',
-    '-p',
-    String(options.port),
-    '-d',
-    options.database ?? 'postgres',
-  ];
-  return dockerExec(options.docker, options.container, ['sh', '-c', script, 'psql', ...psql], {
+  const psql = psqlArgv({database: options.database ?? 'postgres', port: options.port});
+  return dockerExec(options.docker, options.container, ['sh', '-c', script, ...psql], {
     interactive: true,
-    ...asOwner(owner, {
-      ...configuredData(options.pgdata).environment,
+    owner: {user: owner?.user, pgdata: owner?.pgdata ?? options.pgdata},
+    environment: {
       PGUSER: '',
       PGAPPNAME: 'pgaf',
       PGCONNECT_TIMEOUT: '5',
       PGOPTIONS: '-c statement_timeout=2000 -c lock_timeout=1000',
       PGCLIENTENCODING: 'UTF8',
       LC_ALL: 'C',
-    }),
+    },
   });
 }

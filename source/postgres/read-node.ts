@@ -8,7 +8,7 @@ import {parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
 import {parseOwner} from './owner-only.ts';
-import {type PostgresOptions, psqlArgv, psqlScript} from './postgres.ts';
+import {type PostgresOptions, psqlScript, watchingPsql} from './postgres.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {parseAnswer} from './reading.ts';
 import {executeStatement, prepareStatement} from './reading-query.ts';
@@ -126,7 +126,7 @@ async function run(
   signal: AbortSignal,
 ): Promise<ProcessEnd & {stderr: string}> {
   const {host, container} = options;
-  const started = await host.stream(psqlArgv(options, owner, readNodeScript), {deadlineMs, signal, stdin: true});
+  const started = await host.stream(watchingPsql(options, owner, readNodeScript), {deadlineMs, signal, stdin: true});
   if (!started.ok) return {exitCode: null, signal: null, problem: started.problem, stderr: ''};
   const {stdout, stderr, ended, write, close} = started.value;
   let words = '';

@@ -1,9 +1,8 @@
 import {logErrorsIn} from '../cluster/readings/log-errors.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {PostgresReading} from '../cluster/snapshot.ts';
-import {configuredData} from '../docker/container-owner.ts';
+import {runInContainer} from '../docker/container-command.ts';
 import {dataScript} from '../docker/data-directory.ts';
-import {dockerExec} from '../docker/docker.ts';
 import {copyMarks} from '../logs/scripts/postgres-files.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
@@ -42,8 +41,11 @@ export async function readServerErrors(
   {host, docker, container, pgdata, clock}: LogPlace,
   signal: AbortSignal,
 ): Promise<Sample<readonly string[]> | undefined> {
-  const argv = dockerExec(docker, container, ['sh', '-c', serverErrorsScript], configuredData(pgdata));
-  const outcome = await host.run(argv, {deadlineMs, signal});
+  const outcome = await runInContainer({host, docker, container}, ['sh', '-c', serverErrorsScript], {
+    owner: {pgdata},
+    deadlineMs,
+    signal,
+  });
   if (!outcome.ok) return undefined;
   const source = `log of PostgreSQL in ${container}@${host.name}`;
   return {value: logErrorsIn(outcome.value.stdout), at: clock.now(), source};

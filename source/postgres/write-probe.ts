@@ -1,6 +1,6 @@
 import {good, type Problem} from '../cluster/problem.ts';
-import {asOwner, type ContainerOwner} from '../docker/container-owner.ts';
-import {dockerExec} from '../docker/docker.ts';
+import {dockerExec} from '../docker/container-command.ts';
+import {type ContainerOwner} from '../docker/container-owner.ts';
 import {keepRunning} from '../docker/keep-running.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
@@ -54,7 +54,7 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
   };
   const kept = keepRunning({
     ...{host, clock, stdin: true, deadlineMs: 8000, settledAfterMs: 3000, maxBackOffMs: 2000},
-    argv: async () => good(dockerExec(docker, container, argv, {interactive: true, ...asOwner(owner, environment)})),
+    argv: async () => good(dockerExec(docker, container, argv, {interactive: true, owner, environment})),
     started(started) {
       process = started;
       const splitter = new LineSplitter(

@@ -1,5 +1,5 @@
+import {dockerExec} from '../docker/container-command.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
-import {dockerExec} from '../docker/docker.ts';
 import {findServingServer} from '../postgres/serving-server.ts';
 import {endRemains, markVariable} from './end-remains.ts';
 
@@ -40,19 +40,18 @@ export function sessionArgv(
   program: SessionProgram,
   {terminal, owner, mark}: SessionSurroundings,
 ): {argv: readonly string[]; afterLoss: readonly string[]} {
-  const user = runsAsOwner(program) && owner?.user !== undefined ? {user: owner.user} : {};
+  const user = runsAsOwner(program) ? owner?.user : undefined;
   const argv = dockerExec(place.docker, place.container, programArgv(place, program, terminal !== undefined), {
     interactive: true,
     terminal: terminal !== undefined,
-    ...user,
+    owner: {user, pgdata: owner?.pgdata},
     environment: {
       [markVariable]: mark,
       ...(terminal === undefined ? {} : {TERM: terminal}),
-      ...(owner?.pgdata === undefined ? {} : {PGDATA: owner.pgdata}),
       ...(program.kind === 'psql' ? psqlEnvironment({...place, port: owner?.port ?? place.port}, program.write) : {}),
     },
   });
-  return {argv, afterLoss: dockerExec(place.docker, place.container, endRemains(mark), user)};
+  return {argv, afterLoss: dockerExec(place.docker, place.container, endRemains(mark), {owner: {user}})};
 }
 
 /** Whether a program runs as the owner of PGDATA. psql and pg_autoctl must. Other programs run as they would with a plain `docker exec`. */

@@ -1,4 +1,5 @@
 import type {Outcome, Problem} from '../cluster/problem.ts';
+import {typedExec} from '../docker/container-command.ts';
 import type {SessionContainer, SessionProgram} from './container-session.ts';
 import {onlyShows} from './reads-only.ts';
 import type {SessionEnd} from './session-end.ts';
@@ -42,7 +43,7 @@ export function noticingProblems(record: RecordSession): {record: RecordSession;
 
 /** The command that a person would type on the container's host. */
 export function typedArgv({program, place, terminal}: SessionRecord): readonly string[] {
-  return [...place.docker, 'exec', terminal ? '-it' : '-i', place.container, ...wordsOf(program)];
+  return typedExec(place.docker, [terminal ? '-it' : '-i'], place.container, wordsOf(program));
 }
 
 function wordsOf(program: SessionProgram): readonly string[] {

@@ -1,5 +1,5 @@
 import {errorText} from '../../source/cluster/problem.ts';
-import {dockerExec} from '../../source/docker/docker.ts';
+import {dockerExec} from '../../source/docker/container-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../source/docker/unread-configuration.ts';
 import type {MonitorConnection} from '../../source/monitor/connection/attempt.ts';
 import {connectMonitor} from '../../source/monitor/connection/connect.ts';

@@ -2,7 +2,8 @@ import {appendFileSync} from 'node:fs';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {current, problemOf, type Sample} from '../../source/cluster/sample.ts';
 import type {Container} from '../../source/cluster/snapshot.ts';
-import {containers, dockerExec, watchContainers} from '../../source/docker/docker.ts';
+import {dockerExec} from '../../source/docker/container-command.ts';
+import {containers, watchContainers} from '../../source/docker/docker.ts';
 import {type FakeDocker, fakeDocker} from './fake-docker.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
@@ -53,7 +54,7 @@ describe('argv', () => {
     const full = dockerExec(['podman'], 'c', ['sh'], {
       interactive: true,
       terminal: true,
-      user: '999',
+      owner: {user: '999'},
       environment: {A: 'b c'},
     });
     const keys = ['--detach-keys', expect.stringMatching(/^ctrl-@,ctrl-\^,/)];

@@ -1,5 +1,6 @@
 import {latest} from '../../cluster/sample.ts';
 import type {MonitorNode, NodeIdentity} from '../../cluster/snapshot.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import {identityInside, identityOutside} from '../../docker/identify.ts';
 import type {Proof} from '../../docker/proven-command.ts';
 import type {Situation} from '../action.ts';
@@ -20,7 +21,7 @@ export function containerProof(
   const {host, container, inspected} = place;
   const identity = place.role === 'monitor' ? undefined : latest(host.identity)?.value;
   const opposite = {primary: ['role=standby'], standby: ['role=primary'], stopped: ['role=primary']};
-  const docker = now.docker.get(host.name) ?? ['docker'];
+  const docker = dockerOn(now.docker, host.name);
   const expected = place.role === 'monitor' ? 'the monitor' : words(planned, identity?.nodeId, role);
   return {
     identify: [

@@ -6,6 +6,7 @@ import {
   type SessionsReading,
   waitsForStandby,
 } from '../../cluster/sessions/session.ts';
+import {psqlArgv} from '../../postgres/psql-command.ts';
 import {terminateScript} from '../../postgres/sessions/process-list.ts';
 import {
   isIdleSince,
@@ -218,7 +219,7 @@ function stepOf(
   if (place === undefined) return undefined;
   if (reading.source === 'server') {
     const statement = signalStatement(choice.signal, choice.condition(reading, first));
-    const psql = ['psql', '-XAtq', '-d', 'postgres', '-p', String(place.port), '-c', statement];
+    const psql = psqlArgv({database: 'postgres', port: place.port, statements: [statement]});
     return {...inContainer(situation, place, psql, {PGUSER: ''}), statement};
   }
   const [pids, newest] = choice.isGroup ? ['[0-9]*', reading.readAt] : [String(first.pid), first.began];

@@ -1,4 +1,5 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {size} from '../../text/size.ts';
 import type {BackupNode} from '../choose-source.ts';
@@ -101,7 +102,7 @@ export async function tryBackup(
     if (!memory.ok) return memory;
     const place = await nodePlaceOf(node, adapters);
     if (!place.ok) return place;
-    const psql = connectedArgv(place.value, ['psql', '-XAtc', 'select current_user']);
+    const psql = connectedArgv(place.value, psqlArgv({statements: ['select current_user']}));
     const role = await host.run(psql, {deadlineMs, signal: adapters.signal});
     if (!role.ok) return role;
     if (role.value.exitCode !== 0) return bad('postgres-down', `PostgreSQL of ${node.node} does not answer`);

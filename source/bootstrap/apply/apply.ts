@@ -1,6 +1,7 @@
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {routerContainer} from '../../config/router-settings.ts';
+import {execTarget} from '../../docker/container-command.ts';
 import {type Proof, proofRefusalIn, provenCommand} from '../../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
 import type {CommandResult, HostConnection} from '../../ssh/host-connection.ts';
@@ -70,12 +71,12 @@ async function causeOf(
 ): Promise<Problem> {
   const [lost] = lostHost(step.host, adapters);
   if (lost !== undefined) return lost;
-  const inside =
-    'argv' in step && step.argv.includes('exec')
-      ? [monitor, ...nodes, {host: step.host, container: routerContainer({name})}].find(({container}) =>
-          step.argv.includes(container),
-        )
-      : undefined;
+  const places = [monitor, ...nodes, {host: step.host, container: routerContainer({name})}];
+  const target = execTarget(
+    argvOf(step, adapters.docker),
+    places.map(({container}) => container),
+  );
+  const inside = places.find(({container}) => container === target);
   const trouble = inside && (await containerTroubles(adapters)(inside));
   const message = trouble === undefined ? problem.message : `${problem.message}; ${trouble.words}`;
   return {...problem, message, remedy: problem.remedy ?? resumes};

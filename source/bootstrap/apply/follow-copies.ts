@@ -1,4 +1,5 @@
 import {setTimeout as sleep} from 'node:timers/promises';
+import {psqlIn} from '../../postgres/psql-command.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {ApplyAdapters} from './adapters.ts';
 import {baseBackupQuery, copiedFrom, parseBaseBackups, progressWords, type TransferProgress} from './base-backups.ts';
@@ -18,8 +19,9 @@ export function followCopies(cluster: DesiredCluster, adapters: ApplyAdapters): 
     const node = cluster.nodes.find(each => each.container === copiedFrom(adapters.monitor()));
     const host = node === undefined ? undefined : adapters.host(node.host);
     if (node === undefined || host === undefined) return undefined;
-    const psql = ['psql', '-X', '-A', '-t', '-q', '-p', String(node.port), '-d', 'postgres', '-c', baseBackupQuery];
-    const answer = await host.run([...adapters.docker(node.host), 'exec', node.container, ...psql], {deadlineMs});
+    const answer = await host.run(psqlIn(adapters.docker(node.host), node, 'postgres', [baseBackupQuery]), {
+      deadlineMs,
+    });
     return answer.ok && answer.value.exitCode === 0 ? answer.value.stdout : undefined;
   };
   const follow = async () => {

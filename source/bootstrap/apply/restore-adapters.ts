@@ -1,5 +1,6 @@
 import {sendBackup} from '../../backup/send-backup.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
@@ -23,7 +24,7 @@ export async function readRestoredFrom(
   const connection = first && host(first.host);
   if (first === undefined || connection === undefined) return undefined;
   const {storage} = first;
-  const prefix = docker.get(first.host) ?? ['docker'];
+  const prefix = dockerOn(docker, first.host);
   // Check first that the volume exists, because `docker run` would create a missing one.
   const exists = 'volume' in storage ? [...prefix, 'volume', 'inspect', storage.volume] : ['true'];
   const there = await connection.run(exists, {deadlineMs});

@@ -2,6 +2,7 @@ import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {KeptLock} from '../../monitor/kept-lock.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';
@@ -149,7 +150,7 @@ async function applyInTwo(
   const applying: ApplyAdapters = {
     ...{say, note, signal},
     host: adapters.host,
-    docker: host => docker.get(host) ?? ['docker'],
+    docker: host => dockerOn(docker, host),
     monitor: () => current(adapters.snapshot().monitor),
     subscribe: adapters.subscribe,
     random: adapters.random,

@@ -6,6 +6,8 @@ import {monitorIsFresh, withMonitor} from '../../actions/checks/guards.ts';
 import {formationIdentity} from '../../actions/checks/identity.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import {psqlIn} from '../../postgres/psql-command.ts';
 import {applicationFileOf} from '../files/application.ts';
 import {type DesiredCluster, type DesiredContainer, databasesOf} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
@@ -93,10 +95,9 @@ export function rolePasswordStep(
   {user, password}: NewPassword,
   random: Random,
 ): Step {
-  const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', database];
   return {
     host,
-    argv: [...(docker.get(host) ?? ['docker']), 'exec', '-i', container, ...psql],
+    argv: psqlIn(dockerOn(docker, host), {container, port}, database),
     input: `alter role "${user}" password '${scramVerifier(password, random(16))}';\n`,
     title: `the new password of ${user}`,
   };

@@ -3,6 +3,7 @@ import {isHealthyStandby, monitorOf, nodeNamed, primaryOf, standbysOf} from '../
 import {primaryIsStable, quorumReports, withMonitor} from '../../actions/checks/guards.ts';
 import {both, nothingMoves} from '../../actions/procedures/procedure.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {certificateInside, sslMode, sslOptions, sslParameters} from '../files/certificates.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {onlyEncrypted, writeHba} from '../files/host-based-access.ts';
@@ -80,10 +81,11 @@ function stepsOf(
   const standbysFirst = [...registered.filter(node => node !== primary), primary];
   const less = encryptingLess(cluster, surveys);
   const isLess = (each: DesiredContainer) => less.includes(each);
-  const docker = (host: string) => situation.docker.get(host) ?? ['docker'];
   const script = ({host, container}: DesiredContainer, title: string, text: string, ...words: readonly string[]) => ({
     host,
-    argv: [...docker(host), 'exec', '-i', container, 'sh', '-c', text, 'ssl', ...words],
+    argv: dockerExec(dockerOn(situation.docker, host), container, ['sh', '-c', text, 'ssl', ...words], {
+      interactive: true,
+    }),
     title,
   });
   const enabling = (each: DesiredContainer, title: string, options: string): Step =>
@@ -114,7 +116,12 @@ function stepsOf(
     ...[monitor, ...registered].map(each => {
       const {argv, input} = writeHba(cluster, each, onlyEncrypted);
       const title = `pg_hba.conf of ${each.container} accepts only TLS connections`;
-      return {host: each.host, argv: [...docker(each.host), 'exec', '-i', each.container, ...argv], input, title};
+      return {
+        host: each.host,
+        argv: dockerExec(dockerOn(situation.docker, each.host), each.container, argv, {interactive: true}),
+        input,
+        title,
+      };
     }),
     ...applicationFileSteps(cluster, surveys).map(({host, path, content}) => ({
       host,

@@ -4,6 +4,7 @@ import {monitorOf, nodeNamed, primaryOf} from '../../actions/checks/cluster-fact
 import {both, stepsOf as stepsOfAction} from '../../actions/procedures/procedure.ts';
 import {setPriority} from '../../actions/settings/set-priority.ts';
 import {wouldStart} from '../../actions/setup/setup-guards.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {parameterSteps} from '../plan/server-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -62,7 +63,6 @@ function stepsOf(situation: Situation, cluster: DesiredCluster, surveys: readonl
       setPriority.of({node: container, value: String(value)}),
       now => nodeNamed(now, container)?.candidatePriority === value,
     ).map(step => ({...step, title: `${container} ${title}`}));
-  const exec = [...(docker.get(primary.host) ?? ['docker']), 'exec', primary.container];
   return [
     ...standbys.flatMap(node => priority(node, 0, 'cannot be promoted for now')),
     ...server.flatMap(step =>
@@ -72,7 +72,14 @@ function stepsOf(situation: Situation, cluster: DesiredCluster, surveys: readonl
     ),
     {
       host: primary.host,
-      argv: [...exec, 'sh', '-c', replayedScript, 'replayed', String(primary.port), String(standbys.length)],
+      argv: dockerExec(dockerOn(docker, primary.host), primary.container, [
+        'sh',
+        '-c',
+        replayedScript,
+        'replayed',
+        String(primary.port),
+        String(standbys.length),
+      ]),
       title: `wait until the standbys have replayed the new parameters of ${primary.container}`,
       until: (before, now) =>
         both(allReported(before, now), () => both(runs(now, primary), () => atRest(now, () => ''))),

@@ -1,6 +1,8 @@
 import type {Action, Plan, Situation, Step} from '../../actions/action.ts';
 import {nodeNamed} from '../../actions/checks/cluster-facts.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
+import {psqlArgv} from '../../postgres/psql-command.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
 import {newPasswordOf} from '../files/application.ts';
 import {home} from '../files/compose-file.ts';
@@ -103,10 +105,10 @@ function stepsOf(
   if (primary === undefined) return [];
   const {monitorPassword, replicationPassword, applicationPassword} = next;
   const registered = cluster.nodes.filter(node => nodeNamed(situation, node.container) !== undefined);
-  const docker = (host: string) => situation.docker.get(host) ?? ['docker'];
+  const docker = (host: string) => dockerOn(situation.docker, host);
   const inContainer = ({host, container}: DesiredContainer, argv: readonly string[]) => ({
     host,
-    argv: [...docker(host), 'exec', '-i', container, ...argv],
+    argv: dockerExec(docker(host), container, argv, {interactive: true}),
   });
   const role = (of: DesiredContainer, database: string, user: string, password: string): Step =>
     rolePasswordStep(situation, of, database, {user, password}, random);
@@ -126,7 +128,7 @@ function stepsOf(
     ...registered
       .filter(node => node !== primary)
       .map(node => ({
-        ...inContainer(node, ['psql', '-X', '-A', '-t', '-c', 'select 1', replicatorAt(primary)]),
+        ...inContainer(node, psqlArgv({database: replicatorAt(primary), statements: ['select 1']})),
         title: `${node.container} may connect to ${primary.container} with the new password`,
       })),
     ...usersOf(keptDatabases(cluster, surveys)).flatMap(user => {

@@ -7,6 +7,7 @@ import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import type {ArchiveBackups} from '../../cluster/readings/backup-readings.ts';
 import {latest} from '../../cluster/sample.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import {duration} from '../../text/duration.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Remains} from '../survey/host/remains.ts';
@@ -125,7 +126,7 @@ function plan(
       backupLine(backup, now),
       ...(archive === undefined ? [] : [archiveLine(archive, now)]),
     ],
-    steps: monitorLast.flatMap(each => stepsOn(each, docker.get(each.host) ?? ['docker'])),
+    steps: monitorLast.flatMap(each => stepsOn(each, dockerOn(docker, each.host))),
     confirmation: name,
     usualSeconds: 10,
     budgetSeconds: 600,

@@ -1,4 +1,6 @@
 import type {ApplicationDatabase} from '../../config/configuration.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import {psqlIn} from '../../postgres/psql-command.ts';
 import {
   applicationFile,
   applicationFileOf,
@@ -9,7 +11,7 @@ import {
 import {type DesiredCluster, type DesiredNode, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {dockerOn, isToCome, type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
+import {isToCome, type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 type ApplicationFileStep = BootstrapStep & {kind: 'application'};
@@ -42,8 +44,7 @@ export function databaseSteps(
     if (hasUser && owner !== undefined && !owner.isSuperuser)
       exists.push(`database ${database.name} of ${owner.owner}`);
     else {
-      const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(primary.port), '-d', 'postgres'];
-      const argv = [...dockerOn(found.docker, primary.host), 'exec', '-i', primary.container, ...psql];
+      const argv = psqlIn(dockerOn(found.docker, primary.host), primary, 'postgres');
       const later = server === undefined ? {} : {later: true};
       steps.push({kind: 'database', host: primary.host, argv, database, password, ...later});
     }

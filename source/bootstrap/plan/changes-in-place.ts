@@ -1,4 +1,5 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {dockerExec} from '../../docker/container-command.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
@@ -32,10 +33,14 @@ export function reachMonitorSteps({cluster, surveys, monitor, docker}: InPlace, 
       title: hasMoved
         ? `${node.container} connects to the monitor at ${addressPart(wanted)}, no longer at ${addressPart(place)}`
         : `${node.container} connects to the monitor with TCP timeouts of 2 s${number}`,
-      argv: [
-        ...[...docker(node.host), 'exec', node.container, 'sh', '-c', reachMonitorScript, 'follow'],
-        ...[wanted, withMask(cluster.monitor.address)],
-      ],
+      argv: dockerExec(docker(node.host), node.container, [
+        'sh',
+        '-c',
+        reachMonitorScript,
+        'follow',
+        wanted,
+        withMask(cluster.monitor.address),
+      ]),
       // Do not wait for the node here: it can be healthy only once its own address is right too.
     },
   ];
@@ -55,10 +60,14 @@ export function moveNodeSteps(
     {
       ...{kind: 'command', host: node.host},
       title: `${node.container} is at ${node.address}, no longer at ${row.host}`,
-      argv: [
-        ...[...docker(node.host), 'exec', node.container],
-        ...['pg_autoctl', 'set', 'node', 'metadata', '--hostname', node.address],
-      ],
+      argv: dockerExec(docker(node.host), node.container, [
+        'pg_autoctl',
+        'set',
+        'node',
+        'metadata',
+        '--hostname',
+        node.address,
+      ]),
       ...(isPrimary ? {serves: node.container} : {}),
     },
     // Restart a standby, because it hangs in connections from its old address. Restarting the primary could start an election.
@@ -113,7 +122,7 @@ function restartSteps(
           {
             ...{kind: 'command' as const, host, serves: container},
             title: `${container} streams from ${source.container}`,
-            argv: [...docker, 'exec', container, 'sh', '-c', untilItStreams, 'stream', String(port), source.address],
+            argv: dockerExec(docker, container, ['sh', '-c', untilItStreams, 'stream', String(port), source.address]),
           },
         ]),
   ];

@@ -8,9 +8,11 @@ import {
 } from '../../cluster/analysis/failover-timeouts.ts';
 import {defaultMonitorSettings} from '../../cluster/snapshot.ts';
 import {choiceOf} from '../../config/schema/failover-schema.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
+import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {hasDefaultOfNewNode, nodeTimeoutsOf, wantedTimeouts} from '../survey/found-timeouts.ts';
-import {dockerOn, type Part, type SurveyedServers} from './server-steps.ts';
+import {type Part, type SurveyedServers} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 /**
@@ -31,7 +33,7 @@ export function failoverSteps(cluster: DesiredCluster, found: SurveyedServers): 
     from: has === undefined ? 'not known yet' : timeoutsText(has),
     to: timeoutsText(to),
     timeouts: {container: place.container, effect: effectOf(wanted)},
-    argv: [...dockerOn(found.docker, place.host), 'exec', place.container, ...argv],
+    argv: dockerExec(dockerOn(found.docker, place.host), place.container, argv),
   });
   const nodes = cluster.nodes.flatMap(node => {
     const has = nodeTimeoutsOf(found.surveys, node);
@@ -84,6 +86,5 @@ function monitorCommand(port: number, timeouts: MonitorTimeouts): readonly strin
     ([name, value]) =>
       `alter system set pgautofailover.${name} = ${name === 'health_check_max_retries' ? value : milliseconds(value)}`,
   );
-  const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', 'pg_auto_failover'];
-  return [...psql, ...[...statements, 'select pg_reload_conf()'].flatMap(statement => ['-c', statement])];
+  return psqlArgv({database: 'pg_auto_failover', port, statements: [...statements, 'select pg_reload_conf()']});
 }

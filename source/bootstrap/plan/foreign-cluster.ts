@@ -1,5 +1,6 @@
 import {matchNodes} from '../../cluster/analysis/match-nodes.ts';
 import type {HostSnapshot, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {failedCheck, type HostCheck} from '../checks/host-check.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
@@ -74,7 +75,7 @@ export function foreignPlan(
       '1. stop the application, then type `pgaf backup`',
       ...containers.map(
         ({wanted: {host, container}}, index) =>
-          `${index === 0 ? '2. keep the old containers under another name' : '   and'}, on ${host}: ${setAside(docker.get(host) ?? ['docker'], container)}`,
+          `${index === 0 ? '2. keep the old containers under another name' : '   and'}, on ${host}: ${setAside(dockerOn(docker, host), container)}`,
       ),
       ...(misfit === undefined ? [] : [`3. change the configuration: ${misfit.message}; ${misfit.remedy}`]),
       `${misfit === undefined ? 3 : 4}. \`pgaf bootstrap --restore BACKUP\`, with the name that \`pgaf backup\` has printed`,

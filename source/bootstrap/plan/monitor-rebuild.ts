@@ -1,5 +1,7 @@
 import {current} from '../../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
+import {dockerExec} from '../../docker/container-command.ts';
+import {psqlIn} from '../../postgres/psql-command.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {withMask} from '../files/host-based-access.ts';
@@ -73,10 +75,9 @@ export function leaveMonitorSteps(
         kind: 'command' as const,
         host: node.host,
         title: `${node.container} continues without a monitor`,
-        argv: [
-          ...[...docker(node.host), 'exec', '-e', 'PGCONNECT_TIMEOUT=3', node.container],
-          ...['pg_autoctl', 'disable', 'monitor', '--force'],
-        ],
+        argv: dockerExec(docker(node.host), node.container, ['pg_autoctl', 'disable', 'monitor', '--force'], {
+          environment: {PGCONNECT_TIMEOUT: '3'},
+        }),
       })),
   ];
 }
@@ -91,11 +92,10 @@ export function registeringSteps(
   found: readonly CreatedNode[],
   docker: (host: string) => readonly string[],
 ): readonly BootstrapStep[] {
-  const {host, container, port} = cluster.monitor;
-  const psql = ['psql', '-X', '-A', '-t', '-v', 'ON_ERROR_STOP=1', '-d', 'pg_auto_failover', '-p', String(port), '-c'];
+  const {host, container} = cluster.monitor;
   const onMonitor = (title: string, sql: string): BootstrapStep => ({
     ...{kind: 'command', host, title},
-    argv: [...docker(host), 'exec', container, ...psql, sql],
+    argv: psqlIn(docker(host), cluster.monitor, 'pg_auto_failover', [sql]),
   });
   return [...primariesAmong(found), ...standbysAmong(found)].flatMap(({node, isOrphan}): readonly BootstrapStep[] => {
     if (!isOrphan) return [];
@@ -112,10 +112,14 @@ export function registeringSteps(
           ]),
       {
         ...{kind: 'command', host: node.host, title: `register ${node.container} with ${container}`},
-        argv: [
-          ...[...docker(node.host), 'exec', node.container, 'sh', '-c', registeringScript, 'register'],
-          ...[monitorAddress(cluster), withMask(cluster.monitor.address)],
-        ],
+        argv: dockerExec(docker(node.host), node.container, [
+          'sh',
+          '-c',
+          registeringScript,
+          'register',
+          monitorAddress(cluster),
+          withMask(cluster.monitor.address),
+        ]),
         serves: node.container,
       },
     ];

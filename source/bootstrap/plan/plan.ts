@@ -1,5 +1,7 @@
 import {primaryOf} from '../../actions/checks/cluster-facts.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
+import {psqlIn} from '../../postgres/psql-command.ts';
 import {literal} from '../../text/quoting.ts';
 import {composeCommand, composeFile, home, withoutHostName} from '../files/compose-file.ts';
 import {
@@ -57,7 +59,7 @@ export function planBootstrap(
   const exists: string[] = [];
   const steps: BootstrapStep[] = [];
   const surveyOf = (host: string) => surveys.find(survey => survey.host === host);
-  const dockerOn = (host: string) => docker.get(host) ?? ['docker'];
+  const dockerAt = (host: string) => dockerOn(docker, host);
   const stuck = neverStarted(cluster, surveys, monitor);
   const secrets: Secrets = keptSecrets(surveys.map(survey => survey.secrets)) ?? fresh;
   const asks = cluster.settings.authentication !== 'trust';
@@ -65,7 +67,7 @@ export function planBootstrap(
   const primary = primaryAmong(cluster, monitor, withoutMonitor);
   const routers = routerSteps(cluster, primary, found, fresh);
   // The image comes first, so that no Compose file names an image that is missing or unfit.
-  steps.push(...imageSteps(cluster, surveys, dockerOn), ...(routers.first ?? []));
+  steps.push(...imageSteps(cluster, surveys, dockerAt), ...(routers.first ?? []));
   for (const host of hostsOf(cluster)) {
     for (const [name, content] of filesOf(wanted, host)) {
       const before = surveyOf(host)?.files.get(name);
@@ -80,7 +82,7 @@ export function planBootstrap(
     const isKept = kept !== undefined && sameSecrets(kept, secrets);
     // Write the containers' password file before secrets.env, so that stored passwords are always those that the containers read.
     if (!isKept || surveyOf(host)?.hasPasswordFile !== true) {
-      const argv = mountedPasswordsCommand(cluster, host, secrets, dockerOn(host), home);
+      const argv = mountedPasswordsCommand(cluster, host, secrets, dockerAt(host), home);
       steps.push({kind: 'pgpass', host, argv, passwords: secrets});
     }
     if (isKept) exists.push(`${host}: ${path}`);
@@ -114,11 +116,10 @@ export function planBootstrap(
       });
   };
   const password = ({host, container, port}: DesiredContainer, database: string, role: string, text: string) => {
-    const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', database];
-    const argv = [...dockerOn(host), 'exec', '-i', container, ...psql];
+    const argv = psqlIn(dockerAt(host), {container, port}, database);
     steps.push({kind: 'password', host, role, argv, password: text});
   };
-  steps.push(...leaveMonitorSteps(cluster, surveys, withoutMonitor, dockerOn));
+  steps.push(...leaveMonitorSteps(cluster, surveys, withoutMonitor, dockerAt));
   // With bridge networking, the monitor admits nobody from outside until its pg_hba.conf is written.
   const formation = formationSteps(cluster, found);
   const access = hbaSteps(cluster, cluster.monitor, found);
@@ -141,11 +142,11 @@ export function planBootstrap(
     const writing = withoutMonitor.find(takesWrites)?.node;
     if (writing !== undefined) password(writing, 'postgres', 'pgautofailover_replicator', secrets.replicationPassword);
     for (const {node} of withoutMonitor) {
-      const argv = [...dockerOn(node.host), 'exec', '-i', node.container, ...passwordFileCommand(secrets)];
+      const argv = dockerExec(dockerAt(node.host), node.container, passwordFileCommand(secrets), {interactive: true});
       steps.push({kind: 'pgpass', host: node.host, container: node.container, argv, passwords: secrets});
     }
   }
-  steps.push(...registeringSteps(cluster, monitor, withoutMonitor, dockerOn));
+  steps.push(...registeringSteps(cluster, monitor, withoutMonitor, dockerAt));
   const others = cluster.nodes.filter(node => node !== primary);
   const isCreated = (node: DesiredNode) => withoutMonitor.some(each => each.node === node);
   if (primary !== undefined) {
@@ -166,20 +167,20 @@ export function planBootstrap(
     }
     add(parameterSteps(cluster, node, found));
   }
-  const inPlace = {cluster, surveys, monitor, docker: dockerOn};
+  const inPlace = {cluster, surveys, monitor, docker: dockerAt};
   for (const node of [...cluster.nodes].sort((a, b) => Number(b === primary) - Number(a === primary)))
     steps.push(
       ...reachMonitorSteps(inPlace, node),
       ...moveNodeSteps(inPlace, node, primary),
       ...followPrimarySteps(inPlace, node, primary),
     );
-  for (const step of settingSteps(cluster, monitor, dockerOn(cluster.monitor.host))) {
+  for (const step of settingSteps(cluster, monitor, dockerAt(cluster.monitor.host))) {
     if (step.from === step.to) exists.push(`${step.what} is ${step.to}`);
     else steps.push(step);
   }
   add(failoverSteps(cluster, found));
   add(routers);
-  steps.push(...strayRemovals(surveys, monitor, dockerOn));
+  steps.push(...strayRemovals(surveys, monitor, dockerAt));
   return {
     exists,
     steps,
@@ -225,13 +226,12 @@ function settingSteps(
   monitor: MonitorReading | undefined,
   docker: readonly string[],
 ): readonly Setting[] {
-  const {host, container, port} = cluster.monitor;
-  const psql = ['psql', '-X', '-A', '-t', '-v', 'ON_ERROR_STOP=1', '-d', 'pg_auto_failover', '-p', String(port)];
+  const {host} = cluster.monitor;
   const formation = literal(cluster.formation);
   const set = (what: string, from: string, to: string, call: string): Setting => ({
     kind: 'setting',
     ...{host, what, from, to},
-    argv: [...docker, 'exec', container, ...psql, '-c', `SELECT pgautofailover.${call}`],
+    argv: psqlIn(docker, cluster.monitor, 'pg_auto_failover', [`SELECT pgautofailover.${call}`]),
   });
   const quorumStandbys = cluster.nodes.filter(node => node.replicationQuorum).length - 1;
   const wanted = String(Math.max(0, Math.min(cluster.settings.numberSyncStandbys, quorumStandbys - 1)));

@@ -1,6 +1,7 @@
 import {dataFile, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
@@ -148,7 +149,7 @@ function planWithRestore(
   const others = plan.steps.filter(step => !isApplication(step));
   const start = others.findIndex(({kind}) => kind === 'container');
   const [before, after] = start < 0 ? [others, []] : [others.slice(0, start), others.slice(start)];
-  const prefix = docker.get(host) ?? ['docker'];
+  const prefix = dockerOn(docker, host);
   const compose = surveys.find(survey => survey.host === host)?.compose;
   const labels = [`project=${projectName(cluster.name, compose)}`, `volume=${container}`];
   const volume: BootstrapStep[] =

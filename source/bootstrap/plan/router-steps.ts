@@ -1,6 +1,8 @@
 import {createHmac} from 'node:crypto';
 import {routerRole} from '../../cluster/readings/router-reading.ts';
 import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
+import {psqlIn} from '../../postgres/psql-command.ts';
 import {fewNames} from '../../text/words.ts';
 import {applicationPassword} from '../files/application.ts';
 import {composeCommand, routerLabel} from '../files/compose-file.ts';
@@ -12,7 +14,7 @@ import {routerFileNames, routerLogin, routerLoginFile} from '../files/router/rou
 import {type FreshSecrets, scramVerifier} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
-import {dockerOn, type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
+import {type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 /** The router part of a plan. The steps in `first` precede the Compose file, because Compose fails while a file that it names is missing. */
@@ -91,12 +93,11 @@ function loginStep(cluster: DesiredCluster, host: string, login: string): Router
 
 /** The step that creates the routers' role. The role's settings keep its statements out of the log, whatever the server's log settings are. */
 function roleStep({host, container, port}: DesiredNode, verifier: string, {docker}: SurveyedServers): RouterStep {
-  const psql = ['psql', '-X', '-q', '-v', 'ON_ERROR_STOP=1', '-p', String(port), '-d', 'postgres'];
   const quiet = ["log_statement = 'none'", 'log_duration = off', 'log_min_duration_statement = -1'];
   return {
     ...{kind: 'router', host, summary: `Let the routers log in as ${routerRole}, a role without privileges.`},
     title: `let the routers log in as ${routerRole}`,
-    argv: [...dockerOn(docker, host), 'exec', '-i', container, ...psql],
+    argv: psqlIn(dockerOn(docker, host), {container, port}, 'postgres'),
     secret: [
       `select 'create role ${routerRole}' where not exists (select from pg_roles where rolname = '${routerRole}') \\gexec`,
       `alter role ${routerRole} login password '${verifier}';`,
@@ -121,10 +122,10 @@ function startSteps(
   const up = [...composeCommand(cluster, host, compose), 'up', '-d', '--force-recreate', container];
   return [
     step(`${runs ? 'recreate' : 'start'} ${container}`, up),
-    step(`wait until ${container} knows the primary`, [
-      ...dockerOn(docker, host),
-      ...['exec', container, 'sh', '/pgaf/router.sh', 'wait'],
-    ]),
+    step(
+      `wait until ${container} knows the primary`,
+      dockerExec(dockerOn(docker, host), container, ['sh', '/pgaf/router.sh', 'wait']),
+    ),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '../files/host-based-access.ts';
@@ -40,8 +41,7 @@ export function formationSteps(
 ): readonly BootstrapStep[] {
   if (formation === 'default' || found.monitor !== undefined) return [];
   const words = [String(monitor.port), formation, settings.database?.name ?? 'postgres'];
-  const exec = [...dockerOn(found.docker, monitor.host), 'exec', '-i', monitor.container];
-  const argv = [...exec, 'sh', '-c', createFormationScript, 'formation', ...words];
+  const argv = fedIn(found, monitor, ['sh', '-c', createFormationScript, 'formation', ...words]);
   const what = `create the formation ${formation} on ${monitor.container}`;
   return [{kind: 'server', host: monitor.host, what, argv, input: createFormation}];
 }
@@ -77,7 +77,7 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
     ...before.filter(line => !lines.includes(line)).map(line => `remove \`${line}\``),
     ...(trusted.length === 0 ? [] : [`ask for a password on loopback (was \`${trusted[0]}\`)`]),
   ];
-  const argv = [...dockerOn(found.docker, container.host), 'exec', '-i', container.container, ...written.argv];
+  const argv = fedIn(found, container, written.argv);
   return {exists: [], steps: [{kind: 'server', host: container.host, what, argv, input: written.input, losses}]};
 }
 
@@ -110,7 +110,6 @@ export function parameterSteps(
   const names = [...Object.keys(parameters), ...reset.map(({name}) => name)];
   const isSet = changed.length === 0 && reset.length === 0;
   const what = `parameters of ${node.container}`;
-  const exec = [...dockerOn(found.docker, node.host), 'exec', '-i', node.container];
   const was = [
     ...changed.flatMap(({name, from}) => (from === undefined ? [] : [`${name} was ${from}`])),
     ...reset.map(({name, from}) => `${name} was ${from}, and is no longer in the configuration`),
@@ -121,10 +120,17 @@ export function parameterSteps(
       ...changed.flatMap(({name, from, to}) => (from === undefined ? [] : [`change ${name} to ${to} (was ${from})`])),
       ...reset.map(({name, from}) => `reset ${name} (was ${from})`),
     ],
-    argv: [
-      ...[...exec, 'sh', '-c', setParametersScript, 'parameters', String(node.port)],
-      ...[notedText(before), notedText(after), parameterLines(changed), ...reset.map(({name}) => name)],
-    ],
+    argv: fedIn(found, node, [
+      'sh',
+      '-c',
+      setParametersScript,
+      'parameters',
+      String(node.port),
+      notedText(before),
+      notedText(after),
+      parameterLines(changed),
+      ...reset.map(({name}) => name),
+    ]),
     input: [
       ...changed.map(({name, to}) => alterSystem(name, to)),
       ...reset.map(({name}) => `alter system reset ${name};\n`),
@@ -134,12 +140,21 @@ export function parameterSteps(
   const waits = !isSet || (server?.waiting ?? []).some(name => names.includes(name));
   const restart: BootstrapStep = {
     ...{kind: 'server', host: node.host, what: `restart PostgreSQL of ${node.container} if they need it`, input: ''},
-    argv: [...exec, 'sh', '-c', restartForParametersScript, 'restart', String(node.port), ...names],
+    argv: fedIn(found, node, ['sh', '-c', restartForParametersScript, 'restart', String(node.port), ...names]),
   };
   return {
     exists: isSet && names.length > 0 && lowered.length === 0 ? [`${what} are set`] : [],
     steps: [...(isSet ? [] : [set]), ...(waits && names.length > 0 && restarts ? [restart] : [])],
   };
+}
+
+/** The argv of a program that reads standard input in the container of a server. */
+function fedIn(
+  {docker}: SurveyedServers,
+  {host, container}: DesiredContainer,
+  argv: readonly string[],
+): readonly string[] {
+  return dockerExec(dockerOn(docker, host), container, argv, {interactive: true});
 }
 
 const nothing: Part = {exists: [], steps: []};
@@ -168,10 +183,6 @@ function isAlone({nodes}: DesiredCluster, node: DesiredNode, found: SurveyedServ
   if (nodes[0]?.container !== node.container) return false;
   // While the monitor is silent, the other nodes are unknown. Then only a node that has yet to be created counts as alone.
   return monitor?.nodes.every(({name}) => name === node.container) ?? serverSurveyOf(found, node) === undefined;
-}
-
-export function dockerOn(docker: SurveyedServers['docker'], host: string): readonly string[] {
-  return docker.get(host) ?? ['docker'];
 }
 
 function sameLines(one: readonly string[], other: readonly string[]): boolean {

@@ -1,4 +1,5 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {dockerExec} from '../../docker/container-command.ts';
 import {saysMissing} from '../../docker/docker-problem.ts';
 import {home, labelsOf} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
@@ -60,7 +61,7 @@ export async function registrationOf(
   docker: readonly string[],
   run: Run,
 ): Promise<Registration | undefined> {
-  const answer = await run([...docker, 'exec', container, 'sh', '-c', registrationScript]);
+  const answer = await run(dockerExec(docker, container, ['sh', '-c', registrationScript]));
   return answer.ok && answer.value.exitCode === 0 ? parseRegistration(answer.value.stdout) : undefined;
 }
 
@@ -69,6 +70,6 @@ export async function encryptionOf(
   docker: readonly string[],
   run: Run,
 ): Promise<Encryption | undefined> {
-  const answer = await run([...docker, 'exec', container, 'sh', '-c', encryptionScript, 'encryption', String(port)]);
+  const answer = await run(dockerExec(docker, container, ['sh', '-c', encryptionScript, 'encryption', String(port)]));
   return answer.ok && answer.value.exitCode === 0 ? parseEncryption(answer.value.stdout) : undefined;
 }

@@ -45,7 +45,7 @@ export function notesFor(
 export const setParametersScript = [
   'set -e',
   tryParameters,
-  `export '${withoutLibraries}'`,
+  `export 'PGOPTIONS=${withoutLibraries}'`,
   `noted="$PGDATA/${notedFile}"`,
   'note() { (umask 077; printf %s "$1" >"$noted.new"); mv "$noted.new" "$noted"; }',
   'note "$2"',

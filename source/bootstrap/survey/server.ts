@@ -1,5 +1,7 @@
 import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
+import {dockerExec} from '../../docker/container-command.ts';
+import {psqlArgv} from '../../postgres/psql-command.ts';
 import {parseRule} from '../../postgres/setup/parse-server.ts';
 import {isJsonObject, parseJson, records, text, texts} from '../../text/json.ts';
 import {literal} from '../../text/quoting.ts';
@@ -40,8 +42,8 @@ export async function surveyServer(
   docker: readonly string[],
   run: Run,
 ): Promise<ServerSurvey | undefined> {
-  const psql = ['psql', '-X', '-A', '-t', '-q', '-p', String(port), '-d', 'postgres', '-c', serverSurveyQuery];
-  const answer = await run([...docker, 'exec', '-e', withoutLibraries, container, ...psql]);
+  const psql = psqlArgv({database: 'postgres', port, statements: [serverSurveyQuery]});
+  const answer = await run(dockerExec(docker, container, psql, {environment: {PGOPTIONS: withoutLibraries}}));
   return answer.ok && answer.value.exitCode === 0 ? parseServerSurvey(answer.value.stdout) : undefined;
 }
 

@@ -1,7 +1,7 @@
 import {parameterWords} from '../../config/schema/server-parameters.ts';
 
 /** Lets a superuser connect even if a library in session_preload_libraries is missing, so that the setting can be corrected. */
-export const withoutLibraries = 'PGOPTIONS=-c session_preload_libraries= -c local_preload_libraries=';
+export const withoutLibraries = '-c session_preload_libraries= -c local_preload_libraries=';
 
 /** Formats parameters as lines of postgresql.conf. */
 export function parameterLines(parameters: readonly {name: string; to: string}[]): string {

@@ -6,6 +6,7 @@ import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import type {RecordSession} from '../../session/session-record.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';
 import {bootstrapLine} from './bootstrap-line.ts';
@@ -35,7 +36,6 @@ export function auditWriter(
     userOn: (host: string) => users.get(host),
   };
   const docker = dockerByHost(cluster);
-  const dockerOn = (host: string) => docker.get(host) ?? ['docker'];
   // One console may run several bootstraps, and each bootstrap gets its own id in the audit log.
   const ids = new Map<number, string>();
   const bootstrapId = ({startedAt}: BootstrapRecord) => {
@@ -49,7 +49,10 @@ export function auditWriter(
     record: auditLog(file, place, Date.now),
     recordSession: session => appendLine(file, sessionLine(session, place, Date.now())),
     recordBootstrap: record =>
-      appendLine(file, bootstrapLine(record, bootstrapId(record), dockerOn, place, Date.now())),
+      appendLine(
+        file,
+        bootstrapLine(record, bootstrapId(record), host => dockerOn(docker, host), place, Date.now()),
+      ),
     // Imported on demand: the code that validates audit lines loads slowly, and would delay the first frame.
     audit: async since => (await import('../../audit/audit-end.ts')).readAuditLog(file, since),
   };

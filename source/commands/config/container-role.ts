@@ -1,5 +1,5 @@
+import {runInContainer} from '../../docker/container-command.ts';
 import {containerOwner} from '../../docker/container-owner.ts';
-import {dockerExec} from '../../docker/docker.ts';
 import {parseConnectionString} from '../../monitor/connection/connection-string.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 
@@ -9,7 +9,6 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
  */
 export type ContainerRole = {role: 'node' | 'monitor'; port: number; address?: string; monitor?: string};
 
-const deadlineMs = 8000;
 
 /** Reads a container's role with `pg_autoctl config get`; undefined when pg_autoctl has no configuration or does not answer. */
 export async function containerRole(
@@ -19,13 +18,10 @@ export async function containerRole(
 ): Promise<ContainerRole | undefined> {
   const owner = await containerOwner(host, docker, container);
   if (!owner.ok) return undefined;
-  const {user, pgdata} = owner.value;
   const get = async (setting: string) => {
-    const argv = dockerExec(docker, container, ['pg_autoctl', 'config', 'get', setting], {
-      ...(user === undefined ? {} : {user}),
-      ...(pgdata === undefined ? {} : {environment: {PGDATA: pgdata}}),
+    const outcome = await runInContainer({host, docker, container}, ['pg_autoctl', 'config', 'get', setting], {
+      owner: owner.value,
     });
-    const outcome = await host.run(argv, {deadlineMs});
     return outcome.ok && outcome.value.exitCode === 0 ? outcome.value.stdout.trim() : undefined;
   };
   const role = await get('pg_autoctl.role');

@@ -19,6 +19,7 @@ import {argvOf} from '../../bootstrap/plan/step-argv.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {type ClusterConfiguration, dockerByHost, type HostConfiguration} from '../../config/configuration.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {bootstrapPage} from './bootstrap-page.ts';
@@ -115,8 +116,7 @@ async function runConfirmed(
     let step: BootstrapStep | undefined;
     const docker = dockerByHost(work.configuration);
     const isOfStep = (argv: readonly string[]) =>
-      step !== undefined &&
-      JSON.stringify(argv) === JSON.stringify(argvOf(step, host => docker.get(host) ?? ['docker']));
+      step !== undefined && JSON.stringify(argv) === JSON.stringify(argvOf(step, host => dockerOn(docker, host)));
     const host = (name: string) => {
       const connection = adapters.host(name);
       return connection && withOutput(connection, isOfStep, line => say(`  │ ${line}`));

@@ -1,5 +1,6 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {current} from '../../cluster/sample.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import {remark} from '../../logs/log-input.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {exactDuration} from '../../text/duration.ts';
@@ -108,7 +109,7 @@ export function logKeys(context: LogContext): LogKeys {
       return [
         {
           host: connection,
-          docker: docker.get(target.host) ?? ['docker'],
+          docker: dockerOn(docker, target.host),
           container,
           offsetMs: offsetOf(target.host),
           ...(isRouter(target) && {isRouter: true}),

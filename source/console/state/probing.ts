@@ -1,5 +1,6 @@
 import {bad, good, type ProblemKind} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
@@ -65,7 +66,7 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
     // Compare the container too, because a node's container may be replaced by one with another name.
     if (name === running?.node && container === running.container) return;
     end();
-    const prefix = docker.get(target.host) ?? ['docker'];
+    const prefix = dockerOn(docker, target.host);
     const options = {host: connection, docker: prefix, container, owner, port, clock};
     running = {node: name, container, ...begin(options, answer => heard(name, answer))};
   }

@@ -1,5 +1,5 @@
 import {bad, good, type Problem} from '../../cluster/problem.ts';
-import {dockerExec} from '../../docker/docker.ts';
+import {dockerExec} from '../../docker/container-command.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {keepRunning} from '../../docker/keep-running.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';

@@ -1,7 +1,7 @@
 import type {Duplex} from 'node:stream';
 import {type ConnectionOptions, checkServerIdentity, TLSSocket} from 'node:tls';
 import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
-import {dockerExec} from '../../docker/docker.ts';
+import {runInContainer} from '../../docker/container-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {credentialsOfContainer} from './credentials.ts';
 
@@ -69,8 +69,7 @@ export async function certificateAuthority(
       {remedy},
     );
   }
-  const outcome = await host.run(dockerExec(docker, container, ['cat', path]), {
-    deadlineMs: 5000,
+  const outcome = await runInContainer({host, docker, container}, ['cat', path], {
     maxBytes: 1024 * 1024,
   });
   if (!outcome.ok) return outcome;

@@ -1,11 +1,9 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
-import {asOwner, containerOwner} from '../../docker/container-owner.ts';
-import {dockerExec} from '../../docker/docker.ts';
+import {runInContainer} from '../../docker/container-command.ts';
+import {containerOwner} from '../../docker/container-owner.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {withBrackets} from './connection-string.ts';
-
-const deadlineMs = 8000;
 
 /**
  * Runs `pg_autoctl show uri` in the monitor's container. Returns the formation's connection string, which never holds a password, and the monitor's
@@ -19,13 +17,12 @@ export async function connectionStrings(
 ): Promise<Outcome<{application: string | undefined; monitor: string | undefined}>> {
   const owner = await containerOwner(host, docker, container);
   if (!owner.ok) return owner;
-  const argv = dockerExec(docker, container, ['pg_autoctl', 'show', 'uri'], asOwner(owner.value));
-  const result = await host.run(argv, {deadlineMs});
+  const result = await runInContainer({host, docker, container}, ['pg_autoctl', 'show', 'uri'], {owner: owner.value});
   if (!result.ok) return result;
   const {exitCode, stdout, stderr} = result.value;
   if (exitCode !== 0) {
     return bad('command-failed', `\`pg_autoctl show uri\` in ${container} ended with status ${exitCode ?? '?'}`, {
-      ...(stderr.trim() === '' ? {} : {detail: maskPasswords(stderr.trim())}),
+      ...(stderr.trim() === '' ? {} : {detail: stderr.trim()}),
     });
   }
   const rows = withBrackets(stdout)

@@ -1,8 +1,7 @@
 import {Duplex, type Readable} from 'node:stream';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
-import {configuredData} from '../../docker/container-owner.ts';
+import {dockerExec} from '../../docker/container-command.ts';
 import {serverPlaceScript} from '../../docker/data-directory.ts';
-import {dockerExec} from '../../docker/docker.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection, Session} from '../../ssh/host-connection.ts';
@@ -46,7 +45,7 @@ export async function streamIntoContainer(server: ServerContainer, deadlineMs: n
   const {host, docker, container, port, pgdata} = server;
   const argv = dockerExec(docker, container, ['sh', '-c', containerStreamScript, 'pgaf', String(port)], {
     interactive: true,
-    ...configuredData(pgdata),
+    owner: {pgdata},
   });
   // Closing the input ends the script in the container. A hanging `docker exec` is ended on the host, so that retries do not pile up.
   const started = await host.session(argv, {deadlineMs, afterLoss: undefined});

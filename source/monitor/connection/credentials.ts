@@ -1,6 +1,6 @@
 import {bad, type Outcome} from '../../cluster/problem.ts';
-import {asOwner, containerOwner} from '../../docker/container-owner.ts';
-import {dockerExec} from '../../docker/docker.ts';
+import {runInContainer} from '../../docker/container-command.ts';
+import {containerOwner} from '../../docker/container-owner.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type ConnectionTarget, parseConnectionString} from './connection-string.ts';
@@ -18,8 +18,7 @@ export async function credentialsOfContainer(
   if (!owner.ok) return owner;
   // With `--formation monitor`, pg_autoctl only reads its configuration file. Otherwise it calls a function of the monitor's extension.
   const words = ['pg_autoctl', 'show', 'uri', '--formation', 'monitor', '--json'];
-  const argv = dockerExec(docker, container, words, asOwner(owner.value));
-  const outcome = await host.run(argv, {deadlineMs});
+  const outcome = await runInContainer({host, docker, container}, words, {owner: owner.value});
   if (!outcome.ok) return outcome;
   const {exitCode, stdout, stderr} = outcome.value;
   if (exitCode !== 0)
@@ -47,7 +46,7 @@ export async function credentialsOfKeeper(
   const owner = await containerOwner(host, docker, container, {pgdata});
   if (!owner.ok) return owner;
   const words = ['pg_autoctl', 'config', 'get', 'pg_autoctl.monitor'];
-  const outcome = await host.run(dockerExec(docker, container, words, asOwner(owner.value)), {deadlineMs});
+  const outcome = await runInContainer({host, docker, container}, words, {owner: owner.value});
   return outcome.ok ? parseConnectionString(outcome.value.stdout) : outcome;
 }
 
@@ -59,7 +58,7 @@ export async function passwordInContainer(
 ): Promise<string | undefined> {
   const files = ['/var/lib/postgres', '/var/lib/postgresql', '/home/postgres', '/root'].map(home => `${home}/.pgpass`);
   const words = ['sed', '-n', 's/^[^#]*:autoctl_node://p;T;q', ...files];
-  const outcome = await host.run(dockerExec(docker, container, words), {deadlineMs});
+  const outcome = await runInContainer({host, docker, container}, words);
   // The exit status is ignored: the script fails whenever one of the files is missing.
   const password = outcome.ok ? outcome.value.stdout.trim() : '';
   return password === '' ? undefined : password.replaceAll(/\\(.)/g, '$1');

@@ -1,10 +1,9 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {failed, type Sample} from '../../cluster/sample.ts';
 import type {SessionsReading} from '../../cluster/sessions/session.ts';
-import {asOwner} from '../../docker/container-owner.ts';
-import {dockerExec} from '../../docker/docker.ts';
+import {runInContainer} from '../../docker/container-command.ts';
 import {number, text} from '../../text/json.ts';
-import {type PostgresOptions, type PostgresWatch, psqlArgv} from '../postgres.ts';
+import {type PostgresOptions, type PostgresWatch, watchingPsql} from '../postgres.ts';
 import {parseProcesses, processesScript} from './process-list.ts';
 import {jsonRows, parseSessions, sessionsStatement} from './sessions-query.ts';
 import {statementTimes} from './statement-times.ts';
@@ -16,7 +15,6 @@ export type SessionsWatch = {
 };
 
 const periodMs = 2000;
-const deadlineMs = 8000;
 
 /**
  * Reads the sessions of a server every two seconds, through the psql that is already open. If PostgreSQL has no free connection for psql, it reads
@@ -42,8 +40,9 @@ export function watchSessions(
   async function readOnce(): Promise<Outcome<SessionsReading>> {
     const answer = await psql.ask(sessionsStatement);
     if (!answer.ok && answer.problem.kind === 'no-free-connection') {
-      const argv = dockerExec(docker, container, ['sh', '-c', processesScript], asOwner(psql.owner(), {}));
-      const listed = await host.run(argv, {deadlineMs});
+      const listed = await runInContainer({host, docker, container}, ['sh', '-c', processesScript], {
+        owner: psql.owner(),
+      });
       return listed.ok && listed.value.exitCode === 0 ? good(parseProcesses(listed.value.stdout)) : answer;
     }
     if (!answer.ok) return answer;
@@ -100,7 +99,7 @@ function tableNames(options: PostgresOptions, psql: Pick<PostgresWatch, 'owner'>
       const databases = Map.groupBy(wanted.splice(0), ({database}) => database);
       for (const [database, tables] of databases) {
         // A name with `=` would be read as a connection string.
-        const argv = psqlArgv(
+        const argv = watchingPsql(
           {...options, database: `dbname='${database.replaceAll(/['\\]/g, '\\$&')}'`},
           psql.owner(),
         );

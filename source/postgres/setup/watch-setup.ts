@@ -6,7 +6,7 @@ import {dockerProblem} from '../../docker/docker-problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {withFirstValues} from '../clients/sequences.ts';
 import {parseOwner} from '../owner-only.ts';
-import {type PostgresOptions, psqlArgv} from '../postgres.ts';
+import {type PostgresOptions, watchingPsql} from '../postgres.ts';
 import {parseSetup} from './parse-setup.ts';
 import {setupInput, setupScript, visitingInput} from './setup-script.ts';
 
@@ -49,7 +49,7 @@ export function watchSetup(
 
   const read = async (stdin: string): Promise<Outcome<SetupReading>> => {
     const {host, docker, container} = options;
-    const outcome = await host.run(psqlArgv(options, owner, setupScript), {
+    const outcome = await host.run(watchingPsql(options, owner, setupScript), {
       deadlineMs,
       signal: abort.signal,
       stdin,

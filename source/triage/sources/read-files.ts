@@ -1,8 +1,7 @@
 import type {Problem} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
-import {asOwner} from '../../docker/container-owner.ts';
-import {dockerExec} from '../../docker/docker.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {entryText} from '../../logs/entry-text.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {TextFile} from '../report/redact.ts';
@@ -46,7 +45,7 @@ export async function readFiles({snapshot, docker, host, deadlineMs}: ReadFilesO
     snapshot.hosts.flatMap(each => {
       const connection = host(each.name);
       if (connection === undefined || current(each.link) === undefined) return [];
-      return wantedOf(each, docker.get(each.name) ?? ['docker']).map(wanted => readOne(wanted, connection, deadlineMs));
+      return wantedOf(each, dockerOn(docker, each.name)).map(wanted => readOne(wanted, connection, deadlineMs));
     }),
   );
   const texts = Map.groupBy(
@@ -104,7 +103,7 @@ function ofContainer(
 ): readonly Wanted[] {
   const {name, state, compose} = container;
   const place = `${folder}/${encodeURIComponent(name)}`;
-  const settings = dockerExec(docker, name, ['sh', '-c', settingsScript], asOwner(container.owner));
+  const settings = dockerExec(docker, name, ['sh', '-c', settingsScript], {owner: container.owner});
   return [
     {path: `${place}-inspect.json`, what: on(`docker inspect ${name}`), argv: [...docker, 'inspect', name]},
     ...(state === 'running'

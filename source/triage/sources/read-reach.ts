@@ -2,8 +2,7 @@ import type {Assessment} from '../../cluster/assessment.ts';
 import {current} from '../../cluster/sample.ts';
 import {monitorName} from '../../cluster/setup/flaws.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
-import {asOwner} from '../../docker/container-owner.ts';
-import {dockerExec} from '../../docker/docker.ts';
+import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {mostReached, type Reach, reachOf} from '../reach.ts';
 import {monitorTarget, parseReach, reachScript} from './reach-script.ts';
@@ -74,7 +73,7 @@ export function askReach(options: ReadReachOptions): readonly Promise<readonly R
       if (asked.length === 0) return [];
       const role = from === monitorName ? 'pgautofailover_monitor' : 'pgautofailover_replicator';
       const argv = ['sh', '-c', reachScript, 'pgaf', login ? 'login' : 'port', role, ...asked.map(({words}) => words)];
-      const command = dockerExec(docker.get(each.name) ?? ['docker'], container.name, argv, asOwner(container.owner));
+      const command = dockerExec(dockerOn(docker, each.name), container.name, argv, {owner: container.owner});
       return connection.run(command, {deadlineMs}).then(outcome => {
         const answers = parseReach(outcome.ok ? outcome.value.stdout : '');
         return asked.flatMap(({name: to, address}, number) => {

@@ -4,6 +4,7 @@ import type {Problem} from '../../cluster/problem.ts';
 import {current, latest, problemOf} from '../../cluster/sample.ts';
 import {monitorName} from '../../cluster/setup/flaws.ts';
 import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import {type ContainerEvent, lastEventsOf, readContainerEvents} from '../../docker/container-events.ts';
 import {type KeeperState, readKeeperState} from '../../docker/keeper-state.ts';
 import type {LogEntry} from '../../logs/log-entry.ts';
@@ -136,7 +137,7 @@ function piecesOf(
   options: Omit<ReadOptions, 'audit'>,
 ): readonly PieceToCome[] {
   const {deadlineMs, seconds, clock} = options;
-  const docker = options.docker.get(host.name) ?? ['docker'];
+  const docker = dockerOn(options.docker, host.name);
   const known = current(host.containers) ?? [];
   const nameOf = namesOn(host, options.assessment);
   const since = clock.now() - seconds * 1000;

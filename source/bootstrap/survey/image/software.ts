@@ -1,4 +1,5 @@
 import {bad, good, type Outcome} from '../../../cluster/problem.ts';
+import {dockerExec} from '../../../docker/container-command.ts';
 import {home} from '../../files/compose-file.ts';
 import type {Run} from '../host/run-on-host.ts';
 
@@ -46,7 +47,7 @@ export function imageSurveyCommand(docker: readonly string[], image: string): re
 }
 
 export function containerSurveyCommand(docker: readonly string[], container: string): readonly string[] {
-  return [...docker, 'exec', container, 'sh', '-c', softwareScript, 'software'];
+  return dockerExec(docker, container, ['sh', '-c', softwareScript, 'software']);
 }
 
 /** Runs the command from `imageSurveyCommand` or `containerSurveyCommand`, and parses its output. */
