@@ -74,7 +74,7 @@ const rows: readonly Row[] = [
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'local', 'test'],
   ['{postgres/write-probe,triage/reach}', 'programs', 'local', 'test'],
   ['logs/sources/{postgres-files,damaged-log,tar-archive}', 'programs', 'local', 'test'],
-  ['{console/bootstrap/bootstrap-page,commands/act/act-cut-off}', 'programs', 'local', 'test'],
+  ['{commands/console/prepare-change,commands/act/act-cut-off}', 'programs', 'local', 'test'],
   ['bootstrap/{apply/container-scripts,apply/host-scripts,files/gate-script}', 'programs', 'local', 'test'],
   ['**/!(*.lab)', 'unit', 'local', 'test'],
 ];

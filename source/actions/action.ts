@@ -1,4 +1,5 @@
 import type {Assessment} from '../cluster/assessment.ts';
+import {type Outcome} from '../cluster/problem.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Proof} from '../docker/proven-command.ts';
 
@@ -43,7 +44,7 @@ export type Request = {
   options?: readonly string[];
 };
 
-/** One action on its target. All its functions are pure. `runAction` runs its plan. */
+/** One action on its target. Its functions are pure, except `conduct` and the `work` and `diagnose` of its steps. `runAction` runs its plan. */
 export type Action = {
   kind: ActionKind;
   request: Request;
@@ -64,7 +65,31 @@ export type Action = {
   identity(situation: Situation): string;
   /** The action that undoes this one. */
   undo?(before: Situation): {kind: string; request: Request} | undefined;
+  /**
+   * Runs an action that consists of other actions, under one lock. Its own checks and plan then only show all parts together. Resolves with the outcome
+   * of the whole.
+   */
+  conduct?(parts: Parts): Promise<ActionOutcome>;
+  /** The action only reads from the cluster. It takes no lock, and the audit log does not record it. */
+  changesNothing?: true;
 };
+
+/** What an action that consists of other actions gets from the runner. */
+export type Parts = {
+  /** Runs a part like any action: with its checks, and with its own entry in the audit log. */
+  perform(part: Action, forced?: boolean): Promise<ActionOutcome>;
+  /** Says what the action waits for between two parts. */
+  waitFor(what: string): void;
+  /** Aborts when the user stops the action. */
+  signal: AbortSignal;
+};
+
+/** `unknown` is not `failed`: the change may still be under way, and the run keeps watching the monitor. */
+export type ActionOutcome =
+  | {kind: 'done'; message: string}
+  | {kind: 'failed'; message: string}
+  | {kind: 'refused'; message: string}
+  | {kind: 'unknown'; message: string};
 
 type Tier = 'read' | 'reversible' | 'service' | 'destructive';
 
@@ -106,11 +131,20 @@ export type Plan = {
   /** The usual duration of the action, and the time after which its outcome is reported as unknown. */
   usualSeconds: number;
   budgetSeconds: number;
+  /** Set for a long plan whose steps have titles and their own deadlines. Its progress names the steps, not their commands. */
+  isStepwise?: true;
+  /** The cluster does not exist yet, so nobody misses its writes. */
+  createsCluster?: true;
+  /** A page that shows the plan in full, where its commands alone do not. */
+  details?: readonly string[];
+  /** What the plan leaves to another command. */
+  later?: readonly string[];
 };
 
 /** One command on one host, run exactly as it is shown. The other fields make it part of a procedure that can be interrupted and resumed. */
 export type Step = {
   host: string;
+  /** Empty for a step that only waits or reads. */
   argv: readonly string[];
   /** The purpose of the step, if the command does not make it clear. */
   title?: string;
@@ -130,6 +164,31 @@ export type Step = {
   proof?(now: Situation): Proof;
   /** Exit statuses besides 0 that count as success. For example, `pg_autoctl perform` times out while the change continues. */
   tolerates?: readonly number[];
+  /** The command does no harm if it runs twice. A single command of pg_autoctl or psql need not say so. */
+  isRepeatable?: true;
+  /** How long the command may run, and how long `until` may wait while nothing is transferred. Without it, only the plan's budget counts. */
+  deadlineSeconds?: number;
+  /** Does the step where one command is not enough, such as a copy between two hosts. It may return further steps, which run next. */
+  work?(tools: StepTools): Promise<Outcome<readonly Step[] | undefined>>;
+  /** Asks the hosts why the command has failed, or why `until` still waits. `isFinal` means that waiting does not help. */
+  diagnose?(now: Situation): Promise<{words: string; isFinal: boolean} | undefined>;
+};
+
+/** What the `work` of a step gets from the runner. */
+export type StepTools = {
+  /** Says what the step is doing now. */
+  note(line: string): void;
+  transferred(transfer: Transfer): void;
+  /** Aborts when the run ends early. The run waits until `work` has cleaned up. */
+  signal: AbortSignal;
+};
+
+/** The progress of a long copy. The runner adds its rate. */
+export type Transfer = {
+  what: string;
+  bytes: number;
+  totalBytes: number | undefined;
+  bytesPerSecond?: number | undefined;
 };
 
 /** The state of a step, and its exit code once it has ended. */
@@ -140,7 +199,7 @@ export type StepResult = {
 };
 
 export type Progress =
-  | {state: 'pending'; waitingFor: string}
+  | {state: 'pending'; waitingFor: string; transfer?: Transfer | undefined}
   /** `endsWrites`: the action stops writes on purpose, so it does not wait for them to come back. */
   | {state: 'done'; message: string; endsWrites?: true}
   /** `listedAt`: when the list of containers was read that shows it. An older list than the command proves nothing. */

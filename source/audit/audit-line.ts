@@ -1,5 +1,6 @@
-import type {Check} from '../actions/action.ts';
-import type {ActionOutcome, ActionRun, StepRun} from '../actions/run/action-run.ts';
+import type {ActionOutcome, Check} from '../actions/action.ts';
+import type {ActionRun, StepRun} from '../actions/run/action-run.ts';
+import {withCommands} from '../actions/run/action-run.ts';
 import {maskArgv, maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {Operator} from './operator.ts';
 
@@ -69,7 +70,7 @@ export function auditLine(run: ActionRun, id: string, place: AuditPlace, now: nu
     options: action.request.options ?? [],
     forced: run.forced,
     checks: run.checks.map(checkRecord),
-    steps: run.steps.map(({host, argv, state, exitCode}) => ({
+    steps: withCommands(run.steps).map(({host, argv, state, exitCode}) => ({
       host,
       user: place.userOn(host) ?? null,
       argv,

@@ -1,7 +1,9 @@
 import type {Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {safeLine} from '../text/safe-line.ts';
+import {type VerbFlags} from './bootstrap/verb-order.ts';
 import {type CommandLine, type Flags, flagsOf, unknownCommand} from './command-line/arguments.ts';
+import {type ChangeVerb} from './command-line/change-verbs.ts';
 import {
   type CommandName,
   commandOfTeam,
@@ -150,6 +152,16 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     withCluster(flags, 'act', async cluster =>
       (await import('./bootstrap/bootstrap.ts')).bootstrap(cluster, flags, processIo(), await auditOf(cluster)),
     ),
+  apply: change('apply'),
+  restore: change('restore'),
+  'change-passwords': change('change-passwords'),
+  'change-application-password': change('change-application-password'),
+  'enable-tls': change('enable-tls'),
+  'add-node': change('add-node'),
+  'replace-node': change('replace-node'),
+  'move-monitor': change('move-monitor'),
+  'rebuild-monitor': change('rebuild-monitor'),
+  teardown: change('teardown'),
   shell: session,
   psql: session,
   autoctl: session,
@@ -233,6 +245,20 @@ async function withIncident(
   // Read one hour further back than the given time, because an incident may have begun long before it.
   const period = {at: ago && Date.now() - ago.value * 1000, seconds: Math.max(back.value, ago ? ago.value + 3600 : 0)};
   return withCluster(flags, 'watch', cluster => use(cluster, period));
+}
+
+/** The command of a verb that changes the cluster through a bootstrap. */
+function change(
+  verb: ChangeVerb,
+): (flags: Flags<'teardown'> & VerbFlags, operands: readonly string[]) => Promise<number> {
+  return async (flags, operands) => {
+    const order = (await import('./bootstrap/verb-order.ts')).verbOrder(verb, operands, flags);
+    if (!order.ok) return complain(order.problem, usageStatus);
+    const options = {...flags, ...order.value, plan: flags.plan || flags.dryRun};
+    return withCluster(flags, 'act', async cluster =>
+      (await import('./bootstrap/bootstrap.ts')).bootstrap(cluster, options, processIo(), await auditOf(cluster)),
+    );
+  };
 }
 
 function session(

@@ -1,6 +1,6 @@
 import {type ActionKeys, actionKeys} from './actions/action-keys.ts';
+import {type PreparedKeys, preparedKeys} from './actions/preparing.ts';
 import {type SessionsKeys, sessionsKeys} from './activity/sessions-keys.ts';
-import {type BootstrapKeys, bootstrapKeys} from './bootstrap/bootstrap-keys.ts';
 import type {ConsoleContext} from './console-context.ts';
 import {type LineFilterKeys, lineFilterKeys} from './filters/line-filter-keys.ts';
 import {type NodeFilterKeys, nodeFilterKeys} from './filters/node-filter-keys.ts';
@@ -18,7 +18,7 @@ import {type ContainerSessions, containerSessions} from './sessions/container-se
 export type ConsoleParts = {
   actions: ActionKeys;
   sessions: ContainerSessions;
-  bootstrap: BootstrapKeys;
+  prepared: PreparedKeys;
   logs: LogKeys;
   incident: IncidentKeys;
   activity: SessionsKeys;
@@ -36,7 +36,7 @@ export type ConsoleParts = {
 
 /** Creates the features of a console. `left` is called when the user quits the console. */
 export function consoleParts(context: ConsoleContext, left: () => void): ConsoleParts {
-  const actions = actionKeys(context);
+  const actions = actionKeys(context, () => void showConnection());
   const logs = logKeys(context);
   const incident = incidentKeys(context, actions.start, logs.openAll);
   const activity = sessionsKeys(context, actions.start);
@@ -52,7 +52,7 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
     move,
     pane,
     sessions: containerSessions(context),
-    bootstrap: bootstrapKeys(context, () => void showConnection()),
+    prepared: preparedKeys(context, actions),
     pointing: pointing(
       context,
       move,

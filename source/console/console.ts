@@ -22,7 +22,7 @@ export function startConsole(
   const context = openContext(cluster, environment, open, () => parts.logs.close());
   const {store, selected, notify, showPage, onDraw, onRedraw, resize, scrolled} = context;
   const parts: ConsoleParts = consoleParts(context, left.resolve);
-  const {actions, bootstrap, incident, logs} = parts;
+  const {actions, incident, logs} = parts;
 
   const prompt = promptLine(context, selected, typed => consoleCommands(context, parts, run, typed));
   const handlers = commandHandlers(context, parts, prompt);
@@ -37,10 +37,7 @@ export function startConsole(
     store,
     logPane: logs.pane,
     press: pressing(context, parts, prompt, {run, suspend: () => handlers.suspend?.(), quit: left.resolve}),
-    setVisibilityCheck(isShownWhole) {
-      actions.setVisibilityCheck(isShownWhole);
-      bootstrap.setVisibilityCheck(isShownWhole);
-    },
+    setVisibilityCheck: actions.setVisibilityCheck,
     setRowLookup: parts.pointing.setRowLookup,
     setPane: parts.pane.setDrawn,
     setVisible: context.setVisible,
@@ -51,7 +48,8 @@ export function startConsole(
       context.stop();
       incident.stop();
       logs.stop();
-      const ended = bootstrap.close();
+      parts.prepared.close();
+      const ended = actions.close();
       await context.collector.close();
       await ended;
     },

@@ -62,6 +62,7 @@ export function openContext(
       stop();
       asking.setVisible(false);
     },
+    ask: asking.ask,
     clock: environment,
     host: name => collector.host(name),
     copy: text => environment.copy?.(text),

@@ -11,7 +11,7 @@ import type {Timer} from '../scheduling/timer.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
-import type {BootstrapPage, OpenBootstrap} from './bootstrap/bootstrap-state.ts';
+import {type PreparedCommand} from './actions/prepared-command.ts';
 import type {ReadPastCurves} from './curves/keep-curves.ts';
 import type {Command} from './keys/binding.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
@@ -35,7 +35,7 @@ export type RunningConsole = {
   logPane(): LogPane | undefined;
   press(event: KeyEvent): void;
   /** Sets the function with which the screens report whether a dialog is fully visible. Until it is, nothing can be confirmed. */
-  setVisibilityCheck(isShownWhole: (shown: ActionRun | BootstrapPage) => boolean): void;
+  setVisibilityCheck(isShownWhole: (shown: ActionRun) => boolean): void;
   /** Sets the function with which the mouse handler finds the node in a row of the window. The screens provide that function. */
   setRowLookup(nodeAt: (row: number, column: number) => string | undefined): void;
   /** Sets the function that finds a tab of the pane in the window; null while the window has no pane. */
@@ -81,8 +81,8 @@ export type ConsoleEnvironment = AdapterClock & {
   suspend?(): void;
   /** Copies a text to the clipboard of the user's terminal. */
   copy?(text: string): void;
-  /** Plans and runs a bootstrap. The code is loaded on first use. */
-  bootstrap?: OpenBootstrap;
+  /** The commands that look at the hosts before they ask, such as the bootstrap. */
+  prepared?: readonly PreparedCommand[];
   /** Returns the cluster's newest backup on this machine. */
   lastBackup?(doubt?: (sentence: string) => void): Promise<KnownBackup | undefined>;
   /** Finds out who gets the messages about the cluster. */

@@ -21,9 +21,8 @@ export type Screen =
   /** The screen of one finding. It keeps the finding as it was when opened, and the time it began by the cluster's clock. */
   | ({name: 'finding'; key: string; finding: Finding; beganAt: number} & Scrolled)
   | {name: 'log'}
-  /** The screen of an action. `tab` is the tab of the pane that the user has opened beside its progress. */
-  | ({name: 'action'; tab?: PaneTab} & DialogPlace)
-  | ({name: 'bootstrap'} & DialogPlace)
+  /** The screen of an action. `tab` is the tab of the pane that the user has opened beside its progress. `preparing` says what its command does before the action is known. */
+  | ({name: 'action'; tab?: PaneTab; preparing?: readonly string[]} & DialogPlace)
   /** The events screen. It shows the summarized story, or with `isSingle` the monitor's individual events. */
   | ({name: 'events'; isSingle?: boolean} & Scrolled & Filtered)
   /** The curves in the whole window. `span` indexes `curveSpans`. */
@@ -48,10 +47,10 @@ export type ScreenNamed<Name extends ScreenName> = Extract<Screen, {name: Name}>
 /** Every screen of a console. The general keys work on these. */
 export const everywhere: readonly ScreenName[] = [
   ...(['cluster', 'node', 'finding', 'log', 'action'] as const),
-  ...(['bootstrap', 'events', 'triage', 'sessions', 'curves', 'help', 'page'] as const),
+  ...(['events', 'triage', 'sessions', 'curves', 'help', 'page'] as const),
 ];
 /** The screens on which the navigation keys work. Dialogs are left out, because they consume all keys. */
-export const lists: readonly ScreenName[] = everywhere.filter(name => name !== 'action' && name !== 'bootstrap');
+export const lists: readonly ScreenName[] = everywhere.filter(name => name !== 'action');
 /** The screens on which a node is selected. */
 export const withNode: readonly ScreenName[] = ['cluster', 'node'];
 
@@ -60,10 +59,10 @@ export function topScreen({screens}: {screens: readonly Screen[]}): Screen {
   return screens.at(-1) ?? {name: 'cluster'};
 }
 
-/** The visible screen, if it is the dialog of an action or a bootstrap. */
-export function dialogScreen(state: {screens: readonly Screen[]}): ScreenNamed<'action' | 'bootstrap'> | undefined {
+/** The visible screen, if it is the dialog of an action. */
+export function dialogScreen(state: {screens: readonly Screen[]}): ScreenNamed<'action'> | undefined {
   const top = topScreen(state);
-  return top.name === 'action' || top.name === 'bootstrap' ? top : undefined;
+  return top.name === 'action' ? top : undefined;
 }
 
 /** Whether two screens show the same thing, regardless of their scroll positions. */

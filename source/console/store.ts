@@ -5,7 +5,6 @@ import type {Assessment} from '../cluster/assessment.ts';
 import type {CurveHistory} from '../cluster/curves/history.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Timeline} from '../triage/recording/player.ts';
-import type {BootstrapState} from './bootstrap/bootstrap-state.ts';
 import type {ChosenFinding} from './incident/chosen-finding.ts';
 import {nothingPast, type PastState} from './incident/past-state.ts';
 import {bindingsOf} from './keys/bindings.ts';
@@ -35,8 +34,6 @@ export type ConsoleState = WindowState &
     action: ActionRun | undefined;
     /** The results of the write probe; undefined while the probe is off. */
     probe: ProbeState | undefined;
-    /** The bootstrap that is being planned, is running, or has ended. */
-    bootstrap: BootstrapState | undefined;
     logPane: LogPaneState | undefined;
     /** The timeline of the recording; set only during a replay. */
     timeline?: Timeline | undefined;
@@ -69,7 +66,6 @@ export function createConsoleStore(
     isPaneDrawn: false,
     action: undefined,
     probe: undefined,
-    bootstrap: undefined,
     logPane: undefined,
   }));
 }
@@ -77,7 +73,6 @@ export function createConsoleStore(
 /** Whether keys currently go to a text field or a dialog, instead of the key bindings. */
 export function isTyping(state: ConsoleState): boolean {
   const {name} = topScreen(state);
-  if (state.question !== undefined || state.prompt !== undefined || name === 'action' || name === 'bootstrap')
-    return true;
+  if (state.question !== undefined || state.prompt !== undefined || name === 'action') return true;
   return name === 'log' ? state.logPane?.editingFilter === true : editedFilter(state) !== undefined;
 }

@@ -6,6 +6,8 @@ import type {ProcessEnd, Session} from '../ssh/host-connection.ts';
 export type OwnDocker = {
   /** The architecture of a local image, as Docker names it. Undefined if the image or Docker is missing. */
   architectureOf(image: string): Promise<string | undefined>;
+  /** The size of a local image in bytes, if Docker knows it. */
+  sizeOf(image: string): Promise<number | undefined>;
   /** Runs `docker save`. The caller must read stdout and stderr. `signal` kills the process. */
   save(image: string, signal: AbortSignal): ImageOutput;
 };
@@ -17,16 +19,16 @@ const answerMs = 5000;
 
 /** The Docker of this machine, as `docker` finds it in this environment (PATH, DOCKER_HOST, its context). */
 export function ownDocker(environment: NodeJS.ProcessEnv): OwnDocker {
-  return {
-    architectureOf(image) {
-      const argv = ['image', 'inspect', '--format', '{{.Architecture}}', image];
-      return new Promise(resolve => {
-        execFile('docker', argv, {timeout: answerMs, env: environment}, (error, stdout) => {
-          const architecture = stdout.trim();
-          resolve(error === null && architecture !== '' ? architecture : undefined);
-        });
+  const inspect = (image: string, field: string) =>
+    new Promise<string | undefined>(resolve => {
+      const argv = ['image', 'inspect', '--format', `{{.${field}}}`, image];
+      execFile('docker', argv, {timeout: answerMs, env: environment}, (error, stdout) => {
+        resolve(error === null && stdout.trim() !== '' ? stdout.trim() : undefined);
       });
-    },
+    });
+  return {
+    architectureOf: image => inspect(image, 'Architecture'),
+    sizeOf: async image => Number(await inspect(image, 'Size')) || undefined,
     save(image, signal) {
       const child = spawn('docker', ['save', image], {stdio: ['ignore', 'pipe', 'pipe'], signal, env: environment});
       const {promise: ended, resolve} = Promise.withResolvers<ProcessEnd>();

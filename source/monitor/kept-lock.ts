@@ -40,3 +40,6 @@ export function lockKeeper(monitorSpeaks: () => Promise<void>): KeepLock {
     };
   };
 }
+
+/** Stands for the lock in a run that needs none, or whose caller holds it. */
+export const noLock: KeptLock = {kind: 'unknown', release: () => undefined};

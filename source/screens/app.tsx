@@ -5,7 +5,6 @@ import {type Screen, topScreen} from '../console/screen.ts';
 import {Area, useColumns, useRows} from '../widgets/area.tsx';
 import {ActionScreen} from './action/action-screen.tsx';
 import type {ScreenRoom} from './action/proposal.ts';
-import {BootstrapScreen} from './bootstrap/bootstrap-screen.tsx';
 import {Footer} from './chrome/footer.tsx';
 import {Header, headerHeight, TinyWindow} from './chrome/header.tsx';
 import {InputRow, usesInputRow} from './chrome/input-row.tsx';
@@ -97,8 +96,6 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
       return <LogScreen />;
     case 'action':
       return isWatching && hasRoom ? <ClusterScreen /> : <ActionScreen windowRows={windowRows} />;
-    case 'bootstrap':
-      return <BootstrapScreen windowRows={windowRows} />;
     case 'help':
       return <HelpScreen screen={screen} />;
     case 'page':

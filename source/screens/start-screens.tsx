@@ -13,7 +13,6 @@ import {Area} from '../widgets/area.tsx';
 import {actionProposal} from './action/confirmation-layout.ts';
 import {mayConfirm} from './action/proposal.ts';
 import {App, screenRoom} from './app.tsx';
-import {bootstrapProposal} from './bootstrap/bootstrap-plan.tsx';
 import {paceDrawing} from './draw-pace.ts';
 import {type Reports, type ShownState, StoreProvider} from './hooks.tsx';
 import {withRememberedMonitor} from './remembered-state.ts';
@@ -41,10 +40,7 @@ export function startScreens(subject: Subject, terminal: Output, remembered?: Sa
     subject.setVisibilityCheck(dialog => {
       const room = screenRoom(shown.getState(), screen);
       const {scroll, hasDetails} = dialogScreen(shown.getState()) ?? {};
-      const {columns} = room;
-      const proposal =
-        'sentences' in dialog ? bootstrapProposal(dialog, columns) : actionProposal(dialog, columns, hasDetails);
-      return mayConfirm(proposal, room, scroll);
+      return mayConfirm(actionProposal(dialog, room.columns, hasDetails), room, scroll);
     });
   const reports: Reports = {
     scrolled: subject.scrolled,

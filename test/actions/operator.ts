@@ -1,13 +1,14 @@
 import type {ActionKind, Request, Situation} from '../../source/actions/action.ts';
 import {checkWithRemedy} from '../../source/actions/checks/check.ts';
 import {monitorOf} from '../../source/actions/checks/cluster-facts.ts';
+import {type ActionAdapters} from '../../source/actions/run/action-adapters.ts';
 import {type ActionRun, openAction} from '../../source/actions/run/action-run.ts';
-import {type ActionAdapters, runAction} from '../../source/actions/run/run-action.ts';
+import {executeAction} from '../../source/actions/run/execute-step.ts';
+import {runAction} from '../../source/actions/run/run-action.ts';
 import {good} from '../../source/cluster/problem.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
-import {executeAction} from '../../source/watch/execute-step.ts';
 import {currentSituation} from '../../source/watch/situation.ts';
 
 /** A console without its screens: it reads the same data, and runs actions over the same SSH connections. */

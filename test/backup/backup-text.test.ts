@@ -1,6 +1,5 @@
-import {expect, onTestFinished, test, vi} from 'vitest';
+import {expect, test} from 'vitest';
 import {backupLines} from '../../source/commands/backup/backup-text.ts';
-import {transferProgress} from '../../source/commands/io/transfer-progress.ts';
 import {description, failedTrial, passedTrial} from './description.ts';
 
 test('the list of backups says how old and how large each is, and whether it was checked', () => {
@@ -19,35 +18,4 @@ test('the list of backups says how each trial has ended', () => {
     expect.stringMatching(/pg_node2 {2}passed 2 h ago, in 41 s$/),
     expect.stringMatching(/pg_node2 {2}FAILED 2 h ago$/),
   ]);
-});
-
-test.each([
-  [true, ['\r  copied: 2.0 MB of 4.0 MB, 2.0 MB/s\u001b[K', '\r  copied: 4.0 MB of 4.0 MB, 3.3 MB/s\u001b[K', '\n']],
-  [false, ['  copied: 4.0 MB of 4.0 MB, 3.3 MB/s\n']],
-])('a transfer says how far it is (on a terminal: %s)', (isTerminal, expected) => {
-  const said: string[] = [];
-  let now = 0;
-  const io = {stderr: (text: string) => void said.push(text)};
-  const progress = transferProgress('copied', io, isTerminal, () => now);
-  now = 1000;
-  progress.at(2 * 1024 ** 2, 4 * 1024 ** 2);
-  now = 1200;
-  progress.at(4 * 1024 ** 2, 4 * 1024 ** 2);
-  progress.end();
-  expect(said).toEqual(expected);
-});
-
-test('the rate of a transfer is that of the last seconds, also when nothing comes any more', () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  const said: string[] = [];
-  const progress = transferProgress('copied', {stderr: text => void said.push(text)}, false, Date.now);
-  vi.advanceTimersByTime(300_000);
-  expect(said).toEqual([]);
-  progress.at(20 * 1024 ** 2, 40 * 1024 ** 2);
-  vi.advanceTimersByTime(10_000);
-  expect(said).toEqual(['  copied: 20 MB of 40 MB, 2.0 MB/s\n', '  copied: 20 MB of 40 MB, 0 B/s\n']);
-  progress.end();
-  vi.advanceTimersByTime(60_000);
-  expect(said).toHaveLength(3);
 });

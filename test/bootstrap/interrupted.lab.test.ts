@@ -189,7 +189,7 @@ describe('an interrupted bootstrap', () => {
             await bare.lab.fault('heal');
             expect([exitCode, stderr]).toEqual([
               1,
-              expect.stringMatching(/pgaf: vm2: [\s\S]+run the same command again to continue/),
+              expect.stringMatching(/^failed after .*vm2: [\s\S]+run the same command again to continue/m),
             ]);
             return title;
           }

@@ -37,6 +37,6 @@ async function* titlesOf(program: Program): AsyncGenerator<string> {
   // The plan is printed first. The lines of executed steps begin with a time.
   for await (const line of createInterface(program.stderr)) {
     const title = /^ *\d+\.\d s {2}(\S.*)$/.exec(line)?.[1];
-    if (title !== undefined && !title.startsWith('done:')) yield title;
+    if (title !== undefined && !title.startsWith('done')) yield title;
   }
 }

@@ -2,7 +2,7 @@ import {randomBytes} from 'node:crypto';
 import {expect, test} from 'vitest';
 import {coldStop} from '../../source/actions/procedures/cold-stop.ts';
 import {openAction} from '../../source/actions/run/action-run.ts';
-import {type Inspection, inspectHosts} from '../../source/bootstrap/apply/run.ts';
+import {type Inspection, inspectHosts} from '../../source/bootstrap/apply/inspect-hosts.ts';
 import {rotation} from '../../source/bootstrap/changes/rotation.ts';
 import {teardown} from '../../source/bootstrap/changes/teardown.ts';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
@@ -16,10 +16,10 @@ import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
 import {currentSituation} from '../../source/watch/situation.ts';
 import {openOperator, outcomeOf} from '../actions/operator.ts';
-import {bootstrapProgram} from '../console/bootstrap/bootstrap-program.ts';
 import {serveWorld} from '../simulator/embedded/serve-world.ts';
 import {accepted, advanceUntil, settledWorld} from '../simulator/settled-world.ts';
 import {closeAfterTest} from '../ssh/hosts.ts';
+import {adaptersWithout} from './work-adapters.ts';
 
 /** The cluster of three, and on two of its hosts the nodes of another one, in a Compose project of the same name. */
 async function twoClusters(): Promise<{world: World; configuration: ClusterConfiguration}> {
@@ -55,10 +55,8 @@ async function bootstrapOf(configuration: ClusterConfiguration) {
   await collector.settled(10_000);
   const cluster = desiredCluster(configuration);
   if (!cluster.ok) throw new Error(cluster.problem.message);
-  const {program} = bootstrapProgram(randomBytes);
   const fresh = makeSecrets(randomBytes);
-  const {host, snapshot, subscribe} = collector;
-  const adapters = {...program, host, snapshot, subscribe, now: Date.now, record: program.record};
+  const adapters = adaptersWithout(configuration, collector);
   const found: Inspection = await inspectHosts({
     cluster: cluster.value,
     configuration,

@@ -5,7 +5,7 @@ import type {ActionRun} from '../../source/actions/run/action-run.ts';
 import {bad, good} from '../../source/cluster/problem.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {type ClusterConfiguration, defaultBootstrap} from '../../source/config/configuration.ts';
-import type {OpenBootstrap} from '../../source/console/bootstrap/bootstrap-state.ts';
+import {type PreparedCommand} from '../../source/console/actions/prepared-command.ts';
 import {startConsole} from '../../source/console/console.ts';
 import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
 import type {KeptPane} from '../../source/console/pane/kept-pane.ts';
@@ -21,7 +21,7 @@ export function consoleOnSnapshots(
     snapshot?: Snapshot;
     readOnly?: boolean;
     kinds?: readonly ActionKind[];
-    bootstrap?: OpenBootstrap;
+    prepared?: readonly PreparedCommand[];
     keys?: ChosenKeys;
     probe?: OpenProbe;
     pane?: KeptPane;
@@ -85,7 +85,7 @@ export function consoleOnSnapshots(
       random: () => 0.5,
       readOnly: options.readOnly === true,
       ...(options.kinds === undefined ? {} : {kinds: options.kinds}),
-      ...(options.bootstrap === undefined ? {} : {bootstrap: options.bootstrap}),
+      ...(options.prepared === undefined ? {} : {prepared: options.prepared}),
       ...(options.keys === undefined ? {} : {keys: options.keys}),
       ...(options.probe === undefined ? {} : {probe: options.probe}),
       ...(options.pane === undefined ? {} : {pane: options.pane}),

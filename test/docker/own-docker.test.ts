@@ -1,6 +1,6 @@
 import {readFileSync} from 'node:fs';
 import {expect, onTestFinished, test} from 'vitest';
-import {handImageOn} from '../../source/bootstrap/apply/hand-image-on.ts';
+import {handImageOn, imageHere} from '../../source/bootstrap/apply/hand-image-on.ts';
 import {good} from '../../source/cluster/problem.ts';
 import {type OwnDocker, ownDocker} from '../../source/docker/own-docker.ts';
 import {type FakeDocker, fakeDocker} from './fake-docker.ts';
@@ -23,9 +23,10 @@ async function handedOn(own: OwnDocker, signal: AbortSignal) {
     await host.close();
     target.remove();
   });
-  const save = (name: string, ending: AbortSignal) => Promise.resolve(good(own.save(name, ending)));
-  const way = {from: {name: 'this machine', save}, to: {host, docker: target.docker}, image};
-  const outcome = await handImageOn(way, () => {}, signal);
+  const [outcome] = await handImageOn(image, imageHere(own), [{host, docker: target.docker}], {
+    transferred() {},
+    signal,
+  });
   return {outcome, got: readFileSync(target.path('got'), 'utf8')};
 }
 
@@ -36,6 +37,30 @@ test('an image of this machine is known, and handed on whole', async () => {
     outcome: good(undefined),
     got: `the image ${image}`,
   });
+});
+
+test('one copy goes to all hosts at once with its total, and a host that fails does not stop the others', async () => {
+  const bytes = 8 * 1024 ** 2;
+  const {own, docker} = machineWith(
+    `case $1 in image) echo ${bytes} ;; save) echo saved >>"$folder/saves"; head -c ${bytes} /dev/zero ;; esac`,
+  );
+  const scripts = ['wc -c > "$folder/got"', 'echo "no space left on device" >&2; exit 1', 'wc -c > "$folder/got"'];
+  const targets = scripts.map((script, index) => ({...fakeDocker(script), host: openLocalHost(`vm${index + 1}`)}));
+  onTestFinished(async () => {
+    for (const {host, remove} of targets) await host.close().then(remove);
+  });
+  const reports: unknown[] = [];
+  const {signal} = new AbortController();
+  const outcomes = await handImageOn(image, imageHere(own), targets, {transferred: each => reports.push(each), signal});
+  expect(outcomes.map(each => each.ok || each.problem.message)).toEqual([
+    true,
+    expect.stringMatching(/vm2.*no space left on device/),
+    true,
+  ]);
+  for (const target of [targets[0], targets[2]])
+    expect(Number(readFileSync(target?.path('got') ?? '', 'utf8'))).toBe(bytes);
+  expect(readFileSync(docker.path('saves'), 'utf8')).toBe('saved\n');
+  expect(reports.at(-1)).toEqual({what: `${image} to vm1, vm2, vm3`, bytes, totalBytes: bytes});
 });
 
 test('a machine that has no such image, or no Docker, has none to give', async () => {
@@ -54,13 +79,13 @@ test('why it could not be saved is said', async () => {
 });
 
 test('it ends when it is interrupted', async () => {
-  const {own, docker} = machineWith('echo $$ > "$folder/pid"; echo begun; exec sleep 1000');
+  const {own, docker} = machineWith('[ $1 = save ] || exit 1; echo $$ > "$folder/pid"; echo begun; exec sleep 1000');
   const interrupted = new AbortController();
   const ended = handedOn(own, interrupted.signal);
   await expect.poll(() => isThere(docker.path('pid'))).toBe(true);
   const pid = Number(readFileSync(docker.path('pid'), 'utf8'));
   interrupted.abort();
-  expect((await ended).outcome.ok).toBe(false);
+  expect((await ended).outcome?.ok).toBe(false);
   await expect.poll(() => isRunning(pid)).toBe(false);
 });
 

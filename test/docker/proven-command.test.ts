@@ -1,6 +1,6 @@
 import {expect, onTestFinished, test} from 'vitest';
+import {executeStep} from '../../source/actions/run/execute-step.ts';
 import type {NodeIdentity} from '../../source/cluster/snapshot.ts';
-import {executeStep} from '../../source/watch/execute-step.ts';
 import {fakeDocker} from './fake-docker.ts';
 import {openLocalHost} from './local-host.ts';
 

@@ -19,7 +19,7 @@ export async function createAndConnect(robot: Robot, hosts: readonly string[] = 
 /** Creates the cluster, or the rest of it, and waits for the end. */
 export async function createCluster(robot: Robot): Promise<void> {
   await startBootstrap(robot);
-  await robot.waitFor(/^ (✔ done|✖ failed) after/m, 1_200_000);
+  await robot.waitFor(/ (✔ done|✖ failed) after/, 1_200_000);
 }
 
 /** Presses B, and types the confirmation that the plan asks for. */

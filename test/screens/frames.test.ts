@@ -3,7 +3,6 @@ import {containerRestart} from '../../source/actions/containers/container-restar
 import {actionKinds} from '../../source/actions/registry.ts';
 import {setPriority} from '../../source/actions/settings/set-priority.ts';
 import {asBeingCreated} from '../../source/cluster/verdict/nothing-created.ts';
-import type {BootstrapState} from '../../source/console/bootstrap/bootstrap-state.ts';
 import type {PromptState} from '../../source/console/prompt/prompt.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
 import {pileUp, withSessions} from '../cluster/sessions/a-session.ts';
@@ -18,6 +17,7 @@ import {
   nothingKnown,
   twoWritable,
 } from './fixtures/assessments.ts';
+import {bootstrapPlan, bootstrapRun} from './fixtures/bootstrap.ts';
 import {manyGroups, manyNodes, monitorLost, strangeNames} from './fixtures/clusters.ts';
 import {type FrameSize, frameText, type Look, styledText} from './fixtures/frame-text.tsx';
 import {logOf} from './fixtures/log-lines.ts';
@@ -81,33 +81,9 @@ const prompt: PromptState = {
   ],
 };
 
-const bootstrapPlan: BootstrapState = {
-  ...{phase: 'plan', typed: '', armed: true, refusal: undefined, details: []},
-  doubts: [
-    {
-      result: 'warn',
-      sentence: 'vm1: 1.9 GB of memory, 2 GB are recommended',
-      remedy: 'continue if the databases are small',
-    },
-  ],
-  passed: '13 checks passed',
-  work: '9 files and 14 commands on vm1, vm2, vm3',
-  sentences: [
-    'Write the Compose files and the start script on vm1, vm2 and vm3',
-    'Create the monitor on vm3, then pg_node1, which becomes the primary',
-    'Create pg_node2 and pg_node3, which copy the data of pg_node1',
-    'Create the database orders and its user, and write its password into application.env',
-  ],
-  later: ['After that, `pgaf backup` keeps a copy elsewhere'],
-};
-
 const bareHosts = {
   ...calm.assessment,
   verdict: {...calm.assessment.verdict, isCreated: false, summary: 'nothing is created yet: press B'},
-};
-const bootstrapRun: BootstrapState = {
-  ...{phase: 'running', startedAt: at - 8200, endedAt: undefined, outcome: undefined},
-  lines: ['8.1 s  vm2: pull citusdata/pg_auto_failover:15'],
 };
 
 const frames: ReadonlyArray<readonly [name: string, state: ConsoleState, size: FrameSize, look?: Look]> = [
@@ -135,11 +111,11 @@ const frames: ReadonlyArray<readonly [name: string, state: ConsoleState, size: F
   ['cluster-strange-names', consoleState(strangeNames.seen, strangeNames.assessment), medium],
   ['cluster-prompt', {...calm, prompt}, small],
   ['cluster-prompt', {...troubled, prompt}, medium],
-  ['bootstrap-plan', on(calm, {name: 'bootstrap'}, {bootstrap: bootstrapPlan}), small],
-  ['bootstrap-plan', on(calm, {name: 'bootstrap'}, {bootstrap: bootstrapPlan}), medium],
+  ['bootstrap-plan', on(calm, {name: 'action'}, {action: bootstrapPlan}), small],
+  ['bootstrap-plan', on(calm, {name: 'action'}, {action: bootstrapPlan}), medium],
   [
     'bootstrap-running',
-    on({...calm, assessment: asBeingCreated(bareHosts)}, {name: 'bootstrap'}, {bootstrap: bootstrapRun}),
+    on({...calm, assessment: asBeingCreated(bareHosts)}, {name: 'action'}, {action: bootstrapRun}),
     small,
   ],
   ['cluster-quit-asked', {...calm, quitAskedAt: at}, small],

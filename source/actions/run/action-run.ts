@@ -2,6 +2,7 @@ import {isProduction} from '../../cluster/environment.ts';
 import {typableNames} from '../../cluster/remedies/typable-names.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Action, Check, Plan, Request, Situation, Step, StepResult} from '../action.ts';
+import {type ActionOutcome, type Transfer} from '../action.ts';
 import {checkWithRemedy} from '../checks/check.ts';
 import {clearContainers, firstHostAnswers} from '../checks/step-host.ts';
 
@@ -37,7 +38,26 @@ export type ActionRun = {
   outcome: ActionOutcome | undefined;
 };
 
-export type StepRun = Pick<Step, 'host' | 'argv' | 'title'> & StepResult & {output: readonly string[]};
+export type StepRun = Pick<Step, 'host' | 'argv' | 'title'> &
+  StepResult & {
+    output: readonly string[];
+    /** What the step is doing or waits for now, and the copy that this line is about. */
+    note?: {text: string; transfer?: Transfer | undefined} | undefined;
+    /** Why the step has failed, if its output does not say so. */
+    failure?: string;
+    /** What the hosts add to a failure. */
+    cause?: string;
+  };
+
+/** A step before its turn. */
+export function waitingRun({host, argv, title}: Step): StepRun {
+  return {host, argv, ...(title === undefined ? {} : {title}), state: 'waiting', exitCode: null, output: []};
+}
+
+/** The steps that run a command. */
+export function withCommands<Each extends Pick<Step, 'argv'>>(steps: readonly Each[]): readonly Each[] {
+  return steps.filter(({argv}) => argv.length > 0);
+}
 
 export type Transition = {
   at: number;
@@ -45,13 +65,6 @@ export type Transition = {
   reportedState: ReplicationState;
   assignedState: ReplicationState;
 };
-
-/** `unknown` is not `failed`: the change may still be under way, and the run keeps watching the monitor. */
-export type ActionOutcome =
-  | {kind: 'done'; message: string}
-  | {kind: 'failed'; message: string}
-  | {kind: 'refused'; message: string}
-  | {kind: 'unknown'; message: string};
 
 /** Creates the first state of a run, with its checks and its plan. No step is started. */
 export function openAction(action: Action, situation: Situation, forced = false): ActionRun {
@@ -69,12 +82,8 @@ export function openAction(action: Action, situation: Situation, forced = false)
     startedAt: undefined,
     endedAt: undefined,
     steps: plan.steps.map(step => ({
-      host: step.host,
-      argv: step.argv,
-      ...(step.title === undefined ? {} : {title: step.title}),
+      ...waitingRun(step),
       state: step.holds?.(situation) === true ? 'skipped' : 'waiting',
-      exitCode: null,
-      output: [],
     })),
     stopping: false,
     transitions: [],
@@ -94,6 +103,11 @@ export function checksOf(action: Action, plan: Plan, situation: Situation): read
     ...firstHostAnswers(situation, plan.steps),
   ];
   return checks.map(check => (check.remedy === undefined ? check : {...check, remedy: typable(check.remedy)}));
+}
+
+/** Whether a time without writes may be due to this run. Signalling a session never blocks writes, and may end an outage. */
+export function concernsWrites({action, plan}: Pick<ActionRun, 'action' | 'plan'>): boolean {
+  return action.kind.readsSessions !== true && action.changesNothing !== true && plan.createsCluster !== true;
 }
 
 /** Ends a run as refused before it has started. */

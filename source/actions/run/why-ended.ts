@@ -30,6 +30,7 @@ function endedBy(run: ActionRun): string | undefined {
     const left = run.steps.filter(step => step.state === 'waiting').length;
     return left === 0 ? undefined : `stopped before its last ${left === 1 ? 'step' : `${left} steps`}; ${resumes}`;
   }
+  if (failed.failure !== undefined) return failed.failure;
   const refusal = refusalIn(failed.output);
   // Exit status 0 means that the command succeeded, but its expected result did not appear. The last line of output says why.
   if (refusal === undefined)
@@ -37,12 +38,19 @@ function endedBy(run: ActionRun): string | undefined {
   return refusal.meaning === undefined ? refusal.words : `${refusal.words}: ${refusal.meaning}`;
 }
 
-const resumes = 'start it again to resume there';
+/** The remedy for a procedure that has stopped halfway. */
+export const resumes = 'run the same command again to continue';
 
 /** The message for a run whose steps have ended early. It gives the reason, or else the state of the cluster. */
 export function endMessage(run: ActionRun, progress: Progress): string {
+  const cause = run.steps.find(step => step.state === 'failed')?.cause;
+  return cause === undefined ? reasonToEnd(run, progress) : `${reasonToEnd(run, progress)}; ${cause}`;
+}
+
+function reasonToEnd(run: ActionRun, progress: Progress): string {
   const why = endedBy(run);
-  if (why !== undefined || progress.state !== 'pending') return why ?? progressMessage(progress);
+  if (why !== undefined || (progress.state !== 'pending' && run.plan.isStepwise !== true))
+    return why ?? progressMessage(progress);
   const failed = run.steps.find(step => step.state === 'failed');
   const words = failed?.output.at(-1);
   return failed === undefined
@@ -54,6 +62,7 @@ export function endMessage(run: ActionRun, progress: Progress): string {
 export function waitingStep(run: ActionRun): string {
   const step = run.steps.find(each => each.state === 'running' || each.state === 'watching');
   if (step === undefined) return 'its next step';
+  if (run.plan.isStepwise === true) return `step ${run.steps.indexOf(step) + 1} of ${run.steps.length}`;
   return step.title === undefined ? `the command on ${step.host}` : `this step: ${step.title}`;
 }
 

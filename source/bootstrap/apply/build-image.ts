@@ -1,21 +1,22 @@
 import {createInterface} from 'node:readline';
 import {stripVTControlCharacters} from 'node:util';
+import {type StepTools} from '../../actions/action.ts';
+import {resumes} from '../../actions/run/why-ended.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {BootstrapStep} from '../plan/step.ts';
-import {type ApplyAdapters, resumes} from './adapters.ts';
 
 const startDeadlineMs = 30_000;
 /** A build that prints nothing for ten minutes is stuck, because apt prints a line for each package. */
 const silenceDeadlineMs = 600_000;
 const sayEveryMs = 3000;
 
-/** Runs `docker build` on a host, and prints the newest line of its output every few seconds. */
+/** Runs `docker build` on a host, and notes the newest line of its output every few seconds. */
 export async function buildImage(
   {argv, input, image}: BootstrapStep & {kind: 'build'},
   host: HostConnection,
-  {say, signal}: Pick<ApplyAdapters, 'say' | 'signal'>,
-): Promise<Outcome<void>> {
+  {note, signal}: StepTools,
+): Promise<Outcome<undefined>> {
   const silence = new AbortController();
   const session = await host.session(argv, {
     deadlineMs: startDeadlineMs,
@@ -38,7 +39,7 @@ export async function buildImage(
     });
   const saying = setInterval(() => {
     const newest = lines.at(-1) ?? reportedLine;
-    if (newest !== reportedLine) say(`  ${newest.slice(0, 100)}`, {what: image});
+    if (newest !== reportedLine) note(newest.slice(0, 100));
     reportedLine = newest;
   }, sayEveryMs);
   stdin.end(input);

@@ -1,9 +1,11 @@
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
+import {type HostConnection} from '../../ssh/host-connection.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
-import type {ApplyAdapters} from './adapters.ts';
 
 /** A reason why a container may fail to come up. `isFinal` means that further waiting does not help. */
 export type Trouble = {container: string; host: string; words: string; isFinal: boolean};
+
+export type TroubleOf = (container: Pick<DesiredContainer, 'host' | 'container'>) => Promise<Trouble | undefined>;
 
 const deadlineMs = 10_000;
 /** This many restarts are a restart loop. One or two are normal: pg_autoctl exits when a new monitor restarts. */
@@ -13,9 +15,10 @@ const ofSupervisor =
   /^(pg_autoctl service |Something went wrong in sub-process|Unknown subprocess|Failed to start pg_autoctl)/;
 
 /** Returns a function that asks Docker why a container does not come up. Restarts are counted from the first call. */
-export function containerTroubles(
-  adapters: Pick<ApplyAdapters, 'host' | 'docker'>,
-): (container: Pick<DesiredContainer, 'host' | 'container'>) => Promise<Trouble | undefined> {
+export function containerTroubles(adapters: {
+  host(name: string): HostConnection | undefined;
+  docker(host: string): readonly string[];
+}): TroubleOf {
   const first = new Map<string, {restarts: number; since: string}>();
   return async ({host, container}) => {
     const docker = async (...words: readonly string[]) => {

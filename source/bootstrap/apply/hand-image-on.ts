@@ -1,93 +1,118 @@
 import {PassThrough} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
+import type {StepTools} from '../../actions/action.ts';
+import {resumes} from '../../actions/run/why-ended.ts';
 import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
-import type {ImageOutput} from '../../docker/own-docker.ts';
+import type {ImageOutput, OwnDocker} from '../../docker/own-docker.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection, Session} from '../../ssh/host-connection.ts';
-import {resumes} from './adapters.ts';
+import {fewNames} from '../../text/words.ts';
 
-/** The source of an image, and the host that should get it. */
-type ImageWay = {
-  from: {name: string; save(image: string, signal: AbortSignal): Promise<Outcome<ImageOutput>>};
-  to: {host: HostConnection; docker: readonly string[]};
-  image: string;
+/** A machine that has an image. */
+export type ImageSource = {
+  name: string;
+  sizeOf(image: string): Promise<number | undefined>;
+  save(image: string, signal: AbortSignal): Promise<Outcome<ImageOutput>>;
 };
+
+type ImageTarget = {host: HostConnection; docker: readonly string[]};
 
 const startDeadlineMs = 30_000;
 /** An image has about 500 MB. A transfer that takes longer than this is stuck. */
 const wholeDeadlineMs = 30 * 60_000;
-const sayEveryBytes = 64 * 1024 * 1024;
 
-/** Returns an image source that runs `docker save` on a host. */
-export function imageOn(host: HostConnection, docker: readonly string[]): ImageWay['from'] {
+export function imageOn({host, docker}: ImageTarget): ImageSource {
   return {
     name: host.name,
+    async sizeOf(image) {
+      const argv = [...docker, 'image', 'inspect', '--format', '{{.Size}}', image];
+      const answer = await host.run(argv, {deadlineMs: startDeadlineMs});
+      return (answer.ok && Number(answer.value.stdout)) || undefined;
+    },
     save: (image, signal) =>
       host.session([...docker, 'save', image], {deadlineMs: startDeadlineMs, signal, afterLoss: ['true']}),
   };
 }
 
+export function imageHere({sizeOf, save}: OwnDocker): ImageSource {
+  return {name: 'this machine', sizeOf, save: (image, signal) => Promise.resolve(good(save(image, signal)))};
+}
+
 /**
- * Pipes `docker save` at the source through this machine into `docker load` at the target. `say` is called with the bytes so far. Docker loads an
- * image completely or not at all.
+ * Pipes one `docker save` through this machine into `docker load` on all targets at once, and returns the outcome of each. A target that fails does not
+ * stop the others. Docker loads an image completely or not at all.
  */
 export async function handImageOn(
-  {from, to, image}: ImageWay,
-  say: (bytes: number) => void,
-  signal: AbortSignal,
-): Promise<Outcome<void>> {
+  image: string,
+  from: ImageSource,
+  targets: readonly ImageTarget[],
+  {transferred, signal}: Pick<StepTools, 'transferred' | 'signal'>,
+): Promise<readonly Outcome<undefined>[]> {
   // `docker save` and `docker load` both exit when their pipe closes, so nothing else has to stop them.
   const ending = AbortSignal.any([signal, AbortSignal.timeout(wholeDeadlineMs)]);
-  const options = {deadlineMs: startDeadlineMs, signal: ending, afterLoss: ['true']};
-  const source = await from.save(image, ending);
-  if (!source.ok) return source;
-  const target = await to.host.session([...to.docker, 'load', '--quiet'], options);
-  if (!target.ok) {
-    source.value.close();
-    return target;
-  }
-  const words = [collect(source.value.stderr), collect(target.value.stderr), collect(target.value.stdout)];
-  try {
-    await pipeline(source.value.stdout, counter(say), target.value.stdin);
-  } catch (error) {
-    source.value.close();
-    target.value.close();
-    return bad('closed', `the image could not be copied from ${from.name} to ${to.host.name}: ${errorText(error)}`, {
-      remedy: resumes,
-    });
-  }
-  const saved = await endOf(source.value, `docker save on ${from.name}`, words[0]);
-  const loaded = await endOf(target.value, `docker load on ${to.host.name}`, words[1]);
-  return saved.ok ? loaded : saved;
-}
-
-function counter(say: (bytes: number) => void): PassThrough {
-  const counted = new PassThrough();
+  const totalBytes = await from.sizeOf(image);
+  const saving = await from.save(image, ending);
+  if (!saving.ok) return targets.map(() => saving);
+  const source = saving.value;
+  const saved = endOf(source, `docker save on ${from.name}`);
+  const what = `${image} to ${fewNames(targets.map(({host}) => host.name))}`;
   let bytes = 0;
-  let reportedBytes = 0;
-  counted.on('data', (chunk: Buffer) => {
+  let receivers = targets.length;
+  const branches = targets.map(target => ({target, branch: source.stdout.pipe(new PassThrough())}));
+  source.stdout.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
-    if (bytes - reportedBytes < sayEveryBytes) return;
-    reportedBytes = bytes;
-    say(bytes);
+    transferred({what, bytes, totalBytes});
   });
-  return counted;
+  // A lost connection destroys the stream without an end.
+  source.stdout.on('close', () => {
+    for (const {branch} of branches) if (!branch.writableEnded) branch.end();
+  });
+  return Promise.all(
+    branches.map(async ({target, branch}) => {
+      const sent = await send(branch, target, ending);
+      if (sent.ok) {
+        const [origin, loaded] = await Promise.all([saved, sent.value.loaded]);
+        return origin.ok ? loaded : origin;
+      }
+      source.stdout.unpipe(branch);
+      receivers -= 1;
+      if (receivers === 0) source.close();
+      else source.stdout.resume();
+      const message = `the image could not be copied from ${from.name} to ${target.host.name}: ${sent.problem.message}`;
+      return bad('closed', message, {remedy: resumes});
+    }),
+  );
 }
 
-async function endOf(
-  {ended}: Pick<ImageOutput, 'ended'>,
-  what: string,
-  words: (() => string) | undefined,
-): Promise<Outcome<void>> {
+async function send(
+  image: PassThrough,
+  {host, docker}: ImageTarget,
+  signal: AbortSignal,
+): Promise<Outcome<{loaded: Promise<Outcome<undefined>>}>> {
+  const options = {deadlineMs: startDeadlineMs, signal, afterLoss: ['true']};
+  const loading = await host.session([...docker, 'load', '--quiet'], options);
+  if (!loading.ok) return loading;
+  const session = loading.value;
+  session.stdout.resume();
+  const loaded = endOf(session, `docker load on ${host.name}`);
+  try {
+    await pipeline(image, session.stdin);
+    return good({loaded});
+  } catch (error) {
+    // If `docker load` has ended first, its own words say more than the broken pipe.
+    const ended = await withinMs(loaded, 2000);
+    session.close();
+    return ended?.ok === false ? ended : bad('closed', errorText(error));
+  }
+}
+
+async function endOf({ended, stderr}: Pick<Session, 'ended' | 'stderr'>, what: string): Promise<Outcome<undefined>> {
+  let words = '';
+  stderr.on('data', chunk => {
+    words = (words + String(chunk)).slice(-2000);
+  });
   const {exitCode, problem} = await ended;
   if (problem !== undefined) return {ok: false, problem};
   if (exitCode === 0) return good(undefined);
-  return bad('command-failed', `${what} ended with status ${exitCode ?? '?'}: ${words?.().trim() ?? ''}`);
-}
-
-function collect(stream: Session['stdout']): () => string {
-  let text = '';
-  stream.on('data', chunk => {
-    text = (text + String(chunk)).slice(-2000);
-  });
-  return () => text;
+  return bad('command-failed', `${what} ended with status ${exitCode ?? '?'}: ${words.trim()}`);
 }

@@ -1,17 +1,17 @@
+import {resumes} from '../../actions/run/why-ended.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {ownImageAdvice} from '../files/own-image.ts';
 import {registryRefusalOf} from '../survey/image/registry-answer.ts';
-import {resumes} from './adapters.ts';
 import {followPull} from './pull-progress.ts';
 
 const startDeadlineMs = 30_000;
 /** A pull that prints nothing for this long is stuck. Docker retries a failed download automatically. */
 const silenceDeadlineMs = 300_000;
-const sayEveryMs = 5000;
+const sayEveryMs = 1000;
 
 /**
- * Runs `docker pull` on a host in a terminal, because Docker prints its progress only there. `say` gets the progress every few seconds. The pull ends
+ * Runs `docker pull` on a host in a terminal, because Docker prints its progress only there. `say` gets the progress every second. The pull ends
  * when the connection is lost or `signal` aborts. Docker keeps nothing of an incomplete image.
  */
 export async function pullImage(
@@ -19,7 +19,7 @@ export async function pullImage(
   {argv, image}: {argv: readonly string[]; image: string},
   say: (bytes: number, totalBytes?: number) => void,
   signal: AbortSignal,
-): Promise<Outcome<void>> {
+): Promise<Outcome<undefined>> {
   const silence = new AbortController();
   const session = await host.session(argv, {
     deadlineMs: startDeadlineMs,

@@ -57,11 +57,13 @@ function titlesOf(checks: readonly HostCheck[]): readonly string[] {
 }
 
 /** A warning or a failed check, with the hosts that it concerns. */
-export type Doubt = {result: Check['result']; sentence: string; remedy: string | undefined};
+type Doubt = Pick<Check, 'id' | 'title' | 'result'> & {sentence: string; remedy: string | undefined};
 
 /** The problems that the checks found, the failures first. A problem that several hosts share is listed once. */
 export function doubtsOf(checks: readonly ShownCheck[]): readonly Doubt[] {
   const doubts = sameFaults(checks).map(({hosts, check}) => ({
+    id: check.id,
+    title: check.title,
     result: check.result,
     sentence: `${hosts.length === 0 ? '' : `${fewNames(inOrder(hosts))}: `}${checkSentence(check)}`,
     remedy: check.remedy,

@@ -1,6 +1,7 @@
-import type {Check, Situation} from '../../actions/action.ts';
+import type {ActionOutcome, Check, Situation} from '../../actions/action.ts';
+import {type Transfer} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
-import type {ActionOutcome, ActionRun, StepRun} from '../../actions/run/action-run.ts';
+import type {ActionRun, StepRun} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
 import {commandsLine, passedLine} from '../../actions/run/proof-lines.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
@@ -72,28 +73,71 @@ function checkLines(checks: readonly Check[], result: Check['result']): readonly
 /** If an action waits for longer than this, a progress line says what it waits for. */
 const patienceMs = 3000;
 
+/** One line of progress. `transfer` is the copy that it is about. */
+export type ProgressEntry = {seconds: number; text: string; transfer?: Transfer | undefined};
+
+export function progressLine({seconds, text}: ProgressEntry): string {
+  return `${`${seconds.toFixed(1)} s`.padStart(8)}  ${text}`;
+}
+
 /**
  * Returns a function that describes what changed between two states of a run: states of nodes, steps, the output of commands, and what a long wait
  * is for. Called with the same state twice, it describes only the wait.
  */
-export function progressLines(now: () => number): (before: ActionRun, after: ActionRun) => readonly string[] {
+export function progressEntries(now: () => number): (before: ActionRun, after: ActionRun) => readonly ProgressEntry[] {
   let waiting: {for: string; since: number; isPrinted: boolean} | undefined;
-  return (before, after) => {
+  const noteEntries = followNotes(now);
+  return (previous, after) => {
     if (after.startedAt === undefined || after.phase !== 'running') return [];
-    const elapsed = `${Math.max(0, (now() - after.startedAt) / 1000).toFixed(1)} s`.padStart(8);
-    const moved = before.phase === 'running' ? after.transitions.slice(before.transitions.length) : [];
+    const seconds = Math.max(0, Math.round((now() - after.startedAt) / 100) / 10);
+    const before: ActionRun = previous.action === after.action ? previous : {...after, phase: 'confirm', steps: []};
+    const {isStepwise = false} = after.plan;
+    const moved = before.phase === 'running' && !isStepwise ? after.transitions.slice(before.transitions.length) : [];
     if (after.waitingFor !== waiting?.for) {
       waiting = after.waitingFor === undefined ? undefined : {for: after.waitingFor, since: now(), isPrinted: false};
     }
-    const late = waiting !== undefined && !waiting.isPrinted && now() - waiting.since >= patienceMs;
+    const isInStep = isStepwise && after.steps.some(({state}) => state === 'running' || state === 'watching');
+    const late = waiting !== undefined && !waiting.isPrinted && !isInStep && now() - waiting.since >= patienceMs;
     if (waiting !== undefined && late) waiting.isPrinted = true;
     const unknown = after.outcome?.kind === 'unknown' && before.outcome === undefined ? [after.outcome.message] : [];
-    return [
-      ...after.steps.flatMap((step, index) => stepLines(before.steps[index], step, after.steps.length > 1)),
+    const ofSteps = after.steps.flatMap((step, index) =>
+      isStepwise ? titleLines(before.steps[index], step) : stepLines(before.steps[index], step, after.steps.length > 1),
+    );
+    const texts = [
+      ...ofSteps,
       ...moved.map(move => `${move.node}  ${statesOf(move)}`),
       ...unknown,
-      ...(late ? [`waiting for ${waiting?.for ?? ''}`] : []),
-    ].map(line => `${elapsed}  ${line}`);
+      ...(late ? [`${isStepwise ? '  ' : ''}waiting for ${waiting?.for ?? ''}`] : []),
+    ];
+    const notes = after.steps.flatMap((step, index) =>
+      step.state === 'running' || step.state === 'watching' ? noteEntries(before.steps[index], step) : [],
+    );
+    return [...texts.map(text => ({text})), ...notes].map(entry => ({...entry, seconds}));
+  };
+}
+
+/** The lines of a step in a long plan: its title when it begins, and its output only if it fails. */
+function titleLines(before: StepRun | undefined, step: StepRun): readonly string[] {
+  if (before?.state === step.state) return [];
+  if (step.state === 'failed') return step.output.slice(-15).map(line => `  | ${line}`);
+  return step.state === 'running' ? [`${step.argv.length === 0 && step.host !== '' ? '  ' : ''}${step.title}`] : [];
+}
+
+/** Prints each new note of a step. A copy gets a line every 5 s at first, and later every 30 s. */
+function followNotes(
+  now: () => number,
+): (before: StepRun | undefined, step: StepRun) => readonly Omit<ProgressEntry, 'seconds'>[] {
+  let copy: {what: string; since: number; printedAt: number} | undefined;
+  return (before, {note}) => {
+    if (note === undefined) return [];
+    const isNew = note.text !== before?.note?.text;
+    const {text, transfer} = note;
+    if (transfer === undefined) return isNew ? [{text: `  ${text}`}] : [];
+    if (copy?.what !== transfer.what) copy = {what: transfer.what, since: now(), printedAt: now() - 4000};
+    const isDue = now() - copy.printedAt >= (now() - copy.since < 60_000 ? 5000 : 30_000);
+    if (transfer.bytes === transfer.totalBytes ? !isNew : !isDue) return [];
+    copy.printedAt = now();
+    return [{text: `  ${text}`, transfer}];
   };
 }
 
@@ -162,7 +206,7 @@ export function outcomeLine(run: ActionRun, isPossible = true): readonly string[
     failed.length > 0 &&
     failed.every(check => check.absolute !== true);
   return [
-    `${words[outcome.kind]}${took}${writes}: ${outcome.message}`,
+    ...`${words[outcome.kind]}${took}${writes}: ${outcome.message}`.split('\n'),
     ...(passable ? ['  --force overrides this check; that is recorded in the audit log'] : []),
   ];
 }

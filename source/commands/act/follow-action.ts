@@ -1,14 +1,14 @@
 import type {Situation} from '../../actions/action.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
+import {executeAction} from '../../actions/run/execute-step.ts';
 import {runAction} from '../../actions/run/run-action.ts';
 import {type Operator, operatorName} from '../../audit/operator.ts';
 import type {Outcome} from '../../cluster/problem.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Collector} from '../../watch/collector.ts';
-import {executeAction} from '../../watch/execute-step.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
-import {progressLines} from './action-text.ts';
+import {type ProgressEntry, progressEntries, progressLine} from './action-text.ts';
 
 /** Who runs an action, and the function that records the run in the audit log. */
 export type ActRecord = {operator: Operator; record(run: ActionRun): Outcome<void>};
@@ -16,7 +16,7 @@ export type ActRecord = {operator: Operator; record(run: ActionRun): Outcome<voi
 const tickMs = 1000;
 
 /** The warning that another console took the lock while this one had lost its connection to the monitor. */
-export function alsoActs(by: string): string {
+function alsoActs(by: string): string {
   return `warning: another console is acting on this formation too: ${by}`;
 }
 
@@ -27,7 +27,7 @@ export async function followAction(
   situation: () => Situation,
   collector: Collector,
   {operator, record}: ActRecord,
-  io: Pick<CommandIo, 'stderr' | 'signal'>,
+  io: Pick<CommandIo, 'stderr' | 'signal'> & {onProgress?(entry: ProgressEntry): void},
 ): Promise<ActionRun> {
   const say = (lines: readonly string[]) =>
     io.stderr(lines.map(line => `${asTypedInShell(safeLine(line))}\n`).join(''));
@@ -38,18 +38,21 @@ export async function followAction(
     leave.abort();
   };
   const interrupt = () => {
-    say(['interrupted: the step that has started will continue; `pgaf status` shows the result']);
+    if (last.plan.isStepwise !== true)
+      say(['interrupted: the step that has started will continue; `pgaf status` shows the result']);
     giveUp();
   };
   io.signal.addEventListener('abort', interrupt, {once: true});
-  const words = progressLines(Date.now);
+  const entriesOf = progressEntries(Date.now);
   let last = opened;
   const change = (run: ActionRun) => {
-    say(words(last, run));
+    const entries = entriesOf(last, run);
+    say(entries.map(progressLine));
+    for (const entry of entries) io.onProgress?.(entry);
     last = run;
   };
   const tick = setInterval(() => {
-    say(words(last, last));
+    change(last);
     // A script must not wait forever: stop watching when the action is overdue and its outcome is still unknown.
     const overdue = last.startedAt !== undefined && Date.now() - last.startedAt > last.plan.budgetSeconds * 1000;
     if (overdue && last.outcome?.kind === 'unknown') giveUp();

@@ -1,5 +1,6 @@
 import {randomBytes} from 'node:crypto';
 import {join} from 'node:path';
+import {type StepTools} from '../../actions/action.ts';
 import {backupName, thisWriter} from '../../backup/backups-folder.ts';
 import {tryBackup} from '../../backup/check/try-backup.ts';
 import {type Verification, verifyBackup} from '../../backup/check/verify-backup.ts';
@@ -22,15 +23,7 @@ import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 
 /** The dependencies that the backup commands and the backup schedule need to take or test a backup. */
-export type BackupWork = {
-  cluster: ClusterConfiguration;
-  collector: Collector;
-  rate: Rate | undefined;
-  signal: AbortSignal;
-  say(line: string): void;
-  /** Begins to show the progress of a transfer. */
-  transfer(what: string): {at(bytes: number, totalBytes: number): void; end(): void};
-};
+export type BackupWork = StepTools & {cluster: ClusterConfiguration; collector: Collector; rate: Rate | undefined};
 
 /** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
 const firstReadingMs = 60_000;
@@ -66,24 +59,28 @@ function adaptersOf({cluster, collector, signal, rate}: BackupWork) {
   };
 }
 
+function progressOf({transferred}: BackupWork, what: string): (bytes: number, totalBytes: number) => void {
+  return (bytes, totalBytes) => transferred({what, bytes, totalBytes});
+}
+
 /** Takes a backup, checks it, and stores it in a new folder of `parent`. After a problem nothing is stored. */
 export async function storeBackup(
   work: BackupWork,
   parent: string,
   by: 'person' | 'schedule',
 ): Promise<Outcome<{backup: StoredBackup; verification: Verification}>> {
-  const {cluster, collector, rate, say} = work;
+  const {cluster, collector, rate, note} = work;
   const source = sourceOf(work);
   if (!source.ok) return source;
   const writer = thisWriter();
-  for (const line of await removeLeftovers(parent, writer, processRuns)) say(line);
+  for (const line of await removeLeftovers(parent, writer, processRuns)) note(line);
   const name = backupName(new Date());
   const begun = await beginPartial(parent, name, writer);
   if (!begun.ok) return begun;
   const partial = begun.value;
   const {from, others} = source.value;
   const why = from.role === 'standby' ? 'a standby' : 'the primary, because no standby is healthy';
-  say(`Backup of ${cluster.name} from ${from.node} on ${from.host}, ${why}`);
+  note(`Backup of ${cluster.name} from ${from.node} on ${from.host}, ${why}`);
   const adapters = adaptersOf(work);
   const disk = () => current(collector.snapshot().hosts.find(({name}) => name === from.host)?.nodeDisk);
   const whyFull = watchFilling(from.node, disk);
@@ -92,21 +89,21 @@ export async function storeBackup(
     if (whyFull() !== undefined) filling.abort();
   });
   try {
-    const copied = work.transfer('copied');
     const taken = await takeBackup(
       {
-        ...{cluster: cluster.name, formation: cluster.formation, source: source.value},
-        ...{folder: partial.folder, rate: rate?.text, progress: copied.at},
+        cluster: cluster.name,
+        formation: cluster.formation,
+        source: source.value,
+        folder: partial.folder,
+        rate: rate?.text,
+        progress: progressOf(work, 'copied'),
         check: ({bytes}) => roomFor(partial.folder, bytes),
       },
       {...adapters, signal: AbortSignal.any([work.signal, filling.signal])},
     );
-    copied.end();
     if (!taken.ok) return {ok: false, problem: whyFull() ?? taken.problem};
-    const sent = work.transfer('sent to be checked');
-    const checking = {...adapters, progress: sent.at};
+    const checking = {...adapters, progress: progressOf(work, 'sent to be checked')};
     const verification = await verifyBackup(partial.folder, taken.value, [from, ...others], checking);
-    sent.end();
     if (verification.kind === 'damaged') return {ok: false, problem: verification.problem};
     const verifiedAt = verification.kind === 'sound' ? new Date().toISOString() : null;
     const description = {...taken.value, verifiedAt, ...(by === 'schedule' ? {scheduledAs: name} : {})};
@@ -128,13 +125,11 @@ export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<
     return bad('postgres-down', 'no standby is healthy, and pgaf does not burden the host of the primary', {
       remedy: '`pgaf status` shows what is wrong',
     });
-  work.say(`Trial of ${backup.folder}`);
-  const release = await markInUse(backup.folder, thisWriter(), work.say);
-  const sent = work.transfer('sent');
+  work.note(`Trial of ${backup.folder}`);
+  const release = await markInUse(backup.folder, thisWriter(), work.note);
   try {
-    return await tryBackup(backup, [from, ...others], {...adaptersOf(work), progress: sent.at});
+    return await tryBackup(backup, [from, ...others], {...adaptersOf(work), progress: progressOf(work, 'sent')});
   } finally {
-    sent.end();
     await release();
   }
 }

@@ -1,16 +1,20 @@
+import {openAction} from '../../actions/run/action-run.ts';
+import {thisOperator} from '../../audit/operator.ts';
 import {bytesOf} from '../../backup/description.ts';
 import {findBackup} from '../../backup/find-backup.ts';
 import {doubtsAbout, isInFuture, listBackups} from '../../backup/list-backups.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {Outcome} from '../../cluster/problem.ts';
+import {bad, errorText, good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {parseRate} from '../../config/rate.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {currentSituation} from '../../watch/situation.ts';
+import {followAction} from '../act/follow-action.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {complain} from '../io/endings.ts';
-import {transferProgress} from '../io/transfer-progress.ts';
+import {backupAction, copyTitle, rateOf} from './backup-action.ts';
 import {backupLines, outcomeLines, trialLine} from './backup-text.ts';
 import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from './backup-work.ts';
 import {folderOf} from './newest-backup.ts';
@@ -34,7 +38,7 @@ export async function backup(
     const message = 'the configuration has an action called `backup`, which runs only from the console: `:backup NODE`';
     return complain({kind: 'configuration', message, remedy: `for a folder type ./${directory}`}, usageStatus, io);
   }
-  return onHosts(cluster, options.rate, failed, io, async work => {
+  return onHosts(cluster, {title: copyTitle, rate: options.rate, problemStatus: failed}, io, async work => {
     const stored = await storeBackup(work, folderOf(cluster, directory), 'person');
     if (!stored.ok) return stored;
     const {backup, verification} = stored.value;
@@ -55,36 +59,45 @@ export async function tryCommand(
     warn: line => say(line, io),
   });
   if (!found.ok) return complain(found.problem, usageStatus, io);
-  return onHosts(cluster, options.rate, notChecked, io, async work => {
-    const tried = await runTrial(work, found.value);
-    if (!tried.ok) return tried;
-    const trial = tried.value;
-    say(trialLine(trial), io);
-    const recorded = recordTrial(found.value, trial);
-    if (!recorded.ok) say(`pgaf: ${recorded.problem.message}`, io);
-    if (options.json) io.stdout(`${jsonText(backupDocument({...found.value, trial}, Date.now()), 2)}\n`);
-    return {ok: true, value: trial.result === 'passed' ? done : failed};
-  });
+  return onHosts(
+    cluster,
+    {title: 'start PostgreSQL on a copy of the backup', rate: options.rate, problemStatus: notChecked},
+    io,
+    async work => {
+      const tried = await runTrial(work, found.value);
+      if (!tried.ok) return tried;
+      const trial = tried.value;
+      say(trialLine(trial), io);
+      const recorded = recordTrial(found.value, trial);
+      if (!recorded.ok) say(`pgaf: ${recorded.problem.message}`, io);
+      if (options.json) io.stdout(`${jsonText(backupDocument({...found.value, trial}, Date.now()), 2)}\n`);
+      return {ok: true, value: trial.result === 'passed' ? done : failed};
+    },
+  );
 }
 
 /** Connects to the hosts, calls `run`, and returns its exit status. After a problem the status is `problemStatus`, or 69 if no host answered. */
 async function onHosts(
   cluster: ClusterConfiguration,
-  givenRate: string | undefined,
-  problemStatus: number,
+  {title, rate: givenRate, problemStatus}: {title: string; rate: string | undefined; problemStatus: number},
   io: CommandIo,
   run: (work: BackupWork) => Promise<Outcome<number>>,
 ): Promise<number> {
-  const text = givenRate ?? cluster.backup?.rate;
-  const rate = text === undefined ? undefined : parseRate(text);
-  if (rate !== undefined && !rate.ok) return complain(rate.problem, usageStatus, io);
+  const rate = rateOf(cluster, givenRate);
+  if (!rate.ok) return complain(rate.problem, usageStatus, io);
   return whileConnected(cluster, io, async collector => {
     const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
-    const ended = await run({
-      ...{cluster, collector, rate: rate?.value, signal: io.signal},
-      say: line => say(line, io),
-      transfer: what => transferProgress(what, io),
+    const outcomes: Outcome<number>[] = [];
+    const action = backupAction(cluster, {title, meaning: []}, async tools => {
+      const work = run({...tools, cluster, collector, rate: rate.value});
+      outcomes.push(await work.catch((error: unknown) => bad('internal', `an error in pgaf: ${errorText(error)}`)));
+      return good('');
     });
+    const situation = currentSituation(cluster, collector);
+    const unrecorded = {operator: thisOperator(process.env), record: () => good(undefined)};
+    if (!io.signal.aborted)
+      await followAction(openAction(action, situation()), '', situation, collector, unrecorded, io);
+    const [ended = bad('cancelled', 'it was interrupted')] = outcomes;
     return ended.ok ? ended.value : complain(ended.problem, isReached ? problemStatus : unreachableStatus, io);
   });
 }

@@ -29,13 +29,12 @@ export function scheduleBackups({
   const {signal} = closing;
   const folder = folderOf(cluster);
   const rate = rateText === undefined ? undefined : parseRate(rateText);
-  const common = {cluster, signal, rate: rate?.ok ? rate.value : undefined, say: log};
-  const transfer = () => ({at: () => undefined, end: () => undefined});
+  const common = {cluster, signal, rate: rate?.ok ? rate.value : undefined, note: log, transferred: () => undefined};
   const attempt = <T>(run: (work: BackupWork) => Promise<Outcome<T>>): Promise<Attempt<T>> =>
     whileConnected(cluster, {ask: askNobody, signal}, async (collector): Promise<Attempt<T>> => {
       const verdict = () => assess(collector.snapshot(), Date.now()).verdict;
       const {primary} = verdict();
-      const ended = await run({...common, collector, transfer});
+      const ended = await run({...common, collector});
       return ended.ok ? ended : {...ended, isChanging: verdict().level === 'changing' || verdict().primary !== primary};
     }).catch(error => bad('internal', errorText(error)));
 

@@ -1,6 +1,6 @@
 import type {Situation} from '../../actions/action.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
-import type {Inspection} from '../../bootstrap/apply/run.ts';
+import type {Inspection} from '../../bootstrap/apply/inspect-hosts.ts';
 import {hostsOf} from '../../bootstrap/files/desired-cluster.ts';
 import {inOrder} from '../../bootstrap/plan/plan-sentences.ts';
 import {

@@ -1,59 +1,110 @@
-import {thisWriter} from '../../backup/backups-folder.ts';
+import {randomBytes} from 'node:crypto';
 import {findBackup} from '../../backup/find-backup.ts';
-import {markInUse} from '../../backup/in-use.ts';
-import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
-import {readRestoredFrom} from '../../bootstrap/apply/restore-adapters.ts';
-import type {BootstrapWork, Inspection} from '../../bootstrap/apply/run.ts';
-import type {NewPassword} from '../../bootstrap/changes/application-password.ts';
+import type {WorkAdapters} from '../../bootstrap/apply/inspect-hosts.ts';
+import type {ChangingWork} from '../../bootstrap/changes/asked-changes.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
-import {withRestore} from '../../bootstrap/plan/restore.ts';
-import {good, type Outcome} from '../../cluster/problem.ts';
-import {current} from '../../cluster/sample.ts';
-import {dockerByHost} from '../../config/configuration.ts';
+import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
+import {makeSecrets} from '../../bootstrap/files/secrets.ts';
+import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {ownDocker} from '../../docker/own-docker.ts';
 import type {Collector} from '../../watch/collector.ts';
-import type {ActRecord} from '../act/follow-action.ts';
-import {folderOf} from '../backup/newest-backup.ts';
+import {folderOf, newestKnown} from '../backup/newest-backup.ts';
+import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
+import {readNewPassword} from './new-password.ts';
 
-export type BootstrapOptions = {
-  plan: boolean;
-  /** Print every check, file and command instead of the short plan. */
-  details?: boolean;
-  yes: boolean;
-  /** Continue even if the audit log cannot be written, or while another console acts. */
-  force: boolean;
-  readOnly: boolean;
-  json: boolean;
+/** What a bootstrap is asked to do. */
+export type BootstrapOrder = BootstrapChoices & {
   /** The name of the cluster to delete. */
-  teardown: string | undefined;
+  teardown?: string | undefined;
   /** The database of the application whose password changes. */
   database?: string | undefined;
-} & BootstrapChoices;
-
-export type Work = BootstrapWork & {
-  collector: Collector;
-  record: BootstrapRecords;
-  /** What happens to the passwords of the applications. `rotated`: they change if all passwords do. */
-  applicationPassword: 'rotated' | 'kept' | NewPassword;
+  /** A node that the configuration has to describe. */
+  addedNode?: string | undefined;
+  /** The name of the work in its dialog and in the lock. */
+  title?: string | undefined;
 };
 
-export type BootstrapRecords = ActRecord & {recordBootstrap(record: BootstrapRecord): Outcome<void>};
+/** A bootstrap before it connects to its hosts. */
+export type UnconnectedWork = Omit<ChangingWork, 'adapters'>;
 
-/** Finds a backup, and prepares a bootstrap that restores the data from that backup. The backup is not deleted until it is released. */
-export async function restoring(
-  {configuration, collector}: Work,
-  found: Inspection,
-  word: string,
-  keepPassword: boolean | undefined,
-  {atEnd, warn}: {atEnd(release: () => Promise<void>): void; warn(line: string): void},
-): Promise<Outcome<Inspection>> {
-  const {cluster} = found;
-  const backup = await findBackup(word, folderOf(configuration), cluster.name, {now: Date.now(), warn});
-  if (!backup.ok) return backup;
-  atEnd(await markInUse(backup.value.folder, thisWriter(), warn));
-  const docker = dockerByHost(configuration);
-  const restoredFrom = await readRestoredFrom(cluster, collector.host, docker);
-  const monitor = current(collector.snapshot().monitor);
-  return good(
-    withRestore(found, cluster, backup.value, {surveys: found.surveys, monitor, docker, restoredFrom, keepPassword}),
-  );
+type Unfit = {ok: false; problem: Problem; status: number};
+
+/** Reads all that a bootstrap needs from this machine: the configured cluster, a new password, and the backup to restore. */
+export async function workFor(
+  configuration: ClusterConfiguration,
+  order: BootstrapOrder,
+  warn: (line: string) => void,
+): Promise<{ok: true; value: UnconnectedWork} | Unfit> {
+  const unfit = (problem: Problem, status: number): Unfit => ({ok: false, problem, status});
+  const mistake = orderMistake(order);
+  if (mistake !== undefined) return unfit({kind: 'configuration', message: mistake}, usageStatus);
+  const desired = desiredCluster(configuration);
+  if (!desired.ok) return unfit(desired.problem, configurationStatus);
+  const cluster = desired.value;
+  const {teardown, addedNode, applicationPassword: source, database, restore} = order;
+  if (cluster.misfit !== undefined && teardown !== undefined) return unfit(cluster.misfit, configurationStatus);
+  if (teardown !== undefined && teardown !== cluster.name) {
+    const message = `the configuration describes ${cluster.name}, not ${teardown}: nothing was changed`;
+    return unfit({kind: 'configuration', message}, usageStatus);
+  }
+  if (addedNode !== undefined && !cluster.nodes.some(({host, container}) => [host, container].includes(addedNode))) {
+    const remedy = 'first add its VM to `hosts` of the configuration, with a `node`';
+    return unfit(
+      {kind: 'configuration', message: `the configuration has no node ${addedNode}`, remedy},
+      configurationStatus,
+    );
+  }
+  const password: Outcome<ChangingWork['applicationPassword']> =
+    source === undefined
+      ? good(order.keepPassword === true ? 'kept' : 'rotated')
+      : await readNewPassword(cluster.settings, {source, database}, makeSecrets(randomBytes).applicationPassword);
+  if (!password.ok) return unfit(password.problem, usageStatus);
+  const backup =
+    restore === undefined
+      ? good(undefined)
+      : await findBackup(restore, folderOf(configuration), cluster.name, {now: Date.now(), warn});
+  if (!backup.ok) return unfit(backup.problem, configurationStatus);
+  const {changeAddresses, rolling, removeAccess = false} = order;
+  const value: UnconnectedWork = {
+    cluster,
+    configuration,
+    fresh: makeSecrets(randomBytes),
+    applicationPassword: password.value,
+    backup: backup.value,
+    choices: {changeAddresses, rolling, removeAccess},
+  };
+  return {ok: true, value};
+}
+
+function orderMistake({
+  keepPassword = false,
+  restore,
+  rotatePasswords,
+  applicationPassword,
+  database,
+}: BootstrapOrder): string | undefined {
+  if (keepPassword && applicationPassword !== undefined)
+    return '--keep-password and --application-password contradict each other';
+  if (keepPassword && restore === undefined && !rotatePasswords)
+    return '--keep-password needs --restore BACKUP or --rotate-passwords';
+  return database !== undefined && applicationPassword === undefined
+    ? '--database needs --application-password'
+    : undefined;
+}
+
+/** The adapters of a bootstrap that works over the connections of a collector. */
+export function adaptersOn(
+  configuration: ClusterConfiguration,
+  {host, snapshot, refresh}: Pick<Collector, 'host' | 'snapshot' | 'refresh'>,
+): WorkAdapters {
+  return {
+    host,
+    snapshot,
+    refresh,
+    ownDocker: ownDocker(process.env),
+    lastBackup: () => newestKnown(configuration),
+    random: randomBytes,
+    now: Date.now,
+  };
 }

@@ -1,3 +1,4 @@
+import {type Action} from '../../actions/action.ts';
 import {mayRun, openAction, refusedRun} from '../../actions/run/action-run.ts';
 import {type Copies, leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
@@ -14,12 +15,11 @@ import {actionDocument} from '../act/action-document.ts';
 import {outcomeLine, shownPlanLines} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
 import {newestKnown} from '../backup/newest-backup.ts';
-import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
+import {unreachableStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
 
 type TeardownOptions = {
-  teardown: string;
   plan: boolean;
   details?: boolean;
   yes: boolean;
@@ -48,20 +48,13 @@ export async function teardownCommand(
   io: CommandIo,
 ): Promise<number> {
   const say = (lines: readonly string[]) => io.stderr(lines.map(line => `${line}\n`).join(''));
-  if (options.teardown !== cluster.name) {
-    say([`pgaf: the configuration describes ${cluster.name}, not ${options.teardown}: nothing was changed`]);
-    return usageStatus;
-  }
-  const inspect = (): Promise<readonly Remains[]> =>
-    Promise.all(configuration.hosts.map(host => remainsOn(cluster, host, collector.host(host.name))));
-  const remains = await inspect();
+  const {action, remains} = await proposeTeardown({cluster, configuration, collector}, io.signal);
   const isAway = remains.some(({unreachable}) => unreachable !== undefined);
   if (remains.every(({unreachable}) => unreachable !== undefined)) {
     say(leftLines(cluster, remains));
     return unreachableStatus;
   }
   const situation = currentSituation(configuration, collector);
-  const action = teardown(cluster, remains, await readCopies(cluster, configuration, collector, io.signal));
   const identity = action.identity(situation());
   const opened = openAction(action, situation(), options.force);
   const refuse = (reason: string) => {
@@ -97,9 +90,23 @@ export async function teardownCommand(
   }
   const run = await followAction(opened, identity, situation, collector, record, io);
   if (options.json) io.stdout(`${jsonText(actionDocument(run), 2)}\n`);
-  say([...outcomeLine(run), ...leftLines(cluster, await inspect())]);
+  say([...outcomeLine(run), ...leftLines(cluster, await remainsOf({cluster, configuration, collector}))]);
   const status = actionStatus[run.outcome?.kind ?? 'unknown'];
   return status === done && isAway ? failed : status;
+}
+
+/** Looks at what the hosts have of a cluster, and returns the action that deletes it. */
+export async function proposeTeardown(
+  work: Omit<TeardownWork, 'record'>,
+  signal: AbortSignal,
+): Promise<{action: Action; remains: readonly Remains[]}> {
+  const {cluster, configuration, collector} = work;
+  const remains = await remainsOf(work);
+  return {remains, action: teardown(cluster, remains, await readCopies(cluster, configuration, collector, signal))};
+}
+
+function remainsOf({cluster, configuration, collector}: Omit<TeardownWork, 'record'>): Promise<readonly Remains[]> {
+  return Promise.all(configuration.hosts.map(host => remainsOn(cluster, host, collector.host(host.name))));
 }
 
 async function readCopies(

@@ -2,6 +2,7 @@ import type {ActionKind} from '../../actions/action.ts';
 import {actionKinds, laterActionWords} from '../../actions/registry.ts';
 import {readUsage} from '../../actions/usage.ts';
 import {actionHelp, type Example} from '../help/action-help.ts';
+import {changeVerbs} from './change-verbs.ts';
 import {type ExitMeaning, exitMeanings} from './exit-status.ts';
 import {
   actionOptions,
@@ -230,17 +231,13 @@ export const commands = {
     exits: exitMeanings.backup,
   },
   bootstrap: {
-    usage:
-      'bootstrap [--plan] [--rolling] [--rotate-passwords] [--application-password SOURCE] [--ssl] [--replace NODE] [--rebuild-monitor] [--change-addresses] [--restore BACKUP] [--teardown CLUSTER]',
-    help: 'create the cluster that the configuration describes, change it, or delete it',
+    usage: 'bootstrap [--plan]',
+    help: 'create the cluster that the configuration describes',
     options: bootstrapOptions,
-    examples: [
-      ['pgaf bootstrap --plan', 'see what it would do, and change nothing'],
-      ['pgaf bootstrap'],
-      ['pgaf bootstrap --replace pg_node2', 'after its machine lost its data'],
-    ],
+    examples: [['pgaf bootstrap --plan', 'see what it would do, and change nothing'], ['pgaf bootstrap']],
     exits: exitMeanings.bootstrap,
   },
+  ...changeVerbs,
   shell: {
     usage: 'shell NAME',
     help: 'open a shell in a container: NAME is a node, a host or `monitor`',
@@ -326,6 +323,7 @@ export const overridableWords: readonly string[] = [
   'replay',
   'serve',
   'sessions',
+  ...Object.keys(changeVerbs),
   ...laterActionWords,
 ];
 

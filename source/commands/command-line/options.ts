@@ -112,7 +112,9 @@ export const bootstrapOptions = {
   ),
   keepPassword: toggle('with --restore or --rotate-passwords: the application keeps its password'),
   teardown: text('CLUSTER', 'delete that cluster with its data, passwords and files'),
-  ...{yes, force, json},
+  yes,
+  force: toggle('run even though another console acts, or the audit log cannot be written'),
+  json,
 };
 
 /** The highest `--speed`, in simulated seconds per real second. A higher speed would only keep the machine busy. */

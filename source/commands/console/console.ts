@@ -1,10 +1,9 @@
-import {randomBytes, randomUUID} from 'node:crypto';
+import {randomUUID} from 'node:crypto';
 import {setImmediate} from 'node:timers/promises';
 import type {ReadStream} from 'node:tty';
 import type {ActionKind} from '../../actions/action.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import type {Operator} from '../../audit/operator.ts';
-import type {BootstrapRecord} from '../../bootstrap/apply/bootstrap-record.ts';
 import type {ClusterTime} from '../../cluster/cluster-clock.ts';
 import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
@@ -14,7 +13,6 @@ import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import type {ConsoleEnvironment, OtherClusters, RunningConsole} from '../../console/running-console.ts';
 import {hasLoggedIn} from '../../console/state/awaiting.ts';
 import type {StateChanges} from '../../console/store.ts';
-import {ownDocker} from '../../docker/own-docker.ts';
 import {changeHook} from '../../serve/messages/on-change.ts';
 import type {RecordSession} from '../../session/session-record.ts';
 import {terminalType} from '../../session/terminal-type.ts';
@@ -27,6 +25,7 @@ import {lastLoginIn} from '../../watch/last-login.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {openPager} from './open-pager.ts';
+import {preparedCommands} from './prepared-commands.ts';
 import {openSharedTerminal, type SharedTerminal} from './shared-terminal.ts';
 
 export type ConsoleOptions = {
@@ -44,8 +43,6 @@ export type ConsoleOptions = {
   record(run: ActionRun): Outcome<void>;
   /** Records a session in a container in the audit log. */
   recordSession: RecordSession;
-  /** Records a bootstrap in the audit log. */
-  recordBootstrap(record: BootstrapRecord): Outcome<void>;
   /** Reloads the cluster from its configuration file; absent when there is no file. */
   readAgain?: () => Promise<Outcome<ClusterConfiguration>>;
   alerting?: ConsoleEnvironment['alerting'];
@@ -146,15 +143,7 @@ export async function openConsole(
     ],
   };
   const ofHosts: Partial<ConsoleEnvironment> = {
-    bootstrap: async (...about) =>
-      (await import('../../console/bootstrap/bootstrap-run.ts')).openBootstrap(...about, {
-        ownDocker: ownDocker(process.env),
-        random: randomBytes,
-        elapsed: () => performance.now(),
-        record: options.recordBootstrap,
-        readAgain: options.readAgain,
-        ...(environment.lastBackup && {lastBackup: environment.lastBackup}),
-      }),
+    prepared: preparedCommands({readAgain: options.readAgain, isSimulated: options.time !== undefined}),
     ...(recordings !== undefined && {lastLogin: lastLoginIn(recordings)}),
     probe: probeWrites,
     page: pieces => openPager(pieces, terminal, process.env),

@@ -34,7 +34,8 @@ export async function replayCommand(
   const status = await consoleCommand(recordedConfiguration(player.observation.snapshot), {
     ...{color, logFile, readOnly: true, kinds: replayKinds},
     operator: thisOperator(process.env),
-    ...{record: nothing, recordSession: nothing, recordBootstrap: nothing},
+    record: nothing,
+    recordSession: nothing,
     commands: playerCommands(player, Date.now),
     handlers: playerKeys(player, Date.now),
     replay: {now: () => player.observation.at, open: () => replayCollector(player, Date.now)},

@@ -63,7 +63,7 @@ function firstWords({step}: DemoOptions, {story, begin}: Scenario, {command}: De
 export function recorded({
   configuration,
   folder,
-}: EmbeddedThread): Pick<ConsoleOptions, 'operator' | 'record' | 'recordSession' | 'recordBootstrap' | 'audit'> {
+}: EmbeddedThread): Pick<ConsoleOptions, 'operator' | 'record' | 'recordSession' | 'audit'> {
   return auditWriter(configuration, {...process.env, ...keptBeside(folder)});
 }
 

@@ -1,13 +1,21 @@
 import type {Action} from '../../actions/action.ts';
 import {placeOf} from '../../actions/checks/cluster-facts.ts';
 import {actionKind} from '../../actions/registry.ts';
-import {type ActionRun, confirmationOf, mayRun, openAction} from '../../actions/run/action-run.ts';
-import {type ActionAdapters, runAction} from '../../actions/run/run-action.ts';
+import {type ActionAdapters} from '../../actions/run/action-adapters.ts';
+import {
+  type ActionRun,
+  confirmationOf,
+  mayRun,
+  openAction,
+  type StepRun,
+  withCommands,
+} from '../../actions/run/action-run.ts';
+import {executeAction} from '../../actions/run/execute-step.ts';
+import {runAction} from '../../actions/run/run-action.ts';
 import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {operatorName} from '../../audit/operator.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
-import {executeAction} from '../../watch/execute-step.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
 import {isSameScreen} from '../screen.ts';
@@ -20,6 +28,10 @@ export type ActionKeys = {
   /** Handles a key on the action's screen. */
   press(event: KeyEvent): void;
   setVisibilityCheck(isShownWhole: (run: ActionRun) => boolean): void;
+  /** Shows a run that still goes on, or a long one that has ended while its screen was closed. Returns false if there is none. */
+  showsUnseen(): boolean;
+  /** Stops a long plan, and resolves when the audit log has recorded that. */
+  close(): Promise<unknown>;
 };
 
 /** A dialog ignores keys for this long after it opens, because they were meant for the previous screen. */
@@ -28,7 +40,7 @@ const armMs = 250;
 const destructiveArmMs = 3000;
 
 /** Handles the keys of an action's dialog. An action runs only if its effects and its doubts were in view, and the confirmation was typed, not pasted. */
-export function actionKeys(context: ConsoleContext): ActionKeys {
+export function actionKeys(context: ConsoleContext, showConnection: () => void): ActionKeys {
   const {store, set, situation, now, collector, environment, notify} = context;
   const showRun = () => context.show({name: 'action'});
   let isShownWhole: (run: ActionRun) => boolean = () => false;
@@ -37,6 +49,8 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
   let isHasty = false;
   let stop = new AbortController();
   let leave = new AbortController();
+  let ending: Promise<unknown> = Promise.resolve();
+  let unseen: ActionRun | undefined;
 
   function start(action: Action, forced = false): void {
     const running = store.getState().action;
@@ -105,29 +119,53 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
       now,
       onChange: changed => set({action: changed}, true),
     };
-    void runAction(run, identity, adapters, {stop: stop.signal, leave: leave.signal});
+    ending = runAction(run, identity, adapters, {stop: stop.signal, leave: leave.signal}).then(ended => {
+      if (run.plan.isStepwise !== true || store.getState().screens.some(({name}) => name === 'action')) return;
+      unseen = ended;
+      const isDone = ended.outcome?.kind === 'done';
+      notify(
+        `${ended.action.title} ${isDone ? 'is done' : 'has failed'}: press B to see it`,
+        isDone ? 'info' : 'warning',
+      );
+    });
+  }
+
+  function showsUnseen(): boolean {
+    const run = store.getState().action;
+    if (run === undefined || (run.phase !== 'running' && run !== unseen)) return false;
+    unseen = undefined;
+    showRun();
+    return true;
   }
 
   function press(event: KeyEvent): void {
     const key = keyOf(event);
     const run = store.getState().action;
     const asking = run?.phase === 'confirm' && mayRun(run);
+    // Keys that are typed ahead must not close the screen on which a command still looks at the hosts.
+    if (run === undefined && key !== 'escape' && key !== 'q') return;
     if (run === undefined || key === 'escape' || (key === 'q' && !asking) || (key === 'n' && asking && isNo(run))) {
       context.back();
       return;
     }
-    if (key === 'tab' && run.phase === 'confirm') toggleDetails();
+    if (key === 'tab') showDetails(run);
     else if (asking) typeConfirmation(run, event);
     else if (key === 'c' && canStop(run)) stop.abort();
+    else if (key === 'c' && leadsToConnection(run)) showConnection();
     // `w` stops watching a stuck action. The user may need another action to fix it, and only one is watched at a time.
     else if (key === 'w' && run.phase === 'running') leave.abort();
     else if (key === 'u') takeBack(run);
     else if (key === 'y') copyCommands(run);
   }
 
-  function toggleDetails(): void {
+  function showDetails({action: {title}, phase, plan, steps}: ActionRun): void {
     const top = context.screen();
-    if (top.name === 'action') context.replace({...top, hasDetails: top.hasDetails !== true});
+    if (phase !== 'confirm') {
+      if (plan.isStepwise === true)
+        context.showPage({title: `${title}: what it has done so far`, lines: steps.flatMap(doneLines)});
+    } else if (plan.details !== undefined)
+      context.showPage({title: `${title}: checks, files and commands`, lines: plan.details});
+    else if (top.name === 'action') context.replace({...top, hasDetails: top.hasDetails !== true});
   }
 
   /** Whether the key `n` means "no", rather than a letter of the name that confirms the action. */
@@ -147,7 +185,7 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
   }
 
   function copyCommands(run: ActionRun): void {
-    context.copy(run.steps.map(commandOf).join('\n'));
+    context.copy(withCommands(run.steps).map(commandOf).join('\n'));
     notify('the commands were sent to the clipboard of your terminal', 'info');
   }
 
@@ -161,6 +199,13 @@ export function actionKeys(context: ConsoleContext): ActionKeys {
   return {
     start,
     press,
+    showsUnseen,
+    close() {
+      if (store.getState().action?.plan.isStepwise !== true) return Promise.resolve();
+      stop.abort();
+      leave.abort();
+      return ending;
+    },
     setVisibilityCheck(predicate) {
       isShownWhole = predicate;
     },
@@ -174,6 +219,15 @@ function leastMs(run: ActionRun): number {
 /** Formats a step as an ssh command that the user can paste into a local shell. */
 function commandOf({host, argv}: {host: string; argv: readonly string[]}): string {
   return pastedCommand(['ssh', host, pastedCommand(argv)]);
+}
+
+function doneLines({state, title, host, output}: StepRun): readonly string[] {
+  return state === 'waiting' ? [] : [title ?? host, ...output.map(line => `  │ ${line}`)];
+}
+
+/** Whether the user wants to know next how an application connects. */
+export function leadsToConnection({action, outcome}: ActionRun): boolean {
+  return action.kind.id === 'bootstrap' && outcome?.kind === 'done';
 }
 
 /** Whether a running action can be stopped, because some of its steps have not started yet. */

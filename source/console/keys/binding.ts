@@ -35,6 +35,7 @@ export type Command =
   | 'single-events'
   | 'remedy'
   | 'connect'
+  | 'bootstrap'
   | 'shell'
   | 'psql'
   | 'autoctl'

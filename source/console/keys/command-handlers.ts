@@ -32,7 +32,7 @@ export function commandHandlers(context: ConsoleContext, parts: ConsoleParts, pr
     },
     'log:all': () => logs.openAll(),
     connect: () => void parts.showConnection(),
-    bootstrap: () => void parts.bootstrap.open(),
+    bootstrap: () => parts.prepared.open('bootstrap'),
     shell: () => sessions.open({kind: 'shell'}),
     psql: () => sessions.open({kind: 'psql', write: false, words: []}),
     autoctl: () => sessions.open({kind: 'autoctl', words: []}),

@@ -43,16 +43,13 @@ export function pressing(
       return true;
     };
   /** An open dialog consumes every key except ctrl-l, which redraws the screen. Of the keys that move, only those that are no letters scroll it. */
-  const dialog =
-    (name: 'action' | 'bootstrap', press: (event: KeyEvent) => void): KeyHandler =>
-    event => {
-      if (!isOn(name) || keyOf(event) === 'ctrl-l') return false;
-      const scrolling = context.usualBindings.find(({id}) => id === dialogScrolling.get(keyOf(event)));
-      if (scrolling === undefined) press(event);
-      else run(scrolling);
-      return true;
-    };
-
+  const dialog: KeyHandler = event => {
+    if (!isOn('action') || keyOf(event) === 'ctrl-l') return false;
+    const scrolling = context.usualBindings.find(({id}) => id === dialogScrolling.get(keyOf(event)));
+    if (scrolling === undefined) parts.actions.press(event);
+    else run(scrolling);
+    return true;
+  };
   /** The table and the pane keep their keys while they show an action. */
   const besideAction: KeyHandler = event => {
     const state = store.getState();
@@ -72,8 +69,7 @@ export function pressing(
     // A key press shows that the user is watching, so connections that are waiting to retry do so now.
     first(() => context.collector.retryNow(false)),
     besideAction,
-    dialog('action', parts.actions.press),
-    dialog('bootstrap', parts.bootstrap.press),
+    dialog,
     event => {
       const binding = bindingAmong(context.usualBindings, keyOf(event), context.screen().name);
       if (binding !== undefined) run(binding);

@@ -36,7 +36,6 @@ export function movement(
       case 'clusters':
         return;
       case 'action':
-      case 'bootstrap':
         if (isWatchingAction(store.getState())) select(by);
         else replace({...top, scroll: Math.max(0, (top.scroll ?? 0) + by)});
         return;

@@ -16,16 +16,13 @@ export function leave({store, set}: ConsoleContext, left: () => void): void {
 }
 
 /** A warning for a person who quits while something runs; undefined if nothing runs. */
-export function whatRuns({
-  action,
-  bootstrap,
-}: Pick<ConsoleState, 'action' | 'bootstrap'>): readonly string[] | undefined {
-  if (bootstrap?.phase === 'running')
-    return [
-      'A bootstrap is running. It stops when you quit, perhaps in the middle of a step.',
-      'To continue later, run `pgaf bootstrap`, or press B here again.',
-    ];
+export function whatRuns({action}: Pick<ConsoleState, 'action'>): readonly string[] | undefined {
   if (action?.phase !== 'running') return undefined;
+  if (action.plan.isStepwise === true)
+    return [
+      `${action.action.title} is running. It stops when you quit, perhaps in the middle of a step.`,
+      'You can start it again later.',
+    ];
   return [
     `${action.action.title} is running. The step that has started will continue.`,
     'The remaining steps will not run, and you will not see the result.',
@@ -37,7 +34,7 @@ export function whatRuns({
  * The result is empty after ctrl-c, because a second ctrl-c always quits.
  */
 export function forgottenRuns(
-  consoles: ReadonlyMap<string, Pick<ConsoleState, 'action' | 'bootstrap' | 'quitAskedAt'>>,
+  consoles: ReadonlyMap<string, Pick<ConsoleState, 'action' | 'quitAskedAt'>>,
   here?: string,
 ): readonly string[] {
   if (here !== undefined && consoles.get(here)?.quitAskedAt !== undefined) return [];

@@ -29,6 +29,7 @@ export function consoleCommands(
   return [
     ...own.filter(isFree),
     ...ofActions,
+    ...parts.prepared.commands.filter(isFree),
     ...sessions.commands,
     ...accessCommands(context),
     uriCommand(context),

@@ -26,6 +26,7 @@ const wordless: readonly Binding['id'][] = [
   'psql',
   'autoctl',
   'logs',
+  'bootstrap',
 ];
 
 /** The built-in prompt commands: `:q`, `:help`, and one for each named key of the current screen, such as `:events`. */

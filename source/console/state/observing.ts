@@ -36,7 +36,7 @@ export function observing({
   const kept = keepCurves(store, collector, environment.pastCurves, curves => set({curves}, true));
   function show({snapshot, assessment: found, now: at}: Assessed, urgent: boolean): void {
     const before = store.getState();
-    const isCreating = before.bootstrap?.phase === 'running' && before.bootstrap.isFirst === true;
+    const isCreating = before.action?.phase === 'running' && before.action.plan.createsCluster === true;
     const assessment = isCreating ? asBeingCreated(found) : found;
     const changes = noteChanges(before.changes, before.assessment, assessment, at);
     const moved = before.assessment.verdict.level !== assessment.verdict.level;

@@ -1,6 +1,6 @@
 import type {Check, Step} from '../../actions/action.ts';
 import {checkSentence, worstChecksFirst} from '../../actions/checks/check.ts';
-import {type ActionRun, mayRun} from '../../actions/run/action-run.ts';
+import {type ActionRun, mayRun, withCommands} from '../../actions/run/action-run.ts';
 import {commandsLine, passedLine} from '../../actions/run/proof-lines.ts';
 import {textWidth} from '../../terminal/span.ts';
 import {shellLine} from '../command-line.ts';
@@ -13,12 +13,15 @@ export function actionProposal(run: ActionRun, columns: number, hasDetails = fal
     some.flatMap(check => checkRows({...check, sentence: checkSentence(check)}, columns));
   return {
     title: titleRows(run, columns),
-    effects: plan.meaning.flatMap(text => markedRows({text: '· ', tone: 'dim'}, {text}, columns)),
+    effects: [
+      ...plan.meaning.flatMap(text => markedRows({text: '· ', tone: 'dim'}, {text}, columns)),
+      ...(plan.later ?? []).flatMap(text => markedRows({text: '- ', tone: 'dim'}, {text}, columns)),
+    ],
     doubts: rowsOf(worstChecksFirst(checks).filter(({result}) => result !== 'pass')),
     proof: proofRows(passedLine(checks), commandsLine(plan.steps, columns - 4), columns),
     details: hasDetails
       ? [
-          ...plan.steps.flatMap(step => commandRows(step, columns)),
+          ...withCommands(plan.steps).flatMap(step => commandRows(step, columns)),
           ...rowsOf(checks.filter(({result}) => result === 'pass')),
         ]
       : undefined,
@@ -44,6 +47,7 @@ function commandRows({host, argv, title}: Step, columns: number): readonly Row[]
 
 function refusalWords(checks: readonly Check[]): string {
   const failed = checks.filter(({result}) => result === 'fail').length;
-  const why = {0: 'there is nothing to run', 1: 'one check failed'}[failed] ?? `${failed} checks failed`;
+  if (failed === 0) return 'There is nothing to run; esc goes back.';
+  const why = failed === 1 ? 'one check failed' : `${failed} checks failed`;
   return `Refused: ${why}. Nothing was started; esc goes back.`;
 }

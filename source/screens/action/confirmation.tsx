@@ -12,9 +12,10 @@ export function Confirmation({run, windowRows}: {run: ActionRun; windowRows: num
   const expected = useConsole(state => confirmationOf(run, state.snapshot.cluster));
   const hasDetails = useConsole(state => dialogScreen(state)?.hasDetails);
   const {action, forced, typed, armed} = run;
-  // Suggest no pgaf command for a host command from a finding, because the command line has no equivalent.
+  // The command line has no equivalent of a host command from a finding. The request of a changing bootstrap does not have its words.
   const command =
-    action.kind.id === 'host-command'
+    action.kind.id === 'host-command' ||
+    (action.kind.id.startsWith('bootstrap') && (action.request.options?.length ?? 1) > 0)
       ? undefined
       : `pgaf ${requestWords(action.kind, action.request)}${forced ? ' --force' : ''}`;
   return (

@@ -1,5 +1,7 @@
 import type {ReactNode} from 'react';
-import type {ActionOutcome, ActionRun, StepRun} from '../../actions/run/action-run.ts';
+import type {ActionOutcome} from '../../actions/action.ts';
+import type {ActionRun, StepRun} from '../../actions/run/action-run.ts';
+import {concernsWrites} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
@@ -12,6 +14,7 @@ import {useConsole} from '../hooks.tsx';
 import {durationText, stopwatchText} from '../measures.ts';
 import {probeSentence} from '../probe-words.ts';
 import {StatePaths} from './state-paths.tsx';
+import {StepList} from './step-list.tsx';
 
 const outcomeSpans: Readonly<Record<ActionOutcome['kind'], Span>> = {
   done: {text: '✔ done', tone: 'bold'},
@@ -28,7 +31,7 @@ export function ActionSummary({run}: {run: ActionRun}): ReactNode {
     <Stack left={1} right={1} bottom={useRows() > 10 ? 1 : 0}>
       <Title run={run} now={clusterClock(snapshot, now)} />
       <Situation run={run} />
-      {run.outcome?.kind !== 'refused' && <Writes run={run} pace={snapshot.time?.pace ?? 1} />}
+      {run.outcome?.kind !== 'refused' && concernsWrites(run) && <Writes run={run} pace={snapshot.time?.pace ?? 1} />}
       {commit !== undefined && (
         <Paragraph tone={commit.tone} limit={2}>
           {commit.text}
@@ -41,6 +44,7 @@ export function ActionSummary({run}: {run: ActionRun}): ReactNode {
 /** The proof of an action: the states that each node went through, the commands, and their latest output. In little room, a command gets one row. */
 export function ActionDetails({run}: {run: ActionRun}): ReactNode {
   const rows = useRows();
+  if (run.plan.isStepwise === true) return <StepList run={run} />;
   const isRoomy = rows >= 15 + run.steps.length;
   // Hide the harmless errors that pg_autoctl always prints, because they would look like the cause of a problem.
   const output = run.steps.flatMap(step => step.output.filter(line => line.trim() !== '' && !isHarmless(line)));
@@ -78,11 +82,11 @@ function Title({run, now}: {run: ActionRun; now: number}): ReactNode {
   const title: readonly Span[] = [{text: run.action.title, tone: 'bold'}, {text: '  '}, ...state];
   const budget = `usually ${durationText(plan.usualSeconds)}, expected within ${durationText(plan.budgetSeconds)}`;
   const hasRoom = spansWidth(title) + budget.length + 2 <= useColumns();
-  return <Line spans={title} aside={run.phase === 'running' && hasRoom ? budget : ''} />;
+  return <Line spans={title} aside={run.phase === 'running' && hasRoom && plan.isStepwise !== true ? budget : ''} />;
 }
 
 /** Shows the outcome of an action, or what it waits for. The monitor's countdown explains the wait. */
-function Situation({run: {outcome, waitingFor, phase}}: {run: ActionRun}): ReactNode {
+function Situation({run: {outcome, waitingFor, phase, plan}}: {run: ActionRun}): ReactNode {
   const countdown = useConsole(state => state.assessment.verdict.countdown?.text);
   const waiting = [waitingFor && `waiting for ${waitingFor}`, phase !== 'ended' && countdown]
     .filter(Boolean)
@@ -90,22 +94,25 @@ function Situation({run: {outcome, waitingFor, phase}}: {run: ActionRun}): React
   const words = outcome?.message ?? waiting;
   const isBad = outcome !== undefined && outcome.kind !== 'done';
   if (words === '') return null;
-  return (
-    <Paragraph tone={isBad && outcomeSpans[outcome.kind].tone} limit={isBad ? 6 : 3}>
-      {words}
+  return words.split('\n').map((text, position) => (
+    <Paragraph
+      key={position}
+      tone={isBad && position === 0 && outcomeSpans[outcome.kind].tone}
+      limit={isBad || plan.isStepwise ? 6 : 3}
+    >
+      {text}
     </Paragraph>
-  );
+  ));
 }
 
 /** Shows how long writes were blocked. Writes may resume before the action ends, or still be blocked after it. */
 function Writes({
-  run: {withoutWritesSeconds: lost, lacksWrites, phase, action},
+  run: {withoutWritesSeconds: lost, lacksWrites, phase},
   pace,
 }: {
   run: ActionRun;
   pace: number;
 }): ReactNode {
-  if (action.kind.readsSessions === true) return null;
   const ended = phase === 'ended';
   if (lost === null && lacksWrites) return <Line tone="warning">it is not known whether writes work</Line>;
   if (lost === null) return <Line tone="dim">{`writes ${ended ? 'were' : 'are'} possible all the time`}</Line>;

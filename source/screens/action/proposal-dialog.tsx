@@ -22,7 +22,7 @@ type DialogProps = {
   command: string | undefined;
 };
 
-/** The dialog of an action or a bootstrap. Its rows scroll, and the input field appears when the last doubt has been in view. */
+/** The dialog of an action. Its rows scroll, and the input field appears when the last doubt has been in view. */
 export function ProposalDialog({proposal, answer, windowRows, title, command}: DialogProps): ReactNode {
   const room = {columns: useColumns(), rows: useRows(), windowRows};
   const scroll = useWindow(state => dialogScreen(state)?.scroll ?? 0);

@@ -1,10 +1,8 @@
 import {situationOf} from '../../actions/context.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import {problemOf} from '../../cluster/sample.ts';
-import {canStop, undoOf} from '../../console/actions/action-keys.ts';
+import {canStop, leadsToConnection, undoOf} from '../../console/actions/action-keys.ts';
 import {whyUnavailable} from '../../console/actions/bound-action.ts';
-import {isDone} from '../../console/bootstrap/bootstrap-keys.ts';
-import type {BootstrapState} from '../../console/bootstrap/bootstrap-state.ts';
 import {chosenIndex} from '../../console/incident/chosen-finding.ts';
 import {remedyHere} from '../../console/incident/remedy-here.ts';
 import type {Binding, Command} from '../../console/keys/binding.ts';
@@ -57,7 +55,6 @@ function dialogHints(state: ConsoleState): readonly KeyHint[] | undefined {
   const {name} = topScreen(state);
   if (name === 'action')
     return [...actionHints(state.action, dialogScreen(state)?.hasDetails === true), ...paneHints(state)];
-  if (name === 'bootstrap') return bootstrapHints(state.bootstrap);
   if (name !== 'log' || state.logPane?.editingFilter !== true) return undefined;
   return state.logPane.draft === undefined
     ? [hint('enter', 'keep the search'), hint('esc', 'back to where you were'), hint('ctrl-u', 'empty it')]
@@ -78,30 +75,15 @@ function actionHints(action: ActionRun | undefined, hasDetails: boolean): readon
       hint('esc', 'cancel: nothing was started'),
       hint('tab', `${hasDetails ? 'hide' : 'show'} checks and commands`),
     ];
-  const copy = hint('y', 'copy the command');
+  const copy = action.plan.isStepwise === true ? hint('tab', 'all output') : hint('y', 'copy the command');
   if (action.phase === 'running') {
     const stop = canStop(action) ? [hint('c', 'stop before its next step')] : [];
-    return [hint('esc', 'leave it running'), ...stop, hint('w', 'stop watching, so that another can start'), copy];
+    const leave = action.plan.isStepwise === true ? 'stop now' : 'stop watching, so that another can start';
+    return [hint('esc', 'leave it running'), ...stop, hint('w', leave), copy];
   }
   const undo = undoOf(action);
-  return [hint('esc', 'back'), ...(undo === undefined ? [] : [hint('u', `undo: ${undo.title}`)]), copy];
-}
-
-function bootstrapHints(bootstrap: BootstrapState | undefined): readonly KeyHint[] {
-  switch (bootstrap?.phase) {
-    case 'plan':
-      return [hint('esc', 'leave: nothing was started'), hint('tab', 'show checks, files and commands')];
-    case 'running':
-      return [hint('esc', 'leave it running'), hint('tab', 'all lines')];
-    case 'ended':
-      return [
-        ...(isDone(bootstrap) ? [hint('c', 'how to connect')] : []),
-        hint('esc', 'back'),
-        hint('tab', 'all lines'),
-      ];
-    default:
-      return [hint('esc', 'back')];
-  }
+  const connect = leadsToConnection(action) ? [hint('c', 'how to connect')] : [];
+  return [...connect, hint('esc', 'back'), ...(undo === undefined ? [] : [hint('u', `undo: ${undo.title}`)]), copy];
 }
 
 /** The priorities of key hints. When the footer is too narrow, the hints with the lowest weight are dropped first. */

@@ -79,13 +79,10 @@ function toleranceSpan({toleratesFailures: tolerates}: Verdict): Span {
   return {text: tolerates === 1 ? 'survives 1 loss' : `survives ${tolerates} losses`};
 }
 
-export type Activity = Pick<ConsoleState, 'snapshot' | 'action' | 'bootstrap' | 'probe' | 'now'>;
+export type Activity = Pick<ConsoleState, 'snapshot' | 'action' | 'probe' | 'now'>;
 
 /** The end of the header row: what is running, the read-only mark, and the age of the data. `actionWords` names a running action. */
-export function activitySpans(
-  {snapshot, action, bootstrap, probe, now}: Activity,
-  actionWords: string,
-): readonly Span[] {
+export function activitySpans({snapshot, action, probe, now}: Activity, actionWords: string): readonly Span[] {
   const running = action?.phase === 'running' ? action.startedAt : undefined;
   const timed = (words: string, milliseconds: number): Span => ({
     text: `${words} ${stopwatchText(milliseconds)}`,
@@ -93,7 +90,6 @@ export function activitySpans(
   });
   return [
     ...(running === undefined ? [] : [timed(actionWords, clusterClock(snapshot, now) - running)]),
-    ...(bootstrap?.phase === 'running' ? [timed('bootstrap running', now - bootstrap.startedAt)] : []),
     // Leave the write probe out while an action runs, because the action's screen shows it.
     ...(probe === undefined || running !== undefined ? [] : [probeSpan(probe, now)]),
     ...(snapshot.cluster.readOnly ? [{text: 'READ-ONLY', tone: 'bold'} as const] : []),

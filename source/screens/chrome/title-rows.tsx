@@ -14,11 +14,10 @@ import {clockWidth, gap, titleLayout, widestLevel, widestWrites} from './title-l
 
 /** The first row of the header: the cluster's name, its level, whether writes work, the facts that fit, running actions, and the time. */
 export function VerdictRow(): ReactNode {
-  const state = useConsole(({assessment, snapshot, action, bootstrap, probe, now}) => ({
+  const state = useConsole(({assessment, snapshot, action, probe, now}) => ({
     assessment,
     snapshot,
     action,
-    bootstrap,
     probe,
     now,
   }));

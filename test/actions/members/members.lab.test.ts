@@ -150,7 +150,7 @@ it('a rolling restart that is stopped in the middle goes on elsewhere: every con
   const since = `${new Date().toISOString().slice(0, 19)}Z`;
   await keys.started(rollingRestart, {});
   await observer.sees('one is restarted', () => starts().some((at, index) => at !== undefined && at !== before[index]));
-  expect(await keys.stopped()).toMatch(/stopped before its last \d+ steps; start it again to resume there/);
+  expect(await keys.stopped()).toMatch(/stopped before its last \d+ steps; run the same command again to continue/);
   await command.done(rollingRestart, {since});
   await healthy();
   expect(starts().every((at, index) => at !== undefined && at !== before[index])).toBe(true);

@@ -1,8 +1,9 @@
 import type {Situation, Step} from '../../../source/actions/action.ts';
 import {switchover as switchoverKind} from '../../../source/actions/primary/switchover.ts';
+import {type ActionAdapters, type RunSignals} from '../../../source/actions/run/action-adapters.ts';
 import type {ActionRun} from '../../../source/actions/run/action-run.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
-import {type ActionAdapters, type RunSignals, runAction} from '../../../source/actions/run/run-action.ts';
+import {runAction} from '../../../source/actions/run/run-action.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import {bad, good, type Outcome} from '../../../source/cluster/problem.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';

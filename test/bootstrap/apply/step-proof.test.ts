@@ -1,13 +1,16 @@
+import {existsSync} from 'node:fs';
 import {expect, onTestFinished, test} from 'vitest';
-import type {ApplyAdapters} from '../../../source/bootstrap/apply/adapters.ts';
-import {applyPlan} from '../../../source/bootstrap/apply/apply.ts';
+import {executeStep} from '../../../source/actions/run/execute-step.ts';
+import {actionSteps} from '../../../source/bootstrap/apply/action-steps.ts';
 import type {BootstrapStep} from '../../../source/bootstrap/plan/step.ts';
 import {monitorProof, standbyProof} from '../../../source/bootstrap/plan/step-proof.ts';
 import type {Proof} from '../../../source/docker/proven-command.ts';
+import {situationAt} from '../../actions/run/stepwise.ts';
 import {fakeDocker} from '../../docker/fake-docker.ts';
 import {openLocalHost} from '../../docker/local-host.ts';
-import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
-import {orders} from '../fixtures.ts';
+import {monitorNode, snapshot} from '../../snapshots/snapshot.ts';
+import {clusterOf, orders} from '../fixtures.ts';
+import {adaptersWithout} from '../work-adapters.ts';
 
 /** Applies one step, `docker restart db`, on a host whose container reports this identity. */
 async function restarted(identity: string, proofOf: (docker: readonly string[]) => Proof) {
@@ -24,24 +27,14 @@ async function restarted(identity: string, proofOf: (docker: readonly string[]) 
     argv: [...docker.docker, 'restart', 'db'],
     proof: proofOf(docker.docker),
   };
-  const adapters: ApplyAdapters = {
-    host: () => host,
-    docker: () => docker.docker,
-    monitor: () => monitorReading(),
-    subscribe: () => () => undefined,
-    say: () => undefined,
-    note: () => undefined,
-    now: () => 0,
-    random: bytes => Buffer.alloc(bytes),
-    ownDocker: {
-      save: () => {
-        throw new Error('no image is needed');
-      },
-    },
-    signal: new AbortController().signal,
-  };
-  const outcome = await applyPlan(orders, {exists: [], steps: [step], renewals: [], drift: []}, adapters);
-  return outcome.ok ? 'restarted' : outcome.problem.message;
+  const configuration = clusterOf({});
+  const adapters = adaptersWithout(configuration, {host: () => host, snapshot, refresh() {}});
+  const [restart = {host: '', argv: []}] = actionSteps(orders, [step], {configuration, adapters});
+  const lines: string[] = [];
+  const ended = await executeStep(host, restart, line => lines.push(line), restart.proof?.(situationAt()));
+  const isRestarted = existsSync(docker.path('done'));
+  expect(ended).toMatchObject({value: {exitCode: isRestarted ? 0 : 97}});
+  return isRestarted ? 'restarted' : lines.join('\n');
 }
 
 const standby = (docker: readonly string[]) => standbyProof(docker, 'db', monitorNode(2));
@@ -50,24 +43,19 @@ const system = 'system=7277694203142172922';
 
 test.each([
   ['a standby that is still one', `node=2 ${system} role=standby`, standby, 'restarted'],
-  [
-    'a standby that is the primary now',
-    `node=2 ${system} role=primary`,
-    standby,
-    'refused: db has become the primary; nothing was changed there',
-  ],
+  ['a standby that is the primary now', `node=2 ${system} role=primary`, standby, 'refused: db has become the primary'],
   [
     'another node in a container of that name',
     `node=3 ${system} role=standby`,
     standby,
-    'refused: db is not node 2 of the monitor; nothing was changed there',
+    'refused: db is not node 2 of the monitor',
   ],
   ['the monitor', 'node= system=5 role=primary', monitor, 'restarted'],
   [
     'a data node that has the name of the monitor',
     `node=1 ${system} role=primary`,
     monitor,
-    'refused: db is not the monitor, but data node 1; nothing was changed there',
+    'refused: db is not the monitor, but data node 1',
   ],
 ])('a bootstrap looks at what it restarts or stops: %s', async (_, identity, proof, words) => {
   expect(await restarted(identity, proof)).toBe(words);

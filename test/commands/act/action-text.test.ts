@@ -3,7 +3,7 @@ import {maintenanceOn} from '../../../source/actions/maintenance/maintenance.ts'
 import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {type ActionRun, openAction} from '../../../source/actions/run/action-run.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {outcomeLine, progressLines, shownPlanLines} from '../../../source/commands/act/action-text.ts';
+import {outcomeLine, progressEntries, progressLine, shownPlanLines} from '../../../source/commands/act/action-text.ts';
 import {at, monitorNode, snapshot, withNodes} from '../../snapshots/snapshot.ts';
 
 function situation(of = snapshot()) {
@@ -85,3 +85,8 @@ describe('the words of an action', () => {
     expect(words(moved, moved)).toEqual([]);
   });
 });
+
+function progressLines(now: () => number) {
+  const entries = progressEntries(now);
+  return (...runs: Parameters<typeof entries>) => entries(...runs).map(progressLine);
+}

@@ -15,13 +15,22 @@ test('pgaf bootstrap creates the cluster of the scenario bare, finds nothing mor
   const pgaf = (...argv: string[]) => run(command, argv);
 
   const made = await pgaf('bootstrap', '--yes');
-  expect(made.text).toMatch(/pull citusdata\/pg_auto_failover:15[\s\S]*done: 3 nodes and their monitor are up/);
+  expect(made.text).toMatch(
+    /pull citusdata\/pg_auto_failover:15[\s\S]*done after .*: 3 nodes and their monitor are up/,
+  );
   expect(made.text).toMatch(/^Connecting to vm\d, vm\d, vm\d\nChecking Docker, ports/);
   expect((await pgaf('status')).text).toMatch(/HEALTHY/);
   expect((await pgaf('psql', 'pg_node1', '--', '-d', 'orders', '-Atc', 'select 1')).text).toBe('1\n');
   expect((await pgaf('bootstrap', '--plan')).text).toContain('Nothing to do');
-  expect((await pgaf('bootstrap', '--teardown', 'demo', '--yes')).status).toBe(0);
-  expect((await pgaf('bootstrap', '--yes')).text).toContain('done: 3 nodes and their monitor are up');
+  expect((await pgaf('apply', '--dry-run')).text).toContain('Nothing to do');
+  expect(await pgaf('add-node', 'pg_node9')).toMatchObject({
+    status: 78,
+    text: expect.stringContaining('has no node pg_node9'),
+  });
+  expect(await pgaf('restore')).toMatchObject({status: 64, text: expect.stringContaining('pgaf restore needs BACKUP')});
+  expect((await pgaf('teardown', 'other', '--yes')).status).toBe(64);
+  expect((await pgaf('teardown', 'demo', '--yes')).status).toBe(0);
+  expect((await pgaf('bootstrap', '--yes')).text).toContain(': 3 nodes and their monitor are up');
 });
 
 function run(command: string, argv: readonly string[]): Promise<{status: number | null; text: string}> {

@@ -1,0 +1,35 @@
+import type {Outcome} from '../../cluster/problem.ts';
+import type {Proof} from '../../docker/proven-command.ts';
+import type {KeptLock} from '../../monitor/kept-lock.ts';
+import type {Situation, Step} from '../action.ts';
+import type {ActionRun} from './action-run.ts';
+
+/** What an action needs from the outside while it runs. */
+export type ActionAdapters = {
+  /** Runs one step to its end, but only if `proof` holds on the step's host. Calls `onLine` with each line of output. */
+  execute(
+    step: Step,
+    onLine: (line: string) => void,
+    proof: Proof | undefined,
+  ): Promise<Outcome<{exitCode: number | null}>>;
+  /** Keeps other consoles from acting on the same formation at the same time. */
+  lock(): Promise<KeptLock>;
+  /** Records in the audit log that a run begins, has ended or was refused. If that fails a run does not begin, unless it is forced. */
+  record(run: ActionRun): Outcome<void>;
+  situation(): Situation;
+  /** Reads the configuration files of the servers again. Resolves when the situation contains them. */
+  readSetup?(): Promise<unknown>;
+  /** Calls the listener at every new snapshot. Returns a function that unsubscribes it. */
+  subscribe(listener: () => void): () => void;
+  now(): number;
+  /** Called with every new state of the run. */
+  onChange(run: ActionRun): void;
+};
+
+/** The signals with which the user stops a run. */
+export type RunSignals = {
+  /** Stops watching and begins no further step; the run ends with the outcome known by then. */
+  leave?: AbortSignal;
+  /** Lets the current step finish, and begins no further step. */
+  stop?: AbortSignal;
+};

@@ -1,0 +1,61 @@
+import {errorText} from '../../cluster/problem.ts';
+import {noLock} from '../../monitor/kept-lock.ts';
+import type {Action, ActionOutcome} from '../action.ts';
+import type {ActionAdapters, RunSignals} from './action-adapters.ts';
+import {type ActionRun, openAction} from './action-run.ts';
+import {clockOf} from './state-changes.ts';
+
+type RunOne = (
+  opened: ActionRun,
+  identity: string,
+  adapters: ActionAdapters,
+  signals: RunSignals,
+) => Promise<ActionRun>;
+
+/** Runs the parts of an action whose lock the caller holds. To the user they are one run, which shows the steps of its current part. */
+export async function runParts(
+  whole: ActionRun,
+  conduct: NonNullable<Action['conduct']>,
+  runOne: RunOne,
+  adapters: ActionAdapters,
+  signals: RunSignals,
+): Promise<ActionRun> {
+  const {situation} = adapters;
+  const signal = AbortSignal.any([signals.stop, signals.leave].filter(each => each !== undefined));
+  const ended: ActionRun[] = [];
+  let shown: ActionRun = {...whole, steps: []};
+  const show = (run: ActionRun) => {
+    shown = {...run, startedAt: whole.startedAt};
+    adapters.onChange(shown);
+  };
+  const ofPart: ActionAdapters = {
+    ...adapters,
+    lock: () => Promise.resolve(noLock),
+    onChange: run =>
+      show(run.phase === 'ended' ? {...run, phase: 'running', outcome: undefined, endedAt: undefined} : run),
+  };
+
+  async function perform(part: Action, forced = false): Promise<ActionOutcome> {
+    const run = await runOne(openAction(part, situation(), forced), part.identity(situation()), ofPart, signals);
+    ended.push(run);
+    return run.outcome ?? {kind: 'unknown', message: 'not known'};
+  }
+
+  show(shown);
+  const outcome = await conduct({perform, waitFor: waitingFor => show({...shown, waitingFor}), signal}).catch(
+    (error): ActionOutcome => ({kind: 'failed', message: `an error in pgaf: ${errorText(error)}`}),
+  );
+  const gaps = ended.flatMap(({withoutWritesSeconds}) => withoutWritesSeconds ?? []);
+  show({
+    ...shown,
+    action: whole.action,
+    phase: 'ended',
+    outcome,
+    endedAt: clockOf(situation()),
+    waitingFor: undefined,
+    withoutWritesSeconds: gaps.length === 0 ? null : gaps.reduce((sum, each) => sum + each),
+  });
+  // The parts have their own entries in the audit log.
+  if (ended.length === 0 && outcome.kind === 'refused') adapters.record(shown);
+  return shown;
+}

@@ -1,0 +1,153 @@
+import {bad, errorText, problemLine} from '../../cluster/problem.ts';
+import type {Progress, Situation, Step, Transfer} from '../action.ts';
+import {type StepTools} from '../action.ts';
+import {checkWithRemedy} from '../checks/check.ts';
+import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
+import type {ActionAdapters} from './action-adapters.ts';
+import {type ActionRun, forbidding, type StepRun, waitingRun} from './action-run.ts';
+import {refusalIn} from './refusal.ts';
+import {followTransfer} from './transfer.ts';
+import {type Waiting, waitForStep, waitUntil} from './wait-until.ts';
+import {progressMessage} from './why-ended.ts';
+
+/** The run whose steps are carried out. `signal` aborts when it has ended. */
+type Running = Waiting & {
+  run(): ActionRun;
+  change(more: Partial<ActionRun>): void;
+  adapters: ActionAdapters;
+};
+
+/** How long a step waits for its failed checks to recover. The monitor runs three health checks of a node within this time. */
+const recoveryMs = 15_000;
+const maximumOutputLines = 500;
+
+/**
+ * Runs the steps in order, and waits after each one for its `until` condition. Stops at the first step that does not succeed. `cleanedUp` resolves when
+ * no `work` of a step runs any more.
+ */
+export function runSteps(running: Running): {ended: Promise<void>; cleanedUp(): Promise<unknown>} {
+  const {run, change, adapters, signal} = running;
+  let working: Promise<unknown> = Promise.resolve();
+
+  const update = (index: number, more: Partial<StepRun>) =>
+    change({steps: run().steps.map((step, each) => (each === index ? {...step, ...more} : step))});
+  const print = (index: number, line: string) =>
+    update(index, {output: [...(run().steps[index]?.output ?? []), line].slice(-maximumOutputLines)});
+
+  /** Returns whether the next step may begin. */
+  async function runStep(step: Step, index: number): Promise<boolean> {
+    const {ready, work, until} = step;
+    if (ready !== undefined) await waitUntil((_before, now) => ready(now), adapters.situation(), running);
+    const hasChanged = run().steps.some(({state}) => state === 'succeeded');
+    if (hasChanged && !run().forced) await readSetupFor(step, running);
+    if (run().stopping || signal.aborted) return false;
+    const before = adapters.situation();
+    if (step.holds?.(before) === true) {
+      update(index, {state: 'skipped'});
+      return true;
+    }
+    const failed = forbidding(step.preflight?.(before) ?? [], run().forced);
+    if (failed !== undefined) {
+      update(index, {state: 'failed'});
+      print(index, `not started: ${checkWithRemedy(failed)}`);
+      return false;
+    }
+    update(index, {state: 'running'});
+    const doing = work === undefined ? runCommand(step, index, before) : doWork(work, step, index);
+    if (work !== undefined) working = doing;
+    if (!(await doing)) return false;
+    if (until === undefined) return true;
+    const progress = await waitForStep({...step, until}, before, running, note => update(index, {note}));
+    update(index, {state: progress.state === 'done' ? 'succeeded' : 'failed', note: undefined});
+    if (progress.state !== 'done') print(index, progressMessage(progress));
+    return progress.state === 'done';
+  }
+
+  async function runCommand(step: Step, index: number, before: Situation): Promise<boolean> {
+    const outcome = await adapters.execute(step, line => print(index, line), step.proof?.(before));
+    if (!outcome.ok) {
+      // The command may have reached the monitor before the connection was lost, so only the monitor's states can show the outcome.
+      update(index, {state: 'unknown'});
+      print(index, outcome.problem.message);
+      return step.until !== undefined;
+    }
+    const {exitCode} = outcome.value;
+    const tolerated = exitCode !== null && step.tolerates?.includes(exitCode) === true;
+    // pg_autoctl exits with the same status when it times out and when the monitor refuses the command.
+    const refusal = refusalIn(run().steps[index]?.output ?? []);
+    const refused = refusal?.meaning !== undefined && refusal.mayGoOn !== true;
+    if (exitCode === 0 || (tolerated && !refused)) {
+      update(index, {state: stateAfter(step), exitCode});
+      return true;
+    }
+    const cause = step.diagnose === undefined ? undefined : await step.diagnose(adapters.situation());
+    update(index, {state: 'failed', exitCode, ...(cause && {cause: cause.words})});
+    return false;
+  }
+
+  async function doWork(work: NonNullable<Step['work']>, step: Step, index: number): Promise<boolean> {
+    const noteOf = followTransfer(adapters.now);
+    let copy: Transfer | undefined;
+    // Also called while nothing arrives, so that a copy that stalls shows a falling rate.
+    const showCopy = () => {
+      const note = copy && noteOf(copy);
+      if (note !== undefined) update(index, {note});
+      if (copy?.bytes === copy?.totalBytes) copy = undefined;
+    };
+    const tools: StepTools = {
+      note(text) {
+        copy = undefined;
+        update(index, {note: {text}});
+      },
+      transferred(transfer) {
+        copy = transfer;
+        showCopy();
+      },
+      signal,
+    };
+    running.waiters.add(showCopy);
+    const outcome = await work(tools).catch(error => bad('internal', `an error in pgaf: ${errorText(error)}`));
+    running.waiters.delete(showCopy);
+    if (!outcome.ok) {
+      const {problem} = outcome;
+      update(index, {state: 'failed', failure: problemLine(problem), output: problem.detail?.split('\n') ?? []});
+      return false;
+    }
+    // The further steps are added first. Otherwise the run would look complete for a moment.
+    const further = outcome.value ?? [];
+    const {plan, steps} = run();
+    change({
+      plan: {...plan, steps: plan.steps.toSpliced(index + 1, 0, ...further)},
+      steps: steps.toSpliced(index + 1, 0, ...further.map(waitingRun)),
+    });
+    update(index, {state: stateAfter(step), exitCode: step.argv.length === 0 ? null : 0, note: undefined});
+    return true;
+  }
+
+  async function runAll(): Promise<void> {
+    for (let index = 0; ; index++) {
+      const step = run().plan.steps[index];
+      if (step === undefined || !(await runStep(step, index))) return;
+    }
+  }
+
+  return {ended: runAll(), cleanedUp: () => working};
+}
+
+function stateAfter({until}: Step): StepRun['state'] {
+  return until === undefined ? 'succeeded' : 'watching';
+}
+
+/** Reads the servers' files again, because earlier steps have restarted servers. If a late health check fails a check by then, waits for recovery. */
+async function readSetupFor({preflight}: Step, running: Running): Promise<void> {
+  const {adapters} = running;
+  if (preflight === undefined || adapters.readSetup === undefined) return;
+  const passes = (situation: Situation) => forbidding(withoutSetup(preflight(situation)), false) === undefined;
+  if (!restsOnSetup(preflight(adapters.situation())) || !passes(adapters.situation())) return;
+  await adapters.readSetup();
+  const again = (before: Situation, now: Situation): Progress =>
+    passes(now) || now.now - before.now > recoveryMs
+      ? {state: 'done', message: 'its checks decide'}
+      : {state: 'pending', waitingFor: 'its checks to pass again'};
+  await waitUntil(again, adapters.situation(), running);
+}

@@ -1,0 +1,74 @@
+import {duration} from '../../text/duration.ts';
+import type {Progress, Situation, Step} from '../action.ts';
+import type {ActionAdapters} from './action-adapters.ts';
+import type {StepRun} from './action-run.ts';
+import {isHeard, isListed} from './late-readings.ts';
+import {followTransfer} from './transfer.ts';
+
+/** What a wait needs of its run. The run calls each of the `waiters` whenever the situation or the time has changed. */
+export type Waiting = {
+  adapters: Pick<ActionAdapters, 'situation' | 'now'>;
+  waiters: Set<() => void>;
+  signal: AbortSignal;
+};
+
+type Until = NonNullable<Step['until']>;
+
+/** The pause before a waiting step asks the hosts for the reason. A starting server logs harmless errors for some seconds. */
+const diagnoseEveryMs = 15_000;
+
+/** Waits until a condition is no longer pending. "Unchanged" counts only once the monitor was read again some seconds later. */
+export function waitUntil(until: Until, before: Situation, {adapters, waiters}: Waiting): Promise<Progress> {
+  const {promise, resolve} = Promise.withResolvers<Progress>();
+  const since = adapters.situation().now;
+  const evaluate = () => {
+    const situation = adapters.situation();
+    const progress = until(before, situation);
+    const isCertain = isHeard(since, situation) && isListed(since, progress, situation);
+    if (progress.state === 'pending' || (progress.state === 'unchanged' && !isCertain)) return;
+    waiters.delete(evaluate);
+    resolve(progress);
+  };
+  waiters.add(evaluate);
+  evaluate();
+  return promise;
+}
+
+/** Waits for the result of a step. A step with a deadline notes what it waits for, and gives up at that deadline or at a final diagnosis. */
+export function waitForStep(
+  {until, deadlineSeconds, diagnose}: Step & {until: Until},
+  start: Situation,
+  waiting: Waiting,
+  setNote: (note: StepRun['note']) => void,
+): Promise<Progress> {
+  if (deadlineSeconds === undefined) return waitUntil(until, start, waiting);
+  const {now: clock} = waiting.adapters;
+  const transferNote = followTransfer(clock);
+  let movedAt = clock();
+  let diagnosedAt = movedAt;
+  let diagnosis: Awaited<ReturnType<NonNullable<Step['diagnose']>>>;
+  let noted = '';
+
+  async function diagnoseAgain(now: Situation): Promise<void> {
+    diagnosedAt = Number.POSITIVE_INFINITY;
+    diagnosis = await diagnose?.(now);
+    diagnosedAt = clock();
+  }
+
+  const limited: Until = (before, now) => {
+    const progress = until(before, now);
+    if (progress.state !== 'pending') return progress;
+    if (diagnosis?.isFinal === true) return {state: 'lost', message: diagnosis.words};
+    if (clock() - diagnosedAt >= diagnoseEveryMs) void diagnoseAgain(now);
+    const {transfer, waitingFor} = progress;
+    const text = [`waiting for ${waitingFor}`, diagnosis?.words].filter(Boolean).join('; ');
+    if (transfer !== undefined) movedAt = clock();
+    if (clock() - movedAt > deadlineSeconds * 1000)
+      return {state: 'lost', message: `gave up after ${duration(deadlineSeconds)} of ${text}`};
+    const note = transfer === undefined || transfer.bytes === 0 ? {text} : transferNote(transfer);
+    if (note !== undefined && note.text !== noted) setNote(note);
+    noted = note?.text ?? noted;
+    return progress;
+  };
+  return waitUntil(limited, start, waiting);
+}

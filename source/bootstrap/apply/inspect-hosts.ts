@@ -1,0 +1,80 @@
+import {type StepTools} from '../../actions/action.ts';
+import {type StoredBackup} from '../../backup/stored-backup.ts';
+import {type Outcome} from '../../cluster/problem.ts';
+import {current} from '../../cluster/sample.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
+import type {OwnDocker} from '../../docker/own-docker.ts';
+import {type HostConnection} from '../../ssh/host-connection.ts';
+import {backupCheck, hasNoData} from '../checks/backup-check.ts';
+import {type BootstrapChoices, noChoices} from '../files/choices.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import type {FreshSecrets} from '../files/secrets.ts';
+import {type CheckedPlan, checksAndPlan} from '../plan/checks-and-plan.ts';
+import {withRestore} from '../plan/restore.ts';
+import {surveyAll} from '../survey/all-hosts.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
+import {readRestoredFrom} from './restore-backup.ts';
+import {followSurvey} from './survey-progress.ts';
+
+/** The inputs and dependencies of a bootstrap. They are the same whether a command or the console started it. */
+export type BootstrapWork = {
+  cluster: DesiredCluster;
+  configuration: ClusterConfiguration;
+  /** Passwords for a cluster that has none yet, or that gets new ones. */
+  fresh: FreshSecrets;
+  /** The options that apply to every survey of the hosts, also to those after the first plan. */
+  choices: Pick<BootstrapChoices, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
+  /** The backup that `--restore` names. */
+  backup?: StoredBackup | undefined;
+  adapters: WorkAdapters;
+};
+
+export type WorkAdapters = {
+  host(name: string): HostConnection | undefined;
+  snapshot(): Pick<Snapshot, 'monitor' | 'hosts'>;
+  /** Wakes the watchers that wait to retry, because a step may have created their container. */
+  refresh(): void;
+  /** The Docker of the machine that pgaf runs on. */
+  ownDocker: OwnDocker;
+  /** The newest backup of the cluster on this machine. */
+  lastBackup?(): Promise<{at: number; place: string} | undefined>;
+  /** The current time, in milliseconds since 1970. */
+  now(): number;
+  random(bytes: number): Buffer;
+};
+
+export type Inspection = CheckedPlan & {surveys: readonly HostSurvey[]};
+
+/** Surveys the hosts, and plans the bootstrap from the results. */
+export async function inspectHosts(
+  {cluster: configured, configuration, fresh, choices: lasting, backup: restored, adapters}: BootstrapWork,
+  options: BootstrapChoices = noChoices,
+): Promise<Inspection> {
+  const choices = {...options, ...lasting};
+  const before = current(adapters.snapshot().monitor);
+  const {cluster, surveys} = await surveyAll(configured, configuration, before, choices, adapters);
+  const {monitor, hosts} = adapters.snapshot();
+  const facts = {surveys, monitor: current(monitor), hosts};
+  const docker = dockerByHost(configuration);
+  const found = {surveys, ...checksAndPlan(cluster, facts, choices, docker, fresh)};
+  if (options.restore !== undefined && restored !== undefined && found.misfit === undefined) {
+    const restoredFrom = await readRestoredFrom(found.cluster, adapters.host, docker);
+    const {keepPassword} = options;
+    return withRestore(found, found.cluster, restored, {...facts, docker, restoredFrom, keepPassword});
+  }
+  const backup = options.restore === undefined && hasNoData(surveys) ? await adapters.lastBackup?.() : undefined;
+  return backup === undefined
+    ? found
+    : {...found, checks: [backupCheck(cluster, backup, adapters.now()), ...found.checks]};
+}
+
+/** The same with progress: it names the hosts that are slow, and ends when the signal aborts. */
+export function inspectWithProgress(
+  work: BootstrapWork,
+  tools: Pick<StepTools, 'note' | 'signal'>,
+  options?: BootstrapChoices,
+): Promise<Outcome<Inspection>> {
+  const {adapters} = work;
+  return followSurvey(host => inspectHosts({...work, adapters: {...adapters, host}}, options), adapters.host, tools);
+}

@@ -1,0 +1,67 @@
+import {type StepTools} from '../../actions/action.ts';
+import {resumes} from '../../actions/run/why-ended.ts';
+import {sendBackup} from '../../backup/send-backup.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import {scramVerifier} from '../files/secrets.ts';
+import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '../plan/restore.ts';
+import {restoredFromFile} from '../plan/restore-script.ts';
+import type {BootstrapStep} from '../plan/step.ts';
+import {runWithVolume} from '../survey/host/storage.ts';
+
+const deadlineMs = 60_000;
+
+/** The id of the backup from which the first node was restored. Undefined if the node has no data, or was not restored. */
+export async function readRestoredFrom(
+  {nodes, image}: DesiredCluster,
+  host: (name: string) => HostConnection | undefined,
+  docker: ReadonlyMap<string, readonly string[]>,
+): Promise<string | undefined> {
+  const [first] = nodes;
+  const connection = first && host(first.host);
+  if (first === undefined || connection === undefined) return undefined;
+  const {storage} = first;
+  const prefix = dockerOn(docker, first.host);
+  // Check first that the volume exists, because `docker run` would create a missing one.
+  const exists = 'volume' in storage ? [...prefix, 'volume', 'inspect', storage.volume] : ['true'];
+  const there = await connection.run(exists, {deadlineMs});
+  if (!there.ok || there.value.exitCode !== 0) return undefined;
+  const read = [...runWithVolume(storage, prefix), '--entrypoint', 'cat', image, `/volume/${restoredFromFile}`];
+  const answer = await connection.run(read, {deadlineMs});
+  return answer.ok && answer.value.exitCode === 0 ? answer.value.stdout.trim() : undefined;
+}
+
+/** Sends a backup to the host of the first node, and creates PGDATA from it there. */
+export async function restoreBackup(
+  {container, backup, docker, argv, applications}: BootstrapStep & {kind: 'restore'},
+  host: HostConnection,
+  random: (bytes: number) => Buffer,
+  {note, transferred, signal}: StepTools,
+): Promise<Outcome<undefined>> {
+  const statements = applications
+    .map(({user, password}) => applicationPasswordStatement(user, scramVerifier(password, random(16))))
+    .join('');
+  const remove = [...docker, 'rm', '--force', restoringContainer(container)];
+  // The container of an interrupted restore may still exist.
+  await host.run(remove, {deadlineMs});
+  const words = [...argv, String(Buffer.byteLength(statements)), String(firstFileBytes(backup))];
+  const progress = (bytes: number, totalBytes: number) => {
+    transferred({what: backup.name, bytes, totalBytes});
+    if (bytes === totalBytes) note('pg_verifybackup checks it, then PostgreSQL replays its WAL');
+  };
+  const received = await sendBackup(
+    backup.folder,
+    backup.description,
+    {host, argv: words, afterLoss: remove},
+    {progress, signal, before: statements},
+  );
+  if (!received.ok) return received;
+  const {exitCode, stderr} = received.value;
+  if (exitCode === 0) return good(undefined);
+  return bad('command-failed', `the backup could not be restored on ${host.name}: ${stderr.split('\n').at(-1) ?? ''}`, {
+    remedy: `fix it there; ${resumes}`,
+    detail: stderr,
+  });
+}

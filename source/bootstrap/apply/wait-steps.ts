@@ -1,0 +1,103 @@
+import type {Situation, Step, Transfer} from '../../actions/action.ts';
+import {monitorOf} from '../../actions/checks/cluster-facts.ts';
+import {good} from '../../cluster/problem.ts';
+import {statesOf} from '../../cluster/replication-state.ts';
+import {current, problemOf} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {typedWord} from '../../text/quoting.ts';
+import {fewNames} from '../../text/words.ts';
+import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
+import {nodeOf, notServing, serves} from '../survey/membership.ts';
+import type {TroubleOf} from './container-trouble.ts';
+
+/** What the waits of a bootstrap need. `troubles` begins to count the restarts of containers. */
+export type Waits = {cluster: DesiredCluster; troubles(): TroubleOf; refresh(): void};
+
+/** The containers that are not ready yet. */
+type Missing = (reading: MonitorReading | undefined) => readonly DesiredContainer[];
+
+export function monitorAnswers(waits: Waits): Step {
+  const {monitor} = waits.cluster;
+  return waitStep(waits, 'the monitor answers', 120, reading => (reading === undefined ? [monitor] : []));
+}
+
+/** With bridge networking the monitor may not be allowed to check the node's health yet, so registration is enough. A first node may have data to recover. */
+export function nodeComes(waits: Waits, container: string, goal: 'is up' | 'is registered'): Step {
+  const {nodes, settings} = waits.cluster;
+  return waitStep(waits, `${container} ${goal}`, 3600, reading => {
+    const node = nodeOf(reading, container);
+    const isThere = goal === 'is up' && settings.network === 'host' ? serves(node) : node !== undefined;
+    return isThere ? [] : nodes.filter(each => each.container === container);
+  });
+}
+
+export function nodesSettle(waits: Waits): Step {
+  const goal = 'there is one primary and every other node is its secondary';
+  return waitStep(waits, goal, 300, reading => notServing(waits.cluster, reading));
+}
+
+function waitStep({cluster, troubles, refresh}: Waits, goal: string, deadlineSeconds: number, missing: Missing): Step {
+  const troubleOf = troubles();
+  return {
+    host: cluster.monitor.host,
+    argv: [],
+    title: `wait until ${goal}`,
+    deadlineSeconds,
+    async work() {
+      refresh();
+      return good(undefined);
+    },
+    until(_before, now) {
+      const reading = monitorOf(now);
+      const containers = missing(reading);
+      if (containers.length === 0) return {state: 'done', message: goal};
+      const copy = baseBackupOf(now, containers);
+      const states =
+        reading === undefined ? 'the monitor to answer' : containers.map(each => stateOf(reading, each)).join(', ');
+      const lost = lostHosts(now, [...containers, cluster.monitor]);
+      const checkpoint =
+        copy?.bytes === 0 ? ['the copy starts after a checkpoint, which takes at most checkpoint_timeout'] : [];
+      return {state: 'pending', waitingFor: [states, ...checkpoint, ...lost].join('; '), transfer: copy};
+    },
+    async diagnose(now) {
+      const reading = monitorOf(now);
+      const all = await Promise.all((reading === undefined ? [cluster.monitor] : missing(reading)).map(troubleOf));
+      const found = all.filter(each => each !== undefined);
+      const final = found.find(({isFinal}) => isFinal);
+      if (final !== undefined)
+        return {
+          words: `on ${final.host}, ${final.words}; \`pgaf logs ${typedWord(final.container)}\` shows more`,
+          isFinal: true,
+        };
+      return found.length === 0 ? undefined : {words: found.map(({words}) => words).join('; '), isFinal: false};
+    },
+  };
+}
+
+function stateOf(reading: MonitorReading, {container}: DesiredContainer): string {
+  const node = nodeOf(reading, container);
+  if (node === undefined) return `${container} to register`;
+  return `${container} (${statesOf(node)}${node.health === 'good' ? '' : `, health ${node.health}`})`;
+}
+
+function lostHosts({snapshot}: Situation, containers: readonly DesiredContainer[]): readonly string[] {
+  return snapshot.hosts.flatMap(({name, link}) => {
+    const problem = containers.some(({host}) => host === name) ? problemOf(link) : undefined;
+    return problem === undefined ? [] : [`${name}: ${problem.message}`];
+  });
+}
+
+/** The base backups that the primary sends to nodes that are being created, as one copy. */
+function baseBackupOf(now: Situation, missing: readonly DesiredContainer[]): Transfer | undefined {
+  const copied = missing.filter(({container}) => {
+    const node = nodeOf(monitorOf(now), container);
+    return (
+      node?.reportedState === 'init' || node?.reportedState === 'wait_standby' || node?.assignedState === 'catchingup'
+    );
+  });
+  const {activity} =
+    now.snapshot.hosts.map(({postgres}) => current(postgres)).find(each => each?.inRecovery === false) ?? {};
+  if (copied.length === 0 || (activity?.baseBackups ?? 0) === 0) return undefined;
+  const what = `the copy for ${fewNames(copied.map(({container}) => container))}`;
+  return {what, bytes: activity?.copied?.sentBytes ?? 0, totalBytes: activity?.copied?.totalBytes};
+}

@@ -1,0 +1,79 @@
+import type {Action, Situation} from '../../actions/action.ts';
+import {monitorOf} from '../../actions/checks/cluster-facts.ts';
+import {drop} from '../../actions/members/drop.ts';
+import {current} from '../../cluster/sample.ts';
+import type {BootstrapWork, Inspection} from '../apply/inspect-hosts.ts';
+import type {BootstrapChoices} from '../files/choices.ts';
+import {asEncryptedNow} from '../survey/encryption.ts';
+import {loweredParameters} from '../survey/lowered-parameters.ts';
+import {lostNodes} from '../survey/membership.ts';
+import {applicationPasswordChange, type NewPassword} from './application-password.ts';
+import {encryptionChange, leftToEncrypt} from './encryption-change.ts';
+import {lowering} from './lowering.ts';
+import {rollingChange} from './rolling-change.ts';
+import {isFinishing, rotation} from './rotation.ts';
+
+/** A bootstrap that may change passwords. `rotated`: those of the applications change if all passwords do. */
+export type ChangingWork = BootstrapWork & {applicationPassword: 'rotated' | 'kept' | NewPassword};
+
+/** Changes of a running cluster. Each is an action, with its checks and its entry in the audit log. */
+export type BootstrapChange = 'rotation' | 'password' | 'lowering' | 'rolling' | 'encryption';
+
+/** The changes that the options ask for. Encryption comes after new containers, because it needs the certificates that they mount. */
+export function askedChanges({
+  rolling,
+  rotatePasswords,
+  applicationPassword,
+  ssl,
+}: BootstrapChoices): readonly BootstrapChange[] {
+  return [
+    ...(rotatePasswords ? (['rotation'] as const) : []),
+    ...(applicationPassword === undefined ? [] : (['password'] as const)),
+    ...(rolling ? (['lowering', 'rolling'] as const) : []),
+    ...(ssl ? (['encryption'] as const) : []),
+  ];
+}
+
+/** The action for a change; undefined when there is nothing to change. */
+export function changeAction(
+  {adapters: {snapshot, random}, fresh, applicationPassword}: ChangingWork,
+  {cluster, surveys, plan}: Inspection,
+  change: BootstrapChange,
+): Action | undefined {
+  const now = asEncryptedNow(cluster, surveys);
+  switch (change) {
+    case 'rolling':
+      return plan.renewals.length === 0 ? undefined : rollingChange(cluster, plan.renewals, surveys);
+    case 'lowering':
+      return loweredParameters(cluster, surveys, current(snapshot().monitor)).length === 0
+        ? undefined
+        : lowering(cluster, surveys);
+    case 'rotation':
+      return isFinishing(surveys)
+        ? undefined
+        : rotation(now, surveys, fresh, random, {keepsApplications: applicationPassword !== 'rotated'});
+    case 'password':
+      return typeof applicationPassword === 'string'
+        ? undefined
+        : applicationPasswordChange(now, applicationPassword, random);
+    case 'encryption':
+      return leftToEncrypt(cluster, surveys).length === 0 ? undefined : encryptionChange(cluster, surveys);
+  }
+}
+
+/** The containers that a change has not reached. */
+export function leftAfter(change: 'rolling' | 'encryption', {cluster, surveys, plan}: Inspection): readonly string[] {
+  return change === 'rolling'
+    ? plan.renewals.map(({container, reason}) => `${container} (${reason})`)
+    : leftToEncrypt(cluster, surveys).map(({container}) => container);
+}
+
+/** The action that removes the registration of a node whose data is gone; undefined when there is none. */
+export function forgettingAction(
+  situation: Situation,
+  {cluster, surveys}: Inspection,
+  name: string | undefined,
+): Action | undefined {
+  const lost = lostNodes(cluster, surveys, monitorOf(situation)).find(node => node.container === name);
+  return lost && drop.of({node: lost.container, options: ['lost']});
+}

@@ -1,0 +1,138 @@
+import type {Action, ActionOutcome, Parts} from '../../actions/action.ts';
+import {checkSentence} from '../../actions/checks/check.ts';
+import {resumes} from '../../actions/run/why-ended.ts';
+import {good, type Outcome, problemLine} from '../../cluster/problem.ts';
+import {current, problemOf} from '../../cluster/sample.ts';
+import {type Inspection, inspectWithProgress} from '../apply/inspect-hosts.ts';
+import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
+import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
+import {laterSentences} from '../plan/plan-sentences.ts';
+import {titleOf} from '../plan/step.ts';
+import {hasNoContainers, withOwnImage} from '../survey/image/chosen-image.ts';
+import {notServing} from '../survey/membership.ts';
+import {type BootstrapChange, type ChangingWork, changeAction, leftAfter} from './asked-changes.ts';
+import {type Agrees, planAction} from './plan-action.ts';
+
+/** A bootstrap as the user has confirmed it. */
+export type Confirmed = {
+  work: ChangingWork;
+  options: BootstrapChoices;
+  found: Inspection;
+  /** Removes the registration of a lost node. */
+  forgetting: Action | undefined;
+  asked: readonly BootstrapChange[];
+  /** The plan runs even if the audit log cannot be written. */
+  forced: boolean;
+  /** A person has read the plan, so the hosts may have changed since. */
+  wasRead: boolean;
+  agrees: Agrees;
+};
+
+/** Ends a bootstrap early. */
+type Stop = ActionOutcome | undefined;
+
+/** Carries out what was confirmed: first the removal of a lost registration, then the plan, then the changes. Each is checked again when it is its turn. */
+export async function conductBootstrap(
+  confirmed: Confirmed,
+  {perform, waitFor, signal}: Parts,
+): Promise<ActionOutcome> {
+  const {work, options, found, forgetting, asked, forced, agrees} = confirmed;
+  /** The messages of the parts that are done. One of them may say that the application needs a new password. */
+  const done: string[] = [];
+  let later: readonly string[] = [];
+
+  function inspect(choices?: BootstrapChoices, of = work): Promise<Outcome<Inspection>> {
+    const what = 'the hosts to be checked again';
+    waitFor(what);
+    return inspectWithProgress(of, {note: line => waitFor(`${what}: ${line}`), signal}, choices);
+  }
+
+  async function run(action: Action, isForced = false): Promise<Stop> {
+    const outcome = await perform(action, isForced);
+    if (outcome.kind !== 'done') return outcome;
+    done.push(outcome.message);
+    return undefined;
+  }
+
+  async function checkAgain(): Promise<Stop> {
+    const again = confirmed.wasRead ? await inspect(options) : good(found);
+    const reason = again.ok ? differenceOf(found, again.value) : again.problem.message;
+    return reason === undefined ? undefined : {kind: 'refused', message: `${reason}; nothing was changed`};
+  }
+
+  async function change(which: BootstrapChange): Promise<Stop> {
+    const now = await inspect();
+    if (!now.ok) return failure(problemLine(now.problem));
+    const action = changeAction(work, now.value, which);
+    const stop = action && (await run(action));
+    if (action === undefined || stop !== undefined || (which !== 'rolling' && which !== 'encryption')) return stop;
+    const after = await inspect();
+    if (!after.ok) return failure(problemLine(after.problem));
+    const left = leftAfter(which, after.value);
+    return left.length === 0 ? undefined : failure(`still different from the configuration: ${left.join(', ')}`);
+  }
+
+  async function apply(inspected: Outcome<Inspection>, of = work): Promise<Stop> {
+    if (!inspected.ok) return failure(problemLine(inspected.problem));
+    const {cluster, plan, surveys} = inspected.value;
+    const {action, left, isPullRefused} = planAction(of, inspected.value, givenOptions(options), agrees);
+    const isIdle = plan.steps.length === 0 && notServing(cluster, current(of.adapters.snapshot().monitor)).length === 0;
+    const stop = isIdle ? undefined : await run(action, forced);
+    // With --rolling, outdated containers are recreated next.
+    later = laterSentences(options.rolling ? {...left(), renewals: [], drift: []} : left());
+    if (stop === undefined || stop.kind === 'refused') return stop;
+    const mayBuild = isPullRefused() && !signal.aborted && options.restore === undefined && hasNoContainers(surveys);
+    if (!mayBuild || withOwnImage(cluster) === undefined) return failure(whyStopped(stop, of, signal));
+    // The checks have announced that pgaf's own image replaces one that cannot be pulled.
+    const withOwn = {...of, choices: {...of.choices, isPullRefused: true}};
+    const again = await inspect(undefined, withOwn);
+    const isFit = again.ok && again.value.cluster.inPlaceOf !== undefined && firstFault(again.value) === undefined;
+    return isFit ? apply(again, withOwn) : failure(stop.message);
+  }
+
+  // These two changes run before the plan: a node without its new password never gets ready, and a standby cannot have lower limits than its primary.
+  const first = asked.filter(each => each === 'lowering' || (each === 'rotation' && rotationIsUnderWay(found.surveys)));
+  const stages: readonly (() => Promise<Stop>)[] = [
+    checkAgain,
+    async () => forgetting && run(forgetting),
+    ...first.map(each => () => change(each)),
+    async () => apply(first.length === 0 ? good(found) : await inspect()),
+    ...asked.filter(each => !first.includes(each)).map(each => () => change(each)),
+  ];
+  for (const stage of stages) {
+    const stop = signal.aborted && done.length > 0 ? failure('it was interrupted') : await stage();
+    if (stop !== undefined)
+      return {...stop, message: [stop.message, ...done.map(each => `Before that: ${each}`)].join('\n')};
+  }
+  const messages = done.length === 0 ? ['nothing had to be changed'] : done;
+  return {kind: 'done', message: [...messages, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n')};
+}
+
+/** The outcome of a bootstrap that has stopped halfway. It is never unknown what to do then. */
+function failure(message: string): ActionOutcome {
+  return {kind: 'failed', message: message.includes(resumes) ? message : `${message}; ${resumes}`};
+}
+
+function whyStopped({kind, message}: ActionOutcome, {adapters}: ChangingWork, signal: AbortSignal): string {
+  if (signal.aborted) return 'it was interrupted';
+  const [lost] = adapters.snapshot().hosts.flatMap(({name, link}) => {
+    const problem = problemOf(link);
+    return problem === undefined ? [] : [`${name}: ${problemLine(problem)}`];
+  });
+  if (lost === undefined) return message;
+  return kind === 'unknown' ? lost : `${message.replace(`; ${resumes}`, '')}; ${lost}`;
+}
+
+function firstFault({checks}: Inspection): string | undefined {
+  const failed = checks.find(({result}) => result === 'fail');
+  return failed && `${failed.host}: ${checkSentence(failed)}`;
+}
+
+/** Why a confirmed plan no longer holds. Another bootstrap may have run since it was shown. */
+function differenceOf(confirmed: Inspection, now: Inspection): string | undefined {
+  const titles = ({plan}: Inspection) => plan.steps.map(titleOf).join('\n');
+  return (
+    firstFault(now) ??
+    (titles(now) === titles(confirmed) ? undefined : 'the hosts have changed since the plan was shown')
+  );
+}

@@ -1,0 +1,131 @@
+import type {Action, ActionKind, Check, Plan, Situation, Step} from '../../actions/action.ts';
+import {mayChange} from '../../actions/checks/availability.ts';
+import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import {resumes} from '../../actions/run/why-ended.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
+import {actionSteps} from '../apply/action-steps.ts';
+import {type BootstrapWork, type Inspection, inspectWithProgress} from '../apply/inspect-hosts.ts';
+import type {HostCheck} from '../checks/host-check.ts';
+import type {BootstrapPlan} from '../plan/plan.ts';
+import {type BootstrapStep, titleOf} from '../plan/step.ts';
+import {bootstrapAction} from './bootstrap-action.ts';
+
+export const bootstrapKind: Omit<ActionKind, 'of'> = {
+  id: 'bootstrap',
+  usage: 'bootstrap',
+  title: 'Bootstrap',
+  help: 'create what the configuration describes',
+  tier: 'service',
+};
+
+/** The action that carries out a plan, and what is known about it after it has run. */
+export type PlanAction = {
+  action: Action;
+  /** The part of the configuration that is not in effect yet. */
+  left(): BootstrapPlan;
+  /** Whether the registry has refused the image of the cluster. Nothing was changed then. */
+  isPullRefused(): boolean;
+};
+
+/** Decides about the steps that could be planned only once the nodes were running. */
+export type Agrees = (rest: BootstrapPlan) => Promise<Outcome<unknown>>;
+
+const lateKinds: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database', 'router'];
+
+/** Carries out a plan in two passes, because the settings of a node can be read only after the node exists. `options` are those of the command line. */
+export function planAction(
+  work: BootstrapWork,
+  {cluster, plan, checks, surveys}: Inspection,
+  options: readonly string[],
+  agrees: Agrees,
+): PlanAction {
+  let left = plan;
+  let isPullRefused = false;
+
+  const checkAgain = (title: string, then: (found: BootstrapPlan) => ReturnType<NonNullable<Step['work']>>): Step => ({
+    host: cluster.monitor.host,
+    argv: [],
+    title,
+    async work(tools) {
+      const found = await inspectWithProgress(work, tools);
+      if (!found.ok) return found;
+      left = found.value.plan;
+      return then(left);
+    },
+  });
+
+  async function secondPass(found: BootstrapPlan): Promise<Outcome<readonly Step[]>> {
+    const steps = found.steps.filter(({kind}) => lateKinds.includes(kind));
+    if (steps.length === 0) return good([]);
+    const agreed = await agrees({...found, steps});
+    if (!agreed.ok) return bad('cancelled', agreed.problem.message, {remedy: resumes});
+    // Parameters that were just set may wait for a restart.
+    const last = steps.some(({kind}) => kind === 'server')
+      ? [checkAgain('check what is left', async () => good([]))]
+      : [];
+    return good([...actionSteps(cluster, steps, work), ...last]);
+  }
+
+  const pulls = plan.steps.filter(step => step.kind === 'pull' && step.image === cluster.image).map(titleOf);
+  const noticingRefusal = (step: Step): Step => {
+    const {work: pull, title = ''} = step;
+    if (pull === undefined || !pulls.includes(title)) return step;
+    return {
+      ...step,
+      async work(tools) {
+        const pulled = await pull(tools);
+        isPullRefused = !pulled.ok && surveys.every(({registry}) => registry?.kind !== 'has-it');
+        return pulled;
+      },
+    };
+  };
+
+  const early = plan.steps.filter(step => step.kind !== 'setting' && (step.kind !== 'router' || step.isEarly));
+  const steps = [
+    ...actionSteps(cluster, early, work).map(noticingRefusal),
+    checkAgain('read the settings of the nodes', secondPass),
+  ];
+  const action = bootstrapAction(
+    bootstrapKind,
+    {
+      available: mayChange,
+      preflight: () => checks.map(withItsHost),
+      plan: situation => stepwisePlan(situation, cluster.name, steps),
+      verify(_before, _now, results) {
+        const progress = byExitStatus(results);
+        const message = `${cluster.nodes.length} nodes and their monitor are up`;
+        return progress.state === 'done' ? {...progress, message} : progress;
+      },
+      identity: () => '',
+    },
+    bootstrapTitle(options),
+  );
+  return {
+    action: {...action, request: {options}},
+    left: () => ({...left, notes: plan.notes ?? []}),
+    isPullRefused: () => isPullRefused,
+  };
+}
+
+export function bootstrapTitle(options: readonly string[]): string {
+  return ['Bootstrap', ...options].join(' --');
+}
+
+/** A copy of an image or of a database takes as long as it takes, so only the steps have deadlines. */
+export function stepwisePlan({snapshot}: Situation, name: string, steps: readonly Step[]): Plan {
+  return {
+    meaning: [],
+    steps,
+    confirmation: name,
+    usualSeconds: 60,
+    budgetSeconds: Number.POSITIVE_INFINITY,
+    isStepwise: true,
+    ...(isNothingCreated(snapshot) && {createsCluster: true}),
+  };
+}
+
+function withItsHost({host, ...check}: HostCheck): Check {
+  const {title, fault} = check;
+  return {...check, title: `${host}: ${title}`, ...(fault && {fault: `${host}: ${fault}`}), absolute: true};
+}

@@ -1,0 +1,147 @@
+import type {Action, Check, Plan, Situation} from '../../actions/action.ts';
+import {available} from '../../actions/checks/availability.ts';
+import {thisWriter} from '../../backup/backups-folder.ts';
+import {markInUse} from '../../backup/in-use.ts';
+import {restoreWork} from '../../cluster/planned-work.ts';
+import {current} from '../../cluster/sample.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import type {Inspection} from '../apply/inspect-hosts.ts';
+import type {HostCheck} from '../checks/host-check.ts';
+import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
+import {hostsOf} from '../files/desired-cluster.ts';
+import {inOrder, laterSentences, planSentences} from '../plan/plan-sentences.ts';
+import {bootstrapPlanLines, checkLines, doubtsOf, nothingToDo} from '../plan/plan-text.ts';
+import {titleOf} from '../plan/step.ts';
+import {argvOf} from '../plan/step-argv.ts';
+import {notServing} from '../survey/membership.ts';
+import {
+  askedChanges,
+  type BootstrapChange,
+  type ChangingWork,
+  changeAction,
+  forgettingAction,
+} from './asked-changes.ts';
+import {bootstrapAction} from './bootstrap-action.ts';
+import {type Confirmed, conductBootstrap} from './conduct.ts';
+import {bootstrapKind, bootstrapTitle, stepwisePlan} from './plan-action.ts';
+
+/** All that a bootstrap would do: its plan, and the actions that run before and after it. */
+export type Proposed = Pick<Confirmed, 'work' | 'options' | 'found' | 'forgetting' | 'asked'> & {
+  changes: readonly Action[];
+  /** The containers that are not up yet. A bootstrap without steps still waits for them. */
+  coming: readonly string[];
+};
+
+export function proposeBootstrap(
+  work: ChangingWork,
+  options: BootstrapChoices,
+  found: Inspection,
+  situation: Situation,
+): Proposed {
+  const actions = new Map<BootstrapChange, Action | undefined>(
+    askedChanges(options).map(change => [change, changeAction(work, found, change)]),
+  );
+  return {
+    work,
+    options,
+    found,
+    forgetting: forgettingAction(situation, found, options.replace),
+    // Keep --rolling even if no container is outdated yet: parameters that the plan sets may need a restart.
+    asked: [...actions].flatMap(([change, action]) => (change === 'rolling' || action !== undefined ? [change] : [])),
+    changes: [...actions.values()].filter(action => action !== undefined),
+    coming: notServing(work.cluster, current(situation.snapshot.monitor)).map(({container}) => container),
+  };
+}
+
+/** Whether a bootstrap has neither a step nor a change. */
+export function changesNothing({found, forgetting, changes}: Proposed): boolean {
+  return found.plan.steps.length === 0 && forgetting === undefined && changes.length === 0;
+}
+
+/** The nodes that a bootstrap without steps would wait for in vain, because the monitor knows them at another address. */
+export function movedNodes(proposed: Proposed): readonly string[] {
+  const moved = proposed.found.others.map(({container}) => container);
+  return changesNothing(proposed) ? moved.filter(each => proposed.coming.includes(each)) : [];
+}
+
+/** How a bootstrap is started. `warn` gets a problem that does not stop it. */
+type Start = Pick<Confirmed, 'forced' | 'wasRead' | 'agrees'> & {title?: string | undefined; warn(line: string): void};
+
+/** The action that the user confirms. It shows all parts together, and runs them one after the other. */
+export function wholeBootstrap(proposed: Proposed, {title, warn, ...start}: Start): Action {
+  const {work, options, found, forgetting, changes} = proposed;
+  const given = givenOptions(options);
+  const parts = [...(forgetting === undefined ? [] : [forgetting]), ...changes];
+  const action = bootstrapAction(
+    bootstrapKind,
+    {
+      available: () => available,
+      preflight: situation =>
+        [...groupedChecks(found.checks), ...parts.flatMap(part => part.preflight(situation))].map(check => ({
+          ...check,
+          absolute: true,
+        })),
+      plan: situation => wholePlan(proposed, situation),
+      verify: () => ({state: 'pending', waitingFor: 'its parts'}),
+      identity: () => '',
+      async conduct(tools) {
+        // The schedule of backups must not delete the backup while it is restored.
+        const release = work.backup && (await markInUse(work.backup.folder, thisWriter(), warn));
+        return conductBootstrap({...proposed, ...start}, tools).finally(release);
+      },
+    },
+    // `pgaf serve` knows a restore by this name in the lock.
+    options.restore === undefined ? (title ?? bootstrapTitle(given)) : restoreWork,
+  );
+  return {...action, request: {options: given}};
+}
+
+function wholePlan(proposed: Proposed, situation: Situation): Plan {
+  const {found, forgetting, changes, coming} = proposed;
+  const {cluster, plan, checks} = found;
+  const hosts = inOrder(hostsOf(cluster));
+  const [before, after] = [forgetting?.plan(situation), changes.map(change => change.plan(situation))];
+  const own = plan.steps.map(step => ({
+    host: step.host,
+    argv: argvOf(step, host => dockerOn(situation.docker, host)),
+    title: titleOf(step),
+  }));
+  const waits = changesNothing(proposed) && coming.length > 0;
+  const idle = waits ? `Nothing to create. Wait for ${coming.join(' and ')}.` : nothingToDo(plan);
+  const steps = [
+    ...(before?.steps ?? []),
+    ...own,
+    ...after.flatMap(each => each.steps),
+    ...(waits ? [{host: cluster.monitor.host, argv: []}] : []),
+  ];
+  return {
+    ...stepwisePlan(situation, cluster.name, steps),
+    meaning: [
+      ...(before?.meaning ?? []),
+      ...(changesNothing(proposed) ? [idle] : planSentences(plan, hosts)),
+      ...after.flatMap(each => each.meaning),
+    ],
+    later: laterSentences(proposed.options.rolling ? {...plan, renewals: []} : plan),
+    details: [...checkLines(checks, hosts), '', ...bootstrapPlanLines(plan)],
+  };
+}
+
+/** The checks of the hosts, with one for each condition that holds everywhere, and one for each problem that hosts share. */
+function groupedChecks(checks: readonly HostCheck[]): readonly Check[] {
+  const passed = [...Map.groupBy(checks, ({title}) => title).values()].flatMap(all => {
+    const [first] = all;
+    const evidence = all.map(({host}) => host).join(', ');
+    return first !== undefined && all.every(({result}) => result === 'pass') ? [{...first, evidence}] : [];
+  });
+  const doubts = doubtsOf(checks).map(
+    ({id, title, result, sentence, remedy}): Check => ({
+      id,
+      title,
+      result,
+      evidence: sentence,
+      fault: sentence,
+      ...(remedy !== undefined && {remedy}),
+    }),
+  );
+  return [...doubts, ...passed];
+}

@@ -1,0 +1,46 @@
+import {noChoices} from '../../bootstrap/files/choices.ts';
+import {good, type Outcome} from '../../cluster/problem.ts';
+import {type ChangeVerb, changeVerbs} from '../command-line/change-verbs.ts';
+import {wrongUsage} from '../command-line/options.ts';
+import type {BootstrapOrder} from './bootstrap-work.ts';
+
+/** The options that only some verbs take. */
+export type VerbFlags = Partial<
+  Pick<BootstrapOrder, 'rolling' | 'changeAddresses' | 'removeAccess' | 'keepPassword' | 'database'>
+>;
+
+const orders: Readonly<Record<ChangeVerb, (operand: string) => Partial<BootstrapOrder>>> = {
+  apply: () => ({title: 'Apply the configuration'}),
+  restore: backup => ({restore: backup}),
+  'change-passwords': () => ({title: 'New passwords', rotatePasswords: true}),
+  'change-application-password': source => ({title: 'New password of the application', applicationPassword: source}),
+  'enable-tls': () => ({title: 'Encryption', ssl: true}),
+  'add-node': node => ({title: `New node ${node}`, addedNode: node}),
+  'replace-node': node => ({title: `Replacement of ${node}`, replace: node}),
+  'move-monitor': () => ({title: 'Move of the monitor', rebuildMonitor: true}),
+  'rebuild-monitor': () => ({title: 'New monitor', rebuildMonitor: true}),
+  teardown: cluster => ({teardown: cluster}),
+};
+
+/** What a verb asks of a bootstrap. `before` is what the user types before the verb. */
+export function verbOrder(
+  verb: ChangeVerb,
+  [operand]: readonly string[],
+  flags: VerbFlags,
+  before = 'pgaf ',
+): Outcome<BootstrapOrder> {
+  const {usage} = changeVerbs[verb];
+  const [placeholder] = / [A-Z]+/.exec(usage.split(' [')[0] ?? '') ?? [];
+  if (placeholder !== undefined && (operand ?? '') === '')
+    return wrongUsage(`${before}${verb} needs${placeholder}`, `usage: ${before}${usage}`);
+  const {rolling = false, changeAddresses = false, removeAccess = false, keepPassword = false, database} = flags;
+  return good({
+    ...noChoices,
+    rolling,
+    changeAddresses,
+    removeAccess,
+    keepPassword,
+    database,
+    ...orders[verb](operand ?? ''),
+  });
+}

@@ -1,0 +1,78 @@
+import {exitMeanings} from './exit-status.ts';
+import {actionOptions, bootstrapOptions, type Options} from './options.ts';
+
+const {plan, rolling, changeAddresses, removeAccess, keepPassword, database} = bootstrapOptions;
+
+/** The options of every verb. `--plan` is the same as `--dry-run`. */
+export const verbOptions = {...actionOptions, force: bootstrapOptions.force, plan};
+
+function verb<Own extends Options>(
+  usage: string,
+  help: string,
+  own: Own,
+  ...examples: readonly (readonly [string, string?])[]
+) {
+  return {usage, help, options: {...own, ...verbOptions}, examples, exits: exitMeanings.bootstrap};
+}
+
+const keeps = {keepPassword: {...keepPassword, help: 'the application keeps its password'}};
+
+/** The changes of a cluster, each under its own name. Every one is also an option of `pgaf bootstrap`, and a command of the console. */
+export const changeVerbs = {
+  apply: verb(
+    'apply [--rolling] [--change-addresses] [--remove-access]',
+    'bring the cluster in line with the configuration',
+    {rolling, changeAddresses, removeAccess},
+    ['pgaf apply --dry-run', 'see what differs, and change nothing'],
+    ['pgaf apply --rolling', 'also what needs new containers, such as another image'],
+  ),
+  restore: verb(
+    'restore BACKUP [--keep-password]',
+    'create the cluster again with the data of a backup',
+    keeps,
+    ['pgaf restore latest'],
+    ['pgaf restore 2026-12-20T104120Z', 'a name of `pgaf backup list`, or a folder'],
+  ),
+  'change-passwords': verb(
+    'change-passwords [--keep-password]',
+    'change all passwords; the application then needs its new one',
+    keeps,
+    ['pgaf change-passwords'],
+    ['pgaf change-passwords --keep-password', "only the cluster's own"],
+  ),
+  'change-application-password': verb(
+    'change-application-password SOURCE [--database NAME]',
+    'change only the password of the application; SOURCE is new, ask, or a file that has it',
+    {database: {...database, help: 'the database of that application, if there are several'}},
+    ['pgaf change-application-password new', 'pgaf chooses one'],
+    ['pgaf change-application-password ask', 'you type it'],
+  ),
+  'enable-tls': verb(
+    'enable-tls [--rolling]',
+    'turn on or strengthen TLS without downtime, as `ssl` of the configuration says',
+    {rolling},
+    ['pgaf enable-tls'],
+  ),
+  'add-node': verb('add-node NODE [--rolling]', 'create a node that you have added to the configuration', {rolling}, [
+    'pgaf add-node pg_node4',
+  ]),
+  'replace-node': verb('replace-node NODE', 'create a node again after its machine has lost its data', {}, [
+    'pgaf replace-node pg_node2',
+  ]),
+  'move-monitor': verb('move-monitor', 'move the monitor to the host that the configuration names', {}, [
+    'pgaf move-monitor',
+  ]),
+  'rebuild-monitor': verb('rebuild-monitor', 'create a lost monitor again; the nodes keep running', {}, [
+    'pgaf rebuild-monitor',
+  ]),
+  teardown: verb('teardown CLUSTER', 'delete a cluster with its data, passwords and files', {}, [
+    'pgaf teardown orders --dry-run',
+    'see what would be deleted',
+  ]),
+};
+
+export type ChangeVerb = keyof typeof changeVerbs;
+
+export function isChangeVerb(word: string): word is ChangeVerb {
+  return Object.hasOwn(changeVerbs, word);
+}

@@ -1,0 +1,112 @@
+import type {Action, Check, Situation} from '../../actions/action.ts';
+import {inspectWithProgress} from '../../bootstrap/apply/inspect-hosts.ts';
+import type {Agrees} from '../../bootstrap/changes/plan-action.ts';
+import {leftLines} from '../../bootstrap/changes/teardown.ts';
+import {movedNodes, type Proposed, proposeBootstrap, wholeBootstrap} from '../../bootstrap/changes/whole-bootstrap.ts';
+import {isOwn} from '../../bootstrap/files/compose-project.ts';
+import {planSentences} from '../../bootstrap/plan/plan-sentences.ts';
+import {unseenSteps} from '../../bootstrap/plan/unseen-steps.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import type {Preparing} from '../../console/actions/prepared-command.ts';
+import {fewNames} from '../../text/words.ts';
+import {adaptersOn, type BootstrapOrder, workFor} from '../bootstrap/bootstrap-work.ts';
+import {proposeTeardown} from '../bootstrap/teardown.ts';
+
+/** What a change needs of the program. */
+export type ChangeProgram = {
+  /** Reads the cluster from its configuration file again. */
+  readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
+  adaptersOn?: typeof adaptersOn;
+};
+
+/** Checks the hosts as `pgaf bootstrap` does, and returns the action that the user confirms in the console. */
+export async function prepareChange(
+  order: BootstrapOrder,
+  preparing: Preparing,
+  program: ChangeProgram,
+): Promise<Outcome<Action>> {
+  const {collector, situation, warn, signal} = preparing;
+  if (order.applicationPassword === 'ask' || order.applicationPassword === '-')
+    return bad('configuration', 'the console cannot ask for the new password', {
+      remedy: 'write new or the name of a file, or type in a shell: pgaf change-application-password ask',
+    });
+  const read = await presentConfiguration(preparing.cluster, program);
+  if (!read.ok) return read;
+  const configuration = read.value;
+  const unconnected = await workFor(configuration, order, warn);
+  if (!unconnected.ok) return {ok: false, problem: unconnected.problem};
+  const {cluster} = unconnected.value;
+  if (order.teardown !== undefined) {
+    const {action, remains} = await proposeTeardown({cluster, configuration, collector}, signal);
+    return good({...action, plan: now => ({...action.plan(now), later: leftLines(cluster, remains)})});
+  }
+  const work = {...unconnected.value, adapters: (program.adaptersOn ?? adaptersOn)(configuration, collector)};
+  const found = await inspectWithProgress(work, preparing, order);
+  if (!found.ok) return found;
+  if (found.value.misfit !== undefined) return {ok: false, problem: found.value.misfit};
+  const proposed = proposeBootstrap(work, order, found.value, situation());
+  const agrees: Agrees = async rest => {
+    const steps = unseenSteps(found.value.plan, rest);
+    const unseen = planSentences({steps}).join(' ').replace(/\.$/, '');
+    return steps.length === 0
+      ? good(undefined)
+      : bad('cancelled', `the nodes are up, but the plan did not show this: ${unseen}`);
+  };
+  const action = wholeBootstrap(proposed, {title: order.title, warn, agrees, forced: false, wasRead: true});
+  return good({...action, preflight: now => [...refusalsOf(proposed, now), ...action.preflight(now)]});
+}
+
+async function presentConfiguration(
+  opened: ClusterConfiguration,
+  {readAgain}: ChangeProgram,
+): Promise<Outcome<ClusterConfiguration>> {
+  const read = (await readAgain?.()) ?? good(opened);
+  if (!read.ok) return read;
+  if (watchedBy(read.value) !== watchedBy(opened))
+    return bad(
+      'configuration',
+      'the routers or the hosts in the configuration have changed since this console was opened',
+      {
+        remedy: 'quit with q, start pgaf again, and repeat this',
+      },
+    );
+  return read.value.readOnly && !opened.readOnly ? bad('configuration', 'the configuration says readOnly now') : read;
+}
+
+/** The settings that the console's connections and watchers depend on, as one text. */
+function watchedBy({formation, hosts}: ClusterConfiguration): string {
+  const place = (of: HostConfiguration['node' | 'monitor']) => [of?.pattern ?? of?.container, of?.port];
+  return JSON.stringify([
+    formation,
+    hosts.map(({name, ssh, docker, node, monitor, router}) => [
+      name,
+      ssh.address,
+      ssh.port,
+      ssh.user,
+      docker,
+      place(node),
+      place(monitor),
+      router,
+    ]),
+  ]);
+}
+
+/** The reasons why the console only shows this plan. */
+function refusalsOf(proposed: Proposed, {snapshot}: Situation): readonly Check[] {
+  const {cluster, surveys} = proposed.found;
+  const foreign = surveys.flatMap(({host, containers}) =>
+    [...containers].flatMap(([name, found]) => (isOwn(cluster, found) ? [] : [`${name} on ${host}`])),
+  );
+  const moved = movedNodes(proposed);
+  const faults = {
+    'read-only': snapshot.cluster.readOnly && 'pgaf is in read-only mode: this is only the plan',
+    foreign: foreign.length > 0 && `pgaf did not create ${fewNames(foreign)}, so it changes nothing here`,
+    moved: moved.length > 0 && `${fewNames(moved)} has another address: type :apply --change-addresses`,
+  };
+  return Object.entries(faults).flatMap(([id, fault]): readonly Check[] =>
+    fault === false
+      ? []
+      : [{id, result: 'fail', title: 'pgaf may change this cluster', evidence: fault, fault, absolute: true}],
+  );
+}

@@ -1,0 +1,70 @@
+import {noChoices} from '../../bootstrap/files/choices.ts';
+import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import type {PreparedCommand} from '../../console/actions/prepared-command.ts';
+import type {BootstrapOrder} from '../bootstrap/bootstrap-work.ts';
+import {verbOrder} from '../bootstrap/verb-order.ts';
+import {flagsOf, readCommandLine} from '../command-line/arguments.ts';
+import {changeVerbs, isChangeVerb, verbOptions} from '../command-line/change-verbs.ts';
+import {commands} from '../command-line/command-list.ts';
+import {commonOptions, type Options} from '../command-line/options.ts';
+import type {ChangeProgram} from './prepare-change.ts';
+
+/** The commands of the console that look at the hosts before they ask: the bootstrap, its changes, and the backup. Their code is loaded on first use. */
+export function preparedCommands(program: ChangeProgram & {isSimulated: boolean}): readonly PreparedCommand[] {
+  const change =
+    (order: (words: readonly string[]) => Outcome<BootstrapOrder>): PreparedCommand['prepare'] =>
+    async (words, preparing) => {
+      const ordered = order(words);
+      return ordered.ok
+        ? (await import('./prepare-change.ts')).prepareChange(ordered.value, preparing, program)
+        : ordered;
+    };
+  const verbs = Object.keys(changeVerbs)
+    .filter(isChangeVerb)
+    .map((verb): PreparedCommand => {
+      const entry = changeVerbs[verb];
+      const prepare = change(words => {
+        const read = readWords([verb, ...words], {usage: entry.usage, options: everyOption}, entry.options);
+        return read.ok ? verbOrder(verb, read.value.operands, read.value.flags, ':') : read;
+      });
+      return {usage: entry.usage, help: entry.help, prepare};
+    });
+  return [
+    {
+      usage: 'bootstrap',
+      help: 'create the cluster that the configuration describes',
+      prepare: change(() => good(noChoices)),
+    },
+    ...verbs,
+    {
+      usage: commands.backup.usage,
+      help: commands.backup.help,
+      async prepare(words, {cluster, ask}) {
+        if (program.isSimulated) return bad('configuration', 'a simulated cluster has no data to back up');
+        if (words[0] === 'list' || words[0] === 'try')
+          return bad('configuration', `the console cannot do that: type pgaf backup ${words[0]} in a shell`);
+        const read = readWords(['backup', ...words], commands.backup, commands.backup.options);
+        if (!read.ok) return read;
+        const {backupInConsole} = await import('../backup/backup-action.ts');
+        return backupInConsole(cluster, {directory: read.value.operands[0], rate: read.value.flags.rate}, ask);
+      },
+    },
+  ];
+}
+
+const {apply, restore, 'change-application-password': password} = changeVerbs;
+const everyOption = {...apply.options, ...restore.options, ...password.options};
+
+/** Parses the words of a prompt like a command line. Of the `allowed` options, those that only a script needs are refused. */
+function readWords<Own extends Options>(
+  words: readonly string[],
+  entry: {usage: string; options: Own},
+  allowed: Options,
+) {
+  const line = readCommandLine(words);
+  const usage = bad('configuration', `usage: :${entry.usage}`);
+  if (!line.ok || line.value.given.some(({key}) => !(key in allowed) || key in verbOptions || key in commonOptions))
+    return usage;
+  const flags = flagsOf(line.value, entry);
+  return flags.ok ? good({flags: flags.value, operands: line.value.words.slice(1)}) : usage;
+}

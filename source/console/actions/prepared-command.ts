@@ -1,0 +1,27 @@
+import type {Action, Situation, StepTools} from '../../actions/action.ts';
+import type {Outcome} from '../../cluster/problem.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import type {Ask} from '../../ssh/ask.ts';
+import type {Collector} from '../../watch/collector.ts';
+
+/** A command whose action is known only after a look at the hosts, such as a bootstrap. */
+export type PreparedCommand = {
+  /** The words after `:`. */
+  usage: string;
+  help: string;
+  /** Changes nothing. `words` follow the name of the command. */
+  prepare(words: readonly string[], preparing: Preparing): Promise<Outcome<Action>>;
+};
+
+/** What the console gives to a command that prepares its action. `signal` aborts when the user leaves. */
+export type Preparing = Pick<StepTools, 'note' | 'signal'> & {
+  cluster: ClusterConfiguration;
+  collector: Collector;
+  ask: Ask;
+  situation(): Situation;
+  warn(line: string): void;
+};
+
+export function nameOf({usage}: PreparedCommand): string {
+  return usage.split(' ')[0] ?? '';
+}

@@ -1,0 +1,72 @@
+import type {Action} from '../../actions/action.ts';
+import {bad, errorText, good} from '../../cluster/problem.ts';
+import {fewNames} from '../../text/words.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PromptCommand} from '../prompt/prompt.ts';
+import {nameOf, type PreparedCommand} from './prepared-command.ts';
+
+export type PreparedKeys = {
+  /** Runs the command of this name without further words. */
+  open(name: string): void;
+  commands: readonly PromptCommand[];
+  close(): void;
+};
+
+type Starting = {start(action: Action): void; showsUnseen(): boolean};
+
+/** Shows the action's screen while a command looks at the hosts, and then opens its dialog. */
+export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: Starting): PreparedKeys {
+  const {store, set, screen, cluster, collector, ask, situation, notify, environment} = context;
+  const {prepared = []} = environment;
+  let leaving = new AbortController();
+
+  async function prepare(command: PreparedCommand, words: readonly string[]): Promise<void> {
+    if (showsUnseen()) return;
+    leaving.abort();
+    leaving = new AbortController();
+    const own = leaving;
+    const checking = `Checking ${fewNames(cluster.hosts.map(({name}) => name))}: SSH, Docker, ports, disks, memory, clocks and network`;
+    set({action: undefined}, true);
+    context.show({name: 'action', preparing: [checking]});
+    const isShown = () => store.getState().screens.some(each => each.name === 'action' && each.preparing !== undefined);
+    const unsubscribe = store.subscribe(() => (isShown() ? undefined : own.abort()));
+    const note = (line: string) => {
+      if (!own.signal.aborted && screen().name === 'action')
+        context.replace({name: 'action', preparing: [checking, line]});
+    };
+    const warn = (line: string) => notify(line, 'warning');
+    const action = await command
+      .prepare(words, {cluster, collector, ask, situation, note, warn, signal: own.signal})
+      .catch((error: unknown) => bad('internal', `an error in pgaf: ${errorText(error)}`));
+    unsubscribe();
+    if (own.signal.aborted) return;
+    context.back();
+    if (action.ok) start(action.value);
+    else context.answered(action);
+  }
+
+  return {
+    open(name) {
+      const command = prepared.find(each => nameOf(each) === name);
+      if (command !== undefined) void prepare(command, []);
+    },
+    commands: prepared.map(command => ({
+      name: nameOf(command),
+      parameters: '[WORDS...]',
+      help: command.help,
+      usages: [{usage: command.usage, help: command.help}],
+      complete(before) {
+        const names =
+          / NODE\b/.test(command.usage) && before.length === 0
+            ? cluster.hosts.flatMap(({node}) => node?.container ?? [])
+            : [];
+        return names.length > 0 ? names : (command.usage.match(/--[a-z-]+/g) ?? []);
+      },
+      run(words) {
+        void prepare(command, words);
+        return good({});
+      },
+    })),
+    close: () => leaving.abort(),
+  };
+}

@@ -1,0 +1,168 @@
+import {expect, test} from 'vitest';
+import type {Progress, Step, StepTools} from '../../../source/actions/action.ts';
+import {bad, good} from '../../../source/cluster/problem.ts';
+import {progressEntries} from '../../../source/commands/act/action-text.ts';
+import {at} from '../../snapshots/snapshot.ts';
+import {steered, stepwise} from './stepwise.ts';
+
+const megabytes = 1024 ** 2;
+const command = (word: string, more: Partial<Step> = {}): Step => ({host: 'vm1', argv: [word], title: word, ...more});
+
+/** A step whose work lasts until the test ends it. */
+function lastingWork() {
+  const tools = Promise.withResolvers<StepTools>();
+  const end = Promise.withResolvers<Awaited<ReturnType<NonNullable<Step['work']>>>>();
+  const work: Step['work'] = given => {
+    tools.resolve(given);
+    return end.promise;
+  };
+  return {step: command('copy', {work}), tools: tools.promise, end: end.resolve};
+}
+
+test('the steps that a step has planned run next, in the same entry of the audit log', async () => {
+  const planning = command('plan', {argv: [], work: async () => good([command('late')])});
+  const {ended, executed, recorded} = steered(stepwise([command('early'), planning]));
+  expect((await ended).outcome?.kind).toBe('done');
+  expect(executed.map(({title}) => title)).toEqual(['early', 'late']);
+  expect(recorded.map(({steps}) => steps.map(({state}) => state))).toEqual([
+    ['waiting', 'waiting'],
+    ['succeeded', 'succeeded', 'succeeded'],
+  ]);
+});
+
+test.each([
+  [
+    'a problem',
+    async () => bad('command-failed', 'it cannot be pulled', {remedy: 'log in'}),
+    'it cannot be pulled; log in',
+  ],
+  ['an error in pgaf', () => Promise.reject(new Error('no such step')), 'an error in pgaf: no such step'],
+])('work that ends with %s fails the run, and no further step runs', async (_, work, message) => {
+  const {ended, executed} = steered(stepwise([command('pull', {work}), command('start')]));
+  expect([(await ended).outcome, executed]).toEqual([{kind: 'failed', message}, []]);
+});
+
+test('a command that fails is reported with its last line and with what the hosts add', async () => {
+  const diagnose = async () => ({words: 'pg_node1 has exited', isFinal: true});
+  expect((await steered(stepwise([command('false', {diagnose})])).ended).outcome).toEqual({
+    kind: 'failed',
+    message: 'the command on vm1 ended with status 1: no space left on device; pg_node1 has exited',
+  });
+});
+
+test('a copy shows the rate of its last seconds, also when nothing comes any more', async () => {
+  const {step, tools} = lastingWork();
+  const {after, note} = steered(stepwise([step]));
+  const {transferred} = await tools;
+  transferred({what: 'copied', bytes: 0, totalBytes: 40 * megabytes});
+  await after(0.1);
+  transferred({what: 'copied', bytes: 20 * megabytes, totalBytes: 40 * megabytes});
+  await after(9.9);
+  expect(note()).toBe('copied: 20 MB of 40 MB, 2.0 MB/s');
+  await after(11);
+  expect(note()).toBe('copied: 20 MB of 40 MB, 0 B/s');
+  await after(1);
+  transferred({what: 'copied', bytes: 50 * megabytes, totalBytes: 40 * megabytes});
+  await after(1);
+  expect(note()).toMatch(/^copied: 50 MB of 50 MB/);
+});
+
+test('a command line prints the title of each step, and a copy every few seconds', async () => {
+  const {step, tools} = lastingWork();
+  const {after, shown} = steered(stepwise([command('write'), step]));
+  const {transferred} = await tools;
+  let now = at;
+  const entriesOf = progressEntries(() => now);
+  const printed = shown.flatMap((run, index) => entriesOf(shown[index - 1] ?? run, run));
+  for (let second = 1; second <= 12; second++) {
+    const before = shown.at(-1);
+    now += 1000;
+    transferred({what: 'copied', bytes: second * megabytes, totalBytes: 40 * megabytes});
+    await after(1);
+    const run = shown.at(-1);
+    if (before && run) printed.push(...entriesOf(before, run));
+  }
+  expect(printed.map(({text}) => text.replace(/,.*/, ''))).toEqual([
+    'write',
+    'copy',
+    '  copied: 2.0 MB of 40 MB',
+    '  copied: 7.0 MB of 40 MB',
+    '  copied: 12 MB of 40 MB',
+  ]);
+});
+
+test('a run that is left ends only when its work has cleaned up', async () => {
+  const {step, tools, end} = lastingWork();
+  const {after, leave, ended, locks} = steered(stepwise([step]));
+  const {signal} = await tools;
+  leave();
+  await after(1);
+  expect([signal.aborted, locks]).toEqual([true, ['taken']]);
+  end(bad('cancelled', 'it was interrupted'));
+  expect([(await ended).outcome, locks]).toEqual([
+    {kind: 'failed', message: 'it was interrupted'},
+    ['taken', 'released'],
+  ]);
+});
+
+test('a wait gives up at its deadline, which counts from the end of a copy', async () => {
+  let progress: Progress = {
+    state: 'pending',
+    waitingFor: 'pg_node2',
+    transfer: {what: 'copy', bytes: 1, totalBytes: 2},
+  };
+  const {after, ended, shown} = steered(stepwise([command('start', {deadlineSeconds: 300, until: () => progress})]));
+  await after(3600);
+  progress = {state: 'pending', waitingFor: 'pg_node2'};
+  await after(299);
+  expect(shown.at(-1)?.phase).toBe('running');
+  await after(2);
+  expect((await ended).outcome).toEqual({kind: 'failed', message: 'gave up after 5 min of waiting for pg_node2'});
+});
+
+test('a wait shows what the hosts say about it, and ends when waiting does not help', async () => {
+  const answers = [
+    {words: 'pg_node2 has logged: no route', isFinal: false},
+    {words: 'pg_node2 restarts again and again', isFinal: true},
+  ];
+  const wait = command('start', {
+    deadlineSeconds: 3600,
+    until: () => ({state: 'pending', waitingFor: 'pg_node2'}),
+    diagnose: async () => answers.shift(),
+  });
+  const {after, ended, note} = steered(stepwise([wait]));
+  await after(15);
+  await after(1);
+  expect(note()).toBe('waiting for pg_node2; pg_node2 has logged: no route');
+  await after(15);
+  await after(1);
+  expect((await ended).outcome).toEqual({kind: 'failed', message: 'pg_node2 restarts again and again'});
+});
+
+test('the parts of an action run under one lock, each with its own entry, and the user sees one run', async () => {
+  const parts = [stepwise([command('plan')], {title: 'Plan'}), stepwise([command('false')], {title: 'Change'})];
+  const whole = stepwise([command('all')], {
+    title: 'Whole',
+    async conduct({perform}) {
+      for (const part of parts) {
+        const outcome = await perform(part);
+        if (outcome.kind !== 'done') return outcome;
+      }
+      return {kind: 'done', message: 'all'};
+    },
+  });
+  const {ended, recorded, locks, shown} = steered(whole);
+  expect(await ended).toMatchObject({action: {title: 'Whole'}, outcome: {kind: 'failed'}});
+  expect(recorded.map(({action, outcome}) => `${action.title} ${outcome?.kind}`)).toEqual([
+    'Plan undefined',
+    'Plan done',
+    'Change undefined',
+    'Change failed',
+  ]);
+  expect([locks, shown.filter(({phase}) => phase === 'ended').length]).toEqual([['taken', 'released'], 1]);
+});
+
+test('an action that only reads takes no lock, and is not in the audit log', async () => {
+  const {ended, recorded, locks} = steered(stepwise([command('read')], {changesNothing: true}));
+  expect([(await ended).outcome?.kind, recorded, locks]).toEqual(['done', [], []]);
+});

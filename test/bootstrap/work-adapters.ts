@@ -1,0 +1,9 @@
+import {adaptersOn} from '../../source/commands/bootstrap/bootstrap-work.ts';
+import {ownDocker} from '../../source/docker/own-docker.ts';
+
+/** The adapters of a bootstrap on a machine without Docker and without backups. Only an image with the tag `here` seems to be on it. */
+export const adaptersWithout: typeof adaptersOn = (...about) => ({
+  ...adaptersOn(...about),
+  ownDocker: {...ownDocker({PATH: ''}), architectureOf: async image => (image.endsWith(':here') ? 'amd64' : undefined)},
+  lastBackup: async () => undefined,
+});

@@ -1,0 +1,146 @@
+import {expect, onTestFinished, test, vi} from 'vitest';
+import {checkWithRemedy} from '../../../source/actions/checks/check.ts';
+import type {ActionRun} from '../../../source/actions/run/action-run.ts';
+import {good} from '../../../source/cluster/problem.ts';
+import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';
+import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {startConsole} from '../../../source/console/console.ts';
+import {scenarioNamed} from '../../../source/simulator/scenarios/scenarios.ts';
+import {adaptersWithout} from '../../bootstrap/work-adapters.ts';
+import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
+
+const see = (look: () => void) => vi.waitFor(look, {timeout: 280_000, interval: 20});
+
+/** A console on the simulated cluster of a scenario. `file` is what its configuration file says now. */
+async function consoleOn(name: string, readOnly = false) {
+  const scenario = scenarioNamed(name);
+  if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
+  const cluster = await startEmbedded({scenario, speed: 10});
+  onTestFinished(() => cluster.close());
+  const file: {now: ClusterConfiguration} = {now: cluster.configuration};
+  const records: ActionRun[] = [];
+  const running = startConsole(cluster.configuration, {
+    now: Date.now,
+    random: Math.random,
+    readOnly,
+    time: cluster.time,
+    operator: {user: 'ann', sudoUser: undefined, machine: 'bastion', sshConnection: undefined},
+    record: run => good(void records.push(run)),
+    recordSession: () => good(undefined),
+    prepared: preparedCommands({isSimulated: true, adaptersOn: adaptersWithout, readAgain: async () => good(file.now)}),
+  });
+  onTestFinished(() => running.close());
+  running.setVisibilityCheck(() => true);
+  const state = () => running.store.getState();
+  const press = (...keys: string[]) => {
+    for (const key of keys) running.press({kind: 'key', key, text: key.length === 1 ? key : ''});
+  };
+  await see(() => expect(state().snapshot.hosts.every(({containers}) => containers !== undefined)).toBe(true));
+  await see(() => expect(state().assessment.verdict.summary).not.toMatch(/connecting/));
+
+  /** Types a command, and returns what its dialog shows, or why there is none. */
+  async function type(line: string): Promise<string> {
+    if (state().screens.length > 1) press('escape');
+    running.store.setState({notice: undefined, action: undefined});
+    press(':', ...line, 'enter');
+    await see(() => expect(state().action?.armed === true || state().notice !== undefined).toBe(true));
+    const {action, notice} = state();
+    if (action === undefined) return notice?.text ?? '';
+    return [...action.checks.map(checkWithRemedy), ...action.plan.meaning, ...(action.plan.details ?? [])].join('\n');
+  }
+
+  async function confirm(word = 'y') {
+    press(...word, 'enter');
+    await see(() => expect(state().action?.phase).toBe('ended'));
+    return state().action?.outcome;
+  }
+
+  return {file, records, state, press, type, confirm};
+}
+
+test('B creates a cluster on three bare machines and goes on while its screen is left; :teardown deletes it', async () => {
+  const {records, state, press, type, confirm} = await consoleOn('bare');
+  await see(() => expect(state().assessment.verdict.summary).toMatch(/^nothing is created yet: press B/));
+  press('B');
+  await see(() => expect(state().action).toMatchObject({phase: 'confirm', armed: true}));
+  expect(state().action?.plan.meaning).toContain('Start pg_node2 on vm2, pg_node3 on vm3, which join as standbys.');
+  press('y', 'enter', 'escape', 'q');
+  expect(state().question?.lines.join(' ')).toContain('It stops when you quit');
+  press('escape', 'B');
+  expect(state().screens.at(-1)).toEqual({name: 'action'});
+  await see(() => expect(state().action?.phase).toBe('ended'));
+  expect(state().action?.outcome).toEqual({kind: 'done', message: '3 nodes and their monitor are up'});
+  expect(state().assessment.nodes.map(({reportedState}) => reportedState)).toEqual([
+    'primary',
+    'secondary',
+    'secondary',
+  ]);
+  expect(records.map(({action, outcome}) => [action.kind.id, outcome?.kind])).toEqual([
+    ['bootstrap', undefined],
+    ['bootstrap', 'done'],
+  ]);
+
+  expect(await type('apply')).toContain('Nothing to do');
+  expect(await type('teardown other')).toContain('the configuration describes demo, not other');
+  expect(await type('teardown demo')).toContain('deletes every container of demo');
+  expect(await confirm('demo/demo')).toMatchObject({kind: 'done'});
+});
+
+test('a plan is refused if the hosts have changed since it was shown', async () => {
+  const {records, state, type, confirm} = await consoleOn('bare');
+  await type('bootstrap');
+  const shown = state().action;
+  await confirm();
+  const again = await shown?.action.conduct?.({
+    perform: () => Promise.reject(new Error('nothing may run')),
+    waitFor() {},
+    signal: new AbortController().signal,
+  });
+  expect(again).toEqual({
+    kind: 'refused',
+    message: 'the hosts have changed since the plan was shown; nothing was changed',
+  });
+  expect(records).toHaveLength(2);
+});
+
+test('the console changes nothing in a cluster that pgaf did not create, and names what it cannot do', async () => {
+  const {type} = await consoleOn('healthy');
+  expect(await type('apply')).toMatch(/pgaf did not create .*pg_node1 on vm1.*, so it changes nothing here/);
+  expect(await type('apply --yes')).toBe('usage: :apply [--rolling] [--change-addresses] [--remove-access]');
+  expect(await type('apply --keep-password')).toMatch(/^usage: :apply/);
+  expect(await type('replace-node')).toMatch(/^:replace-node needs NODE/);
+  expect(await type('change-application-password ask')).toMatch(/^the console cannot ask for the new password/);
+  expect(await type('backup')).toBe('a simulated cluster has no data to back up');
+});
+
+test('a read-only console shows the plan, and starts nothing', async () => {
+  const {type, press, state, records} = await consoleOn('bare', true);
+  expect(await type('bootstrap')).toMatch(/read-only mode: this is only the plan[\s\S]*Start pg_node2/);
+  press('y', 'enter');
+  expect([state().action?.phase, records]).toEqual(['confirm', []]);
+});
+
+test('the plan follows the file as it is now, and says where the image comes from', async () => {
+  const {file, type} = await consoleOn('bare');
+  const first = file.now;
+  const planWith = (more: Partial<ClusterConfiguration>) => {
+    file.now = {...first, ...more};
+    return type('bootstrap');
+  };
+  expect(await planWith({bootstrap: {...first.bootstrap, parameters: {work_mem: '9MB'}}})).toMatch(
+    /✔ +✔ +✔ +the image citusdata\/pg_auto_failover:15 is there[\s\S]*work_mem = '9MB'/,
+  );
+  expect(await planWith({image: 'citusdata/pg_auto_failover:nope'})).toMatch(
+    /no host has the image \S+, and it cannot be pulled: no such manifest: docker\.io\/citusdata\/pg_auto_failover:nope\n +the cluster gets pgaf's own image[^$]*vm1: build pgaf-postgres:15/,
+  );
+  expect(await planWith({image: 'citusdata/pg_auto_failover:16'})).toMatch(
+    /correct `image`.* or write `image: pgaf-postgres:15`/,
+  );
+  expect(await planWith({image: 'citusdata/pg_auto_failover:here'})).toMatch(
+    /vm1: copy citusdata\/pg_auto_failover:here from this machine/,
+  );
+  expect(await planWith({hosts: first.hosts.slice(1)})).toContain('hosts in the configuration have changed');
+  // The console would keep showing the old ports to the application.
+  const router = {container: 'orders_router', port: 5100, readPort: 5101};
+  expect(await planWith({hosts: first.hosts.map(host => ({...host, router}))})).toContain('the routers or the hosts');
+});
