@@ -129,7 +129,7 @@ test(
     expect(restore).toContain("--target='2026-12-20 10:41:00+00'");
     expect(await type(restore.replace('2026-12-20 10:41:00+00', moment))).toMatch(/ sold +\| table /);
     expect(await query("select to_regclass('sold') is null")).toBe('t');
-    const teardown = await type('pgaf bootstrap --teardown orders --plan 2>&1');
+    const teardown = await type('pgaf teardown orders --plan 2>&1');
     expect(teardown).toContain('the last backup stays');
     expect(teardown).toContain('the archive orders of pgBackRest stays');
     await type(`{ ${examples('Replace the cluster with the restored data', 'sh').join('} || exit\n{ ')}} || exit`);
@@ -140,10 +140,10 @@ test(
     expect(await type(login)).toBe('orders');
 
     // The password changes alone, to one that the user brings, and stays when the others change.
-    const changed = await type("echo 'Sup3r:secret@1' | pgaf bootstrap --application-password - 2>&1");
+    const changed = await type("echo 'Sup3r:secret@1' | pgaf change-application-password - 2>&1");
     expect(changed.replaceAll(/\s+/g, ' ')).toContain('Give the application the new one now');
     expect(changed).not.toContain('Sup3r');
-    await type('pgaf bootstrap --rotate-passwords --keep-password');
+    await type('pgaf change-passwords --keep-password');
     expect(await type(password)).toBe('PGPASSWORD=Sup3r:secret@1');
     expect(await type(login)).toBe('orders');
     expect(await type('pgaf bootstrap --plan')).toContain('is as the configuration describes it');

@@ -210,7 +210,7 @@ describe('three bare machines', () => {
       first.kill('SIGKILL');
       await ended(first);
       const other = await ended(start('--yes'));
-      expect([other.exitCode, other.stderr]).toEqual([4, expect.stringContaining('--rotate-passwords` resumes it')]);
+      expect([other.exitCode, other.stderr]).toEqual([4, expect.stringContaining('change-passwords` resumes it')]);
       const second = await ended(start('--yes', '--rotate-passwords'));
       expect([second.exitCode, second.stderr]).toEqual([0, expect.stringContaining('use the new passwords')]);
       const after = await files();

@@ -178,7 +178,7 @@ describe('a cluster that is written to all the time', () => {
       const moved = path.join(lab.directory, 'moved.yaml');
       writeFileSync(moved, readFileSync(lab.configFile, 'utf8').replace(`${before}\n`, `${after}\n`));
       expect((await pgaf(moved, 'bootstrap', '--plan')).stdout).toMatch(
-        new RegExp(`${nodename} is registered at ${before}.*${after}: .pgaf bootstrap --change-addresses`),
+        new RegExp(`${nodename} is registered at ${before}.*${after}: .pgaf apply --change-addresses`),
       );
       const {exitCode, stderr} = await pgaf(moved, 'bootstrap', '--yes', '--change-addresses');
       expect([exitCode, stderr]).toEqual([0, expect.stringContaining('4 nodes and their monitor are up')]);

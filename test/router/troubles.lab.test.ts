@@ -85,7 +85,7 @@ describe('with routers', {timeout: patience}, () => {
 
   test('narrower addresses need an option, and then the router refuses this machine', async () => {
     const narrow = {...routed.settings, router: {from: ['192.0.2.0/24']}};
-    expect(await routed.bootstrap(narrow)).toContain('`pgaf bootstrap --rolling` recreates it');
+    expect(await routed.bootstrap(narrow)).toContain('`pgaf apply --rolling` recreates it');
     expect(await reaches('vm1')).toBe('primary');
     expect(await touchedBy(lab, () => routed.bootstrap(narrow, '--rolling'))).toEqual(routers);
     for (const host of hosts) expect(await reaches(host)).toMatch(/terminated|ECONNRESET/);
@@ -94,7 +94,7 @@ describe('with routers', {timeout: patience}, () => {
 
   test('routers that are not in the configuration any more work until an option removes them', async () => {
     expect(await routed.bootstrap({database: routed.settings.database})).toContain(
-      '`pgaf bootstrap --remove-access` removes it',
+      '`pgaf apply --remove-access` removes it',
     );
     for (const host of hosts) expect(await reaches(host)).toBe('primary');
   });

@@ -22,6 +22,6 @@ export function backupCheck(
     'backup',
     'the cluster is new',
     `${name} has existed before, and this plan creates it empty`,
-    `to restore its data from ${duration((now - at) / 1000)} ago, type instead: pgaf bootstrap --restore ${typedWord(basename(place))}`,
+    `to restore its data from ${duration((now - at) / 1000)} ago, type instead: pgaf restore ${typedWord(basename(place))}`,
   );
 }

@@ -131,7 +131,7 @@ function storageChecks(
         interruptedRestoreId(name),
         `no restore of ${name} was interrupted`,
         `a backup is only half restored into ${place}`,
-        '`pgaf bootstrap --restore BACKUP` continues the restore; for an empty cluster, run `pgaf bootstrap --teardown CLUSTER` first',
+        '`pgaf restore BACKUP` continues the restore; for an empty cluster, run `pgaf teardown CLUSTER` first',
       ),
     ];
   if (!volume.hasData) return [];

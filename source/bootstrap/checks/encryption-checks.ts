@@ -49,9 +49,9 @@ export function encryptionChecks(
   return bare
     ? no(
         `${has}, and its containers have no certificates`,
-        '`pgaf bootstrap --rolling --ssl` recreates them one after the other, then turns TLS on',
+        '`pgaf enable-tls --rolling` recreates them one after the other, then turns TLS on',
       )
-    : no(has, '`pgaf bootstrap --ssl` changes the cluster without downtime');
+    : no(has, '`pgaf enable-tls` changes the cluster without downtime');
 }
 
 /** Warns if a pg_hba.conf accepts connections without encryption. */
@@ -59,7 +59,7 @@ function openLines(surveys: readonly HostSurvey[], there: readonly DesiredContai
   const open = there.filter(each => encryptionNow(surveys, each)?.letsPlainIn === true).map(each => each.container);
   if (open.length === 0) return passes;
   const evidence = `pg_hba.conf of ${open.join(' and ')} accepts connections without TLS`;
-  return warned(passes.host, passes.id, passes.title, evidence, '`pgaf bootstrap --ssl` makes it refuse them');
+  return warned(passes.host, passes.id, passes.title, evidence, '`pgaf enable-tls` makes it refuse them');
 }
 
 /** Whether the Compose file on a host has other SSL options than the configuration. */

@@ -23,7 +23,7 @@ export function lostNodeChecks(
         `lost-${container}`,
         `the data of ${container} is there`,
         `the data of ${container} is not on ${host}${row === undefined ? '' : `; the monitor has the node as ${stateOf(row)}`}`,
-        `\`pgaf bootstrap --replace ${typedWord(container)}\` removes its registration and creates it again with a copy of the primary's data`,
+        `\`pgaf replace-node ${typedWord(container)}\` removes its registration and creates it again with a copy of the primary's data`,
       );
     });
   return replace === undefined ? unasked : [...unasked, ...replacementCheck(cluster, lost, monitor, replace)];

@@ -17,7 +17,7 @@ export function rotationChecks(
     failedCheck(monitor.host, 'rotation', title, fault, remedy),
   ];
   const isUnderWay = rotationIsUnderWay(surveys);
-  const first = `\`pgaf bootstrap --rebuild-monitor\` first${isUnderWay ? ', which restores the passwords that the nodes had' : ''}; then \`pgaf bootstrap --rotate-passwords\``;
+  const first = `\`pgaf rebuild-monitor\` first${isUnderWay ? ', which restores the passwords that the nodes had' : ''}; then \`pgaf change-passwords\``;
   if (rotatePasswords && settings.authentication === 'trust')
     return refuse(
       'the cluster has no passwords to change',
@@ -34,7 +34,7 @@ export function rotationChecks(
   return refuse(
     'a change of the passwords is not finished',
     'a change of the passwords was interrupted',
-    monitorIsLost ? `${first} resumes it` : '`pgaf bootstrap --rotate-passwords` resumes it',
+    monitorIsLost ? `${first} resumes it` : '`pgaf change-passwords` resumes it',
   );
 }
 

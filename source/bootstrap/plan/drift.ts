@@ -22,7 +22,7 @@ export function driftOf(
     ...keptParameters(cluster, surveys, monitor),
     ...loweredParameters(cluster, surveys, monitor).map(
       ({name, from, to}) =>
-        `${name} is ${from}, the configuration says ${to}: a standby does not start with less than its primary has, so the primary gets it first: \`pgaf bootstrap --rolling\``,
+        `${name} is ${from}, the configuration says ${to}: a standby does not start with less than its primary has, so the primary gets it first: \`pgaf apply --rolling\``,
     ),
     ...keptAccess(cluster, surveys),
     ...otherLocales(cluster, surveys),
@@ -37,11 +37,11 @@ function keptAccess({access, settings}: DesiredCluster, surveys: readonly HostSu
   return [
     ...(access?.kept ?? []).map(
       ({name, user, from}) =>
-        `${user} may still connect to ${name} from ${from.join(', ')}, which is not in the configuration: \`pgaf bootstrap --remove-access\` locks it out`,
+        `${user} may still connect to ${name} from ${from.join(', ')}, which is not in the configuration: \`pgaf apply --remove-access\` locks it out`,
     ),
     ...(access?.keepsLoopback === true && isOpen && settings.authentication !== 'trust'
       ? [
-          'pg_hba.conf lets every account of a VM in without a password, on loopback: `pgaf bootstrap --rolling` closes that',
+          'pg_hba.conf lets every account of a VM in without a password, on loopback: `pgaf apply --rolling` closes that',
         ]
       : []),
   ];

@@ -78,7 +78,7 @@ export function foreignPlan(
           `${index === 0 ? '2. keep the old containers under another name' : '   and'}, on ${host}: ${setAside(dockerOn(docker, host), container)}`,
       ),
       ...(misfit === undefined ? [] : [`3. change the configuration: ${misfit.message}; ${misfit.remedy}`]),
-      `${misfit === undefined ? 3 : 4}. \`pgaf bootstrap --restore BACKUP\`, with the name that \`pgaf backup\` has printed`,
+      `${misfit === undefined ? 3 : 4}. \`pgaf restore BACKUP\`, with the name that \`pgaf backup\` has printed`,
     ],
   };
 }

@@ -35,7 +35,7 @@ export function laterSentences({
     ...notes,
     ...[...Map.groupBy(renewals, ({reason}) => reason)].map(
       ([reason, all]) =>
-        `${fewNames(all.map(({container}) => container))} ${all.length === 1 ? 'needs a new container' : 'need new containers'} (${reason}): \`pgaf bootstrap --rolling\``,
+        `${fewNames(all.map(({container}) => container))} ${all.length === 1 ? 'needs a new container' : 'need new containers'} (${reason}): \`pgaf apply --rolling\``,
     ),
     ...drift,
   ];

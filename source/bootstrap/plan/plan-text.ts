@@ -120,7 +120,7 @@ export function shortPlanLines(plan: BootstrapPlan, hosts?: readonly string[]): 
 
 /** The text for a plan that has no steps. */
 export function nothingToDo({renewals, drift}: BootstrapPlan): string {
-  if (renewals.length > 0) return 'Nothing to create. Some changes need new containers: `pgaf bootstrap --rolling`.';
+  if (renewals.length > 0) return 'Nothing to create. Some changes need new containers: `pgaf apply --rolling`.';
   return drift.length === 0
     ? 'Nothing to do: the cluster is as the configuration describes it.'
     : 'Nothing to create. Differences from the configuration are listed with their fixes.';

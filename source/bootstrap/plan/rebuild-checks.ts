@@ -36,7 +36,7 @@ export function downNodeChecks(
 }
 
 function patienceWords({settings}: DesiredCluster): string {
-  return `PostgreSQL runs there after ${settings.patienceSeconds} s, even without a monitor; then \`pgaf bootstrap --rebuild-monitor\``;
+  return `PostgreSQL runs there after ${settings.patienceSeconds} s, even without a monitor; then \`pgaf rebuild-monitor\``;
 }
 
 /** The checks before nodes are registered with another monitor. pgaf asks each PostgreSQL directly whether it accepts writes. */
@@ -58,14 +58,14 @@ export function rebuildChecks(
             'monitor',
             title,
             `${container} is lost with its data, and nodes are running`,
-            '`pgaf bootstrap --rebuild-monitor` creates it again and registers them; writes continue',
+            '`pgaf rebuild-monitor` creates it again and registers them; writes continue',
           )
         : failedCheck(
             host,
             'monitor',
             title,
             `the nodes are registered with the monitor at ${addressPart(living.registration.place)}`,
-            '`pgaf bootstrap --rebuild-monitor` moves it here: it stops the other one, creates this one and registers them; writes continue',
+            '`pgaf move-monitor` moves it here: it stops the other one, creates this one and registers them; writes continue',
           ),
     ];
   }

@@ -73,7 +73,7 @@ function emptyCheck(
   hasData: boolean,
 ): HostCheck {
   const [id, title] = ['restore', 'the backup does not replace any data'];
-  const remedy = `to replace all of its data, delete the cluster first: \`pgaf bootstrap --teardown ${typedWord(cluster.name)}\``;
+  const remedy = `to replace all of its data, delete the cluster first: \`pgaf teardown ${typedWord(cluster.name)}\``;
   if (hasData && cluster.nodes.every(node => isMember(monitor, node)))
     return failedCheck(
       first.host,

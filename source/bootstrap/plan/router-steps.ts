@@ -62,7 +62,7 @@ export function routerSteps(
       old.length === 0
         ? []
         : [
-            `the router on ${fewNames(old)} has older settings, and may not know every node: \`pgaf bootstrap --rolling\` recreates it, which closes its connections`,
+            `the router on ${fewNames(old)} has older settings, and may not know every node: \`pgaf apply --rolling\` recreates it, which closes its connections`,
           ],
   };
 }
@@ -134,7 +134,7 @@ function removal(cluster: DesiredCluster, surveys: readonly HostSurvey[], {docke
   const left = surveys.filter(({router}) => router !== undefined);
   if (cluster.access?.routerLines !== undefined) {
     const hosts = fewNames(left.map(({host}) => host));
-    const line = `the router on ${hosts} is not in the configuration: \`pgaf bootstrap --remove-access\` removes it, and locks out its clients`;
+    const line = `the router on ${hosts} is not in the configuration: \`pgaf apply --remove-access\` removes it, and locks out its clients`;
     return {exists: [], steps: [], drift: [line]};
   }
   const summary = 'Remove the router on HOSTS. That closes its connections.';

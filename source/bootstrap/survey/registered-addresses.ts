@@ -56,7 +56,7 @@ export function asRegistered(
 
 /** The line in a plan for a container that keeps its registered address, although another one is configured. */
 export function otherAddressLine({host, container, registered, configured}: OtherAddress): string {
-  return `${container} is registered at ${registered}, which is no address of ${host} now; the configuration says ${configured}: \`pgaf bootstrap --change-addresses\` registers it there`;
+  return `${container} is registered at ${registered}, which is no address of ${host} now; the configuration says ${configured}: \`pgaf apply --change-addresses\` registers it there`;
 }
 
 /** The monitor's address that most nodes use. If no node reports one, the address that the monitor's container was created with. */

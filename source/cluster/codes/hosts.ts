@@ -20,7 +20,7 @@ export const hostCodes: readonly ExplainedCode[] = [
     meaning:
       'The nodes know each other and the monitor by address. After a change of address each of them needs the new one.',
     effect: 'Writes continue. The monitor neither replaces nor promotes a node that it cannot find.',
-    whatToDo: ['Write the new address into the configuration, then: `pgaf bootstrap --change-addresses`'],
+    whatToDo: ['Write the new address into the configuration, then: `pgaf apply --change-addresses`'],
   },
   {
     code: 'R51',

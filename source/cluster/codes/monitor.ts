@@ -20,7 +20,7 @@ export const monitorCodes: readonly ExplainedCode[] = [
     whatToDo: [
       'Start the monitor, then a standby: `:container start MONITOR`, `:container start NODE`',
       'The primary starts again automatically when the monitor answers',
-      'If the monitor shares its machine with a node: keep the other nodes running while that machine is off. To separate them, give the monitor another host in the configuration, then: `pgaf bootstrap --rebuild-monitor`',
+      'If the monitor shares its machine with a node: keep the other nodes running while that machine is off. To separate them, give the monitor another host in the configuration, then: `pgaf rebuild-monitor`',
     ],
     avoid: ['Do not restart the primary: without the monitor it does not come up'],
   },
@@ -32,7 +32,7 @@ export const monitorCodes: readonly ExplainedCode[] = [
     effect: 'Writes continue on the primary. If it is lost, nobody takes over.',
     whatToDo: [
       'Check `formation` in the configuration',
-      'If the monitor has lost its data: `pgaf bootstrap --rebuild-monitor` registers the nodes again, the primary first',
+      'If the monitor has lost its data: `pgaf rebuild-monitor` registers the nodes again, the primary first',
     ],
     avoid: ['Do not register a standby first: the monitor would make it the primary'],
   },
@@ -73,7 +73,7 @@ export const monitorCodes: readonly ExplainedCode[] = [
       'If the data of the monitor is lost and all nodes are down, the old primary can run alone until there is a new monitor. There is no failover in that time. Take the node with the highest timeline and LSN.',
     effect: 'Writes work again, without a failover. Commits that only another node has are lost.',
     whatToDo: [
-      'If you can, create a new monitor instead: `pgaf bootstrap --rebuild-monitor`',
+      'If you can, create a new monitor instead: `pgaf rebuild-monitor`',
       'Otherwise, in the container of that node: `pg_autoctl disable monitor --force`, then `pg_autoctl run`',
       'On every node with a disabled monitor: `pg_autoctl do fsm nodes set FILE` (`manual fsm …` in 2.3), with all nodes and their ids. Without it the standbys lose their replication slots, and commits wait',
     ],

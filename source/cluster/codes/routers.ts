@@ -23,7 +23,7 @@ export const routerCodes: readonly ExplainedCode[] = [
     effect: 'An application that uses this router cannot write, now or after the next failover. No data is lost.',
     whatToDo: [
       'Read what it says of each node: `pgaf logs router`',
-      'After you have added a node or changed an address: `pgaf bootstrap --rolling`',
+      'After you have added a node or changed an address: `pgaf apply --rolling`',
     ],
     avoid: ['Do not restart a router while two nodes accept writes: it remembers which of them was replaced'],
   },
@@ -37,7 +37,7 @@ export const routerCodes: readonly ExplainedCode[] = [
     whatToDo: [
       'Write `scram-sha-256` as the method of that line on each node, then `pgaf reload NODE`. Programs that use the line need a password first',
       'If the line is under `hba` in the configuration, change it there, then `pgaf bootstrap`',
-      'To keep the line, remove the routers: delete `router:`, then `pgaf bootstrap --remove-access`',
+      'To keep the line, remove the routers: delete `router:`, then `pgaf apply --remove-access`',
     ],
   },
 ];

@@ -12,7 +12,7 @@ export const setupCodes: readonly ExplainedCode[] = [
     whatToDo: [
       'Correct what the finding names. It gives the command',
       'To raise one of the five parameters: set it on every node, then: `:rolling-restart`',
-      'To lower such a parameter in a cluster that pgaf created, change the configuration, then: `pgaf bootstrap --rolling`',
+      'To lower such a parameter in a cluster that pgaf created, change the configuration, then: `pgaf apply --rolling`',
       'To lower it in any other cluster: set it on the primary, give each standby priority 0, then: `:force restart NODE`',
       'Then set it on the standbys, restart them, and give them their priorities back',
     ],
@@ -82,7 +82,7 @@ export const setupCodes: readonly ExplainedCode[] = [
       'initdb writes `trust` for 127.0.0.1 and ::1 into pg_hba.conf. A container with the network of its host shares these addresses with the whole machine.',
     effect: 'Writes work. Every account and every program on that machine can be a superuser of PostgreSQL.',
     whatToDo: [
-      'In a cluster that pgaf created: `pgaf bootstrap --rolling`',
+      'In a cluster that pgaf created: `pgaf apply --rolling`',
       'In any other, give a password to each program that connects to 127.0.0.1. pg_autoctl uses the socket, and needs none',
       'Then replace trust by scram-sha-256 in those lines, with the command of the finding, and: `:reload NODE`',
     ],
@@ -109,7 +109,7 @@ export const setupCodes: readonly ExplainedCode[] = [
     effect:
       'Writes work. A large statement fails with "could not resize shared memory segment", although the disk has room.',
     whatToDo: [
-      'In a cluster that pgaf created: `pgaf bootstrap --rolling`',
+      'In a cluster that pgaf created: `pgaf apply --rolling`',
       'In any other, add to the service of each node in its Compose file: `shm_size: 1g`',
       'For one standby after the other: `:maintenance on NODE`, on its host `docker compose up -d SERVICE`, then `:maintenance off NODE`',
       'Then `:switchover`, and the same for the old primary',

@@ -72,7 +72,7 @@ export const startCodes: readonly ExplainedCode[] = [
       'Give it to the role of replication, on the host of the primary: `docker exec -it CONTAINER psql -d postgres -c "set synchronous_commit=local" -c "\\password pgautofailover_replicator"`',
       'Give it to autoctl_node, on the host of the monitor: `docker exec -it MONITOR psql -d postgres -p PORT -c "\\password autoctl_node"`',
       'If one node has another password than the others, correct it there, then: `:reload NODE`',
-      'To change the passwords afterwards, in a cluster that pgaf created: `pgaf bootstrap --rotate-passwords`',
+      'To change the passwords afterwards, in a cluster that pgaf created: `pgaf change-passwords`',
     ],
   },
   {

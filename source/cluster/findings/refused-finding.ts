@@ -25,7 +25,7 @@ export function refusedFinding(node: NodeEvidence, row: MonitorNode, {snapshot, 
       title: `the monitor looks for ${node.name} at ${row.host}, and pgaf reaches its host at ${node.host?.address}`,
       evidence,
       remedy:
-        'If the host has a new address, write it into the configuration, then: `pgaf bootstrap --change-addresses`. If not, repair the network between the monitor and the node',
+        'If the host has a new address, write it into the configuration, then: `pgaf apply --change-addresses`. If not, repair the network between the monitor and the node',
     };
   }
   return {code: 'R26', severity: 'warning', title, evidence, remedy: remedyFor(refusal?.text, node, row, snapshot)};

@@ -111,7 +111,7 @@ function blindFindings(
 
 function remedyFor({host, container}: RouterAssessment, node: string, state: string | undefined): Remedy {
   const log = inspectMove(host, `docker logs -t --tail 20 ${container}`);
-  if (state === undefined) return 'Give the routers the present list of nodes: `pgaf bootstrap --rolling`';
+  if (state === undefined) return 'Give the routers the present list of nodes: `pgaf apply --rolling`';
   if (state === 'refused')
     return advice`Read why the login fails: ${log}. \`pgaf bootstrap\` writes the lines of pg_hba.conf again`;
   if (state === 'replaced')

@@ -117,7 +117,7 @@ function loopbackTrust(evidence: Evidence, servers: readonly ServerWithSetup[]):
           : [`connected that way now: ${fewNames([...new Set(users.map(({user}) => user))])}`]),
       ],
       remedy: open.every(isCreatedByPgaf)
-        ? 'Make connections from 127.0.0.1 log in as all others do: pgaf bootstrap --rolling'
+        ? 'Make connections from 127.0.0.1 log in as all others do: pgaf apply --rolling'
         : advice`If every program that connects there has a password, ask for it, ${inCase(inFiles(first, ['sed', '-i', ...edits, rule.file]))}. Then: ${reloadOf(evidence, first)}`,
     },
   ];
@@ -177,7 +177,7 @@ function smallSharedMemory(nodes: readonly ServerWithSetup[]): readonly Found[] 
       title: `/dev/shm has only ${size(small[0]?.setup.sharedMemoryBytes ?? 0)}: ${names(small)}`,
       evidence: ['a parallel query or a large VACUUM fails with "could not resize shared memory segment"'],
       remedy: small.every(isCreatedByPgaf)
-        ? 'Recreate the containers with more shared memory: pgaf bootstrap --rolling'
+        ? 'Recreate the containers with more shared memory: pgaf apply --rolling'
         : 'Add `shm_size: 1g` to their services in the Compose files, and create one container after the other again. :explain small-shared-memory shows how',
     },
   ];

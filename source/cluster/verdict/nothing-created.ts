@@ -38,7 +38,7 @@ export function orNothingCreated(snapshot: Snapshot, assessment: Assessment, now
 
 /** The assessment for empty hosts when a local backup proves that the cluster once existed. */
 function allLost({hosts, cluster}: Snapshot, {verdict, nodes}: Assessment, ageSeconds: number): Assessment {
-  const restore = 'pgaf bootstrap --restore latest';
+  const restore = 'pgaf restore latest';
   const advice = `Restore the backup: \`${restore}\`. It refuses if a volume still has data: \`pgaf bootstrap\` then starts the cluster with that data, which is newer`;
   const finding: Finding = {
     ...{code: 'container-missing', severity: 'critical', node: null},

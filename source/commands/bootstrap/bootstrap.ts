@@ -129,7 +129,7 @@ async function confirmAndRun(proposed: Proposed, options: BootstrapOptions, conn
   if (options.plan) return done;
   const moved = movedNodes(proposed);
   if (moved.length > 0) {
-    io.stderr('Waiting does not help before the new address is registered: `pgaf bootstrap --change-addresses`.\n');
+    io.stderr('Waiting does not help before the new address is registered: `pgaf apply --change-addresses`.\n');
     return refuse(`${moved.join(' and ')} has another address`);
   }
   if (readOnly && !isIdle) {

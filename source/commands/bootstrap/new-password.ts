@@ -24,7 +24,7 @@ export async function readNewPassword(
   return fault === undefined
     ? good({user: user.value, password: password.value})
     : bad('configuration', `the new password ${fault}`, {
-        remedy: 'choose another one, or let pgaf choose: --application-password new',
+        remedy: 'choose another one, or let pgaf choose: pgaf change-application-password new',
       });
 }
 
@@ -41,7 +41,7 @@ function chooseUser(settings: BootstrapSettings, database: string | undefined): 
 async function read(file: string): Promise<Outcome<string>> {
   const text = await readTextFile(file === '-' ? '/dev/stdin' : file, 'the file');
   if (!text.ok)
-    return bad('configuration', '--application-password names no text file that pgaf can read', {
+    return bad('configuration', 'the source of the new password is no text file that pgaf can read', {
       remedy: 'write new, ask, the name of a file, or - for standard input; never the password itself',
     });
   const lines = text.value.replaceAll('\r\n', '\n').trim();
@@ -52,7 +52,7 @@ async function ask(user: string, open: () => LineDialog | undefined): Promise<Ou
   const dialog = open();
   if (dialog === undefined)
     return bad('configuration', 'pgaf cannot ask for the password without a terminal', {
-      remedy: 'put it into a file: --application-password FILE',
+      remedy: 'put it into a file: pgaf change-application-password FILE',
     });
   try {
     const first = await dialog.question(`New password of ${user}: `, {hidden: true});

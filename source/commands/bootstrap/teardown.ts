@@ -39,7 +39,7 @@ type TeardownWork = {
 };
 
 /**
- * `pgaf bootstrap --teardown CLUSTER`: shows what would be deleted, asks for the cluster's name on the terminal (`--yes` uses the one on the command
+ * `pgaf teardown CLUSTER`: shows what would be deleted, asks for the cluster's name on the terminal (`--yes` uses the one on the command
  * line), and deletes the cluster. The exit status is 1 when something remains on an unreachable host.
  */
 export async function teardownCommand(

@@ -14,7 +14,7 @@ const writeScript = writeCommand('/', '', '022')[2];
 const nobody = {monitorPassword: '', replicationPassword: ''};
 const passwordsScript = mountedPasswordsCommand({settings: defaultBootstrap, image: ''}, '', nobody, [], '')[2];
 
-/** The start of the script with which `pgaf bootstrap --teardown` removes files, and then their folder if it is empty. */
+/** The start of the script with which `pgaf teardown` removes files, and then their folder if it is empty. */
 const removeBegin = 'folder=$1 && shift && rm -f "$@"';
 
 /** Simulates the scripts with which `pgaf bootstrap` reads and writes files on a host. Returns undefined for any other command. */

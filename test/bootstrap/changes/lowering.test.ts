@@ -63,7 +63,7 @@ describe('less of what a standby needs as much of as its primary', () => {
       expect(plan.steps).toEqual([]);
       expect(plan.renewals).toEqual([]);
       expect(plan.drift).toEqual([
-        expect.stringMatching(/^max_connections is 200, the configuration says 120: .*`pgaf bootstrap --rolling`$/),
+        expect.stringMatching(/^max_connections is 200, the configuration says 120: .*`pgaf apply --rolling`$/),
       ]);
     }
   });

@@ -56,7 +56,7 @@ describe('a cluster that pgaf did not create', () => {
   test('can be taken over in steps that delete nothing', () => {
     const how = plan.drift.join('\n');
     expect(how).toContain('sudo -n docker rename pg_node2 pg_node2_old');
-    expect(how).toContain('pgaf bootstrap --restore BACKUP');
+    expect(how).toContain('pgaf restore BACKUP');
     expect(how).not.toMatch(/ rm /);
   });
 
@@ -76,7 +76,7 @@ describe('a cluster that pgaf did not create', () => {
       /pg_node1 .*registered as pg_node2,[\s\S]*pg_node2 .*registered as x,/,
     );
     expect(found.plan.drift.join('\n')).toMatch(
-      /\n2\. keep .*(\n {3}and.*)+\n3\. .*two containers are called pg; rename one\n4\. `pgaf bootstrap --restore/,
+      /\n2\. keep .*(\n {3}and.*)+\n3\. .*two containers are called pg; rename one\n4\. `pgaf restore/,
     );
   });
 });

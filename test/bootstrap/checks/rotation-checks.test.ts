@@ -8,8 +8,8 @@ const asking = {...orders, settings: {...orders.settings, authentication: 'scram
 
 type Case = {rotating: boolean; lost: boolean; rotate?: boolean; rebuild?: boolean};
 
-const plain = /^`pgaf bootstrap --rotate-passwords` resumes it$/;
-const both = /^`pgaf bootstrap --rebuild-monitor` first, which restores .*; then `pgaf bootstrap --rotate-passwords`/;
+const plain = /^`pgaf change-passwords` resumes it$/;
+const both = /^`pgaf rebuild-monitor` first, which restores .*; then `pgaf change-passwords`/;
 
 test.each<[string, Case, RegExp | undefined]>([
   ['nothing of it', {rotating: false, lost: false}, undefined],
@@ -24,7 +24,7 @@ test.each<[string, Case, RegExp | undefined]>([
   [
     'no new passwords without a monitor',
     {rotating: false, lost: true, rebuild: true, rotate: true},
-    /^`pgaf bootstrap --rebuild-monitor` first; then `pgaf bootstrap --rotate-passwords`$/,
+    /^`pgaf rebuild-monitor` first; then `pgaf change-passwords`$/,
   ],
 ])('%s', (_, {rotating, lost, rotate = false, rebuild = false}, remedy) => {
   const surveys = hosts.map(host => ({...madeHost(host), secrets: rotating ? {...old, next} : old}));

@@ -81,7 +81,7 @@ describe('a cluster that is to encrypt', () => {
   test.each<[string, Ssl, Ssl, object, string]>([
     ['as it does', 'self-signed', 'self-signed', {}, ''],
     ['without, as it does', 'none', 'none', {}, ''],
-    ['without being asked for', 'self-signed', 'none', {}, '`pgaf bootstrap --ssl` changes the cluster'],
+    ['without being asked for', 'self-signed', 'none', {}, '`pgaf enable-tls` changes the cluster'],
     ['when it is asked for', 'self-signed', 'none', {ssl: true}, ''],
     ['less than it does', 'none', 'self-signed', {ssl: true}, 'in the configuration: pgaf does not weaken TLS'],
     [
@@ -99,7 +99,7 @@ describe('a cluster that is to encrypt', () => {
       'verify-full',
       'verify-ca',
       {},
-      '`pgaf bootstrap --ssl` changes the cluster',
+      '`pgaf enable-tls` changes the cluster',
     ],
   ])('is asked for the flag that it takes: %s', (_, described, now, choices, remedy) => {
     const found = checks(described, () => encrypting(now), choices);

@@ -29,7 +29,7 @@ describe('a node whose data is gone', () => {
         host: 'vm1',
         result: 'fail',
         evidence: 'the data of pg_node1 is not on vm1; the monitor has the node as primary -> demoted, silent for 93 s',
-        remedy: expect.stringMatching(/^`pgaf bootstrap --replace pg_node1`/),
+        remedy: expect.stringMatching(/^`pgaf replace-node pg_node1`/),
       }),
     ]);
     expect(lostNodeChecks(orders, surveys, reading, 'pg_node1').map(check => check.result)).toEqual(['pass']);

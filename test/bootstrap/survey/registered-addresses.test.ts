@@ -84,7 +84,7 @@ describe('the addresses of a registered cluster', () => {
     expect(plan.steps).toEqual([]);
     expect(others).toEqual([{host: 'vm2', container: 'pg_node2', registered: '10.0.0.12', configured: '10.0.0.99'}]);
     expect(plan.drift).toEqual([
-      'pg_node2 is registered at 10.0.0.12, which is no address of vm2 now; the configuration says 10.0.0.99: `pgaf bootstrap --change-addresses` registers it there',
+      'pg_node2 is registered at 10.0.0.12, which is no address of vm2 now; the configuration says 10.0.0.99: `pgaf apply --change-addresses` registers it there',
     ]);
     const asked = look(moved, atNewAddress, {...noChoices, changeAddresses: true});
     const titles = asked.plan.steps.flatMap(step => (step.kind === 'command' ? [step.title] : []));
