@@ -1,5 +1,5 @@
 import type {Assessment} from '../cluster/assessment.ts';
-import {type Outcome} from '../cluster/problem.ts';
+import type {Outcome} from '../cluster/problem.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Proof} from '../docker/proven-command.ts';
 

@@ -1,9 +1,9 @@
 import type {Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {safeLine} from '../text/safe-line.ts';
-import {type VerbFlags} from './bootstrap/verb-order.ts';
+import type {VerbFlags} from './bootstrap/verb-order.ts';
 import {type CommandLine, type Flags, flagsOf, unknownCommand} from './command-line/arguments.ts';
-import {type ChangeVerb} from './command-line/change-verbs.ts';
+import type {ChangeVerb} from './command-line/change-verbs.ts';
 import {
   type CommandName,
   commandOfTeam,

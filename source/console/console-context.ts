@@ -1,7 +1,7 @@
 import type {ActionKind, Situation} from '../actions/action.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
-import {type Ask} from '../ssh/ask.ts';
+import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {Collector} from '../watch/collector.ts';
 import type {Binding} from './keys/binding.ts';

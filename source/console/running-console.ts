@@ -11,7 +11,7 @@ import type {Timer} from '../scheduling/timer.ts';
 import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
-import {type PreparedCommand} from './actions/prepared-command.ts';
+import type {PreparedCommand} from './actions/prepared-command.ts';
 import type {ReadPastCurves} from './curves/keep-curves.ts';
 import type {Command} from './keys/binding.ts';
 import type {ChosenKeys} from './keys/key-map.ts';

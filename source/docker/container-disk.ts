@@ -1,14 +1,15 @@
 import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {isFilling, withTrend} from '../cluster/readings/disk-trend.ts';
-import {current, failed, type Sample} from '../cluster/sample.ts';
+import {current, type Sample} from '../cluster/sample.ts';
 import type {DiskReading, Filesystem} from '../cluster/snapshot.ts';
-import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {checksScript, parseChecks} from './container-checks.ts';
 import {runInContainer} from './container-command.ts';
 import {dataScript} from './data-directory.ts';
 import {dockerProblem} from './docker-problem.ts';
 import {hasMoved, type Space} from './free-space.ts';
+import {pollSamples} from './poll-samples.ts';
 
 /**
  * Reads the disk usage without PostgreSQL, which does not run on a full disk. A copy that pg_basebackup left beside PGDATA is recognized by its
@@ -59,45 +60,23 @@ export function watchDisk(
   },
   listener: (sample: Sample<DiskReading>) => void,
 ): DiskWatch {
-  const source = `df ${container}@${host.name}`;
-  const abort = new AbortController();
-  let sample: Sample<DiskReading> | undefined;
-  let timer: NodeJS.Timeout | undefined;
-  let isPolling = false;
-  let failures = 0;
-
-  const poll = async () => {
-    if (isPolling) return;
-    clearTimeout(timer);
-    isPolling = true;
-    const outcome = await readDisk(host, docker, container, abort.signal, pgdata);
-    isPolling = false;
-    if (abort.signal.aborted) return;
-    const at = clock.now();
-    sample = outcome.ok
-      ? withTrend(sample, {value: outcome.value, at, source})
-      : failed(sample, outcome.problem, at, source);
-    failures = outcome.ok ? 0 : failures + 1;
-    const reading = current(sample);
-    const wait =
-      reading === undefined
-        ? backOffMs(failures, clock.random, {firstMs: soonMs, maxMs: hangingMs})
-        : isFilling(reading)
-          ? soonMs
-          : idleMs;
-    timer = setTimeout(() => void poll(), wait);
-    listener(sample);
-  };
-  void poll();
-  return {
-    close() {
-      abort.abort();
-      clearTimeout(timer);
+  const poller = pollSamples(
+    {
+      source: `df ${container}@${host.name}`,
+      clock,
+      read: signal => readDisk(host, docker, container, signal, pgdata),
+      refine: withTrend,
+      restMs: reading => (isFilling(reading) ? soonMs : idleMs),
+      backOff: {firstMs: soonMs, maxMs: hangingMs},
     },
-    refresh: () => void poll(),
+    listener,
+  );
+  return {
+    close: poller.close,
+    refresh: poller.refresh,
     see(space) {
-      const reading = current(sample);
-      if (reading !== undefined && hasMoved(reading, space)) void poll();
+      const reading = current(poller.latest());
+      if (reading !== undefined && hasMoved(reading, space)) poller.refresh();
     },
   };
 }

@@ -1,11 +1,12 @@
 import {good, type Outcome} from '../cluster/problem.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Container} from '../cluster/snapshot.ts';
-import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {CommandResult, HostConnection} from '../ssh/host-connection.ts';
 import {byName, inspectionFormat, parseInspection} from './container-inspection.ts';
 import {dockerProblem, dockerSilent, saysMissing} from './docker-problem.ts';
 import {keepRunning} from './keep-running.ts';
+import {pollSamples} from './poll-samples.ts';
 import {searchReasons} from './restart-reason.ts';
 
 /** The most containers in one `docker inspect`. A command line has room for 128 kB, and an id takes 65 bytes. */
@@ -100,39 +101,21 @@ export function watchContainers(
   once = false,
 ): {close(): void; refresh(): void} {
   const source = `docker ${host.name}`;
-  const abort = new AbortController();
   const reasons = searchReasons(host, docker, clock.now);
-  let sample: Sample<readonly Container[]> | undefined;
-  let failures = 0;
-  let timer: NodeJS.Timeout | undefined;
-  let dueAt = Number.POSITIVE_INFINITY;
-  let reading = false;
-  let again = false;
-
-  const readWithin = (milliseconds: number) => {
-    const at = clock.now() + milliseconds;
-    if (at >= dueAt) return;
-    dueAt = at;
-    clearTimeout(timer);
-    timer = setTimeout(() => void read(), milliseconds);
-  };
-  const read = async () => {
-    clearTimeout(timer);
-    dueAt = Number.POSITIVE_INFINITY;
-    again = reading;
-    if (reading) return;
-    reading = true;
-    const list = await containers(host, docker, {signal: abort.signal});
-    const outcome = list.ok ? good(await owners(await reasons(list.value, abort.signal))) : list;
-    reading = false;
-    if (abort.signal.aborted) return;
-    failures = outcome.ok ? 0 : failures + 1;
-    const at = clock.now();
-    sample = outcome.ok ? {value: outcome.value, at, source} : failed(sample, outcome.problem, at, source);
-    const wait = outcome.ok ? steadyReadMs : backOffMs(failures, clock.random, {firstMs: 500, maxMs: 8000});
-    readWithin(again ? burstMs : wait);
-    listener(sample);
-  };
+  const poller = pollSamples<readonly Container[]>(
+    {
+      source,
+      clock,
+      async read(signal) {
+        const list = await containers(host, docker, {signal});
+        return list.ok ? good(await owners(await reasons(list.value, signal))) : list;
+      },
+      restMs: () => steadyReadMs,
+      backOff: {firstMs: 500, maxMs: 8000},
+    },
+    listener,
+  );
+  const {readWithin} = poller;
 
   const filters = eventNames.flatMap(name => ['--filter', `event=${name}`]);
   const listen = () =>
@@ -160,25 +143,22 @@ export function watchContainers(
     connectedAt = now;
     const lost = problemOf(link);
     if (now !== undefined) {
-      void read();
+      void poller.readAgain();
     } else if (lost !== undefined) {
       // Report the lost connection now. The next read would report it only after its deadline.
-      sample = failed(sample, lost, clock.now(), source);
-      listener(sample);
+      poller.replace(failed(poller.latest(), lost, clock.now(), source));
     }
   });
-  void read();
 
   return {
     close() {
-      abort.abort();
+      poller.close();
       unsubscribe();
-      clearTimeout(timer);
       events?.close();
     },
     refresh() {
       events?.retryNow();
-      void read();
+      void poller.readAgain();
     },
   };
 }

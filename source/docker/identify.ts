@@ -1,6 +1,7 @@
 import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import {poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {dockerExec} from './container-command.ts';
 import {identityScript, outsideIdentityScript, parseIdentity} from './node-identity.ts';
@@ -37,49 +38,49 @@ export function identify(
   clock: AdapterClock,
   listener: (identity: NodeIdentity) => void,
 ): {see(containers: readonly Container[]): void; heard(): void; again(): void; close(): void} {
-  const abort = new AbortController();
   let seen: Container | undefined;
   /** The id of the container that was last identified. */
   let identified: string | undefined;
-  let asking = false;
-  let timer: NodeJS.Timeout | undefined;
+  let tries = 0;
 
   const letsIn = (one: Container) => one.state === 'running' && !isInLoop(one, clock.now());
-  const ask = async (tries: number): Promise<void> => {
-    if (asking || seen === undefined || abort.signal.aborted) return;
-    asking = true;
-    const {id, making, owner} = seen;
-    const argv = letsIn(seen)
-      ? identityInside(docker, container, owner)
-      : identityOutside(docker, container, making?.dataDirectory);
-    const outcome = await askIdentity(host, container, argv, abort.signal);
-    asking = false;
-    if (abort.signal.aborted) return;
-    if (outcome.ok) {
-      identified = id;
-      listener(outcome.value);
-    }
-    const wait = againMs[tries];
-    if ((!outcome.ok || outcome.value.nodeId === undefined) && wait !== undefined)
-      timer = setTimeout(() => void ask(tries + 1), wait * (0.8 + 0.4 * clock.random()));
+
+  const poller = poll({
+    firstMs: Number.POSITIVE_INFINITY,
+    async read(signal) {
+      if (seen === undefined) return undefined;
+      const {id, making, owner} = seen;
+      const argv = letsIn(seen)
+        ? identityInside(docker, container, owner)
+        : identityOutside(docker, container, making?.dataDirectory);
+      return {id, outcome: await askIdentity(host, container, argv, signal)};
+    },
+    restMs(answer) {
+      const isKnown = answer === undefined || (answer.outcome.ok && answer.outcome.value.nodeId !== undefined);
+      const wait = isKnown ? undefined : againMs[tries++];
+      return wait && wait * (0.8 + 0.4 * clock.random());
+    },
+    deliver(answer) {
+      if (answer?.outcome.ok !== true) return;
+      identified = answer.id;
+      listener(answer.outcome.value);
+    },
+  });
+  const again = () => {
+    tries = 0;
+    poller.refresh();
   };
 
   return {
     see(containers) {
       seen = containers.find(each => each.name === container);
-      if (seen !== undefined && !letsIn(seen) && seen.id !== identified) void ask(0);
+      if (seen !== undefined && !letsIn(seen) && seen.id !== identified) again();
     },
     heard() {
       identified = seen?.id;
     },
-    again() {
-      clearTimeout(timer);
-      void ask(0);
-    },
-    close() {
-      abort.abort();
-      clearTimeout(timer);
-    },
+    again,
+    close: poller.close,
   };
 }
 

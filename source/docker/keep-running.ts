@@ -1,6 +1,7 @@
 import type {Outcome, Problem} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
 import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
+import {poll} from '../scheduling/poller.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 
 /** The last exit of a long-lived process. `problem` is set if the process could not be started. */
@@ -48,36 +49,20 @@ export type KeptProcess = {
  */
 export function keepRunning(options: KeepRunningOptions): KeptProcess {
   const {host, clock} = options;
-  const abort = new AbortController();
   let failures = 0;
   let process: RemoteProcess | undefined;
-  let timer: NodeJS.Timeout | undefined;
-  let busy = false;
 
-  const attempt = async () => {
-    busy = true;
-    clearTimeout(timer);
-    timer = undefined;
-    const end = await runOnce();
-    busy = false;
-    if (abort.signal.aborted) return;
-    failures = end.livedMs >= options.settledAfterMs ? 0 : failures + 1;
-    const wait = backOffMs(failures + 1, clock.random, {firstMs: 250, maxMs: options.maxBackOffMs ?? 8000});
-    timer = setTimeout(start, wait);
-    options.ended(end);
-  };
-
-  const runOnce = async (): Promise<LastExit> => {
+  const runOnce = async (signal: AbortSignal): Promise<LastExit> => {
     const argv = await options.argv();
     if (!argv.ok) return neverStarted(argv.problem);
     const stream = await host.stream(argv.value, {
       deadlineMs: options.deadlineMs,
-      signal: abort.signal,
+      signal,
       ...(options.stdin === undefined ? {} : {stdin: options.stdin}),
       ...(options.inBulk === undefined ? {} : {inBulk: options.inBulk}),
     });
     if (!stream.ok) return neverStarted(stream.problem);
-    if (abort.signal.aborted) {
+    if (signal.aborted) {
       stream.value.close();
       return neverStarted(undefined);
     }
@@ -97,28 +82,30 @@ export function keepRunning(options: KeepRunningOptions): KeptProcess {
     return {exitCode: end.exitCode, problem: end.problem, stderr: tail, livedMs: clock.now() - startedAt};
   };
 
-  const start = () => {
-    if (busy || abort.signal.aborted) return;
-    void attempt();
-  };
+  const poller = poll({
+    read: runOnce,
+    restMs({livedMs}) {
+      failures = livedMs >= options.settledAfterMs ? 0 : failures + 1;
+      return backOffMs(failures + 1, clock.random, {firstMs: 250, maxMs: options.maxBackOffMs ?? 8000});
+    },
+    deliver: options.ended,
+  });
 
   let connectedAt = current(host.link())?.connectedAt;
   const unsubscribe = host.subscribe(() => {
     const now = current(host.link())?.connectedAt;
     const reconnected = now !== undefined && now !== connectedAt;
     connectedAt = now;
-    if (reconnected) start();
+    if (reconnected) poller.refresh();
   });
-  start();
 
   return {
     close() {
-      abort.abort();
+      poller.close();
       unsubscribe();
-      clearTimeout(timer);
       process?.close();
     },
-    retryNow: start,
+    retryNow: poller.refresh,
     restart: () => process?.close(),
     running: () => process !== undefined,
   };

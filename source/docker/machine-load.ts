@@ -1,6 +1,7 @@
 import {type MachineReading, withBusyPart} from '../cluster/readings/machine-reading.ts';
 import type {Sample} from '../cluster/sample.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import {type Poller, poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /** The first word of each output line that reports the load of a machine. */
@@ -47,7 +48,7 @@ export function watchMachine(
   const abort = new AbortController();
   let sample: Sample<MachineReading> | undefined;
   let seenAt = Number.NEGATIVE_INFINITY;
-  let timer: NodeJS.Timeout | undefined;
+  let poller: Poller | undefined;
   const take = (value: MachineReading, source: string) => {
     sample = withBusyPart(sample, {value, at: clock.now(), source});
     if (!abort.signal.aborted) listener(sample);
@@ -64,15 +65,12 @@ export function watchMachine(
     },
     read,
     poll(isNeeded) {
-      const readIfNeeded = () => {
-        if (clock.now() - seenAt > pollMs && isNeeded()) void read();
-      };
-      timer = setInterval(readIfNeeded, pollMs);
-      readIfNeeded();
+      const readIfNeeded = async () => (clock.now() - seenAt > pollMs && isNeeded() ? read() : undefined);
+      poller = poll({read: readIfNeeded, restMs: () => pollMs, deliver: () => undefined});
     },
     close() {
       abort.abort();
-      clearInterval(timer);
+      poller?.close();
     },
   };
 }

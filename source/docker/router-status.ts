@@ -2,6 +2,7 @@ import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {RouterReading} from '../cluster/readings/router-reading.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import {Alarm} from '../scheduling/timer.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {dockerExec} from './container-command.ts';
 import {keepRunning} from './keep-running.ts';
@@ -33,7 +34,7 @@ export function watchRouter(
   listener: (sample: Sample<RouterReading>) => void,
 ): {close(): void} {
   const source = `${container}@${host.name}`;
-  let asking: NodeJS.Timeout | undefined;
+  const asking = new Alarm();
   const report = (outcome: Outcome<RouterReading>) => {
     const at = clock.now();
     listener(outcome.ok ? {value: outcome.value, at, source} : failed(undefined, outcome.problem, at, source));
@@ -49,12 +50,14 @@ export function watchRouter(
         const outcome = parseRouterStatus(lines.at(-1) ?? '');
         if (outcome !== undefined) report(outcome);
       });
-      const ask = () => process.write('\n');
-      asking = setInterval(ask, 1000);
+      const ask = () => {
+        asking.set(1000, ask);
+        process.write('\n');
+      };
       ask();
     },
     ended({problem, stderr}) {
-      clearInterval(asking);
+      asking.clear();
       report(
         problem === undefined ? bad('command-failed', stderr.trim() || 'the router has ended') : {ok: false, problem},
       );
@@ -62,7 +65,7 @@ export function watchRouter(
   });
   return {
     close() {
-      clearInterval(asking);
+      asking.clear();
       kept.close();
     },
   };

@@ -4,6 +4,7 @@ import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snap
 import {containerRuns} from '../docker/docker.ts';
 import {backOffMs} from '../scheduling/back-off.ts';
 import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-schedule.ts';
+import {machineTimer} from '../scheduling/timer.ts';
 import {WakeUp} from '../scheduling/wake-up.ts';
 import type {MonitorConnection} from './connection/attempt.ts';
 import {connectUnproven} from './connection/connect.ts';
@@ -268,6 +269,6 @@ function noticeText(notice: {
 
 function pause(milliseconds: number): Promise<void> {
   const {promise, resolve} = Promise.withResolvers<void>();
-  setTimeout(resolve, milliseconds);
+  machineTimer.after(milliseconds, resolve);
   return promise;
 }

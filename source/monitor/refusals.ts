@@ -1,10 +1,10 @@
 import {refusedNodes} from '../cluster/analysis/health-check.ts';
 import {current, type Sample} from '../cluster/sample.ts';
-import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {MonitorNode, MonitorReading, Refusal} from '../cluster/snapshot.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import {poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {monitorStatements} from './statements.ts';
 
@@ -21,8 +21,7 @@ export function watchRefusals(
   listener: (refusals: readonly Refusal[]) => void,
 ): {see(sample: Sample<MonitorReading>): void; close(): void} {
   const {host, docker, clock} = monitor;
-  const abort = new AbortController();
-  let askedAt = Number.NEGATIVE_INFINITY;
+  let nodes: readonly MonitorNode[] = [];
   let known: readonly Refusal[] = [];
   const report = (refusals: readonly Refusal[]) => {
     if (refusals.length === 0 && known.length === 0) return;
@@ -30,31 +29,31 @@ export function watchRefusals(
     listener(refusals);
   };
 
-  const ask = async (node: MonitorNode): Promise<readonly Refusal[]> => {
+  const ask = async (node: MonitorNode, signal: AbortSignal): Promise<readonly Refusal[]> => {
     const outcome = await runInContainer({host, docker, container: monitor.container}, healthCheck(node), {
-      signal: abort.signal,
+      signal,
     });
     if (!outcome.ok || outcome.value.exitCode === 0) return [];
     const text = outcome.value.stderr.replaceAll(/\s+/g, ' ').replace(/^psql: error: /, '');
-    return text.trim() === ''
-      ? []
-      : [{nodeId: node.id, at: clock.now(), text: maskPasswords(text.trim()).slice(0, 500)}];
+    return text.trim() === '' ? [] : [{nodeId: node.id, at: clock.now(), text: text.trim().slice(0, 500)}];
   };
+
+  const poller = poll({
+    now: clock.now,
+    isWanted: () => nodes.length > 0,
+    read: signal => Promise.all(nodes.map(node => ask(node, signal))),
+    restMs: () => restMs,
+    deliver: found => report(found.flat()),
+  });
 
   return {
     see(sample) {
       const reading = current(sample);
-      if (reading === undefined) return;
-      const nodes = refusedNodes(reading).slice(0, mostNodes);
-      if (nodes.length === 0) report([]);
-      const now = clock.now();
-      if (nodes.length === 0 || now - askedAt < restMs) return;
-      askedAt = now;
-      void Promise.all(nodes.map(ask)).then(found => {
-        if (!abort.signal.aborted) report(found.flat());
-      });
+      nodes = reading === undefined ? [] : refusedNodes(reading).slice(0, mostNodes);
+      if (reading !== undefined && nodes.length === 0) report([]);
+      poller.see();
     },
-    close: () => abort.abort(),
+    close: poller.close,
   };
 }
 

@@ -9,7 +9,7 @@ import {failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
 import {killsLine, parseKills} from '../docker/container-checks.ts';
 import {dockerExec} from '../docker/container-command.ts';
-import {type ContainerOwner} from '../docker/container-owner.ts';
+import type {ContainerOwner} from '../docker/container-owner.ts';
 import {parseSpace, type Space, spaceLine} from '../docker/free-space.ts';
 import {keepRunning, type LastExit} from '../docker/keep-running.ts';
 import {machineLine, parseMachine} from '../docker/machine-load.ts';
@@ -17,6 +17,7 @@ import {identityLines, parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-schedule.ts';
+import {Alarm} from '../scheduling/timer.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {asOwnerOnly, parseOwner} from './owner-only.ts';
 import {postgresProblem} from './postgres-problem.ts';
@@ -105,7 +106,7 @@ export function watchPostgres(
   let asked: number | undefined;
   let askedAt = 0;
   let firstRequest = 0;
-  let timer: NodeJS.Timeout | undefined;
+  const alarm = new Alarm();
   let silent: Problem | undefined;
   let owner: ContainerOwner | undefined;
   /** Whether psql was started as another user than the owner of PGDATA, and has to be started again. */
@@ -125,11 +126,10 @@ export function watchPostgres(
   };
 
   const ask = (deadlineMs: number) => {
-    clearTimeout(timer);
     request += 1;
     asked = request;
     askedAt = clock.now();
-    timer = setTimeout(giveUp, deadlineMs);
+    alarm.set(deadlineMs, giveUp);
     // `askAside` is a psql meta-command, so it runs only after psql has printed the answer.
     const space = request % answersPerSpace === 0 ? `${askAside}\n` : '';
     const every = options.schedule?.round?.() === undefined ? answersPerSeldom : roundsPerSeldom;
@@ -140,7 +140,7 @@ export function watchPostgres(
   const isTurn = pollTurns(options.schedule);
   const askLater = (tookMs: number) => {
     const waitMs = untilNextPoll(options.schedule, clock.now(), tookMs) ?? periodMs;
-    timer = setTimeout(() => (isTurn() ? ask(answerMs) : askLater(0)), waitMs);
+    alarm.set(waitMs, () => (isTurn() ? ask(answerMs) : askLater(0)));
   };
 
   const giveUp = () => {
@@ -187,7 +187,6 @@ export function watchPostgres(
     if (answer === undefined) return onOtherLine(line);
     if (answer.request !== asked) return;
     asked = undefined;
-    clearTimeout(timer);
     const at = clock.now();
     askLater(at - askedAt);
     deliver({value: answer.reading, at, source, tookMs: at - askedAt});
@@ -219,7 +218,7 @@ export function watchPostgres(
     ended: end => {
       process = undefined;
       asked = undefined;
-      clearTimeout(timer);
+      alarm.clear();
       if (isOther) {
         for (const answer of questions.splice(0)) answer(notRunning);
         isOther = false;
@@ -238,7 +237,7 @@ export function watchPostgres(
   return {
     close() {
       closed = true;
-      clearTimeout(timer);
+      alarm.clear();
       kept.close();
       firstSample.resolve();
       for (const answer of questions.splice(0)) answer(notRunning);

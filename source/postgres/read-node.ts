@@ -6,6 +6,7 @@ import {diskProblem, diskScript, parseDisk} from '../docker/container-disk.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
+import {machineTimer} from '../scheduling/timer.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
 import {parseOwner} from './owner-only.ts';
 import {type PostgresOptions, psqlScript, watchingPsql} from './postgres.ts';
@@ -136,13 +137,13 @@ async function run(
     words = (words + chunk.toString('utf8')).slice(-4096);
   });
   let isLate = false;
-  const timer = setTimeout(() => {
+  const cancel = machineTimer.after(deadlineMs, () => {
     isLate = true;
     close();
-  }, deadlineMs);
+  });
   write(`${setupInput}${prepareStatement}${executeStatement(1)}${askSeldom}\\q\n`);
   const end = await ended;
-  clearTimeout(timer);
+  cancel();
   splitter.end();
   const silence = {
     kind: 'timeout' as const,

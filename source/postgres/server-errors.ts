@@ -5,6 +5,7 @@ import {runInContainer} from '../docker/container-command.ts';
 import {dataScript} from '../docker/data-directory.ts';
 import {copyMarks} from '../logs/scripts/postgres-files.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import {poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**
@@ -59,37 +60,30 @@ export function watchServerErrors(
   place: LogPlace,
   listener: (errors: Sample<readonly string[]> | undefined) => void,
 ): {see(sample: Sample<PostgresReading>): void; refresh(): void; close(): void} {
-  const abort = new AbortController();
+  const {now} = place.clock;
   let since: number | undefined;
-  let readAt = Number.NEGATIVE_INFINITY;
   let isKnown = false;
-
-  const read = async () => {
-    const errors = await readServerErrors(place, abort.signal);
-    // The fault may have been repaired in the meantime.
-    if (errors === undefined || since === undefined || abort.signal.aborted) return;
-    isKnown = true;
-    listener(errors);
-  };
-
+  const poller = poll({
+    now,
+    isWanted: () => since !== undefined && now() - since >= patienceMs,
+    read: signal => readServerErrors(place, signal),
+    restMs: () => restMs,
+    deliver(errors) {
+      // The fault may have been repaired in the meantime.
+      if (errors === undefined || since === undefined) return;
+      isKnown = true;
+      listener(errors);
+    },
+  });
   return {
     see(sample) {
-      if (!isInTrouble(sample)) {
-        since = undefined;
-        if (isKnown) listener(undefined);
-        isKnown = false;
-        return;
-      }
-      const now = place.clock.now();
-      since ??= now;
-      if (now - since < patienceMs || now - readAt < restMs) return;
-      readAt = now;
-      void read();
+      since = isInTrouble(sample) ? (since ?? now()) : undefined;
+      if (since === undefined && isKnown) listener(undefined);
+      isKnown &&= since !== undefined;
+      poller.see();
     },
-    refresh() {
-      readAt = Number.NEGATIVE_INFINITY;
-    },
-    close: () => abort.abort(),
+    refresh: () => poller.readWithin(0),
+    close: poller.close,
   };
 }
 

@@ -1,9 +1,10 @@
 import {good, type Problem} from '../cluster/problem.ts';
 import {dockerExec} from '../docker/container-command.ts';
-import {type ContainerOwner} from '../docker/container-owner.ts';
+import type {ContainerOwner} from '../docker/container-owner.ts';
 import {keepRunning} from '../docker/keep-running.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
+import {Alarm} from '../scheduling/timer.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {probeMark, probeScript, probeStatement, readOnlyAnswer} from './probe-script.ts';
@@ -39,7 +40,7 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
     LC_ALL: 'C',
   };
   let process: RemoteProcess | undefined;
-  let timer: NodeJS.Timeout | undefined;
+  const alarm = new Alarm();
   let request = 0;
   const ask = () => {
     request += 1;
@@ -48,7 +49,7 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
   const onLine = (line: string) => {
     const [, number, status, text = ''] = new RegExp(`^${probeMark} (\\d+) (\\d+) ?(.*)$`).exec(line) ?? [];
     if (number !== String(request)) return;
-    timer = setTimeout(ask, periodMs);
+    alarm.set(periodMs, ask);
     const end = {exitCode: Number(status), stderr: text, host: host.name, docker, container, port};
     listener(probeAnswerOf(end));
   };
@@ -68,14 +69,14 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
     },
     ended(end) {
       process = undefined;
-      clearTimeout(timer);
+      alarm.clear();
       const where = {host: host.name, docker, container, port};
       listener({problem: end.problem ?? postgresProblem({...end, ...where})});
     },
   });
   return {
     close() {
-      clearTimeout(timer);
+      alarm.clear();
       kept.close();
     },
   };

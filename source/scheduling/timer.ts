@@ -10,6 +10,21 @@ export const machineTimer: Timer = {
   },
 };
 
+/** One call after a delay. A new call replaces the one that still waits. */
+export class Alarm {
+  #cancel: (() => void) | undefined;
+
+  set(milliseconds: number, run: () => void): void {
+    this.clear();
+    this.#cancel = machineTimer.after(milliseconds, run);
+  }
+
+  clear(): void {
+    this.#cancel?.();
+    this.#cancel = undefined;
+  }
+}
+
 /** Resolves with the result of a promise, or with undefined if the promise takes longer than `milliseconds`. */
 export async function withinMs<T>(answer: Promise<T>, milliseconds: number): Promise<T | undefined> {
   const limit = Promise.withResolvers<undefined>();

@@ -3,27 +3,28 @@ import type {ProblemKind} from '../cluster/problem.ts';
 import {bad} from '../cluster/problem.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
-import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {lockFormation} from '../monitor/formation-lock.ts';
 import {lockKeeper} from '../monitor/kept-lock.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
 import {pollScheduleOf} from '../scheduling/poll-schedule.ts';
+import {poll} from '../scheduling/poller.ts';
 import {connectionSlots} from '../scheduling/slots.ts';
 import type {Collector, CollectorEnvironment} from './collector.ts';
 import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';
+import {watchHost} from './host/watch-host.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {isIdentified, isSettled, until} from './settled.ts';
-import {watchAlerting} from './watch-alerting.ts';
 import {watchArchive} from './watch-archive.ts';
 import {watchBackups} from './watch-backups.ts';
-import {watchHost} from './watch-host.ts';
 import {watchLogin} from './watch-login.ts';
 
 const maximumEvents = 2000;
 const maximumMessages = 500;
+/** The time between two looks at who gets the messages about the cluster. */
+const alertingEveryMs = 5000;
 
 /** The connection problems that need the user's help. Retrying alone does not fix them. */
 export const needsAnswer: readonly ProblemKind[] = ['authentication', 'key-file', 'host-key-unknown'];
@@ -76,7 +77,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       configuration,
       {...environment, turns, schedule: pollScheduleOf(place, environment.round)},
       monitorFirst,
-      more => changeHost(place, more),
+      {seen: () => snapshot.hosts[place], change: more => changeHost(place, more)},
     ),
   );
   const monitorHost = hosts.find(host => host.configuration.monitor !== undefined);
@@ -122,37 +123,29 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   }
 
   const {lastBackup} = environment;
-  const stopAlerting =
+  const alerting =
     environment.alerting &&
-    watchAlerting(environment.alerting, ({hasNoReceiver, failingReceivers, alerts}) => {
-      const before = [snapshot.hasNoReceiver, snapshot.failingReceivers, snapshot.alerts];
-      if (!isDeepStrictEqual([hasNoReceiver, failingReceivers, alerts], before))
-        change({hasNoReceiver, failingReceivers, alerts});
+    poll({
+      read: environment.alerting,
+      firstMs: 0,
+      restMs: () => alertingEveryMs,
+      deliver({hasNoReceiver, failingReceivers, alerts}) {
+        const before = [snapshot.hasNoReceiver, snapshot.failingReceivers, snapshot.alerts];
+        if (!isDeepStrictEqual([hasNoReceiver, failingReceivers, alerts], before))
+          change({hasNoReceiver, failingReceivers, alerts});
+      },
     });
-  // Look for a backup early if the hosts are empty. Only a backup distinguishes hosts that have lost the cluster from new hosts.
-  const isEmpty = Promise.withResolvers<void>();
-  listeners.add(() => {
-    if (snapshot.newestBackup === undefined && isNothingCreated(snapshot)) isEmpty.resolve();
-  });
-  const stopBackups =
+  const backups =
     lastBackup &&
-    watchBackups(
-      async () => {
-        const backupDoubts: string[] = [];
-        const newest = await lastBackup(sentence => backupDoubts.push(sentence));
-        return {newestBackup: newest?.at ?? null, localBackups: newest?.local, backupDoubts};
-      },
-      found => {
-        const {newestBackup, localBackups, backupDoubts} = snapshot;
-        if (!isDeepStrictEqual(found, {newestBackup, localBackups, backupDoubts})) change(found, true);
-      },
-      isEmpty.promise,
-    );
-
+    watchBackups(lastBackup, found => {
+      const {newestBackup, localBackups, backupDoubts} = snapshot;
+      if (!isDeepStrictEqual(found, {newestBackup, localBackups, backupDoubts})) change(found, true);
+    });
+  if (backups !== undefined) listeners.add(() => backups.see(snapshot));
   const archive = lastBackup && watchArchive(hosts, environment.now, archiveBackups => change({archiveBackups}));
   if (archive !== undefined) listeners.add(() => archive.see(snapshot));
 
-  const stopLogins =
+  const logins =
     cluster.application && watchLogin(cluster.application.url.environment, environment, login => change({login}));
 
   /** Resolves at the next answer of the monitor. */
@@ -214,11 +207,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     async close() {
       over.resolve();
       monitorFirst.close();
-      stopAlerting?.();
-      stopBackups?.();
-      archive?.close();
-      stopLogins?.();
-      refusals?.close();
+      for (const watch of [alerting, backups, archive, logins, refusals]) watch?.close();
       for (const host of hosts) host.stop();
       await monitor?.close();
       await Promise.all(hosts.map(host => host.connection.close()));

@@ -1,3 +1,5 @@
+import {Alarm} from '../scheduling/timer.ts';
+
 /** The monitor's head start: other hosts are connected after `connectionsMs`, and other commands run after `commandsMs`, unless it answers sooner. */
 const connectionsMs = 250;
 const commandsMs = 500;
@@ -16,8 +18,8 @@ export class HeadStart {
   readonly forCommands: Promise<boolean>;
   readonly #connect = Promise.withResolvers<void>();
   readonly #command = Promise.withResolvers<boolean>();
-  #connectTimer = setTimeout(() => this.#connect.resolve(), connectionsMs);
-  #commandTimer = setTimeout(() => this.monitorSpoke(), commandsMs);
+  readonly #connectAlarm = new Alarm();
+  readonly #commandAlarm = new Alarm();
   #isReached: boolean = false;
   #isConnected: boolean = false;
   #isOver: boolean = false;
@@ -25,16 +27,16 @@ export class HeadStart {
   constructor() {
     this.forConnections = this.#connect.promise;
     this.forCommands = this.#command.promise;
+    this.#connectAlarm.set(connectionsMs, () => this.#connect.resolve());
+    this.#commandAlarm.set(commandsMs, () => this.monitorSpoke());
   }
 
   /** Call this when the monitor's host has accepted the TCP connection, before the SSH handshake. */
   hostReached(): void {
     if (this.#isOver || this.#isReached) return;
     this.#isReached = true;
-    clearTimeout(this.#connectTimer);
-    clearTimeout(this.#commandTimer);
-    this.#connectTimer = setTimeout(() => this.#connect.resolve(), handshakeMs);
-    this.#commandTimer = setTimeout(() => this.monitorSpoke(), answerMs);
+    this.#connectAlarm.set(handshakeMs, () => this.#connect.resolve());
+    this.#commandAlarm.set(answerMs, () => this.monitorSpoke());
   }
 
   /** Call this when the login to the monitor's host has succeeded or failed. After a failure, the head start ends at once. */
@@ -42,8 +44,7 @@ export class HeadStart {
     if (!isConnected) this.#end(false);
     if (this.#isOver || this.#isConnected) return;
     this.#isConnected = true;
-    clearTimeout(this.#commandTimer);
-    this.#commandTimer = setTimeout(() => this.monitorSpoke(), answerMs);
+    this.#commandAlarm.set(answerMs, () => this.monitorSpoke());
   }
 
   /** Ends the head start, so that the other hosts begin. Call this when the monitor has answered, or when there is nothing to wait for. */
@@ -57,8 +58,8 @@ export class HeadStart {
 
   #end(isOver: boolean): void {
     this.#isOver = true;
-    clearTimeout(this.#connectTimer);
-    clearTimeout(this.#commandTimer);
+    this.#connectAlarm.clear();
+    this.#commandAlarm.clear();
     this.#connect.resolve();
     this.#command.resolve(isOver);
   }

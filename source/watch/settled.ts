@@ -1,6 +1,7 @@
 import {containerOfRouter} from '../cluster/analysis/routers.ts';
 import {current, problemOf} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
+import {withinMs} from '../scheduling/timer.ts';
 
 /**
  * How long a command waits for sources that are still being read. Each source has a shorter deadline of its own, which detects a dead host. This
@@ -63,10 +64,6 @@ export function until(
     if (holds()) resolve();
   };
   listeners.add(check);
-  const timer = setTimeout(resolve, deadlineMs);
   check();
-  return promise.finally(() => {
-    clearTimeout(timer);
-    listeners.delete(check);
-  });
+  return withinMs(promise, deadlineMs).finally(() => listeners.delete(check));
 }

@@ -1,9 +1,10 @@
 import {archivingPrimary} from '../cluster/readings/archiving-primary.ts';
 import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
-import {current, failed, type Sample} from '../cluster/sample.ts';
+import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
 import {readArchiveBackups} from '../postgres/archive-backups.ts';
+import {poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /** The time between two calls of `pgbackrest info`. Each call lists a folder, which may cost money in object storage. */
@@ -17,33 +18,40 @@ export function watchArchive(
   now: () => number,
   listener: (sample: Sample<ArchiveBackups> | undefined) => void,
 ): {see(snapshot: Snapshot): void; close(): void} {
-  const closing = new AbortController();
   let sample: Sample<ArchiveBackups> | undefined;
-  let nextAt = 0;
+  let primary: (typeof hosts)[number] | undefined;
+  const poller = poll({
+    now,
+    isWanted: () => primary?.configuration.node !== undefined,
+    async read(signal): Promise<Sample<ArchiveBackups> | undefined> {
+      const node = primary?.configuration.node;
+      if (primary === undefined || node === undefined) return sample;
+      const {connection, configuration} = primary;
+      const read = await readArchiveBackups(connection, configuration.docker, node, signal);
+      const [at, source] = [now(), `pgbackrest ${node.container}@${configuration.name}`];
+      return read.ok ? {value: read.value, at, source} : failed(sample, read.problem, at, source);
+    },
+    restMs(next) {
+      const isFirstFailure = problemOf(next) !== undefined && problemOf(sample) === undefined;
+      return current(next)?.newestAt === null || isFirstFailure ? soonMs : idleMs;
+    },
+    deliver(next) {
+      sample = next;
+      listener(sample);
+    },
+  });
   return {
     see(snapshot) {
-      if (now() < nextAt) return;
       const name = archivingPrimary(snapshot)?.name;
-      const host = hosts.find(({configuration}) => configuration.name === name);
-      const node = host?.configuration.node;
-      if (host === undefined || node === undefined) {
-        // Without a primary, as in a failover, the last answer stays.
-        if (sample === undefined || !snapshot.hosts.some(({postgres}) => current(postgres)?.inRecovery === false))
-          return;
-        sample = undefined;
-        listener(sample);
-        return;
-      }
-      nextAt = Number.POSITIVE_INFINITY;
-      void readArchiveBackups(host.connection, host.configuration.docker, node, closing.signal).then(read => {
-        if (closing.signal.aborted) return;
-        const [at, source] = [now(), `pgbackrest ${node.container}@${name}`];
-        const hasFailedBefore = sample !== undefined && 'error' in sample;
-        sample = read.ok ? {value: read.value, at, source} : failed(sample, read.problem, at, source);
-        nextAt = at + (current(sample)?.newestAt === null || (!read.ok && !hasFailedBefore) ? soonMs : idleMs);
-        listener(sample);
-      });
+      primary = hosts.find(({configuration}) => configuration.name === name);
+      poller.see();
+      // Without a primary, as in a failover, the last answer stays.
+      const hasPrimary = snapshot.hosts.some(({postgres}) => current(postgres)?.inRecovery === false);
+      if (primary !== undefined || sample === undefined || !hasPrimary) return;
+      sample = undefined;
+      poller.readWithin(0);
+      listener(sample);
     },
-    close: () => closing.abort(),
+    close: poller.close,
   };
 }

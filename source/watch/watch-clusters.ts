@@ -5,6 +5,7 @@ import {problemOf} from '../cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster} from '../config/load-configuration.ts';
+import {poll as pollInTurn} from '../scheduling/poller.ts';
 import {connectionSlots, Slots} from '../scheduling/slots.ts';
 import {askNobody} from '../ssh/ask.ts';
 import {
@@ -64,7 +65,6 @@ export function watchClusters(
   const checkedAt = new Map<string, number>();
   const listeners = new Set<(name: string) => void>();
   const over = new AbortController();
-  let timer: NodeJS.Timeout | undefined;
   let order: readonly ListedCluster[] | undefined;
 
   function note(name: string, sample: ClusterSample): void {
@@ -121,11 +121,10 @@ export function watchClusters(
       const resolved = await next.withHosts('all');
       if (resolved.ok) await checkHosts(name, resolved.value);
     }
-    if (!over.signal.aborted) timer = setTimeout(() => void checkInTurn(), restMs);
   }
 
   for (const cluster of configured) watch(cluster);
-  timer = setTimeout(() => void checkInTurn(), restMs);
+  const checks = pollInTurn({read: checkInTurn, firstMs: restMs, restMs: () => restMs, deliver: () => undefined});
 
   return {
     clusters() {
@@ -161,7 +160,7 @@ export function watchClusters(
     },
     async close() {
       over.abort();
-      clearTimeout(timer);
+      checks.close();
       listeners.clear();
       await Promise.all([...polls.values()].map(poll => poll.close()));
     },

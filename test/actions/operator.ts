@@ -1,7 +1,7 @@
 import type {ActionKind, Request, Situation} from '../../source/actions/action.ts';
 import {checkWithRemedy} from '../../source/actions/checks/check.ts';
 import {monitorOf} from '../../source/actions/checks/cluster-facts.ts';
-import {type ActionAdapters} from '../../source/actions/run/action-adapters.ts';
+import type {ActionAdapters} from '../../source/actions/run/action-adapters.ts';
 import {type ActionRun, openAction} from '../../source/actions/run/action-run.ts';
 import {executeAction} from '../../source/actions/run/execute-step.ts';
 import {runAction} from '../../source/actions/run/run-action.ts';

@@ -5,7 +5,7 @@ import type {ActionRun} from '../../source/actions/run/action-run.ts';
 import {bad, good} from '../../source/cluster/problem.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {type ClusterConfiguration, defaultBootstrap} from '../../source/config/configuration.ts';
-import {type PreparedCommand} from '../../source/console/actions/prepared-command.ts';
+import type {PreparedCommand} from '../../source/console/actions/prepared-command.ts';
 import {startConsole} from '../../source/console/console.ts';
 import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
 import type {KeptPane} from '../../source/console/pane/kept-pane.ts';

@@ -1,6 +1,6 @@
 import {afterEach, beforeEach, expect, test} from 'vitest';
 import type {Container} from '../../source/cluster/snapshot.ts';
-import {followNames} from '../../source/watch/follow-names.ts';
+import {followNames} from '../../source/watch/host/follow-names.ts';
 import {type FakeDocker, fakeDocker} from '../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';
 

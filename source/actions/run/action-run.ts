@@ -1,8 +1,7 @@
 import {isProduction} from '../../cluster/environment.ts';
 import {typableNames} from '../../cluster/remedies/typable-names.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
-import type {Action, Check, Plan, Request, Situation, Step, StepResult} from '../action.ts';
-import {type ActionOutcome, type Transfer} from '../action.ts';
+import type {Action, ActionOutcome, Check, Plan, Request, Situation, Step, StepResult, Transfer} from '../action.ts';
 import {checkWithRemedy} from '../checks/check.ts';
 import {clearContainers, firstHostAnswers} from '../checks/step-host.ts';
 

@@ -4,8 +4,7 @@ import {type Proof, proofRefusalIn, provenCommand} from '../../docker/proven-com
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
 import {LineSplitter} from '../../logs/encoding/line-splitter.ts';
 import {withinMs} from '../../scheduling/timer.ts';
-import type {HostConnection} from '../../ssh/host-connection.ts';
-import {type RunOptions} from '../../ssh/host-connection.ts';
+import type {HostConnection, RunOptions} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Step} from '../action.ts';
 

@@ -1,6 +1,5 @@
 import {bad, errorText, problemLine} from '../../cluster/problem.ts';
-import type {Progress, Situation, Step, Transfer} from '../action.ts';
-import {type StepTools} from '../action.ts';
+import type {Progress, Situation, Step, StepTools, Transfer} from '../action.ts';
 import {checkWithRemedy} from '../checks/check.ts';
 import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters} from './action-adapters.ts';

@@ -1,5 +1,5 @@
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
-import {type HostConnection} from '../../ssh/host-connection.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
 
 /** A reason why a container may fail to come up. `isFinal` means that further waiting does not help. */

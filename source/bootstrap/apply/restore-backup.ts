@@ -1,4 +1,4 @@
-import {type StepTools} from '../../actions/action.ts';
+import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
 import {sendBackup} from '../../backup/send-backup.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';

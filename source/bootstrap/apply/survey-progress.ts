@@ -1,4 +1,4 @@
-import {type StepTools} from '../../actions/action.ts';
+import type {StepTools} from '../../actions/action.ts';
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {duration} from '../../text/duration.ts';

@@ -12,7 +12,7 @@ import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {hasDefaultOfNewNode, nodeTimeoutsOf, wantedTimeouts} from '../survey/found-timeouts.ts';
-import {type Part, type SurveyedServers} from './server-steps.ts';
+import type {Part, SurveyedServers} from './server-steps.ts';
 import type {BootstrapStep} from './step.ts';
 
 /**

@@ -1,5 +1,4 @@
-import type {ActionKind, Request, Situation} from '../../actions/action.ts';
-import {type ActionOutcome} from '../../actions/action.ts';
+import type {ActionKind, ActionOutcome, Request, Situation} from '../../actions/action.ts';
 import {type ActionRun, confirmationOf, openAction, refusalReason, refusedRun} from '../../actions/run/action-run.ts';
 import {withTarget} from '../../actions/target.ts';
 import {current, problemOf} from '../../cluster/sample.ts';

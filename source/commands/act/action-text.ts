@@ -1,5 +1,4 @@
-import type {ActionOutcome, Check, Situation} from '../../actions/action.ts';
-import {type Transfer} from '../../actions/action.ts';
+import type {ActionOutcome, Check, Situation, Transfer} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import type {ActionRun, StepRun} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';

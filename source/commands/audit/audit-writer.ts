@@ -2,7 +2,7 @@ import type {ActionRun} from '../../actions/run/action-run.ts';
 import {appendLine, auditFile, auditLog} from '../../audit/audit-log.ts';
 import {type Operator, thisOperator} from '../../audit/operator.ts';
 import type {Outcome} from '../../cluster/problem.ts';
-import {type ClusterConfiguration} from '../../config/configuration.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import type {RecordSession} from '../../session/session-record.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';

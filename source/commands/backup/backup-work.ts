@@ -1,6 +1,6 @@
 import {randomBytes} from 'node:crypto';
 import {join} from 'node:path';
-import {type StepTools} from '../../actions/action.ts';
+import type {StepTools} from '../../actions/action.ts';
 import {backupName, thisWriter} from '../../backup/backups-folder.ts';
 import {tryBackup} from '../../backup/check/try-backup.ts';
 import {type Verification, verifyBackup} from '../../backup/check/verify-backup.ts';

@@ -1,4 +1,4 @@
-import {type Action} from '../../actions/action.ts';
+import type {Action} from '../../actions/action.ts';
 import {mayRun, openAction, refusedRun} from '../../actions/run/action-run.ts';
 import {type Copies, leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';

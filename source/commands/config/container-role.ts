@@ -9,7 +9,6 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
  */
 export type ContainerRole = {role: 'node' | 'monitor'; port: number; address?: string; monitor?: string};
 
-
 /** Reads a container's role with `pg_autoctl config get`; undefined when pg_autoctl has no configuration or does not answer. */
 export async function containerRole(
   host: HostConnection,

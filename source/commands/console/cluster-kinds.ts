@@ -60,11 +60,6 @@ export const wordsOfThePrompt: readonly string[] = [
 /** The commands of `pgaf` that are not actions, and names that are reserved for future commands. */
 const wordsOfTheCommandLine: readonly string[] = [
   ...commandList.filter(({action}) => action === undefined).flatMap(({usage}) => fixedWords(usage)[0] ?? []),
-  'exec',
-  'shell',
-  'psql',
-  'autoctl',
-  'bootstrap',
   'complete',
   'uri',
 ];

@@ -1,7 +1,7 @@
 import type {Action} from '../../actions/action.ts';
 import {placeOf} from '../../actions/checks/cluster-facts.ts';
 import {actionKind} from '../../actions/registry.ts';
-import {type ActionAdapters} from '../../actions/run/action-adapters.ts';
+import type {ActionAdapters} from '../../actions/run/action-adapters.ts';
 import {
   type ActionRun,
   confirmationOf,

@@ -1,5 +1,5 @@
 import type {Collector} from '../../watch/collector.ts';
-import type {SessionsWanted} from '../../watch/watch-host-sessions.ts';
+import type {SessionsWanted} from '../../watch/host/watch-host-sessions.ts';
 import {visibleTab} from '../pane/pane-state.ts';
 import {topScreen} from '../screen.ts';
 import {monitorCalled} from '../state/selection.ts';

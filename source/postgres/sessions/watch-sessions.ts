@@ -1,7 +1,8 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
-import {failed, type Sample} from '../../cluster/sample.ts';
+import type {Sample} from '../../cluster/sample.ts';
 import type {SessionsReading} from '../../cluster/sessions/session.ts';
 import {runInContainer} from '../../docker/container-command.ts';
+import {pollSamples} from '../../docker/poll-samples.ts';
 import {number, text} from '../../text/json.ts';
 import {type PostgresOptions, type PostgresWatch, watchingPsql} from '../postgres.ts';
 import {parseProcesses, processesScript} from './process-list.ts';
@@ -32,10 +33,7 @@ export function watchSessions(
     const answer = await psql.ask(statement);
     return answer.ok ? answer.value : [];
   }, clock.now);
-  let sample: Sample<SessionsReading> | undefined;
-  let timer: NodeJS.Timeout | undefined;
-  let last = Promise.resolve();
-  let isClosed = false;
+  let isFirst = true;
 
   async function readOnce(): Promise<Outcome<SessionsReading>> {
     const answer = await psql.ask(sessionsStatement);
@@ -50,36 +48,25 @@ export function watchSessions(
     if (parsed === undefined) return bad('query', `${container} on ${host.name} did not list its sessions within 2 s`);
     // The first list of sessions is delivered without waiting for the names of the locked tables.
     const naming = tables.lookUp();
-    if (sample !== undefined && (await naming)) parsed = parseSessions(answer.value, tables.nameOf) ?? parsed;
+    if (!isFirst && (await naming)) parsed = parseSessions(answer.value, tables.nameOf) ?? parsed;
     const {reading, statementsSchema} = parsed;
     return good(withStatements() ? {...reading, statements: await times(statementsSchema)} : reading);
   }
 
-  function read(): Promise<void> {
-    last = last.then(async () => {
-      if (isClosed) return;
-      clearTimeout(timer);
-      const askedAt = clock.now();
-      const reading = await readOnce();
-      if (isClosed) return;
-      const [at, source] = [clock.now(), `sessions of ${container}@${host.name}`];
-      sample = reading.ok
-        ? {value: reading.value, at, source, tookMs: at - askedAt}
-        : failed(sample, reading.problem, at, source);
-      listener(sample);
-      timer = setTimeout(() => void read(), periodMs);
-    });
-    return last;
-  }
-
-  void read();
-  return {
-    read,
-    close() {
-      isClosed = true;
-      clearTimeout(timer);
+  const poller = pollSamples(
+    {
+      source: `sessions of ${container}@${host.name}`,
+      clock,
+      read: readOnce,
+      restMs: () => periodMs,
+      backOff: {firstMs: periodMs, maxMs: periodMs},
     },
-  };
+    sample => {
+      isFirst = false;
+      listener(sample);
+    },
+  );
+  return {read: poller.readAgain, close: poller.close};
 }
 
 /** A cache of table names, which need a connection to the table's database. Each is queried once. Until that succeeds, the OID is shown. */

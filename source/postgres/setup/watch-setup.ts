@@ -1,8 +1,9 @@
 import {bad, good, type Outcome} from '../../cluster/problem.ts';
-import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
+import {current, latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {ContainerOwner} from '../../docker/container-owner.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import {pollSamples} from '../../docker/poll-samples.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {withFirstValues} from '../clients/sequences.ts';
 import {parseOwner} from '../owner-only.ts';
@@ -37,21 +38,17 @@ export function watchSetup(
   options: Omit<PostgresOptions, 'host'> & {host: Pick<HostConnection, 'run' | 'name'>},
   listener: (sample: Sample<SetupReading>) => void,
 ): SetupWatch {
-  const source = `files of ${options.container}@${options.host.name}`;
-  const abort = new AbortController();
-  let sample: Sample<SetupReading> | undefined;
+  const {clock} = options;
   let owner: ContainerOwner | undefined;
   let stamp: string | undefined;
-  let timer: NodeJS.Timeout | undefined;
   let nextVisitAt = 0;
-  let running = Promise.resolve();
-  let waiting: Promise<void> | undefined;
+  let last: SetupReading | undefined;
 
-  const read = async (stdin: string): Promise<Outcome<SetupReading>> => {
+  const read = async (stdin: string, signal: AbortSignal): Promise<Outcome<SetupReading>> => {
     const {host, docker, container} = options;
     const outcome = await host.run(watchingPsql(options, owner, setupScript), {
       deadlineMs,
-      signal: abort.signal,
+      signal,
       stdin,
     });
     if (!outcome.ok) return outcome;
@@ -60,7 +57,7 @@ export function watchSetup(
     const other = parseOwner(lines[0] ?? '');
     if (other !== undefined && other.user !== owner?.user) {
       owner = other;
-      return read(stdin);
+      return read(stdin, signal);
     }
     const reading = parseSetup(lines);
     if (reading !== undefined) return good(reading);
@@ -69,69 +66,51 @@ export function watchSetup(
     return bad('command-failed', `${container} on ${host.name} did not report its setup`, {detail: stderr});
   };
 
-  const isVisitDue = () => current(sample)?.unvisited !== undefined && options.clock.now() >= nextVisitAt;
+  const isVisitDue = (after: SetupReading | undefined) => after?.unvisited !== undefined && clock.now() >= nextVisitAt;
 
   /** Reads the setup including every database. If that fails or takes too long, reads the setup again without the databases. */
-  const visit = async (): Promise<Outcome<SetupReading>> => {
-    const began = options.clock.now();
-    const outcome = await read(visitingInput);
-    const at = options.clock.now();
+  const visit = async (signal: AbortSignal): Promise<Outcome<SetupReading>> => {
+    const began = clock.now();
+    const outcome = await read(visitingInput, signal);
+    const at = clock.now();
     nextVisitAt = at + Math.min(longestRestMs, Math.max(soonMs, (at - began) * restPerVisit));
-    return outcome.ok ? outcome : read(setupInput);
+    return outcome.ok ? outcome : read(setupInput, signal);
   };
 
-  const poll = async () => {
-    waiting = undefined;
-    clearTimeout(timer);
-    if (abort.signal.aborted) return;
-    const began = options.clock.now();
-    const outcome = await (isVisitDue() ? visit() : read(setupInput));
-    if (abort.signal.aborted) return;
-    const at = options.clock.now();
-    sample = outcome.ok
-      ? {
-          value:
-            outcome.value.unvisited === undefined
-              ? withFirstValues(sample, outcome.value, at)
-              : withLastVisit(sample, outcome.value),
-          at,
-          source,
-          tookMs: at - began,
-        }
-      : failed(sample, outcome.problem, at, source);
-    clearTimeout(timer);
-    timer = setTimeout(refresh, isVisitDue() ? 0 : isIdle(current(sample)) ? idleMs : soonMs);
-    listener(sample);
-  };
-
-  const readAgain = () => {
-    waiting ??= running.then(poll);
-    running = waiting;
-    return running;
-  };
-  const refresh = () => void readAgain();
-
-  refresh();
-  return {
-    close() {
-      abort.abort();
-      clearTimeout(timer);
+  const poller = pollSamples<SetupReading>(
+    {
+      source: `files of ${options.container}@${options.host.name}`,
+      clock,
+      read: signal => (isVisitDue(last) ? visit(signal) : read(setupInput, signal)),
+      refine(before, sample) {
+        const {value, at} = sample;
+        return {
+          ...sample,
+          value: value.unvisited === undefined ? withFirstValues(before, value, at) : withLastVisit(before, value),
+        };
+      },
+      restMs: reading => (isVisitDue(reading) ? 0 : isIdle(reading) ? idleMs : soonMs),
+      backOff: {firstMs: soonMs, maxMs: soonMs},
     },
+    sample => {
+      last = current(sample);
+      listener(sample);
+    },
+  );
+
+  return {
+    close: poller.close,
     refresh() {
       nextVisitAt = 0;
-      refresh();
+      void poller.readAgain();
     },
-    readAgain,
-    seeStop() {
-      clearTimeout(timer);
-      timer = setTimeout(refresh, stoppedMs);
-    },
+    readAgain: poller.readAgain,
+    seeStop: () => poller.readWithin(stoppedMs),
     see(next) {
       // The first hash arrives together with the first reading. It needs a new reading only if that one found no running server.
-      const isNew =
-        stamp === undefined ? sample !== undefined && current(sample)?.server === undefined : next !== stamp;
+      const isNew = stamp === undefined ? poller.latest() !== undefined && last?.server === undefined : next !== stamp;
       stamp = next;
-      if (isNew) refresh();
+      if (isNew) void poller.readAgain();
     },
   };
 }

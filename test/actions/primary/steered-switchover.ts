@@ -1,6 +1,6 @@
 import type {Situation, Step} from '../../../source/actions/action.ts';
 import {switchover as switchoverKind} from '../../../source/actions/primary/switchover.ts';
-import {type ActionAdapters, type RunSignals} from '../../../source/actions/run/action-adapters.ts';
+import type {ActionAdapters, RunSignals} from '../../../source/actions/run/action-adapters.ts';
 import type {ActionRun} from '../../../source/actions/run/action-run.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {runAction} from '../../../source/actions/run/run-action.ts';

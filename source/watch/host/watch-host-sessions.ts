@@ -1,7 +1,7 @@
-import {bad} from '../cluster/problem.ts';
-import type {HostSnapshot} from '../cluster/snapshot.ts';
-import {type PostgresOptions, type PostgresWatch, watchPostgres} from '../postgres/postgres.ts';
-import {type SessionsWatch, watchSessions} from '../postgres/sessions/watch-sessions.ts';
+import {bad} from '../../cluster/problem.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import {type PostgresOptions, type PostgresWatch, watchPostgres} from '../../postgres/postgres.ts';
+import {type SessionsWatch, watchSessions} from '../../postgres/sessions/watch-sessions.ts';
 
 /** The sessions that the user is viewing. `monitor` and `statements` each add to `nodes`: the monitor's sessions, or the statement times. */
 export type SessionsWanted = 'nothing' | 'nodes' | 'monitor' | 'statements';

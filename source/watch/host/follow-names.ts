@@ -1,7 +1,7 @@
-import type {Problem} from '../cluster/problem.ts';
-import type {Container} from '../cluster/snapshot.ts';
-import {presentName} from '../docker/changing-name.ts';
-import type {HostConnection} from '../ssh/host-connection.ts';
+import type {Problem} from '../../cluster/problem.ts';
+import type {Container} from '../../cluster/snapshot.ts';
+import {presentName} from '../../docker/changing-name.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
 
 /** A configured container. If its name can change, `pattern` is how pgaf finds it. */
 type Place = {container: string; pattern?: string; unclear?: Problem};

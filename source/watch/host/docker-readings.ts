@@ -1,0 +1,79 @@
+import {current, latest, problemOf} from '../../cluster/sample.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import {watchContainers} from '../../docker/docker.ts';
+import {watchMachine} from '../../docker/machine-load.ts';
+import {watchRouter} from '../../docker/router-status.ts';
+import {searchOwners} from '../../docker/search-owners.ts';
+import {followNames} from './follow-names.ts';
+import {type HostPlace, type HostReading, nodeOn} from './host-reading.ts';
+
+const always = () => true;
+
+export const containerList: HostReading = {
+  isWanted: always,
+  start(place) {
+    const {host, docker, clock, once, report} = place;
+    const owners = searchOwners(host, docker, serversOf(place));
+    const watch = watchContainers(host, docker, containers => report({containers}), clock, owners, once);
+    return {
+      ...watch,
+      // If psql times out, check Docker too. A hung Docker daemon blocks psql and sends no event.
+      see: (more, before) => (isSilent(more) && !isSilent(before) ? watch.refresh() : undefined),
+    };
+  },
+};
+
+export const containerNames: HostReading = {
+  isWanted: place => serversOf(place).some(({pattern}) => pattern !== undefined),
+  start(place) {
+    const names = followNames(place.host, place.docker, serversOf(place), place.restart);
+    return {
+      close: () => undefined,
+      see({containers}) {
+        const present = current(containers);
+        if (present !== undefined) void names.see(present);
+      },
+    };
+  },
+};
+
+export const routing: HostReading = {
+  isWanted: ({router}, {containers}) =>
+    latest(containers)?.value.some(({name, state}) => name === router?.container && state === 'running') === true,
+  start({host, docker, router, clock, report}) {
+    const watch =
+      router && watchRouter({host, docker, container: router.container}, clock, routing => report({routing}));
+    return {
+      close() {
+        watch?.close();
+        report({routing: undefined});
+      },
+    };
+  },
+};
+
+/** The psql of a node reports the load of its VM. Without it, pgaf asks the host. */
+export const machineLoad: HostReading = {
+  isWanted: ({once}) => !once,
+  start(place) {
+    const {host, clock, report} = place;
+    const machine = watchMachine(host, clock, sample => report({machine: sample}));
+    let hasPsql = nodeOn(place) !== undefined;
+    machine.poll(() => !hasPsql && current(host.link()) !== undefined);
+    return {
+      close: machine.close,
+      see({postgres}) {
+        if (postgres !== undefined) hasPsql = current(postgres) !== undefined;
+      },
+      hear: hint => (hint.kind === 'load' ? machine.see(hint.load) : undefined),
+    };
+  },
+};
+
+function serversOf({node, monitor}: HostPlace) {
+  return [node, monitor].filter(each => each !== undefined);
+}
+
+function isSilent({postgres}: Partial<HostSnapshot>): boolean {
+  return problemOf(postgres)?.kind === 'timeout';
+}

@@ -1,0 +1,60 @@
+import type {MachineReading} from '../../cluster/readings/machine-reading.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import type {HostConfiguration} from '../../config/configuration.ts';
+import type {Space} from '../../docker/free-space.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
+import type {PollSchedule} from '../../scheduling/poll-schedule.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {HostSessions} from './watch-host-sessions.ts';
+
+/** One thing that pgaf reads on a host. It runs while it is wanted, and starts again when a container of the host gets another name. */
+export type HostReading = {
+  isWanted(place: HostPlace, seen: HostSnapshot): boolean;
+  start(place: HostPlace): HostWatch | undefined;
+};
+
+/** The host of a reading, and where the reading reports. */
+export type HostPlace = Pick<HostConfiguration, 'docker' | 'node' | 'monitor' | 'router'> & {
+  host: HostConnection;
+  clock: AdapterClock;
+  schedule: PollSchedule;
+  /** Every source is read only once. */
+  once: boolean;
+  sessions: HostSessions;
+  /** Changes the snapshot of the host. The other readings see the change. */
+  report(more: Partial<HostSnapshot>): void;
+  hint(hint: HostHint): void;
+  /** Starts all readings again, because the name of a container has changed. */
+  restart(): void;
+};
+
+/** What one reading learns for another, beside the snapshot. */
+export type HostHint =
+  | {kind: 'space'; space: Space}
+  | {kind: 'load'; load: MachineReading}
+  /** The kernel has killed a process of the node's container. */
+  | {kind: 'killed'}
+  /** psql has reported which node the container is. */
+  | {kind: 'identified'}
+  /** The monitor has other nodes now, so the container may be another node. */
+  | {kind: 'other-nodes'};
+
+export type HostWatch = {
+  close(): void;
+  refresh?(): void;
+  /** Gets each change of the host's snapshot, and the snapshot before it. */
+  see?(more: Partial<HostSnapshot>, before: HostSnapshot): void;
+  hear?(hint: HostHint): void;
+  /** Only for a setup: resolves when it has been read again. */
+  readSetup?(): Promise<void>;
+};
+
+/** The node of a host as the readings of PostgreSQL need it; undefined if the host has none, or its name fits several containers. */
+export function nodeOn({node, host, docker, clock}: HostPlace) {
+  if (node === undefined || node.unclear !== undefined) return undefined;
+  return {host, docker, container: node.container, port: node.port, pgdata: node.pgdata, clock};
+}
+
+export function monitorOn({monitor, host, docker, clock}: HostPlace) {
+  return monitor && {host, docker, container: monitor.container, port: monitor.port, clock};
+}

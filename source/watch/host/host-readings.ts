@@ -1,0 +1,21 @@
+import {containerList, containerNames, machineLoad, routing} from './docker-readings.ts';
+import type {HostReading} from './host-reading.ts';
+import {monitorDisk, monitorSetup} from './monitor-readings.ts';
+import {identity, nodeDisk, nodeOnce, nodeSetup, postgres, serverErrors, unclearNode} from './node-readings.ts';
+
+/** All that pgaf reads on a host. The readings that are wanted at the same moment start in this order. */
+export const hostReadings: readonly HostReading[] = [
+  containerList,
+  containerNames,
+  identity,
+  unclearNode,
+  nodeOnce,
+  serverErrors,
+  postgres,
+  nodeDisk,
+  nodeSetup,
+  monitorDisk,
+  monitorSetup,
+  routing,
+  machineLoad,
+];

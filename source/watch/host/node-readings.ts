@@ -1,0 +1,124 @@
+import {current, failed, problemOf} from '../../cluster/sample.ts';
+import type {HostSnapshot, NodeIdentity} from '../../cluster/snapshot.ts';
+import {watchDisk} from '../../docker/container-disk.ts';
+import {identify} from '../../docker/identify.ts';
+import {watchPostgres} from '../../postgres/postgres.ts';
+import {readNodeOnce} from '../../postgres/read-node.ts';
+import {watchServerErrors} from '../../postgres/server-errors.ts';
+import {watchSetup} from '../../postgres/setup/watch-setup.ts';
+import {type HostPlace, type HostReading, type HostWatch, monitorOn, nodeOn} from './host-reading.ts';
+
+type NodePlace = NonNullable<ReturnType<typeof nodeOn>>;
+
+/** A reading that only a host with a node has. */
+function ofNode(
+  isWanted: HostReading['isWanted'],
+  start: (node: NodePlace, place: HostPlace) => HostWatch,
+): HostReading {
+  return {
+    isWanted: (place, seen) => isWanted(place, seen) && nodeOn(place) !== undefined,
+    start(place) {
+      const node = nodeOn(place);
+      return node && start(node, place);
+    },
+  };
+}
+
+const whileWatching: HostReading['isWanted'] = ({once}) => !once;
+
+/** The table of nodes needs the first answer of psql sooner than the disk and the setup. */
+const afterPsql: HostReading['isWanted'] = ({once}, seen) => !once && seen.postgres !== undefined;
+
+export const identity = ofNode(
+  () => true,
+  (node, place) => {
+    const identifier = identify(node, node.clock, found => reportIdentity(place, found));
+    return {
+      close: identifier.close,
+      see: ({containers}) => containers && identifier.see(current(containers) ?? []),
+      hear({kind}) {
+        if (kind === 'identified') identifier.heard();
+        if (kind === 'other-nodes') identifier.again();
+      },
+    };
+  },
+);
+
+/** A name that fits several containers is reported in place of all readings of the node. */
+export const unclearNode: HostReading = {
+  isWanted: ({node}) => node?.unclear !== undefined,
+  start({node, clock, report}) {
+    const sample = node?.unclear && failed<never>(undefined, node.unclear, clock.now(), 'configuration');
+    if (sample !== undefined) report({postgres: sample, nodeDisk: sample, nodeSetup: sample});
+    return undefined;
+  },
+};
+
+export const nodeOnce = ofNode(
+  ({once}) => once,
+  (node, place) =>
+    readNodeOnce(node, {
+      identity: found => heardIdentity(place, found),
+      postgres: sample => place.report({postgres: sample}),
+      seldom: seldom => place.report({seldom}),
+      setup: sample => place.report({nodeSetup: sample}),
+      errors: sample => place.report({serverErrors: sample}),
+      disk: sample => place.report({nodeDisk: sample}),
+    }),
+);
+
+export const postgres = ofNode(whileWatching, (node, place) => {
+  const {schedule, report, hint, sessions} = place;
+  const psql = watchPostgres({...node, schedule}, sample => report({postgres: sample}), {
+    identity: found => heardIdentity(place, found),
+    space: space => hint({kind: 'space', space}),
+    machine: load => hint({kind: 'load', load}),
+    killed: () => hint({kind: 'killed'}),
+    seldom: seldom => report({seldom}),
+  });
+  sessions.use({node: {options: node, psql}, monitor: monitorOn(place)});
+  return psql;
+});
+
+export const serverErrors = ofNode(whileWatching, (node, {report}) => {
+  const errors = watchServerErrors(node, sample => report({serverErrors: sample}));
+  return {...errors, see: more => more.postgres && errors.see(more.postgres)};
+});
+
+export const nodeDisk = ofNode(afterPsql, (node, {report}) => {
+  const disk = watchDisk(node, sample => report({nodeDisk: sample}));
+  return {
+    ...disk,
+    // When PostgreSQL is back, the container's memory counters show whether the kernel had killed it.
+    see: (more, before) => (isDown(before) && current(more.postgres) !== undefined ? disk.refresh() : undefined),
+    hear(hint) {
+      if (hint.kind === 'space') disk.see(hint.space);
+      if (hint.kind === 'killed') disk.refresh();
+    },
+  };
+});
+
+export const nodeSetup = ofNode(afterPsql, (node, {report}) => {
+  const setup = watchSetup(node, sample => report({nodeSetup: sample}));
+  return {
+    ...setup,
+    readSetup: setup.readAgain,
+    see(more, before) {
+      if (isDown(more) && current(before.postgres) !== undefined) setup.seeStop();
+      if (more.seldom !== undefined) setup.see(current(more.seldom)?.setupStamp ?? '');
+    },
+  };
+});
+
+function isDown(host: Partial<HostSnapshot>): boolean {
+  return problemOf(host.postgres)?.kind === 'postgres-down';
+}
+
+function heardIdentity(place: HostPlace, found: NodeIdentity): void {
+  place.hint({kind: 'identified'});
+  reportIdentity(place, found);
+}
+
+function reportIdentity({node, host, clock, report}: HostPlace, value: NodeIdentity): void {
+  report({identity: {value, at: clock.now(), source: `files of ${node?.container}@${host.name}`}});
+}

@@ -1,0 +1,131 @@
+import {current} from '../../cluster/sample.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import type {HostConfiguration} from '../../config/configuration.ts';
+import {watchMachine} from '../../docker/machine-load.ts';
+import type {PollSchedule} from '../../scheduling/poll-schedule.ts';
+import type {Slots} from '../../scheduling/slots.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {openHost} from '../../ssh/keep-connected.ts';
+import type {CollectorEnvironment} from '../collector.ts';
+import {placesIn} from '../first-snapshot.ts';
+import type {HeadStart} from '../head-start.ts';
+import {type HostPlace, type HostReading, type HostWatch, monitorOn} from './host-reading.ts';
+import {hostReadings} from './host-readings.ts';
+import {type HostSessions, hostSessions} from './watch-host-sessions.ts';
+
+type WatchedHost = {
+  configuration: HostConfiguration;
+  connection: HostConnection;
+  sessions: HostSessions;
+  refresh(): void;
+  /** Resolves when the setup of the host's containers has been read again. */
+  readSetup(): Promise<unknown>;
+  /** Resolves when the load of the VM has been measured, or that has failed. */
+  readMachine(): Promise<void>;
+  /** Reads the container's identity again. Call this when the monitor's set of nodes has changed, as the container may be another node now. */
+  identifyAgain(): void;
+  stop(): void;
+};
+
+/** Connects to a host and runs its readings, as soon as the monitor has had its head start. */
+export function watchHost(
+  configuration: HostConfiguration,
+  environment: CollectorEnvironment & {turns: Slots; schedule: PollSchedule},
+  monitorFirst: HeadStart,
+  {seen, change}: {seen(): HostSnapshot | undefined; change(more: Partial<HostSnapshot>): void},
+): WatchedHost {
+  const connection = openHost(configuration.ssh, {
+    ...environment,
+    ...(configuration.monitor === undefined
+      ? {begin: monitorFirst.forConnections}
+      : {reached: () => monitorFirst.hostReached()}),
+  });
+  const answered = Promise.withResolvers<void>();
+  const unsubscribe = connection.subscribe(() => {
+    const link = connection.link();
+    if (link !== undefined) answered.resolve();
+    if (configuration.monitor !== undefined && link !== undefined)
+      monitorFirst.hostAnswered(current(link) !== undefined);
+    change({link});
+  });
+  const running = new Map<HostReading, HostWatch | undefined>();
+  const watches = () => [...running.values()].filter(watch => watch !== undefined);
+  let phase: 'waiting' | 'reading' | 'stopped' = 'waiting';
+  const place: HostPlace = {
+    ...configuration,
+    host: connection,
+    clock: environment,
+    schedule: environment.schedule,
+    once: environment.once === true,
+    sessions: hostSessions(change),
+    report(more) {
+      const before = seen();
+      if (phase === 'stopped' || before === undefined) return;
+      change(more);
+      for (const watch of watches()) watch.see?.(more, before);
+      runWanted();
+    },
+    hint(hint) {
+      for (const watch of watches()) watch.hear?.(hint);
+    },
+    restart() {
+      if (phase !== 'reading') return;
+      phase = 'waiting';
+      stopAll();
+      change(placesIn(configuration));
+      start();
+    },
+  };
+
+  function runWanted(): void {
+    for (const reading of hostReadings) {
+      const host = seen();
+      if (phase !== 'reading' || host === undefined) return;
+      if (reading.isWanted(place, host) === running.has(reading)) continue;
+      const watch = running.get(reading);
+      if (running.delete(reading)) watch?.close();
+      else {
+        // A reading may report while it starts.
+        running.set(reading, undefined);
+        running.set(reading, reading.start(place));
+      }
+    }
+  }
+
+  function start(): void {
+    phase = 'reading';
+    place.sessions.use({monitor: monitorOn(place)});
+    runWanted();
+  }
+
+  function stopAll(): void {
+    const all = watches();
+    running.clear();
+    for (const watch of all) watch.close();
+  }
+
+  // Start the readings only after the first attempt to connect. With hundreds of hosts, their commands could time out before this host's turn.
+  void Promise.all([monitorFirst.forCommands, answered.promise]).then(([isOver]) => {
+    if (!isOver && phase === 'waiting') start();
+  });
+  return {
+    configuration,
+    connection,
+    sessions: place.sessions,
+    refresh() {
+      for (const watch of watches()) watch.refresh?.();
+    },
+    readSetup: () => Promise.all(watches().map(watch => watch.readSetup?.())),
+    async readMachine() {
+      if (current(connection.link()) !== undefined)
+        await watchMachine(connection, environment, machine => change({machine})).read();
+    },
+    identifyAgain: () => place.hint({kind: 'other-nodes'}),
+    stop() {
+      phase = 'stopped';
+      unsubscribe();
+      place.sessions.use({});
+      stopAll();
+    },
+  };
+}
