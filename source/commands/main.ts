@@ -185,10 +185,11 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
   },
 };
 
-/** `pgaf help COMMAND` and `pgaf COMMAND --help`: prints the help of a command. Without a command, it lists all commands. */
+/** `pgaf help COMMAND` and `pgaf COMMAND --help`: prints the help of a command. Without a command, it names the usual ones. */
 async function help(flags: Flags, words: readonly string[]): Promise<number> {
   const [first] = words;
-  if (first === undefined) return print((await import('./help/help.ts')).helpText(process.stdout.columns));
+  if (first === undefined) return print((await import('./help/short-help.ts')).shortHelp());
+  if (words.join(' ') === 'all') return print((await import('./help/help.ts')).helpText(process.stdout.columns));
   const {commandHelp, commandsMeant} = await import('./help/command-help.ts');
   const own = commandsMeant(words);
   const ofTeam =

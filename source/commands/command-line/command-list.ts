@@ -45,9 +45,9 @@ export const commands = {
   },
   help: {
     usage: 'help [COMMAND...]',
-    help: 'show the options, examples and exit statuses of a command',
+    help: 'show the options, examples and exit statuses of a command; `all` lists every command',
     options: {},
-    examples: [['pgaf help switchover'], ['pgaf switchover --help', 'the same']],
+    examples: [['pgaf help switchover'], ['pgaf switchover --help', 'the same'], ['pgaf help all']],
     exits: exitMeanings.printed,
   },
   demo: {

@@ -59,7 +59,7 @@ function optionRows({options}: CommandEntry): readonly Row[] {
   ]);
 }
 
-const noteOnOptions = `Every command takes ${Object.entries(commonOptions).map(typedAs).join(', ')}: see pgaf --help.`;
+const noteOnOptions = `Every command takes ${Object.entries(commonOptions).map(typedAs).join(', ')}: see pgaf help all.`;
 
 function exitSections(entries: readonly CommandEntry[]): readonly HelpSection[] {
   const groups = [...Map.groupBy(entries, ({exits}) => exits)];

@@ -6,7 +6,7 @@ import {actionOptions, type CommandOption, commonOptions, type Options, typedAs}
 /** One section of the help. Each row has what the user types on the left, and its meaning on the right. */
 export type HelpSection = {title: string; rows: readonly Row[]; note?: string};
 
-/** The text of --help, from the lists of commands and options, in lines of at most `columns`. */
+/** The text of `pgaf help all`, from the lists of commands and options, in lines of at most `columns`. */
 export function helpText(columns?: number): string {
   return commandHelpSections(exitSummary)
     .map(section => sectionText(section, columns))

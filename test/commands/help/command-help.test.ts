@@ -9,6 +9,7 @@ import {commandList, commandsCalled, fixedWords} from '../../../source/commands/
 import {commandHelp, commandsMeant} from '../../../source/commands/help/command-help.ts';
 import {helpText} from '../../../source/commands/help/help.ts';
 import {manPage} from '../../../source/commands/help/man-page.ts';
+import {commandGroups, shortHelp} from '../../../source/commands/help/short-help.ts';
 import {runCommand} from '../../../source/commands/main.ts';
 import {commandLineOf} from '../command-line/command-line-of.ts';
 
@@ -67,7 +68,7 @@ Options
   --timeout SECONDS  how long to wait for hosts that are slow to answer;
                      default: 15
   Every command takes --config, --cluster, --formation, --read-only, --no-color,
-  --log-file, --help, --version: see pgaf --help.
+  --log-file, --help, --version: see pgaf help all.
 
 Examples
   pgaf status --json | jq .verdict  for a script
@@ -100,7 +101,7 @@ Options
              the audit log
   --json     print JSON to standard output
   Every command takes --config, --cluster, --formation, --read-only, --no-color,
-  --log-file, --help, --version: see pgaf --help.
+  --log-file, --help, --version: see pgaf help all.
 
 Examples
   pgaf switchover --dry-run      see whether it is possible, and change nothing
@@ -127,7 +128,7 @@ Exit status
 
 Options
   Every command takes --config, --cluster, --formation, --read-only, --no-color,
-  --log-file, --help, --version: see pgaf --help.
+  --log-file, --help, --version: see pgaf help all.
 
 Examples
   pgaf config init
@@ -189,8 +190,9 @@ describe('pgaf', () => {
   const run = (line: string) => runCommand(commandLineOf(line));
 
   test.each([
-    ['help', helpText()],
-    ['--help', helpText()],
+    ['help', shortHelp()],
+    ['--help', shortHelp()],
+    ['help all', helpText()],
     ['help maintenance on', helpOf('maintenance on')],
     ['maintenance on --help', helpOf('maintenance on')],
     ['help status --help', helpOf('status')],
@@ -230,4 +232,11 @@ describe('pgaf', () => {
       expect(written).toMatchObject({stdout: '', stderr: expect.stringContaining('there is no command "analyse"')});
     },
   );
+});
+
+test('pgaf --help leaves a row of 80x24 for the prompt, and names only commands that have a help', () => {
+  const lines = shortHelp().split('\n');
+  expect([lines.length < 24, lines.filter(line => line.length > 80)]).toEqual([true, []]);
+  const named = commandGroups.flatMap(([, commands]) => commands);
+  expect(named.filter(words => commandsMeant(words.split(' ')).length === 0)).toEqual([]);
 });
