@@ -10,7 +10,12 @@ type ClusterDraft = {
   formation?: string | undefined;
   hosts: readonly HostDraft[];
   bootstrap?: BootstrapDraft | undefined;
+  backup?: BackupDraft | undefined;
+  /** The receiver of the messages, and the file that has its secret. */
+  notify?: {kind: string; file: string} | undefined;
 };
+
+export type BackupDraft = {schedule: string; keep: number; try: string};
 
 /** The bootstrap settings for a new cluster, or the settings that were read back from an existing cluster. */
 export type BootstrapDraft = Pick<BootstrapSettings, 'authentication' | 'ssl' | 'numberSyncStandbys'> &
@@ -45,13 +50,24 @@ export type HostDraft = {
 };
 
 /** The text of a configuration file with one cluster, with comments for the person who opens it next. */
-export function configurationText({name, environment, image, formation, hosts, bootstrap}: ClusterDraft): string {
+export function configurationText({
+  name,
+  environment,
+  image,
+  formation,
+  hosts,
+  bootstrap,
+  backup,
+  notify,
+}: ClusterDraft): string {
   return [
     '# How pgaf reaches this cluster. Written by `pgaf config init`; after a change run `pgaf config check`.',
     '# All keys: `pgaf config schema`. No secrets in here: passwords come from the environment, a command or a prompt.',
     '# To get a message when the cluster fails: name a receiver (slack, ntfy, pagerduty, webhook, command), try it with',
     '# `pgaf serve --test`, and start the watch with `pgaf serve --install`.',
-    '# notify: [{slack: {environment: PGAF_SLACK}}]',
+    notify === undefined
+      ? '# notify: [{slack: {environment: PGAF_SLACK}}]'
+      : `notify: ${flow([{[notify.kind]: {file: notify.file}}])}`,
     'clusters:',
     `  - name: ${scalar(name)}`,
     ...(environment === '' ? [] : [`    environment: ${scalar(environment)}`]),
@@ -61,6 +77,9 @@ export function configurationText({name, environment, image, formation, hosts, b
       : `    formation: ${scalar(formation)}`,
     '    # readOnly: true                 # refuse everything that changes the cluster',
     ...(bootstrap === undefined ? [] : bootstrapLines(bootstrap)),
+    ...(backup === undefined
+      ? []
+      : ['    # When `pgaf serve` takes and tries a backup, as in cron.', `    backup: ${flow(backup)}`]),
     '    hosts:',
     ...hosts.flatMap((host, index) => [...(index === 0 ? [] : ['']), ...hostLines(host, index === 0)]),
     '',

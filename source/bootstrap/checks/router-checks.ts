@@ -99,7 +99,7 @@ function hostMistake(cluster: DesiredCluster, router: RouterSettings, survey: Ho
     return ['pgaf did not create the container that has the name of the router', 'rename it: `docker rename`'];
   if (taken !== undefined)
     return [
-      `port ${taken}, needed by the router, is already in use`,
+      `port ${taken}, needed by the router, is already in use${survey.listeners?.has(taken) ? ` by ${survey.listeners.get(taken)}` : ''}`,
       'choose other ports: `bootstrap.router: {port: 5100, readPort: 5101}`',
     ];
   const getsMonitor = survey.host === cluster.monitor.host && !survey.containers.has(cluster.monitor.container);

@@ -1,26 +1,26 @@
-import {constants} from 'node:fs';
-import {access, rm} from 'node:fs/promises';
+import {rm} from 'node:fs/promises';
 import path from 'node:path';
 import {good, type Outcome} from '../../cluster/problem.ts';
 import {configurationText} from '../../config/configuration-text.ts';
-import {personalConfiguration} from '../../config/find-configuration.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
-import {replaceFile, stateFolder} from '../../config/own-files.ts';
-import {parseConfiguration} from '../../config/parsing/parse-configuration.ts';
+import {stateFolder} from '../../config/own-files.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import type {LineDialog} from '../io/dialog.ts';
 import {checkCluster, checkStatus} from './config-check.ts';
 import type {FoundHost} from './found-host.ts';
-import {askForBootstrap} from './init-bootstrap.ts';
 import {askForHosts, type HostDiscovery, hostDrafts} from './init-hosts.ts';
 import {askForMonitor} from './init-monitor.ts';
 import {askForUnseenNodes} from './init-nodes.ts';
 import {readCluster} from './init-read-back.ts';
 import {type Answers, keepAnswers, readAnswers, writeAnswers} from './kept-answers.ts';
 import {keptConnections} from './kept-connections.ts';
+import {type Choices, clusterOf, usualChoices} from './new-cluster/choices.ts';
+import {askForReceiver, type Receiver} from './new-cluster/receiver.ts';
+import {review} from './new-cluster/review.ts';
 import {DialogEnded, type Questions, questions} from './questions.ts';
+import {writeConfiguration} from './write-configuration.ts';
 
 /** The dependencies of `config init`: the locations of files, and the functions that find and test hosts. */
 export type InitEnvironment = HostDiscovery & {
@@ -62,9 +62,9 @@ export async function configInit(
     }
     isWritten = true;
     await rm(answersFile, {force: true});
-    const {file, isNew} = written.value;
-    if (isNew) {
-      dialog.say(`\nwritten to ${file}; \`pgaf bootstrap --plan\` shows what it would create\n`);
+    const {file, next} = written.value;
+    if (next !== undefined) {
+      dialog.say(`\nwritten to ${file}\n${next}\n`);
       return 0;
     }
     dialog.say(`\nwritten to ${file}; now every connection is tried, as \`pgaf config check\` does\n`);
@@ -99,8 +99,8 @@ async function keep(file: string, answers: Answers): Promise<string> {
   return `interrupted; no configuration was written${isKept ? '. The next `pgaf config init` proposes your answers again' : ''}`;
 }
 
-/** The configuration file that was written. `isNew` means that its cluster does not exist yet. */
-type Written = {file: string; isNew: boolean};
+/** The configuration file that was written. `next` says what to type for a cluster that does not exist yet. */
+type Written = {file: string; next?: string};
 
 async function dialogue(plain: Questions, answers: Answers, environment: InitEnvironment): Promise<Outcome<Written>> {
   const ask = keepAnswers(plain, answers);
@@ -112,24 +112,71 @@ async function dialogue(plain: Questions, answers: Answers, environment: InitEnv
     'Environment (in production you confirm a change by typing a name)',
     'production',
   );
-  const hosts = await askForHosts(ask, cluster, environment);
-  const created = isBare(hosts) ? await askForBootstrap(ask, cluster, hosts) : undefined;
-  const found = created ?? (await askForCluster(ask, cluster, hosts));
+  const about = {name: cluster, environment: environmentName};
+  const usualFile = environment.load.file ?? './pgaf.yaml';
+  let messages: {receiver: Receiver | undefined} | undefined;
+  for (;;) {
+    const hosts = await askForHosts(keepAnswers(plain, answers), cluster, environment);
+    if (!(await isForNewCluster(ask, hosts))) return describeCluster({ask, plain}, about, hosts, environment);
+    messages ??= {receiver: await askForReceiver(plain)};
+    const {end, choices} = await review(plain, answers, usualChoices({...about, ...messages, hosts, file: usualFile}));
+    if (end === 'accepted') return writeNewCluster(plain, choices, environment.load);
+    if (end === 'declined') return describeCluster({ask, plain}, choices, hosts, environment);
+    messages = {receiver: choices.receiver};
+  }
+}
+
+/** Whether the hosts should get a new cluster. That is the default only if pgaf has seen that all of them are bare. */
+async function isForNewCluster(ask: Questions, hosts: readonly FoundHost[]): Promise<boolean> {
+  if (!isBare(hosts)) return false;
+  const unseen = hosts.filter(({containers}) => containers === undefined).map(({name}) => name);
+  const which = unseen.length === 0 ? 'These hosts' : `pgaf could not look at ${unseen.join(' and ')}. The other hosts`;
+  ask.say(`\n${which} have no containers of pg_auto_failover.\n\`pgaf bootstrap\` can create the cluster.\n`);
+  return unseen.length === 0 || ask.yes('Create a new cluster here?', false);
+}
+
+async function writeNewCluster(ask: Questions, choices: Choices, load: LoadOptions): Promise<Outcome<Written>> {
+  const {name, environment, image, backup, receiver} = choices;
+  const {hosts, monitor, bootstrap} = clusterOf(choices);
+  const draft = {name, environment, image, bootstrap, backup, hosts: hostDrafts(hosts, monitor)};
+  const filesAt = (file: string) => {
+    // The address of a receiver is a secret, so it gets a file of its own.
+    const secretFile = `${file}.receiver`;
+    const notify = receiver && {kind: receiver.kind, file: `./${path.basename(secretFile)}`};
+    return {
+      text: configurationText({...draft, notify}),
+      beside: receiver && {file: secretFile, text: `${receiver.secret}\n`},
+    };
+  };
+  const file = await writeConfiguration(ask, filesAt, load, choices.file);
+  const served = [
+    ...(receiver === undefined ? [] : ['the messages']),
+    ...(backup === undefined ? [] : ['the backups']),
+  ];
+  const next = [
+    '`pgaf bootstrap --plan` shows what it would create',
+    ...(served.length === 0 ? [] : [`After the bootstrap, \`pgaf serve --install\` starts ${served.join(' and ')}.`]),
+  ];
+  return file.ok ? good({file: file.value, next: next.join('\n')}) : file;
+}
+
+/** Asks the rest about a cluster that exists, and writes its configuration. `plain` asks without the saved answers. */
+async function describeCluster(
+  {ask, plain}: {ask: Questions; plain: Questions},
+  {name, environment: environmentName}: {name: string; environment: string},
+  hosts: readonly FoundHost[],
+  environment: InitEnvironment,
+): Promise<Outcome<Written>> {
+  const found = await askForCluster(ask, hosts);
   const drafts = hostDrafts(found.hosts, found.monitor);
-  const read = created
-    ? undefined
-    : await ask.during(readCluster(found.hosts, drafts, found.monitor, environment.adapters));
+  const read = await ask.during(readCluster(found.hosts, drafts, found.monitor, environment.adapters));
   if (read !== undefined)
     ask.say(`\n\`pgaf bootstrap\` created this cluster as ${safeLine(read.name)}: the file gets its settings.\n`);
-  const text = configurationText({
-    ...{name: found.name, environment: environmentName, image: found.image},
-    ...{hosts: drafts, bootstrap: created?.bootstrap},
-    ...read,
-  });
+  const text = configurationText({name, environment: environmentName, image: found.image, hosts: drafts, ...read});
   ask.say(`\n${text}\n`);
-  // Use the questions without saved answers here: an earlier "yes" must not become the default for overwriting a file.
-  const file = await writeConfiguration(plain, text, environment.load);
-  return file.ok ? good({file: file.value, isNew: created !== undefined}) : file;
+  // An earlier "yes" must not become the default for overwriting a file.
+  const file = await writeConfiguration(plain, () => ({text}), environment.load);
+  return file.ok ? good({file: file.value}) : file;
 }
 
 /** Whether at least one host was inspected, and no host has containers of pg_auto_failover. */
@@ -141,35 +188,11 @@ function isBare(hosts: readonly FoundHost[]): boolean {
 }
 
 /** Asks the remaining questions about an existing cluster: the data nodes that were not detected, and the monitor. */
-async function askForCluster(ask: Questions, name: string, found: readonly FoundHost[]) {
+async function askForCluster(ask: Questions, found: readonly FoundHost[]) {
   const hosts = await askForUnseenNodes(ask, found);
   const monitor = await askForMonitor(ask, hosts);
   const chosen = hosts.flatMap(({containers = [], nodes}) =>
     containers.filter(each => nodes.some(({container}) => container === each.name)),
   );
-  return {name, hosts, monitor, image: chosen[0]?.image};
-}
-
-/** Asks for a file name, and writes the configuration there. Returns the name. */
-async function writeConfiguration(ask: Questions, text: string, load: LoadOptions): Promise<Outcome<string>> {
-  const sane = parseConfiguration(text, 'the new file');
-  if (!sane.ok) return sane;
-  for (;;) {
-    const answer = await ask.text(
-      `Write this to (${personalConfiguration(load)} works from every folder)`,
-      load.file ?? './pgaf.yaml',
-    );
-    const file = path.resolve(load.workingDirectory, answer.replace(/^~(?=\/|$)/, load.homeDirectory));
-    if ((await exists(file)) && !(await ask.yes(`${file} exists already. Overwrite it?`, false))) continue;
-    const outcome = replaceFile(file, text);
-    if (outcome === undefined) return good(file);
-    ask.say(`  ${file} cannot be written: ${safeLine(outcome)}\n`);
-  }
-}
-
-async function exists(file: string): Promise<boolean> {
-  return access(file, constants.F_OK).then(
-    () => true,
-    () => false,
-  );
+  return {hosts, monitor, image: chosen[0]?.image};
 }

@@ -38,8 +38,13 @@ export type FoundHost = {
   containers: readonly FoundContainer[] | undefined;
   /** The names of all containers on the host. */
   names: readonly string[];
-  /** Set for a host without pg_auto_failover containers: its IP addresses, and what its configured address resolves to on the host. */
-  network?: {addresses: readonly string[]; resolved: readonly string[]};
+  /** Set for a host without pg_auto_failover containers: its IP addresses, what its configured address resolves to there, and its ports in use. */
+  network?: {
+    addresses: readonly string[];
+    resolved: readonly string[];
+    ports: readonly number[];
+    listenerOn(port: number): Promise<string | undefined>;
+  };
   /** The containers that the user has chosen as data nodes. */
   nodes: readonly ChosenContainer[];
 };

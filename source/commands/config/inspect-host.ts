@@ -1,4 +1,5 @@
 import {hostFactsScript, parseHostFacts} from '../../bootstrap/survey/host/facts.ts';
+import {listenerOn} from '../../bootstrap/survey/host/listener.ts';
 import {surveyPeers} from '../../bootstrap/survey/host/peers.ts';
 import type {Run} from '../../bootstrap/survey/host/run-on-host.ts';
 import type {Problem} from '../../cluster/problem.ts';
@@ -34,17 +35,24 @@ export async function inspectHost(
   const found = {docker, containers, names: all.map(({name}) => name)};
   if (containers.length > 0) return found;
   ask.say('  it has no containers of pg_auto_failover\n');
-  return {...found, network: await ask.during(networkOf(connection, settings.address))};
+  return {...found, network: await ask.during(networkOf(connection, docker, settings.address))};
 }
 
-async function networkOf(connection: HostConnection, address: string): Promise<NonNullable<FoundHost['network']>> {
+async function networkOf(
+  connection: HostConnection,
+  docker: readonly string[],
+  address: string,
+): Promise<NonNullable<FoundHost['network']>> {
   const run: Run = argv => connection.run(argv, {deadlineMs: 15_000});
   const [facts, [own]] = await Promise.all([
     run(['sh', '-c', hostFactsScript, 'survey', '/']),
     surveyPeers([address], run),
   ]);
+  const {addresses = [], listeningPorts = []} = facts.ok ? parseHostFacts(facts.value.stdout, 0, 0) : {};
   return {
-    addresses: facts.ok ? parseHostFacts(facts.value.stdout, 0, 0).addresses : [],
+    addresses,
+    ports: listeningPorts,
+    listenerOn: port => listenerOn(port, docker, run),
     resolved: own?.resolved ?? [address],
   };
 }

@@ -78,26 +78,38 @@ describe('a cluster that does not exist yet', () => {
       hosts: [{node: {container: 'pg_node1'}}, {node: {container: 'pg_node2'}}, {monitor: {port: 6000}}],
     });
     expect(text).toContain('numberSyncStandbys: 1\n');
-    expect(questions.slice(6, -1)).toEqual([
-      'Create a new cluster here? [Y/n]:',
-      'Host of the monitor [vm3]:',
-      'A data node on vm3, too? [Y/n]:',
-      'Synchronous standbys [1]:',
-      'Quick failover? [y/N]:',
-      'Database of the application (- for none) [orders]:',
-      'Where the application runs [in the network of the VMs]:',
-      'A router on each VM, too? [y/N]:',
-      'Version of PostgreSQL (15, 17) [15]:',
-      'Change the image, the authentication, TLS or the database user? [y/N]:',
+    expect(cluster?.backup).toEqual({schedule: '30 2 * * *', keep: 7, try: '0 4 * * sun'});
+    expect(questions).toHaveLength(8);
+    const shown = said.slice(said.indexOf('The new cluster:'), said.indexOf('\nwritten to')).split('\n');
+    expect(shown).toEqual([
+      'The new cluster:',
+      '  1  Name         orders',
+      '  2  Environment  production',
+      '  3  Hosts        vm1, vm2, vm3',
+      '  4  Monitor      on vm3, beside a data node',
+      '  5  Commits      no acknowledged write is lost with one VM',
+      '  6  Failover     standard: about 55 s without writes',
+      '  7  Database     orders, with the user orders',
+      '  8  Application  connects from the network of the VMs',
+      '  9  Routers      none on the VMs',
+      ' 10  PostgreSQL   15, in an image that pgaf builds',
+      ' 11  Passwords    scram-sha-256',
+      ' 12  TLS          self-signed',
+      ' 13  Backups      every night at 02:30 to this machine; the newest 7 stay',
+      ' 14  Messages     to nobody',
+      ' 15  File         ./pgaf.yaml',
+      'Enter writes the file. Or type a number to change, or n for no new cluster: ',
     ]);
-    expect(said).toContain('1: no acknowledged write is lost with one VM\n');
     expect(said).toContain('`pgaf bootstrap --plan` shows what it would create');
     expect(status).toBe(0);
   });
 
   test('a person can choose certificates, the database and where the application runs', async () => {
     const {said} = await init(bare, {
-      ...{'Change the image': 'y', Image: 'registry.example.com/pgaf:2', Authentication: ['plain', 'md5']},
+      'Enter writes': ['16', '5', '6', '7', '8', '9', '10', '11', '12', '13'],
+      'Version of': ['16', 'registry.example.com/pgaf:2'],
+      Authentication: ['plain', 'md5'],
+      'Backups every': 'n',
       ...{TLS: 'verify-full', authority: '/etc/ssl/ca.pem', Synchronous: ['2', '0']},
       ...{'Database of': ['Orders', 'shop'], 'Where the application': ['there', '10.0.5.7, 10.1.0.0/16']},
       'Database user': 'shopper',
@@ -113,6 +125,9 @@ describe('a cluster that does not exist yet', () => {
         router: {port: 5000, readPort: 5001},
       },
     });
+    expect(written().cluster).not.toHaveProperty('backup');
+    expect(said).toContain('expected a number from 1 to 15');
+    expect(said).toContain('expected one of these versions');
     expect(said).toContain('expected one of scram-sha-256, md5, trust');
     expect(said).toContain('expected a number from 0 to 1');
     expect(said).toContain('expected a plain name in lower case');
@@ -121,11 +136,49 @@ describe('a cluster that does not exist yet', () => {
   });
 
   test('with two data nodes the monitor is alone on its VM, and nobody is asked for synchronous standbys', async () => {
-    const {questions} = await init(bare, {'A data node on': 'n'});
+    const {said} = await init(bare, {'Enter writes': ['4'], 'A data node on': 'n'});
     expect(written().cluster?.hosts[2]).toMatchObject({name: 'vm3', monitor: {port: 5432}});
     expect(written().cluster?.hosts[2]).not.toHaveProperty('node');
     expect(written().cluster?.bootstrap?.numberSyncStandbys).toBe(0);
-    expect(questions.some(question => question.startsWith('Synchronous'))).toBe(false);
+    expect(said.slice(said.lastIndexOf('The new cluster:'))).not.toContain('Commits');
+  });
+
+  test('the routers get free ports, and the dialog says who has the usual ones', async () => {
+    const run = (argv: readonly string[]) => {
+      if (argv.includes('survey')) return 'port 1388\nport 1538\n';
+      return argv.includes('ps') ? 'abc|registry|0.0.0.0:5000->5000/tcp\n' : '';
+    };
+    const answers = {'Enter writes': ['9'], 'A router': 'y', 'Port for writes': ['5000']};
+    const {said} = await init({...bare, vm2: {containers: [], run}}, answers);
+    expect(said).toContain('  port 5000 on vm2 is in use by the container registry\n');
+    expect(said).toContain('port 5000 is in use\n');
+    expect(said).toContain('  !  port 5432 on vm2 is in use\n');
+    expect(written().cluster?.bootstrap?.router).toEqual({port: 5100, readPort: 5101});
+  });
+
+  test.each([
+    ['https://ntfy.sh/secret-topic', 'ntfy'],
+    ['https://hooks.slack.com/services/secret', 'slack'],
+    ['https://alerts.example.com/secret', 'webhook'],
+    ['0123456789abcdef0123456789secret', 'pagerduty'],
+  ])('the receiver %s gets a file of its own, and is never shown again', async (address, kind) => {
+    const {said} = await init(bare, {'Send messages': ['team@example.com', address]});
+    const file = path.join(directory(), 'pgaf.yaml.receiver');
+    expect(written().text).toContain(`notify: [{${kind}: {file: ./pgaf.yaml.receiver}}]`);
+    expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([`${address}\n`, 0o600]);
+    expect(said + written().text).not.toContain(address);
+    expect(said).toContain('`pgaf serve --install` starts the messages and the backups');
+  });
+
+  test('changes outlast other hosts and a ctrl-C, but the address of a receiver is not kept', async () => {
+    const changes = {'Enter writes': ['6', '3'], 'Quick failover': 'y', 'Send messages': 'https://ntfy.sh/secret'};
+    const {said} = await init(bare, {...changes, 'Host 3': ['', '-']}, {leavesAt: 13});
+    expect(said.slice(said.lastIndexOf('The new cluster:'))).toMatch(
+      /vm1, vm2\n[\s\S]*quick: about[\s\S]*ntfy at ntfy\.sh/,
+    );
+    expect(readFileSync(path.join(directory(), 'state/pgaf/config-init.json'), 'utf8')).not.toContain('secret');
+    await init(bare);
+    expect(written().cluster).toMatchObject({bootstrap: {failover: 'quick'}, hosts: [{name: 'vm1'}, {name: 'vm2'}]});
   });
 
   test('a new cluster is not the default while a host could not be looked at', async () => {
@@ -136,7 +189,7 @@ describe('a cluster that does not exist yet', () => {
   });
 
   test('a person who wants no new cluster gets hosts without containers, and the check', async () => {
-    const {said} = await init(bare, {'Create a new cluster': 'n'});
+    const {said} = await init(bare, {'Enter writes': 'n'});
     expect(written().text).not.toContain('bootstrap:');
     expect(written().text).not.toContain('container:');
     expect(said).toContain('now every connection is tried');

@@ -15,6 +15,8 @@ import type {HostSettings} from '../../../source/ssh/host-settings.ts';
 /** One VM as the fake adapters show it. Every omitted part works. */
 export type FakeHost = {
   ssh?: Problem;
+  /** Answers the commands that pgaf runs on the host itself. */
+  run?(argv: readonly string[]): string;
   /** The result of listing containers, keyed by the docker command. By default, `docker` lists them. */
   docker?: Record<string, Outcome<readonly Container[]>>;
   containers?: readonly Container[];
@@ -50,7 +52,7 @@ export function fakeAdapters(hosts: Record<string, FakeHost>): {
     adapters: {
       open(settings) {
         opened.push(settings.address);
-        return fakeConnection(settings, of(settings.address).ssh, () => closed.push(settings.address));
+        return fakeConnection(settings, of(settings.address), () => closed.push(settings.address));
       },
       containers({name}, docker) {
         const host = of(name);
@@ -116,7 +118,7 @@ export function hostSettings(name: string, more: Partial<HostSettings> = {}): Ho
   };
 }
 
-function fakeConnection(settings: HostSettings, problem: Problem | undefined, closed: () => void): HostConnection {
+function fakeConnection(settings: HostSettings, {ssh: problem, run}: FakeHost, closed: () => void): HostConnection {
   const nothing = () => Promise.resolve(bad('internal', 'the fake adapters run nothing'));
   return {
     name: settings.address,
@@ -126,7 +128,7 @@ function fakeConnection(settings: HostSettings, problem: Problem | undefined, cl
         : {error: problem, at: 0, source: 'ssh'},
     subscribe: () => () => undefined,
     retryNow: () => undefined,
-    run: nothing,
+    run: run === undefined ? nothing : async argv => good({exitCode: 0, signal: null, stdout: run(argv), stderr: ''}),
     stream: nothing,
     session: nothing,
     forward: nothing,

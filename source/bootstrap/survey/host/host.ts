@@ -110,9 +110,12 @@ export async function surveyHost(
   // What was not read may still exist: a container that runs, an image, or the file with the passwords. No plan may build on such a survey.
   const unread = inquiry.unread();
   if (unread !== undefined) return {...known, docker: {problem: unread}, ...files};
-  const taken = here.filter(({container, port}) => !containers.has(container) && known.listeningPorts.includes(port));
+  const {router: ports} = cluster.settings;
+  const ofRouter =
+    ports === undefined || router.router?.container?.state === 'running' ? [] : [ports.port, ports.readPort];
+  const needed = [...here.filter(({container}) => !containers.has(container)).map(({port}) => port), ...ofRouter];
   const listeners = new Map<number, string>();
-  for (const {port} of taken) {
+  for (const port of needed.filter(each => known.listeningPorts.includes(each))) {
     const listener = await listenerOn(port, docker, run);
     if (listener !== undefined) listeners.set(port, listener);
   }
