@@ -210,6 +210,16 @@ describe('the rules of access', () => {
     });
   });
 
+  test.each([
+    ['on', 'pg_node1 may lock clients out: shop from 10.0.9.7 is connected without TLS', []],
+    ['off', 'pg_node1 would lock clients out', ['setup-start-pg_node1']],
+  ])('that ask for TLS, with ssl %s and a client without it', (ssl, title, failed) => {
+    const server = {access: accessRules('hostssl all,replication all all md5'), parameters: {ssl: parameter(ssl)}};
+    const old = setUp({...everywhere({server}), 1: {server: {...server, clients: [{...shop, isEncrypted: false}]}}});
+    expect(finding(old, 'would-lock-out')?.title).toContain(title);
+    expect(checksOf(switchover, {}, old).failed).toEqual(failed);
+  });
+
   test('stay text in the command, whatever a database is called', () => {
     const hostile = setUp({1: access(`host x';reboot;' all all md5`), 2: access('local all all trust')});
     expect(warnings(hostile)[0]?.remedy).toContain(`-e '1i host x'\\'';reboot;'\\'' all all md5'`);

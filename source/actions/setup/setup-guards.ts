@@ -130,11 +130,12 @@ export function flawChecks(
   result: 'fail' | 'warn',
 ): readonly Check[] {
   const typed = withTypedDocker(snapshot.hosts);
-  return flaws
-    .filter((flaw, index) => flaws.findIndex(({name}) => name === flaw.name) === index)
+  const certainFirst = flaws.toSorted((one, other) => Number(one.isDoubtful ?? 0) - Number(other.isDoubtful ?? 0));
+  return certainFirst
+    .filter((flaw, index) => certainFirst.findIndex(({name}) => name === flaw.name) === index)
     .map(flaw => ({
       id: `${id}-${flaw.name.replace(/^the /, '')}`,
-      result,
+      result: flaw.isDoubtful ? 'warn' : result,
       title,
       evidence: flaw.cause,
       fault: flawTitle(flaw),

@@ -51,6 +51,12 @@ export const refusedClients = memoize((serving: ServerSetup) =>
   ),
 );
 
+/** Whether a client that is connected without TLS would get in with TLS. */
+export function isAdmittedWithTls({access = [], parameters}: ServerSetup, client: Client): boolean {
+  const rules = decidingRules(access, {...client, isEncrypted: true});
+  return !client.isEncrypted && parameters.ssl?.now === 'on' && rules.some(rule => !refuses(rule, client));
+}
+
 export function isOnMachine({address}: Login): boolean {
   return address === 'local' || isLoopback(address);
 }

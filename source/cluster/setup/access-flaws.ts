@@ -1,5 +1,11 @@
 import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
-import {type AccessDifference, accessDifferences, isOnMachine, refusedClients} from './access-comparison.ts';
+import {
+  type AccessDifference,
+  accessDifferences,
+  isAdmittedWithTls,
+  isOnMachine,
+  refusedClients,
+} from './access-comparison.ts';
 import {type AccessRule, ruleText} from './access-rules.ts';
 import {disableLine, type Flaw, inFiles, linePlaceWords, type ServerWithSetup} from './flaw.ts';
 import type {Client} from './setup-reading.ts';
@@ -12,7 +18,9 @@ const mostRules = 4;
 export function lockouts(server: ServerWithSetup): readonly Flaw[] {
   const own = server.setup.server;
   if (own === undefined || !isLoadable(own.access)) return [];
-  const refused = refusedClients(own)(own);
+  const all = refusedClients(own)(own);
+  const refused = all.filter(({client}) => !isAdmittedWithTls(own, client));
+  if (refused.length === 0) return all.slice(0, 1).map(({client}) => needsTls(server, client));
   const withoutRule = refused.flatMap(({client, rule}) => (rule === undefined ? client : []));
   return refused.slice(0, 1).map(({client, rule}) => ({
     kind: 'lockout',
@@ -24,6 +32,19 @@ export function lockouts(server: ServerWithSetup): readonly Flaw[] {
     ],
     remedy: advice`${admit(server, withoutRule, rule)}. Then: ${inCase(actionMove('reload', server.name))}`,
   }));
+}
+
+/** A session that began before TLS was turned on. Its client gets in again if it can use TLS, which pgaf cannot see. */
+function needsTls({name}: ServerWithSetup, {user, address}: Client): Flaw {
+  return {
+    kind: 'lockout',
+    code: 'would-lock-out',
+    name,
+    cause: `${user} from ${address} is connected without TLS, and new connections need TLS`,
+    isDoubtful: true,
+    evidence: ['libpq and JDBC use TLS by default; some drivers, such as node-postgres, do not'],
+    remedy: `Put sslmode=require into the connection string of that client, and let it connect again`,
+  };
 }
 
 /**

@@ -20,6 +20,8 @@ export type Flaw = {
   cause: string;
   /** The parameter that causes the flaw, if a single one does. */
   parameter?: string;
+  /** The harm depends on something that pgaf cannot see. A check then warns, and does not fail. */
+  isDoubtful?: true;
   evidence: readonly string[];
   remedy: Remedy;
 };

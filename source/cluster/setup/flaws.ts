@@ -113,11 +113,11 @@ function comparison(
 }
 
 /** Describes a flaw in one sentence. `isDown` means that the server's PostgreSQL does not run. */
-export function flawTitle({kind, name, cause}: Flaw, isDown = false): string {
+export function flawTitle({kind, name, cause, isDoubtful}: Flaw, isDown = false): string {
   const what: Readonly<Record<Flaw['kind'], string>> = {
     start: `PostgreSQL of ${name} ${isDown ? 'does not start' : 'would not start again'}`,
     login: `${name} could not connect again`,
-    lockout: `${name} would lock clients out`,
+    lockout: `${name} ${isDoubtful ? 'may' : 'would'} lock clients out`,
     clients: `${name} would not serve the clients of the primary`,
     election: `${name} could not follow after a restart or a failover`,
     paused: `${name} pauses its replay`,
