@@ -100,6 +100,7 @@ describe('three bare machines', () => {
         ),
       ]);
       const made = await making;
+      expect([made.exitCode, made.stderr]).toEqual([0, expect.stringContaining('3 nodes and their monitor are up')]);
       const audit = readFileSync(path.join(home, `.local/state/pgaf/audit-${name}.jsonl`), 'utf8');
       expect(
         audit
@@ -110,7 +111,6 @@ describe('three bare machines', () => {
         {event: 'begin', action: 'bootstrap'},
         {event: 'end', action: 'bootstrap', outcome: 'done'},
       ]);
-      expect([made.exitCode, made.stderr]).toEqual([0, expect.stringContaining('3 nodes and their monitor are up')]);
       expect(made.stderr).toMatch(
         /Writes +postgresql:\/\/shopper@[\d.:,]+\/shop\?target_session_attrs=read-write&sslmode=require/,
       );

@@ -104,7 +104,7 @@ async function expectMadeOnce() {
 
 /** Whether a node of these machines acknowledges a row. */
 async function writes(among: readonly string[], row: number): Promise<boolean> {
-  const sql = `create table if not exists kept (number int primary key); insert into kept values (${row}) on conflict do nothing`;
+  const sql = `create table if not exists kept (number int primary key); insert into kept values (${row}) on conflict (number) do update set number = ${row}`;
   const ask = async (host: string) => {
     const psql = ['psql', '-Xq', '-v', 'ON_ERROR_STOP=1', '-d', 'postgres', '-c', sql];
     return (await bare.lab.dockerExec(host, `pg_node${host.slice(2)}`, psql, {timeout: 5000})).exitCode === 0;
@@ -258,12 +258,13 @@ describe('the cluster that was made', () => {
   const verdict = z.object({verdict: z.object({level: z.string(), writable: z.boolean().nullable()})});
 
   async function expectUp(among: readonly string[]): Promise<void> {
-    await waitUntil('writes are possible', 3 * minutes, () => writes(among, 0));
-    const {stdout} = await bare.run('status', '--json');
-    expect(verdict.parse(JSON.parse(stdout)).verdict).toEqual({
-      writable: true,
-      level: expect.stringMatching(/healthy|degraded|changing/),
+    // The monitor may restart the only standby right after the first write, and commits wait for it then.
+    const found = await waitUntil('writes are possible, and pgaf says so', 3 * minutes, async () => {
+      if (!(await writes(among, 0))) return false;
+      const now = verdict.parse(JSON.parse((await bare.run('status', '--json')).stdout)).verdict;
+      return now.writable === true && now;
     });
+    expect(found.level).toMatch(/healthy|degraded|changing/);
   }
 
   const roles = (nodes: Awaited<ReturnType<BareLab['settled']>>) =>

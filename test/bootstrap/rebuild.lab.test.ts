@@ -128,14 +128,14 @@ describe('a cluster that is written to all the time', () => {
       await lab.fault('wipe', 'vm1');
       await lab.fault('poweron', 'vm1');
       const plain = await pgaf(lab.configFile, 'bootstrap', '--yes');
-      expect([plain.exitCode, plain.stderr]).toEqual([4, expect.stringContaining('bootstrap --replace pg_node1')]);
+      expect([plain.exitCode, plain.stderr]).toEqual([4, expect.stringContaining('pgaf replace-node pg_node1')]);
       await waitUntil('pg_node1 is silent for good', 2 * minutes, async () => {
         const [row] = await lab.monitorQuery(
           "select reporttime < now() - interval '62 seconds' as gone from pgautofailover.node where nodename = 'pg_node1'",
         );
         return row?.gone === true;
       });
-      await expectFour(await pgaf(lab.configFile, 'bootstrap', '--replace', 'pg_node1', '--yes'), before);
+      await expectFour(await pgaf(lab.configFile, 'replace-node', 'pg_node1', '--yes'), before);
     },
     5 * minutes,
   );
@@ -147,7 +147,7 @@ describe('a cluster that is written to all the time', () => {
       await lab.exec('vm3', ['docker', 'rm', '--force', 'pg_monitor']);
       await lab.exec('vm3', ['docker', 'volume', 'rm', `${name}_pg_monitor`]);
       const plain = await pgaf(lab.configFile, 'bootstrap', '--yes');
-      expect([plain.exitCode, plain.stderr]).toEqual([4, expect.stringContaining('bootstrap --rebuild-monitor')]);
+      expect([plain.exitCode, plain.stderr]).toEqual([4, expect.stringContaining('pgaf rebuild-monitor')]);
       await expectFour(await pgaf(lab.configFile, 'bootstrap', '--rebuild-monitor', '--yes'), before);
       expect(await lab.monitorQuery('select number_sync_standbys from pgautofailover.formation')).toEqual([
         {number_sync_standbys: 1},

@@ -1,4 +1,4 @@
-import {mkdtempSync, rmSync, symlinkSync} from 'node:fs';
+import {mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
@@ -34,8 +34,19 @@ async function released(commit: string): Promise<string> {
     source,
   ]);
   symlinkSync(join(repositoryDirectory, 'node_modules'), join(source, 'node_modules'));
-  await must([process.execPath, join(source, 'scripts/build.ts')], {timeout: 10 * minutes});
+  // One release patches its libraries for speed, and the patches do not fit the versions that are installed now.
+  const build = join(source, 'scripts/build.ts');
+  writeFileSync(build, readFileSync(build, 'utf8').replace(/patchLibraries\(\[.*?\]\), /, ''));
+  await must([process.execPath, build], {timeout: 10 * minutes});
   return join(source, 'dist/cli.js');
+}
+
+async function createWith(commit: string): Promise<void> {
+  await bare.strip();
+  await must([process.execPath, await released(commit), 'bootstrap', '--yes', '--config', bare.configFile], {
+    env: {...plainEnvironment, HOME: folder},
+    timeout: 20 * minutes,
+  });
 }
 
 const onEach = (words: (server: {container: string; port: number}) => readonly string[]) =>
@@ -81,12 +92,7 @@ function query(sql: string) {
 test.each(['b19d5d4', 'eb9a361'])(
   'a cluster of %s is stopped only by --rolling, which repairs /dev/shm and the loopback without losing a row',
   async commit => {
-    await bare.strip();
-    const env = {...plainEnvironment, HOME: folder};
-    await must([process.execPath, await released(commit), 'bootstrap', '--yes', '--config', bare.configFile], {
-      env,
-      timeout: 20 * minutes,
-    });
+    await createWith(commit);
     await query('create table sold (id int primary key)');
     const lives = await inspected('{{.ID}} {{.State.StartedAt}}');
 
@@ -118,4 +124,24 @@ test.each(['b19d5d4', 'eb9a361'])(
     expect((await bare.run('bootstrap', '--plan')).stdout).toContain('Nothing to do');
   },
   40 * minutes,
+);
+
+test(
+  'a second bootstrap on a cluster of 8c8bde06 stops no container and no PostgreSQL',
+  async () => {
+    await createWith('8c8bde06');
+    const startedAt = ['psql', '-XAt', '-d', 'postgres', '-c', 'select pg_postmaster_start_time()'];
+    const lives = async () => [
+      await inspected('{{.ID}} {{.State.StartedAt}}'),
+      await Promise.all(
+        bare.lab.nodes.map(async node => (await bare.lab.dockerExec(node.host, node.container, startedAt)).stdout),
+      ),
+    ];
+    const before = await lives();
+    expect(before[1]).toEqual(bare.lab.nodes.map(() => expect.stringMatching(/^\d{4}-/)));
+    const again = await bare.run('bootstrap', '--yes');
+    expect(again, again.stderr).toMatchObject({exitCode: 0});
+    expect(await lives()).toEqual(before);
+  },
+  20 * minutes,
 );

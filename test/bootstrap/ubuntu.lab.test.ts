@@ -60,7 +60,7 @@ test(
     await waitUntil('a standby has the row', minutes, isRead(1));
 
     robot.press('esc');
-    await robot.waitFor(/^ ✔ done after/m);
+    await robot.waitFor(/^ Bootstrap +✔ done after/m);
     robot.press('esc');
     await robot.waitFor(/HEALTHY[\s\S]*pg_node1 +primary/, 2 * minutes);
     robot.press('S');

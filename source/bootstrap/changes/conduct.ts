@@ -101,11 +101,15 @@ export async function conductBootstrap(
   ];
   for (const stage of stages) {
     const stop = signal.aborted && done.length > 0 ? failure('it was interrupted') : await stage();
-    if (stop !== undefined)
-      return {...stop, message: [stop.message, ...done.map(each => `Before that: ${each}`)].join('\n')};
+    if (stop !== undefined) return {...stop, message: lastFirst([...done, stop.message]).join('\n')};
   }
-  const messages = done.length === 0 ? ['nothing had to be changed'] : done;
+  const messages = done.length === 0 ? ['nothing had to be changed'] : lastFirst(done);
   return {kind: 'done', message: [...messages, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n')};
+}
+
+/** The last message says how the cluster is now, so it leads. */
+function lastFirst(messages: readonly string[]): readonly string[] {
+  return [...messages.slice(-1), ...messages.slice(0, -1).map(each => `Before that: ${each}`)];
 }
 
 /** The outcome of a bootstrap that has stopped halfway. It is never unknown what to do then. */

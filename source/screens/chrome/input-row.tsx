@@ -62,6 +62,8 @@ export function FilterField({label, text, help = 'text, /regex/ or !not'}: Filte
 const mostEntries = 10;
 /** The maximum width of a command's usage in the list above the prompt. A longer usage is cut, so that its help has room. */
 const widestUsage = 44;
+/** The help texts begin in one column. A longer usage moves only its own. */
+const widestColumn = 28;
 
 type PaletteProps = {prompt: PromptState; bottom: number; room: number};
 
@@ -73,14 +75,14 @@ function Palette({prompt: {entries, chosen}, bottom, room}: PaletteProps): React
   const width = widestOf(
     shown.map(({usage}) => usage),
     0,
-    widestUsage,
+    widestColumn,
   );
   return (
     <Overlay top={bottom - count} rows={count}>
       {shown.map(({usage, help, unavailable}, index) => (
         // Draw one line instead of two cells, so that the selected entry is highlighted across the whole width.
         <Line key={index} isFilled tone={first + index === chosen ? 'inverse' : unavailable !== undefined && 'dim'}>
-          {` :${fitTo(safeLine(usage), width)}  ${unavailable === undefined ? help : `not now: ${unavailable}`}`}
+          {` :${fitTo(safeLine(usage), widestOf([usage], width, widestUsage))}  ${unavailable === undefined ? help : `not now: ${unavailable}`}`}
         </Line>
       ))}
     </Overlay>

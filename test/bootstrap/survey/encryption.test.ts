@@ -91,9 +91,9 @@ describe('a cluster that is to encrypt', () => {
       {ssl: true},
       'in the configuration: pgaf does not weaken TLS',
     ],
-    ['with certificates that no container has', 'verify-ca', 'none', {ssl: true}, '--rolling --ssl'],
+    ['with certificates that no container has', 'verify-ca', 'none', {ssl: true}, 'enable-tls --rolling'],
     ['with certificates that they are made anew with', 'verify-ca', 'none', {ssl: true, rolling: true}, ''],
-    ['better than with its own certificate', 'verify-full', 'self-signed', {}, '--rolling --ssl'],
+    ['better than with its own certificate', 'verify-full', 'self-signed', {}, 'enable-tls --rolling'],
     [
       'better, with the certificates that it has',
       'verify-full',
@@ -110,7 +110,7 @@ describe('a cluster that is to encrypt', () => {
   test('in the middle of it asks for the same flag', () => {
     const half = (container: string) => encrypting('self-signed', container === 'pg_node2' ? {mode: 'prefer'} : {});
     expect(checks('self-signed', half).map(check => check.remedy)).toEqual(
-      hosts.map(() => expect.stringContaining('bootstrap --ssl')),
+      hosts.map(() => expect.stringContaining('`pgaf enable-tls`')),
     );
   });
 

@@ -35,7 +35,10 @@ test('hosts whose Docker has nothing of a cluster are said to be new, not down',
 
 test('with a backup on this machine, they have lost the cluster, and the restore is offered', () => {
   const verdict = verdictWith([], {}, at - 13 * 60_000);
-  expect(verdict).toMatchObject({level: 'down', summary: expect.stringMatching(/gone.* 13 min old.*--restore latest/)});
+  expect(verdict).toMatchObject({
+    level: 'down',
+    summary: expect.stringMatching(/gone.* 13 min old.*pgaf restore latest/),
+  });
   expect(verdict.isCreated).toBeUndefined();
 });
 
