@@ -4,8 +4,8 @@ import {mkdtemp, readFile, rename, rm, writeFile} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {errorText} from '../source/cluster/problem.ts';
 import {programArchive} from '../source/install/program-archive.ts';
+import {errorText} from '../source/outcome/outcome.ts';
 
 /**
  * Writes pgaf-VERSION-linux-x64.tar.gz and -arm64: the built program with a Node of its own. `npm run package -- x64` writes one of them.

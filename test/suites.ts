@@ -34,7 +34,7 @@ const rows: readonly Row[] = [
   ['router/own-router.lab', 'own-lab', 'routers'],
   ['router/outages.lab', 'lab', 'outages'],
   ['router/dead-peers.lab', 'lab', 'examples'],
-  ['application/examples.lab', 'own-lab', 'examples'],
+  ['connect/examples.lab', 'own-lab', 'examples'],
   ['actions/every-action-by-keys.lab', 'lab', 'every-action', 'test:lab'],
   ['actions/every-action-by-command.lab', 'lab', 'every-action'],
   ['{actions/actions,actions/two-nodes,commands/act/act}.lab', 'lab', 'actions'],

@@ -1,7 +1,7 @@
 import type {Assessment} from '../cluster/assessment.ts';
-import type {Outcome} from '../cluster/problem.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {Proof} from '../docker/proven-command.ts';
+import type {Outcome} from '../outcome/outcome.ts';
 
 /**
  * One kind of action in the registry. Keys, footer, help, prompt, palette, command line, completion, audit log and the README's table are derived

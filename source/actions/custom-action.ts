@@ -1,5 +1,5 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {CustomAction} from '../config/configuration.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {Action, ActionKind, Plan, Request, Situation} from './action.ts';
 import {allOf, containerIsReachable, hostIsReachable, mayChange} from './checks/availability.ts';
 import {warning} from './checks/check.ts';

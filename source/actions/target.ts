@@ -1,7 +1,7 @@
 import {containerAt, findContainerAt} from '../cluster/analysis/evidence.ts';
 import type {NodeAssessment} from '../cluster/assessment.ts';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ActionKind, Request, Situation} from './action.ts';
 import {monitorPlace} from './checks/cluster-facts.ts';

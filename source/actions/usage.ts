@@ -1,5 +1,5 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {momentOf} from '../text/moment.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ActionKind, Request} from './action.ts';

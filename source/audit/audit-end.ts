@@ -1,5 +1,5 @@
 import {type FileHandle, open} from 'node:fs/promises';
-import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, isMissing, type Outcome} from '../outcome/outcome.ts';
 import {type AuditEntry, auditEntries, parseAuditLine} from './audit-entries.ts';
 import type {AuditLine} from './audit-line.ts';
 

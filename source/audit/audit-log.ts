@@ -3,7 +3,7 @@ import {closeSync, fstatSync, fsyncSync, mkdirSync, openSync, readSync, writeSyn
 import path from 'node:path';
 import type {Action} from '../actions/action.ts';
 import type {ActionRun} from '../actions/run/action-run.ts';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {jsonText} from '../text/json.ts';
 import {type AuditLine, type AuditPlace, auditLine, withoutPasswords} from './audit-line.ts';
 

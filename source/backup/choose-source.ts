@@ -1,7 +1,7 @@
 import type {Assessment, NodeAssessment} from '../cluster/assessment.ts';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
 import type {PostgresReading, Snapshot} from '../cluster/snapshot.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 
 /** A node whose PostgreSQL answers, with its host and container. */
 export type BackupNode = {

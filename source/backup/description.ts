@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
 /** The version of the layout of a backup's folder. pgaf does not touch a backup with a version that it does not know. */
 export const backupFormat = 1;

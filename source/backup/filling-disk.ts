@@ -1,5 +1,5 @@
-import {bad, type Problem} from '../cluster/problem.ts';
 import type {DiskReading} from '../cluster/snapshot.ts';
+import {bad, type Problem} from '../outcome/outcome.ts';
 import {size} from '../text/size.ts';
 
 /** Returns a function that checks a node's disk. Once it has found a reason to abort the backup, it keeps returning that reason. */

@@ -1,5 +1,5 @@
 import {join, resolve} from 'node:path';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {doubtsAbout, listBackups, newestBackup} from './list-backups.ts';
 import {readBackup, type StoredBackup} from './stored-backup.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {postgresProblem} from '../postgres/postgres-problem.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import {lastWords, type NodePlace, openConnected} from './node-session.ts';

@@ -1,7 +1,7 @@
 import {randomBytes} from 'node:crypto';
 import {rm, stat, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
-import {errorText} from '../cluster/problem.ts';
+import {errorText} from '../outcome/outcome.ts';
 import type {Writer} from './backups-folder.ts';
 import {writerIn} from './partial-backup.ts';
 

@@ -1,6 +1,6 @@
 import {readdir} from 'node:fs/promises';
 import {join} from 'node:path';
-import {errorText, isMissing} from '../cluster/problem.ts';
+import {errorText, isMissing} from '../outcome/outcome.ts';
 import {partialSuffix} from './backups-folder.ts';
 import type {StoredBackup} from './stored-backup.ts';
 

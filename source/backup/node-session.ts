@@ -1,10 +1,10 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {dockerExec} from '../docker/container-command.ts';
 import {type ContainerOwner, containerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
+import {endRemains, markVariable} from '../exec/end-remains.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {findServingServer} from '../postgres/serving-server.ts';
-import {endRemains, markVariable} from '../session/end-remains.ts';
-import type {HostConnection, Session} from '../ssh/host-connection.ts';
+import type {HostConnection, SshSession} from '../ssh/host-connection.ts';
 import type {BackupNode} from './choose-source.ts';
 
 /** The container of a node, and the connection to its host. */
@@ -58,7 +58,7 @@ export function openConnected(
   argv: readonly string[],
   mark: string,
   signal: AbortSignal,
-): Promise<Outcome<Session>> {
+): Promise<Outcome<SshSession>> {
   return place.host.session(connectedArgv(place, argv, mark), {
     deadlineMs: startDeadlineMs,
     signal,
@@ -67,7 +67,7 @@ export function openConnected(
 }
 
 /** Keeps reading a stream. The returned function gives its last 4000 characters. */
-export function lastWords(stream: Session['stderr']): () => string {
+export function lastWords(stream: SshSession['stderr']): () => string {
   let text = '';
   stream.on('data', chunk => {
     text = (text + String(chunk)).slice(-4000);

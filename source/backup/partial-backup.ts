@@ -1,7 +1,7 @@
 import {mkdir, open, readdir, readFile, rename, rm, statfs, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
 import * as z from 'zod';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {size} from '../text/size.ts';
 import {partialSuffix, type Writer, writerFile} from './backups-folder.ts';
 import {type BackupDescription, descriptionFile, descriptionText} from './description.ts';

@@ -3,7 +3,7 @@ import {createReadStream} from 'node:fs';
 import {join} from 'node:path';
 import {pipeline} from 'node:stream/promises';
 import {setTimeout} from 'node:timers/promises';
-import {bad, errorText, good, type Outcome, type Problem} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {HostConnection, ProcessEnd} from '../ssh/host-connection.ts';
 import {type BackupDescription, bytesOf, type StoredFile} from './description.ts';
 import {lastWords} from './node-session.ts';

@@ -1,6 +1,6 @@
 import {readFile} from 'node:fs/promises';
 import {basename, join} from 'node:path';
-import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, isMissing, type Outcome} from '../outcome/outcome.ts';
 import {type BackupDescription, descriptionFile, parseDescription} from './description.ts';
 import {readTrial, type Trial} from './trial.ts';
 

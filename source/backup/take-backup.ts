@@ -1,6 +1,6 @@
 import {join} from 'node:path';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';

@@ -1,7 +1,7 @@
 import {readFile} from 'node:fs/promises';
 import {join} from 'node:path';
 import * as z from 'zod';
-import {bad, errorText, good, isMissing, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, isMissing, type Outcome} from '../outcome/outcome.ts';
 import {parseJson} from '../text/json.ts';
 
 /** The file in a backup's folder with the result of its last trial. It is a separate file, because `backup.json` never changes. */

@@ -2,7 +2,7 @@ import {createHash} from 'node:crypto';
 import {createWriteStream} from 'node:fs';
 import type {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
 export type WrittenFile = {bytes: number; sha256: string; tail: string};
 

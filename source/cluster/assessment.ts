@@ -1,6 +1,6 @@
+import type {Problem} from '../outcome/outcome.ts';
 import type {FindingCode} from './codes/finding-code.ts';
 import type {Lsn} from './lsn.ts';
-import type {Problem} from './problem.ts';
 import type {RouterAssessment} from './readings/router-reading.ts';
 import type {WorkRates} from './readings/server-readings.ts';
 import type {Move, Remedy} from './remedies/remedy.ts';

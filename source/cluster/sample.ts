@@ -1,4 +1,4 @@
-import type {Problem} from './problem.ts';
+import type {Problem} from '../outcome/outcome.ts';
 
 /**
  * One observation: its value or its error, its time in milliseconds of the local clock, and its source. A failed sample keeps the last good value, which

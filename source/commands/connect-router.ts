@@ -1,10 +1,10 @@
 import {chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {type Handover, nodePostgresNote, routerUrl} from '../application/handover.ts';
-import {type OwnRouter, ownRouterMark} from '../application/own-router.ts';
 import {projectName} from '../bootstrap/files/compose-project.ts';
 import {routerLoginFile} from '../bootstrap/files/router/router-service.ts';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {type Handover, nodePostgresNote, routerUrl} from '../connect/handover.ts';
+import {type OwnRouter, ownRouterMark} from '../connect/own-router.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
 /** The folder of `pgaf connect --router`, in the working directory. */
 export function routerFolder(cluster: string): string {

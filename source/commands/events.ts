@@ -1,8 +1,8 @@
 import {formatLsn} from '../cluster/lsn.ts';
-import {bad} from '../cluster/problem.ts';
 import {problemOf} from '../cluster/sample.ts';
 import type {ClusterEvent} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import {bad} from '../outcome/outcome.ts';
 import {jsonText} from '../text/json.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';

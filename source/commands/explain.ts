@@ -1,6 +1,6 @@
 import {codeListLines} from '../cluster/codes/explanation.ts';
-import {good, type Outcome} from '../cluster/problem.ts';
 import {explanationPage} from '../console/prompt/explain-command.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
 import {paragraph} from '../terminal/paragraph.ts';
 import {asTypedInShell} from './io/shell-words.ts';
 

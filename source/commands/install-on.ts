@@ -1,7 +1,6 @@
 import {readFile} from 'node:fs/promises';
 import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {bad, errorText, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {findConfiguration} from '../config/find-configuration.ts';
 import {type LoadOptions, loadConfiguration, optionsReader} from '../config/load-configuration.ts';
@@ -14,6 +13,7 @@ import {resolveHost} from '../config/ssh-config/resolve-host.ts';
 import {bringConfiguration, portableConfiguration} from '../install/bring-configuration.ts';
 import {archiveName, type InstallTarget, installArchive, surveyForInstallation} from '../install/install-on-host.ts';
 import {programArchive} from '../install/program-archive.ts';
+import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {firstLink, type HostConnection} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import {openHost} from '../ssh/keep-connected.ts';

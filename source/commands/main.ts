@@ -1,5 +1,5 @@
-import type {Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {Outcome} from '../outcome/outcome.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {VerbFlags} from './bootstrap/verb-order.ts';
 import {type CommandLine, type Flags, flagsOf, unknownCommand} from './command-line/arguments.ts';
@@ -209,7 +209,7 @@ async function openConsole(flags: Flags): Promise<number> {
   if (opened.ok) return opened.value;
   const {offerConfiguration} = await import('./config/first-configuration.ts');
   const {ownPlaces} = await import('../config/load-configuration.ts');
-  const {openControllingTerminal} = await import('./io/dialog.ts');
+  const {openControllingTerminal} = await import('../terminal/line-dialog.ts');
   const offered = await offerConfiguration(ownPlaces(flags.config), openControllingTerminal, () =>
     configure('config init', flags),
   );
@@ -269,9 +269,9 @@ function session(
 ): Promise<number> {
   const {write = false, tty: terminal = false, timeout} = flags;
   return withCluster(flags, 'act', async cluster => {
-    const {sessionCommand} = await import('./session.ts');
+    const {runExec} = await import('./exec.ts');
     const given = {words, argv: passedOn, write, terminal, timeoutMs: timeout * 1000};
-    const {status, problem} = await sessionCommand(cluster, given, (await auditOf(cluster)).recordSession);
+    const {status, problem} = await runExec(cluster, given, (await auditOf(cluster)).recordExec);
     return complain(problem, status);
   });
 }

@@ -1,4 +1,4 @@
-import type {Problem} from '../cluster/problem.ts';
+import type {Problem} from '../outcome/outcome.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import type {Address, Receiver} from './receivers.ts';
 import type {RouterPorts, RouterSettings} from './router-settings.ts';

@@ -1,5 +1,5 @@
 import {Cron} from 'croner';
-import {errorText} from '../cluster/problem.ts';
+import {errorText} from '../outcome/outcome.ts';
 
 /**
  * Returns a function that gives the next time of a cron expression after a given time. Both times are milliseconds since 1970. Without `timeZone`, the

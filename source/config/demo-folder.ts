@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import {hostname, tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {errorText} from '../cluster/problem.ts';
+import {errorText} from '../outcome/outcome.ts';
 
 /** The SSH key files for a simulated cluster, in a folder that only this user may read. */
 export type KeyFolder = {

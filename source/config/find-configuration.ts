@@ -1,6 +1,6 @@
 import {access} from 'node:fs/promises';
 import path from 'node:path';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
 
 /** The places in which pgaf searches for the configuration. `file` is the value of --config. */

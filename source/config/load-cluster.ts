@@ -1,4 +1,4 @@
-import type {Outcome} from '../cluster/problem.ts';
+import type {Outcome} from '../outcome/outcome.ts';
 import type {ClusterConfiguration} from './configuration.ts';
 import {loadConfiguration, ownPlaces} from './load-configuration.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';

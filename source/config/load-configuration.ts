@@ -1,6 +1,6 @@
 import os from 'node:os';
 import path from 'node:path';
-import {good, type Outcome} from '../cluster/problem.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
 import {bootstrapSettings} from './bootstrap-settings.ts';
 import {
   type Certificates,

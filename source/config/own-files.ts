@@ -1,7 +1,7 @@
 import {mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs';
 import {homedir} from 'node:os';
 import {dirname, isAbsolute, join} from 'node:path';
-import {errorText} from '../cluster/problem.ts';
+import {errorText} from '../outcome/outcome.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 
 /** A transfer rate, in the notation of `pg_basebackup --max-rate` and in bytes per second. */
 export type Rate = {text: string; bytesPerSecond: number};

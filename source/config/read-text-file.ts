@@ -1,6 +1,6 @@
 import {createReadStream} from 'node:fs';
 import {stat} from 'node:fs/promises';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {decodeText} from '../text/decode-text.ts';
 
 /** The size limit for a text file. A configuration with 300 hosts has only 60 kB. */

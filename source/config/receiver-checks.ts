@@ -1,7 +1,7 @@
 import {constants, existsSync} from 'node:fs';
 import {access, stat} from 'node:fs/promises';
 import {delimiter, join} from 'node:path';
-import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
+import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {Configuration} from './configuration.ts';
 import {
   isPasted,

@@ -1,7 +1,7 @@
 import {readFile} from 'node:fs/promises';
 import {basename, resolve} from 'node:path';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {isLikeKey, shownVariable} from '../cluster/secrets/pasted-key.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {ReceiverEntry} from './schema/notify-schema.ts';
 
 /** The place of a secret: an environment variable, or a file with an absolute path. */

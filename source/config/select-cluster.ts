@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ClusterConfiguration} from './configuration.ts';
 import {closestWord} from './parsing/closest-word.ts';

@@ -1,7 +1,7 @@
 import {type ActionKeys, actionKeys} from './actions/action-keys.ts';
 import {type PreparedKeys, preparedKeys} from './actions/preparing.ts';
-import {type SessionsKeys, sessionsKeys} from './activity/sessions-keys.ts';
 import type {ConsoleContext} from './console-context.ts';
+import {type ContainerExecs, containerExecs} from './exec/container-execs.ts';
 import {type LineFilterKeys, lineFilterKeys} from './filters/line-filter-keys.ts';
 import {type NodeFilterKeys, nodeFilterKeys} from './filters/node-filter-keys.ts';
 import {hostPage} from './incident/host-page.ts';
@@ -12,12 +12,12 @@ import {leave} from './keys/quitting.ts';
 import {type LogKeys, logKeys} from './log/log-keys.ts';
 import {type PaneKeys, paneKeys} from './pane/pane-keys.ts';
 import {connectPage} from './prompt/uri-command.ts';
-import {type ContainerSessions, containerSessions} from './sessions/container-sessions.ts';
+import {type SessionsKeys, sessionsKeys} from './sessions/sessions-keys.ts';
 
 /** The features of a console. Each one handles its own keys. */
 export type ConsoleParts = {
   actions: ActionKeys;
-  sessions: ContainerSessions;
+  sessions: ContainerExecs;
   prepared: PreparedKeys;
   logs: LogKeys;
   incident: IncidentKeys;
@@ -51,7 +51,7 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
     ...{actions, logs, incident, activity, showConnection},
     move,
     pane,
-    sessions: containerSessions(context),
+    sessions: containerExecs(context),
     prepared: preparedKeys(context, actions),
     pointing: pointing(
       context,

@@ -1,6 +1,6 @@
 import {createStore, type StoreApi} from 'zustand/vanilla';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {closestWord} from '../config/parsing/closest-word.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ListedCluster} from '../watch/cluster-summary.ts';

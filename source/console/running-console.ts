@@ -1,18 +1,19 @@
 import type {ActionKind} from '../actions/action.ts';
 import type {ActionRun} from '../actions/run/action-run.ts';
-import type {KnownBackup} from '../application/last-backup.ts';
 import type {Operator} from '../audit/operator.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
-import type {Outcome} from '../cluster/problem.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
+import type {KnownBackup} from '../connect/last-backup.ts';
+import type {RecordExec} from '../exec/exec-record.ts';
 import type {LoginMemory} from '../monitor/connection/login-memory.ts';
+import type {Outcome} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {Timer} from '../scheduling/timer.ts';
-import type {RecordSession} from '../session/session-record.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
 import type {PreparedCommand} from './actions/prepared-command.ts';
 import type {ReadPastCurves} from './curves/keep-curves.ts';
+import type {TerminalHandover} from './exec/terminal-handover.ts';
 import type {Command} from './keys/binding.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
 import type {Navigation} from './keys/navigation.ts';
@@ -22,7 +23,6 @@ import type {SavedLogs} from './log/saved-logs.ts';
 import type {KeptPane} from './pane/kept-pane.ts';
 import type {TabAt} from './pane/pane-choice.ts';
 import type {PromptCommand} from './prompt/prompt.ts';
-import type {TerminalHandover} from './sessions/terminal-handover.ts';
 import type {OpenProbe} from './state/probe-state.ts';
 import type {Urgency} from './state/state-changes.ts';
 import type {ConsoleStore} from './store.ts';
@@ -97,7 +97,7 @@ export type ConsoleEnvironment = AdapterClock & {
   /** Records the run of an action in the audit log. */
   record(run: ActionRun): Outcome<void>;
   /** Records a session in a container in the audit log. */
-  recordSession: RecordSession;
+  recordExec: RecordExec;
   /** Key handlers in addition to the console's own. */
   handlers?: {readonly [command in Command]?: () => void};
   /** Prompt commands in addition to the console's own. */

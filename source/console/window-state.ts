@@ -1,8 +1,8 @@
 import type {TypedFilter} from './filters/line-filter.ts';
 import type {Binding} from './keys/binding.ts';
 import type {PromptState} from './prompt/prompt.ts';
+import type {Question} from './questions/question.ts';
 import {type Screen, topScreen} from './screen.ts';
-import type {Question} from './sessions/question.ts';
 
 /** The state that a console and the list of clusters have in common. The prompt, the notices, the footer and the help read only this. */
 export type WindowState = {

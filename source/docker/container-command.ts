@@ -1,5 +1,5 @@
-import {good, type Outcome} from '../cluster/problem.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
 import type {CommandResult, HostConnection, RunOptions} from '../ssh/host-connection.ts';
 
 /** How a program runs in a container. */

@@ -1,7 +1,7 @@
-import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {isFilling, withTrend} from '../cluster/readings/disk-trend.ts';
 import {current, type Sample} from '../cluster/sample.ts';
 import type {DiskReading, Filesystem} from '../cluster/snapshot.ts';
+import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {checksScript, parseChecks} from './container-checks.ts';

@@ -1,5 +1,5 @@
-import {good, type Outcome} from '../cluster/problem.ts';
 import type {Container} from '../cluster/snapshot.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {parseJson} from '../text/json.ts';
 import {dockerProblem} from './docker-problem.ts';

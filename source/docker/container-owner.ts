@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {runInContainer} from './container-command.ts';
 import {dataScript} from './data-directory.ts';

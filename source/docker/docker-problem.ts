@@ -1,4 +1,4 @@
-import type {Problem} from '../cluster/problem.ts';
+import type {Problem} from '../outcome/outcome.ts';
 
 /** The result of a failed docker (or podman) command, with its host and container. */
 type DockerFailure = {

@@ -1,6 +1,6 @@
-import {good, type Outcome} from '../cluster/problem.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Container} from '../cluster/snapshot.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {CommandResult, HostConnection} from '../ssh/host-connection.ts';
 import {byName, inspectionFormat, parseInspection} from './container-inspection.ts';

@@ -1,5 +1,5 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';

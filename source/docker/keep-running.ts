@@ -1,5 +1,5 @@
-import type {Outcome, Problem} from '../cluster/problem.ts';
 import {current} from '../cluster/sample.ts';
+import type {Outcome, Problem} from '../outcome/outcome.ts';
 import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import {poll} from '../scheduling/poller.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';

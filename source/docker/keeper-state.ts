@@ -1,6 +1,6 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {parseReplicationState, type ReplicationState} from '../cluster/replication-state.ts';
 import type {Container} from '../cluster/snapshot.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {runInContainer} from './container-command.ts';
 

@@ -1,6 +1,6 @@
 import {execFile, spawn} from 'node:child_process';
-import type {Problem} from '../cluster/problem.ts';
-import type {ProcessEnd, Session} from '../ssh/host-connection.ts';
+import type {Problem} from '../outcome/outcome.ts';
+import type {ProcessEnd, SshSession} from '../ssh/host-connection.ts';
 
 /** The Docker of the machine that pgaf runs on. It may not be installed. */
 export type OwnDocker = {
@@ -13,7 +13,7 @@ export type OwnDocker = {
 };
 
 /** A local or remote process that writes an image to its standard output. */
-export type ImageOutput = Pick<Session, 'stdout' | 'stderr' | 'ended' | 'close'>;
+export type ImageOutput = Pick<SshSession, 'stdout' | 'stderr' | 'ended' | 'close'>;
 
 const answerMs = 5000;
 

@@ -1,5 +1,5 @@
-import type {Outcome} from '../cluster/problem.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
+import type {Outcome} from '../outcome/outcome.ts';
 import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
 import {type Polled, type Poller, poll} from '../scheduling/poller.ts';
 

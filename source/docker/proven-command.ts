@@ -1,5 +1,5 @@
-import {good, type Outcome} from '../cluster/problem.ts';
 import type {NodeIdentity} from '../cluster/snapshot.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
 import {quoteArgv} from '../ssh/quote.ts';
 import {identityMark, parseIdentity} from './node-identity.ts';
 

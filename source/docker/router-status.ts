@@ -1,6 +1,6 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {RouterReading} from '../cluster/readings/router-reading.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {Alarm} from '../scheduling/timer.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';

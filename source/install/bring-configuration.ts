@@ -1,8 +1,8 @@
 import {createHash} from 'node:crypto';
 import {stringify} from 'yaml';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {ClusterEntry, ConfigurationFile, HostEntry} from '../config/schema/configuration-schema.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /**

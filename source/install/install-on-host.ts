@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
-import {bad, errorText, good, type Outcome} from '../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
 /** Facts about a host that are read before anything is copied. */

@@ -1,4 +1,4 @@
-import {errorText} from '../cluster/problem.ts';
+import {errorText} from '../outcome/outcome.ts';
 import {parseFilter} from './filter.ts';
 
 /** Why a filter is no valid expression, and which character is wrong. */

@@ -1,4 +1,4 @@
-import {errorText, good, type Outcome} from '../cluster/problem.ts';
+import {errorText, good, type Outcome} from '../outcome/outcome.ts';
 
 /** Decides which lines are shown, and where in a line it matched. */
 export type LineFilter = {

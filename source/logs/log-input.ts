@@ -1,4 +1,4 @@
-import type {Problem} from '../cluster/problem.ts';
+import type {Problem} from '../outcome/outcome.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {LogComponent, LogEntry} from './log-entry.ts';
 import {noLines} from './log-entry.ts';

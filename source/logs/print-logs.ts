@@ -1,4 +1,4 @@
-import type {Problem} from '../cluster/problem.ts';
+import type {Problem} from '../outcome/outcome.ts';
 import type {LogEntry} from './log-entry.ts';
 import type {LogInput} from './log-input.ts';
 import {LogMerge} from './log-merge.ts';

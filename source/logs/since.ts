@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {momentOf} from '../text/moment.ts';
 
 /** Parses the time in an option such as --since, and returns how many seconds ago that time was. */

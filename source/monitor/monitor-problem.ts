@@ -1,4 +1,4 @@
-import {errorText, type Problem} from '../cluster/problem.ts';
+import {errorText, type Problem} from '../outcome/outcome.ts';
 import {TunnelError} from './connection/tunnel-socket.ts';
 
 /** The monitor that a failure concerns. `where` is host:port as seen from the monitor's host. */

@@ -1,7 +1,7 @@
-import {good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/snapshot.ts';
 import {containerRuns} from '../docker/docker.ts';
+import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {backOffMs} from '../scheduling/back-off.ts';
 import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-schedule.ts';
 import {machineTimer} from '../scheduling/timer.ts';

@@ -1,6 +1,5 @@
 import {synchronousStandbyNames} from '../cluster/analysis/standby-names.ts';
 import {parseLsn} from '../cluster/lsn.ts';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {parseReplicationState} from '../cluster/replication-state.ts';
 import {
   type ClusterEvent,
@@ -9,6 +8,7 @@ import {
   type MonitorReading,
   type MonitorSettings,
 } from '../cluster/snapshot.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {type JsonObject, number, record} from '../text/json.ts';
 import {eventDescription} from './event-description.ts';
 

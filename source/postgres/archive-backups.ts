@@ -1,8 +1,8 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {containerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type JsonObject, number, parseJson, record, records, text} from '../text/json.ts';
 import {counted} from '../text/words.ts';

@@ -1,5 +1,5 @@
-import type {Problem} from '../cluster/problem.ts';
 import {dockerProblem} from '../docker/docker-problem.ts';
+import type {Problem} from '../outcome/outcome.ts';
 import {waitsForSessions} from './serving-server.ts';
 
 /** How psql in a container ended. `stderr` holds the error message of Docker or of psql. */

@@ -1,4 +1,3 @@
-import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import {withCommitStall} from '../cluster/readings/commit-stall.ts';
 import type {MachineReading} from '../cluster/readings/machine-reading.ts';
 import {withPollInterval} from '../cluster/readings/poll-interval.ts';
@@ -15,6 +14,7 @@ import {keepRunning, type LastExit} from '../docker/keep-running.ts';
 import {machineLine, parseMachine} from '../docker/machine-load.ts';
 import {identityLines, parseIdentity} from '../docker/node-identity.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
+import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-schedule.ts';
 import {Alarm} from '../scheduling/timer.ts';

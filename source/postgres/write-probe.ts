@@ -1,8 +1,8 @@
-import {good, type Problem} from '../cluster/problem.ts';
 import {dockerExec} from '../docker/container-command.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {keepRunning} from '../docker/keep-running.ts';
 import {LineSplitter} from '../logs/encoding/line-splitter.ts';
+import {good, type Problem} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {Alarm} from '../scheduling/timer.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';

@@ -5,8 +5,8 @@ import {connect, createServer} from 'node:net';
 import {dirname, join} from 'node:path';
 import {text} from 'node:stream/consumers';
 import * as z from 'zod';
-import {errorText} from '../cluster/problem.ts';
 import type {Alerting} from '../cluster/snapshot.ts';
+import {errorText} from '../outcome/outcome.ts';
 import {withinMs} from '../scheduling/timer.ts';
 
 /** The result of claiming a cluster for this `pgaf serve`. `unknown` means that the state folder allows no claim, so the watch runs without one. */

@@ -1,8 +1,8 @@
 import type {Assessed} from '../cluster/assess.ts';
-import {bad, good, type Outcome, type Problem} from '../cluster/problem.ts';
 import type {Alerting} from '../cluster/snapshot.ts';
 import {type ClusterConfiguration, hasNoReceiver} from '../config/configuration.ts';
 import type {Receiver} from '../config/receivers.ts';
+import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {connectionSlots} from '../scheduling/slots.ts';
 import {openRecorder} from '../triage/recording/recorder.ts';
 import {recordingFolder} from '../triage/recording/recording-files.ts';

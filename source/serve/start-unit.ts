@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {pastedCommand} from '../ssh/quote.ts';
 import {type UnitParts, unitName} from './systemd-unit.ts';
 

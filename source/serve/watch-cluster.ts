@@ -1,7 +1,7 @@
 import {type Assessed, assess} from '../cluster/assess.ts';
-import type {Outcome} from '../cluster/problem.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {Outcome} from '../outcome/outcome.ts';
 import {createThrottle} from '../scheduling/throttle.ts';
 import {snapshotOfMonitor} from '../watch/cluster-summary.ts';
 import {collect} from '../watch/collect.ts';

@@ -2,9 +2,9 @@
 import {Worker} from 'node:worker_threads';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {CurveHistory} from '../cluster/curves/history.ts';
-import {bad, errorText, type Outcome} from '../cluster/problem.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {clearAbandonedKeys, writeKeys} from '../config/demo-folder.ts';
+import {bad, errorText, type Outcome} from '../outcome/outcome.ts';
 import {demoConfiguration} from './embedded/demo-configuration.ts';
 import {
   type FromThread,

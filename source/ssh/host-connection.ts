@@ -1,7 +1,7 @@
 import type {Duplex, Readable, Writable} from 'node:stream';
-import type {Outcome, Problem} from '../cluster/problem.ts';
 import type {Sample} from '../cluster/sample.ts';
 import type {HostLink} from '../cluster/snapshot.ts';
+import type {Outcome, Problem} from '../outcome/outcome.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from './ask.ts';
 import type {LoginTurns} from './transport/login-turns.ts';
@@ -26,7 +26,7 @@ export type HostConnection = {
    * Starts a process for a user or a pipe, with bytes in both directions. It gets either a terminal, or separate outputs and an input that can end.
    * The deadline covers only the start. The process ends whenever the session ends.
    */
-  session(argv: readonly string[], options: SessionOptions): Promise<Outcome<Session>>;
+  session(argv: readonly string[], options: SshSessionOptions): Promise<Outcome<SshSession>>;
   /** Opens a byte stream to host:port as seen from this host (direct-tcpip). The stream ends and fails like a socket. */
   forward(host: string, port: number, deadlineMs: number): Promise<Outcome<Duplex>>;
   /** Ends all of pgaf's processes on this host, and resolves when the connections are closed. */
@@ -63,7 +63,7 @@ export type RemoteProcess = {
   close(): void;
 };
 
-export type SessionOptions = {
+export type SshSessionOptions = {
   deadlineMs: number;
   signal?: AbortSignal;
   /** The terminal for the process. `type` is the value of TERM on the host. */
@@ -78,7 +78,7 @@ export type SessionOptions = {
 /** The size of a terminal window, in characters. */
 export type WindowSize = {columns: number; rows: number};
 
-export type Session = {
+export type SshSession = {
   /** The input of the process. Writing to it after the process has ended is not an error. */
   stdin: Writable;
   /** The caller has to read this output, or the process blocks. On a terminal, it carries all output. */

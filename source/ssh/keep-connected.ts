@@ -1,6 +1,6 @@
 import type {Duplex} from 'node:stream';
 import type {PseudoTtyOptions} from 'ssh2';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {exactDuration} from '../text/duration.ts';
 import {type LifelineInput, withLifeline, withSession} from './channels/lifeline.ts';
 import {scriptOf} from './channels/login-shell.ts';
@@ -11,8 +11,8 @@ import type {
   HostEnvironment,
   RemoteProcess,
   RunOptions,
-  Session,
-  SessionOptions,
+  SshSession,
+  SshSessionOptions,
   StreamOptions,
 } from './host-connection.ts';
 import type {HostSettings} from './host-settings.ts';
@@ -31,7 +31,7 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
     argv: readonly string[],
     limit: AbortSignal,
     options: {isLasting?: boolean; pty?: PseudoTtyOptions | undefined} = {},
-  ): Promise<Outcome<RemoteProcess & Session>> => {
+  ): Promise<Outcome<RemoteProcess & SshSession>> => {
     const script = scriptOf(argv);
     if (!script.ok) return script;
     const up = await reconnecting.connected(limit);
@@ -44,7 +44,7 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
     wrapped: readonly string[],
     options: Pick<StreamOptions, 'deadlineMs' | 'signal'>,
     pty?: PseudoTtyOptions,
-  ): Promise<Outcome<RemoteProcess & Session>> => {
+  ): Promise<Outcome<RemoteProcess & SshSession>> => {
     const limit = new Limit(options.deadlineMs, [over.signal, options.signal]);
     const process = await start(wrapped, limit.signal, {isLasting: true, pty});
     limit.end();
@@ -104,7 +104,7 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
       );
     },
 
-    async session(argv: readonly string[], options: SessionOptions): Promise<Outcome<Session>> {
+    async session(argv: readonly string[], options: SshSessionOptions): Promise<Outcome<SshSession>> {
       const {terminal, afterLoss} = options;
       const wrapped =
         afterLoss === undefined && terminal === undefined
@@ -146,7 +146,7 @@ export function openHost(settings: HostSettings, environment: HostEnvironment): 
  * The initial terminal modes. Until the program sets its own, input is not echoed, translated or cut at the line length. Only Ctrl-C works, so that
  * the user can end a program that does not start.
  */
-function ptyOptions({type, size}: NonNullable<SessionOptions['terminal']>): PseudoTtyOptions {
+function ptyOptions({type, size}: NonNullable<SshSessionOptions['terminal']>): PseudoTtyOptions {
   return {
     term: type,
     cols: size.columns,

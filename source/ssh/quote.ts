@@ -1,5 +1,5 @@
-import {bad, good, type Outcome} from '../cluster/problem.ts';
 import {maskArgv} from '../cluster/secrets/mask-passwords.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {quoted, quoteWord} from '../text/quoting.ts';
 import {safeMessage} from '../text/safe-line.ts';
 

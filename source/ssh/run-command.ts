@@ -1,5 +1,5 @@
 import type {Readable} from 'node:stream';
-import {bad, good, type Outcome} from '../cluster/problem.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {CommandResult, RemoteProcess, RunOptions} from './host-connection.ts';
 
 const defaultMaxBytes = 4 * 1024 * 1024;

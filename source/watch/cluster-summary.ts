@@ -1,10 +1,10 @@
 import {assess} from '../cluster/assess.ts';
 import type {Assessment, Finding, Level} from '../cluster/assessment.ts';
-import type {Problem} from '../cluster/problem.ts';
 import type {Sample} from '../cluster/sample.ts';
 import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import {worseFirst} from '../cluster/verdict/verdict.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {Problem} from '../outcome/outcome.ts';
 
 /** The latest assessment of one cluster in the list of all clusters. */
 export type ClusterSample = {

@@ -1,6 +1,4 @@
 import {isDeepStrictEqual} from 'node:util';
-import type {ProblemKind} from '../cluster/problem.ts';
-import {bad} from '../cluster/problem.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
@@ -8,6 +6,8 @@ import {lockFormation} from '../monitor/formation-lock.ts';
 import {lockKeeper} from '../monitor/kept-lock.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
+import type {ProblemKind} from '../outcome/outcome.ts';
+import {bad} from '../outcome/outcome.ts';
 import {pollScheduleOf} from '../scheduling/poll-schedule.ts';
 import {poll} from '../scheduling/poller.ts';
 import {connectionSlots} from '../scheduling/slots.ts';

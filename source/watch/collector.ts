@@ -1,10 +1,10 @@
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {CurveHistory} from '../cluster/curves/history.ts';
-import type {Outcome} from '../cluster/problem.ts';
 import type {LocalBackups} from '../cluster/readings/backup-readings.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
+import type {Outcome} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {PollRound} from '../scheduling/poll-schedule.ts';
 import type {Slots} from '../scheduling/slots.ts';

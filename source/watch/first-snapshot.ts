@@ -1,7 +1,7 @@
-import {bad} from '../cluster/problem.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
+import {bad} from '../outcome/outcome.ts';
 
 /** The snapshot of a cluster before any source has answered. */
 export function firstSnapshot(cluster: ClusterConfiguration, readOnly: boolean): Snapshot {

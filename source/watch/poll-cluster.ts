@@ -1,11 +1,11 @@
 import {assess} from '../cluster/assess.ts';
 import type {Assessment} from '../cluster/assessment.ts';
-import type {Problem} from '../cluster/problem.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster} from '../config/load-configuration.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
+import type {Problem} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import {createThrottle} from '../scheduling/throttle.ts';

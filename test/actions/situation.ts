@@ -1,8 +1,8 @@
 import type {ActionKind, Check, Request, Situation} from '../../source/actions/action.ts';
 import {checkWithRemedy} from '../../source/actions/checks/check.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import {bad} from '../../source/cluster/problem.ts';
 import type {HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
+import {bad} from '../../source/outcome/outcome.ts';
 import {
   at,
   host,

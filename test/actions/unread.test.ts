@@ -1,8 +1,8 @@
 import {describe, expect, test} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {bad} from '../../source/cluster/problem.ts';
 import {failed} from '../../source/cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
+import {bad} from '../../source/outcome/outcome.ts';
 import {at} from '../snapshots/snapshot.ts';
 import {requestOf} from './request-of.ts';
 import {cluster, situationOf, withoutMonitor} from './situation.ts';

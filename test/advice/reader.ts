@@ -6,8 +6,8 @@ import {type ActionRun, openAction} from '../../source/actions/run/action-run.ts
 import {runAction} from '../../source/actions/run/run-action.ts';
 import {readRequest} from '../../source/actions/usage.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import {bad, good, type Outcome} from '../../source/cluster/problem.ts';
 import {proofRefusalIn, provenCommand} from '../../source/docker/proven-command.ts';
+import {bad, good, type Outcome} from '../../source/outcome/outcome.ts';
 import {containerProgram} from '../../source/simulator/container-programs/container-program.ts';
 import {createHost} from '../../source/simulator/host-shell/host.ts';
 import {createObserver} from '../../source/simulator/model/observer.ts';

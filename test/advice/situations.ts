@@ -1,5 +1,4 @@
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
-import type {Problem} from '../../source/cluster/problem.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {
   DiskReading,
@@ -9,6 +8,7 @@ import type {
   PostgresReading,
   Snapshot,
 } from '../../source/cluster/snapshot.ts';
+import type {Problem} from '../../source/outcome/outcome.ts';
 import type {World} from '../../source/simulator/model/world.ts';
 import {withRouters} from '../snapshots/routers.ts';
 import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';

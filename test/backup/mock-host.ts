@@ -1,6 +1,6 @@
 import {PassThrough, Readable} from 'node:stream';
-import {bad, good, type Outcome, type Problem} from '../../source/cluster/problem.ts';
-import type {CommandResult, HostConnection, ProcessEnd, Session} from '../../source/ssh/host-connection.ts';
+import {bad, good, type Outcome, type Problem} from '../../source/outcome/outcome.ts';
+import type {CommandResult, HostConnection, ProcessEnd, SshSession} from '../../source/ssh/host-connection.ts';
 
 /** The output and exit of a command. With `lost`, the connection is lost after the output has been read. */
 export type Answer = {stdout: Buffer | string; exitCode?: number; stderr?: string; lost?: Problem};
@@ -22,7 +22,7 @@ export function mockHost(name: string, answer: (command: string, statement?: str
   const commands: string[] = [];
   let open = 0;
   let received: Buffer[] = [];
-  const session = async (argv: readonly string[]): Promise<Outcome<Session>> => {
+  const session = async (argv: readonly string[]): Promise<Outcome<SshSession>> => {
     const command = argv.join(' ');
     commands.push(command);
     open += 1;

@@ -1,8 +1,8 @@
 import {afterEach, beforeEach, expect, onTestFinished, test, vi} from 'vitest';
 import {runSchedule, type ScheduleWork} from '../../source/backup/schedule/run-schedule.ts';
 import type {StoredBackup} from '../../source/backup/stored-backup.ts';
-import {bad, good} from '../../source/cluster/problem.ts';
 import {cronMistake, cronTimes, isTimeZone} from '../../source/config/cron.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import {description, failedTrial, passedTrial} from './description.ts';
 
 const [minute, hour] = [60_000, 3_600_000];

@@ -9,7 +9,7 @@ import type {BackupNode} from '../../source/backup/choose-source.ts';
 import {bytesOf} from '../../source/backup/description.ts';
 import type {HeldWal} from '../../source/backup/held-wal.ts';
 import {type BackupOrder, takeBackup} from '../../source/backup/take-backup.ts';
-import {bad, good} from '../../source/cluster/problem.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {description} from './description.ts';
 import {type Answer, mockHost} from './mock-host.ts';

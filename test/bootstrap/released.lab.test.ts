@@ -34,9 +34,10 @@ async function released(commit: string): Promise<string> {
     source,
   ]);
   symlinkSync(join(repositoryDirectory, 'node_modules'), join(source, 'node_modules'));
-  // One release patches its libraries for speed, and the patches do not fit the versions that are installed now.
+  // For speed, one release patches its libraries and one swaps a library. Neither fits what is installed now.
   const build = join(source, 'scripts/build.ts');
-  writeFileSync(build, readFileSync(build, 'utf8').replace(/patchLibraries\(\[.*?\]\), /, ''));
+  const plain = readFileSync(build, 'utf8').replace(/patchLibraries\(\[.*?\]\), /, '');
+  writeFileSync(build, plain.replace("'fast-string-width'", "'string-width'"));
   await must([process.execPath, build], {timeout: 10 * minutes});
   return join(source, 'dist/cli.js');
 }

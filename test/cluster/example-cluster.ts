@@ -1,5 +1,4 @@
 import {parseLsn} from '../../source/cluster/lsn.ts';
-import {bad, type Problem, type ProblemKind} from '../../source/cluster/problem.ts';
 import type {Sample} from '../../source/cluster/sample.ts';
 import type {
   Container,
@@ -10,6 +9,7 @@ import type {
   ReplicationRow,
   Snapshot,
 } from '../../source/cluster/snapshot.ts';
+import {bad, type Problem, type ProblemKind} from '../../source/outcome/outcome.ts';
 import * as snapshots from '../snapshots/snapshot.ts';
 
 /** This machine's clock in the examples; the servers' clocks are far from it on purpose. */

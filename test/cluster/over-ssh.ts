@@ -1,6 +1,6 @@
-import type {Problem} from '../../source/cluster/problem.ts';
 import {failed, problemOf, type Sample} from '../../source/cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
+import type {Problem} from '../../source/outcome/outcome.ts';
 import type {Observer} from '../../source/simulator/model/observer.ts';
 
 /** The timeout of psql, and the silence after which an SSH connection is dropped, in milliseconds. */

@@ -3,11 +3,11 @@ import {expect, test} from 'vitest';
 import {barrierKinds, type ClientsReading, messageKinds} from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {parseLsn} from '../../source/cluster/lsn.ts';
-import {bad} from '../../source/cluster/problem.ts';
 import {replicationStates} from '../../source/cluster/replication-state.ts';
 import type {Sample} from '../../source/cluster/sample.ts';
 import type {Container, HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
 import {statusDocument} from '../../source/cluster/status-document.ts';
+import {bad} from '../../source/outcome/outcome.ts';
 import {verdictLines} from '../../source/triage/triage-text.ts';
 import {message, sessions} from './example-clients.ts';
 import {

@@ -2,11 +2,11 @@ import {existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs
 import os from 'node:os';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
-import type {Outcome} from '../../source/cluster/problem.ts';
 import {type GivenHost, resolveHost} from '../../source/config/ssh-config/resolve-host.ts';
 import {sshClientReader} from '../../source/config/ssh-config/ssh-client.ts';
 import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config/ssh-config-file.ts';
 import type {SshOptionsReader} from '../../source/config/ssh-config/ssh-options.ts';
+import type {Outcome} from '../../source/outcome/outcome.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 
 // OpenSSH takes the home from the password database, not from HOME. So the files on which both readers are compared lie outside of it.

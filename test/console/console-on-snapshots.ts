@@ -2,7 +2,6 @@ import {PassThrough} from 'node:stream';
 import {expect, onTestFinished, vi} from 'vitest';
 import type {ActionKind} from '../../source/actions/action.ts';
 import type {ActionRun} from '../../source/actions/run/action-run.ts';
-import {bad, good} from '../../source/cluster/problem.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {type ClusterConfiguration, defaultBootstrap} from '../../source/config/configuration.ts';
 import type {PreparedCommand} from '../../source/console/actions/prepared-command.ts';
@@ -10,6 +9,7 @@ import {startConsole} from '../../source/console/console.ts';
 import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
 import type {KeptPane} from '../../source/console/pane/kept-pane.ts';
 import type {OpenProbe} from '../../source/console/state/probe-state.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import type {HostConnection, RemoteProcess} from '../../source/ssh/host-connection.ts';
 import type {Collector} from '../../source/watch/collector.ts';
 import {at, snapshot} from '../snapshots/snapshot.ts';
@@ -91,7 +91,7 @@ export function consoleOnSnapshots(
       ...(options.pane === undefined ? {} : {pane: options.pane}),
       copy: text => copied.push(text),
       operator: {user: 'ann', sudoUser: undefined, machine: 'bastion', sshConnection: undefined},
-      recordSession: () => good(undefined),
+      recordExec: () => good(undefined),
       record(run) {
         recorded.push(run);
         return good(undefined);

@@ -4,10 +4,10 @@ import {axisOf, holesOf} from '../../source/cluster/curves/axis.ts';
 import {pointsAfter} from '../../source/cluster/curves/history.ts';
 import {marksOf} from '../../source/cluster/curves/marks.ts';
 import {mergedPoint} from '../../source/cluster/curves/point.ts';
-import {good} from '../../source/cluster/problem.ts';
 import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
 import {startConsole} from '../../source/console/console.ts';
 import type {RunningConsole} from '../../source/console/running-console.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {startApplication} from '../lab/truth/application.ts';
@@ -33,7 +33,7 @@ beforeEach(async () => {
     readOnly: true,
     operator: {user: 'ann', sudoUser: undefined, machine: 'desk', sshConnection: undefined},
     record: () => good(undefined),
-    recordSession: () => good(undefined),
+    recordExec: () => good(undefined),
   });
   await waitUntil('the commits are known', patienceMs, () => state().curves.at(-1)?.figures.commits !== undefined);
 });

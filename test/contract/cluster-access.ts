@@ -1,9 +1,9 @@
-import {errorText} from '../../source/cluster/problem.ts';
 import {dockerExec} from '../../source/docker/container-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../source/docker/unread-configuration.ts';
 import type {MonitorConnection} from '../../source/monitor/connection/attempt.ts';
 import {connectMonitor} from '../../source/monitor/connection/connect.ts';
 import {readingQuery} from '../../source/monitor/reading-query.ts';
+import {errorText} from '../../source/outcome/outcome.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import type {CommandResult, HostConnection} from '../../source/ssh/host-connection.ts';
 import {openHost} from '../../source/ssh/keep-connected.ts';

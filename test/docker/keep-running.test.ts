@@ -1,7 +1,7 @@
 import {PassThrough} from 'node:stream';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
-import {bad, good, type Problem} from '../../source/cluster/problem.ts';
 import {type KeptProcess, keepRunning, type LastExit} from '../../source/docker/keep-running.ts';
+import {bad, good, type Problem} from '../../source/outcome/outcome.ts';
 import {type LocalHost, openLocalHost} from './local-host.ts';
 
 const soon = {timeout: 60_000, interval: 10};

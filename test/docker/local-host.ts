@@ -1,9 +1,9 @@
 import {type ChildProcess, type ChildProcessWithoutNullStreams, spawn} from 'node:child_process';
 import {connect} from 'node:net';
 import type {Duplex} from 'node:stream';
-import {bad, good, type Outcome, type Problem} from '../../source/cluster/problem.ts';
 import type {Sample} from '../../source/cluster/sample.ts';
 import type {HostLink} from '../../source/cluster/snapshot.ts';
+import {bad, good, type Outcome, type Problem} from '../../source/outcome/outcome.ts';
 import type {HostConnection, RemoteProcess} from '../../source/ssh/host-connection.ts';
 
 /**

@@ -1,8 +1,8 @@
 import {readFileSync} from 'node:fs';
 import {expect, onTestFinished, test} from 'vitest';
 import {handImageOn, imageHere} from '../../source/bootstrap/apply/hand-image-on.ts';
-import {good} from '../../source/cluster/problem.ts';
 import {type OwnDocker, ownDocker} from '../../source/docker/own-docker.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import {type FakeDocker, fakeDocker} from './fake-docker.ts';
 import {openLocalHost} from './local-host.ts';
 

@@ -1,9 +1,9 @@
 import {expect, test} from 'vitest';
-import {good} from '../../source/cluster/problem.ts';
 import {remedyText} from '../../source/cluster/remedies/remedy.ts';
 import {stalePidfileRemedy} from '../../source/cluster/remedies/stale-pidfile.ts';
 import type {Container} from '../../source/cluster/snapshot.ts';
 import {pidfileIn, searchReasons} from '../../source/docker/restart-reason.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 
 const container: Container = {

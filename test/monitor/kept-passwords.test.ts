@@ -3,8 +3,8 @@ import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {secretsFile} from '../../source/bootstrap/files/secrets.ts';
-import {good} from '../../source/cluster/problem.ts';
 import {passwordsOnHost} from '../../source/monitor/connection/credentials.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 

@@ -1,9 +1,9 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {good} from '../../source/cluster/problem.ts';
 import {connectMonitor} from '../../source/monitor/connection/connect.ts';
 import type {MonitorOptions, WayMemory} from '../../source/monitor/connection/own-host.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import {lastLoginIn} from '../../source/watch/last-login.ts';
 import {fakeDocker} from '../docker/fake-docker.ts';
 import {openLocalHost} from '../docker/local-host.ts';

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
-import {bad} from '../../source/cluster/problem.ts';
 import {TunnelError} from '../../source/monitor/connection/tunnel-socket.ts';
 import {monitorProblem} from '../../source/monitor/monitor-problem.ts';
+import {bad} from '../../source/outcome/outcome.ts';
 
 const target = {
   host: 'vm3',

@@ -1,8 +1,8 @@
 import {setImmediate} from 'node:timers/promises';
 import {expect, test} from 'vitest';
-import {good} from '../../source/cluster/problem.ts';
 import type {MonitorNode, MonitorReading, Refusal} from '../../source/cluster/snapshot.ts';
 import {watchRefusals} from '../../source/monitor/refusals.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {monitorNode, monitorReading} from '../cluster/example-cluster.ts';
 

@@ -179,7 +179,7 @@ describe('what pgaf sends by itself', () => {
   test('as a command of pg_autoctl is none that calls such a function, or deletes a file of the keeper', () => {
     const harmful =
       /'(show|get|formation)',\s*'(settings|standby-names)'|'--local'|pg_autoctl (show (settings|standby-names|state --local)|get formation settings)/;
-    const named = ['session/reads-only.ts', 'session/autoctl-completion.ts'];
+    const named = ['exec/reads-only.ts', 'exec/autoctl-completion.ts'];
     expect(sources.filter(({file, text}) => !named.includes(file) && harmful.test(text)).map(({file}) => file)).toEqual(
       [],
     );

@@ -4,7 +4,7 @@ import {promisify} from 'node:util';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {parseAnswer} from '../../source/postgres/reading.ts';
 import {executeStatement, prepareStatement} from '../../source/postgres/reading-query.ts';
-import {serverPrograms, startPrimary} from '../application/postgres-pair.ts';
+import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 
 const programs = serverPrograms();
 

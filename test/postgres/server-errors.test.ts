@@ -1,8 +1,8 @@
 import {setImmediate} from 'node:timers/promises';
 import {beforeEach, expect, test} from 'vitest';
-import {bad, good} from '../../source/cluster/problem.ts';
 import {current, type Sample} from '../../source/cluster/sample.ts';
 import type {PostgresReading} from '../../source/cluster/snapshot.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import {watchServerErrors} from '../../source/postgres/server-errors.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {primaryReading, standbyReading} from '../cluster/example-cluster.ts';

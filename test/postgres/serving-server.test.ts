@@ -3,9 +3,9 @@ import {chmodSync, mkdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {connectScript} from '../../source/backup/node-session.ts';
+import {psqlSessionScript} from '../../source/exec/container-exec.ts';
 import {psqlScript} from '../../source/postgres/postgres.ts';
 import {postgresProblem} from '../../source/postgres/postgres-problem.ts';
-import {psqlSessionScript} from '../../source/session/container-session.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 /** What PostgreSQL writes into postmaster.pid: its process, PGDATA, a time, the port, the folder of the socket, and the TCP address. */

@@ -1,7 +1,7 @@
 import {afterEach, beforeEach, expect, onTestFinished, test, vi} from 'vitest';
-import {bad, good} from '../../source/cluster/problem.ts';
 import {current, type Sample} from '../../source/cluster/sample.ts';
 import type {SetupReading} from '../../source/cluster/setup/setup-reading.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import {setupMark} from '../../source/postgres/setup/setup-queries.ts';
 import {visitingInput} from '../../source/postgres/setup/setup-script.ts';
 import {watchSetup} from '../../source/postgres/setup/watch-setup.ts';

@@ -7,7 +7,7 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {postgresProblem} from '../../source/postgres/postgres-problem.ts';
 import {probeMark, probeScript, probeStatement} from '../../source/postgres/probe-script.ts';
 import {probeAnswerOf} from '../../source/postgres/write-probe.ts';
-import {serverPrograms, startPrimary} from '../application/postgres-pair.ts';
+import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 
 const end = {host: 'vm1', docker: ['docker'], container: 'pg_node1', port: 5432};
 

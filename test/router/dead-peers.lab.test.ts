@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, onTestFinished, test} from 'vitest';
 import {clusterUrl} from '../../source/bootstrap/files/application.ts';
-import {example} from '../application/examples.ts';
+import {example} from '../connect/examples.ts';
 import {plainEnvironment} from '../lab/command.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';

@@ -1,6 +1,6 @@
 import {existsSync, mkdirSync, renameSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {example} from '../application/examples.ts';
+import {example} from '../connect/examples.ts';
 import {must, plainEnvironment} from '../lab/command.ts';
 import {withLock} from '../lab/lock.ts';
 import {unpackPackages} from '../lab/machines/image.ts';

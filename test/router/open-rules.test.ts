@@ -1,9 +1,9 @@
 import {expect, test} from 'vitest';
-import {openRuleNotes} from '../../source/application/open-rule-notes.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {withShortSetups} from '../../source/cluster/setup/recorded-setups.ts';
 import type {Client} from '../../source/cluster/setup/setup-reading.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
+import {openRuleNotes} from '../../source/connect/open-rule-notes.ts';
 import {type Changes, cluster} from '../actions/situation.ts';
 import {withRouters} from '../snapshots/routers.ts';
 import {accessRules, setupReading} from '../snapshots/setup.ts';

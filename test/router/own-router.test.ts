@@ -3,9 +3,9 @@ import {mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:f
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {type Handover, handoverOf} from '../../source/application/handover.ts';
-import {ownRouter} from '../../source/application/own-router.ts';
 import {writeRouter} from '../../source/commands/connect-router.ts';
+import {type Handover, handoverOf} from '../../source/connect/handover.ts';
+import {ownRouter} from '../../source/connect/own-router.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
 import {monitorNode, monitorReading} from '../snapshots/snapshot.ts';
 

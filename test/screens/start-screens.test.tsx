@@ -1,7 +1,7 @@
 import {afterEach, expect, it, vi} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {navigation} from '../../source/console/keys/navigation.ts';
-import type {Question} from '../../source/console/sessions/question.ts';
+import type {Question} from '../../source/console/questions/question.ts';
 import type {Urgency} from '../../source/console/state/state-changes.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
 import {startScreens, windowLines} from '../../source/screens/start-screens.tsx';

@@ -1,8 +1,8 @@
 import {existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
-import {bad} from '../../source/cluster/problem.ts';
 import {type Receiver, receiversOf} from '../../source/config/receivers.ts';
+import {bad} from '../../source/outcome/outcome.ts';
 import {messageOf} from '../../source/serve/messages/message.ts';
 import {withMessage, withoutFinished} from '../../source/serve/messages/outbox.ts';
 import {proxyFor} from '../../source/serve/messages/proxy.ts';

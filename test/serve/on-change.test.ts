@@ -3,7 +3,7 @@ import {createServer, type IncomingMessage, type ServerResponse} from 'node:http
 import {join} from 'node:path';
 import {text} from 'node:stream/consumers';
 import {expect, onTestFinished, test, vi} from 'vitest';
-import type {Problem} from '../../source/cluster/problem.ts';
+import type {Problem} from '../../source/outcome/outcome.ts';
 import {changeHook} from '../../source/serve/messages/on-change.ts';
 import {call} from '../../source/serve/messages/transport.ts';
 import {play} from '../cluster/play.ts';

@@ -1,7 +1,7 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
 import type {Assessed} from '../../source/cluster/assess.ts';
-import {good} from '../../source/cluster/problem.ts';
 import {loadConfiguredCluster} from '../../source/config/load-cluster.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import {watchCluster} from '../../source/serve/watch-cluster.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {manyClusters} from '../simulator/many-clusters.ts';

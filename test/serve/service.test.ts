@@ -1,7 +1,7 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {bad} from '../../source/cluster/problem.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
 import {parseConfiguration} from '../../source/config/parsing/parse-configuration.ts';
+import {bad} from '../../source/outcome/outcome.ts';
 import {startHeartbeat} from '../../source/serve/heartbeat.ts';
 import {startService} from '../../source/serve/service.ts';
 import {askNobody} from '../../source/ssh/ask.ts';

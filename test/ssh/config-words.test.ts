@@ -2,11 +2,11 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
-import {bad, good} from '../../source/cluster/problem.ts';
 import {parseHop} from '../../source/config/ssh-config/jump-chain.ts';
 import {sshClientReader} from '../../source/config/ssh-config/ssh-client.ts';
 import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config/ssh-config-file.ts';
 import type {SshOptions} from '../../source/config/ssh-config/ssh-options.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import {configWords} from '../../source/ssh/config-words.ts';
 import {withoutSilentDns} from '../../source/ssh/transport/silent-dns.ts';
 

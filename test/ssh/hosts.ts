@@ -1,6 +1,6 @@
 import {onTestFinished} from 'vitest';
-import type {Problem} from '../../source/cluster/problem.ts';
 import {problemOf} from '../../source/cluster/sample.ts';
+import type {Problem} from '../../source/outcome/outcome.ts';
 import {type Ask, askNobody} from '../../source/ssh/ask.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';

@@ -1,5 +1,5 @@
 import {askNobody} from '../../source/ssh/ask.ts';
-import type {SessionOptions} from '../../source/ssh/host-connection.ts';
+import type {SshSessionOptions} from '../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 import {openHost} from '../../source/ssh/keep-connected.ts';
 
@@ -9,7 +9,7 @@ const {
   argv,
   options,
   ended,
-}: {settings: HostSettings; argv: string[]; options: SessionOptions; ended: boolean} = JSON.parse(
+}: {settings: HostSettings; argv: string[]; options: SshSessionOptions; ended: boolean} = JSON.parse(
   process.argv[2] ?? '',
 );
 const host = openHost(settings, {ask: askNobody, now: Date.now, random: Math.random});

@@ -6,7 +6,7 @@ import {promisify} from 'node:util';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {reachLines, reachOf} from '../../source/triage/reach.ts';
 import {parseReach, reachScript} from '../../source/triage/sources/reach-script.ts';
-import {serverPrograms, startPrimary} from '../application/postgres-pair.ts';
+import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 
 describe('the layer that fails is named', () => {
   const at = 'connection to server at "10.0.0.12", port 5432 failed: ';

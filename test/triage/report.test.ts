@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {measureWrites} from '../../source/actions/run/state-changes.ts';
 import type {AuditEntry} from '../../source/audit/audit-entries.ts';
 import type {AuditLine} from '../../source/audit/audit-line.ts';
-import {good} from '../../source/cluster/problem.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import {encodeObservation, isWorthRecording, type Recorded} from '../../source/triage/recording/recording.ts';
 import {incidentReport} from '../../source/triage/report/incident-report.ts';
 import {readPast} from '../../source/triage/sources/read-past.ts';

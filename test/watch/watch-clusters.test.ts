@@ -1,6 +1,6 @@
 import {expect, test, vi} from 'vitest';
-import {good} from '../../source/cluster/problem.ts';
 import type {OpenedCluster} from '../../source/config/load-configuration.ts';
+import {good} from '../../source/outcome/outcome.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {type AssessmentListener, watchClusters} from '../../source/watch/watch-clusters.ts';
 import {serveWorld} from '../simulator/embedded/serve-world.ts';

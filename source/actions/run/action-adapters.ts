@@ -1,6 +1,6 @@
-import type {Outcome} from '../../cluster/problem.ts';
 import type {Proof} from '../../docker/proven-command.ts';
 import type {KeptLock} from '../../monitor/kept-lock.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {Situation, Step} from '../action.ts';
 import type {ActionRun} from './action-run.ts';
 

@@ -1,8 +1,8 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {type Proof, proofRefusalIn, provenCommand} from '../../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
 import {LineSplitter} from '../../logs/encoding/line-splitter.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection, RunOptions} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';

@@ -1,6 +1,6 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {good} from '../../cluster/problem.ts';
 import {noLock} from '../../monitor/kept-lock.ts';
+import {good} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import {sentence} from '../../text/words.ts';
 import type {ActionOutcome, Progress} from '../action.ts';

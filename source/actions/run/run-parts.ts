@@ -1,5 +1,5 @@
-import {errorText} from '../../cluster/problem.ts';
 import {noLock} from '../../monitor/kept-lock.ts';
+import {errorText} from '../../outcome/outcome.ts';
 import type {Action, ActionOutcome} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
 import {type ActionRun, openAction} from './action-run.ts';

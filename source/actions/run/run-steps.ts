@@ -1,4 +1,4 @@
-import {bad, errorText, problemLine} from '../../cluster/problem.ts';
+import {bad, errorText, problemLine} from '../../outcome/outcome.ts';
 import type {Progress, Situation, Step, StepTools, Transfer} from '../action.ts';
 import {checkWithRemedy} from '../checks/check.ts';
 import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';

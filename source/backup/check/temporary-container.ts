@@ -1,5 +1,5 @@
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {size} from '../../text/size.ts';
 import type {BackupNode} from '../choose-source.ts';

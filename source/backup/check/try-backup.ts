@@ -1,4 +1,4 @@
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {size} from '../../text/size.ts';

@@ -1,4 +1,4 @@
-import {bad, type Problem} from '../../cluster/problem.ts';
+import {bad, type Problem} from '../../outcome/outcome.ts';
 import type {BackupNode} from '../choose-source.ts';
 import type {BackupDescription} from '../description.ts';
 import {type CheckAdapters, checkInContainer, copyFolder, faultStatus} from './temporary-container.ts';

@@ -1,6 +1,6 @@
 import {lstat, readdir, rename, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
-import {errorText} from '../../cluster/problem.ts';
+import {errorText} from '../../outcome/outcome.ts';
 import {inUsePattern, partialSuffix, type Writer, writerFile} from '../backups-folder.ts';
 import {isStillUsed} from '../in-use.ts';
 import {isChecked, listBackups} from '../list-backups.ts';

@@ -1,4 +1,4 @@
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import {isChecked, isInFuture} from '../list-backups.ts';
 import type {StoredBackup} from '../stored-backup.ts';

@@ -1,8 +1,8 @@
 import type {Step} from '../../actions/action.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {routerContainer} from '../../config/router-settings.ts';
 import {dockerOn, execTarget} from '../../docker/container-command.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {imageMistake} from '../checks/software-check.ts';
 import {databaseScript} from '../files/application.ts';

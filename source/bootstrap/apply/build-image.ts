@@ -2,7 +2,7 @@ import {createInterface} from 'node:readline';
 import {stripVTControlCharacters} from 'node:util';
 import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {BootstrapStep} from '../plan/step.ts';
 

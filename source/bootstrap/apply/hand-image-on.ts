@@ -2,10 +2,10 @@ import {PassThrough} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
 import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import type {ImageOutput, OwnDocker} from '../../docker/own-docker.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
-import type {HostConnection, Session} from '../../ssh/host-connection.ts';
+import type {HostConnection, SshSession} from '../../ssh/host-connection.ts';
 import {fewNames} from '../../text/words.ts';
 
 /** A machine that has an image. */
@@ -106,7 +106,7 @@ async function send(
   }
 }
 
-async function endOf({ended, stderr}: Pick<Session, 'ended' | 'stderr'>, what: string): Promise<Outcome<undefined>> {
+async function endOf({ended, stderr}: Pick<SshSession, 'ended' | 'stderr'>, what: string): Promise<Outcome<undefined>> {
   let words = '';
   stderr.on('data', chunk => {
     words = (words + String(chunk)).slice(-2000);

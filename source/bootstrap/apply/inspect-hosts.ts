@@ -1,10 +1,10 @@
 import type {StepTools} from '../../actions/action.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import type {Outcome} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';

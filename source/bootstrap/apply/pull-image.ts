@@ -1,5 +1,5 @@
 import {resumes} from '../../actions/run/why-ended.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {ownImageAdvice} from '../files/own-image.ts';
 import {registryRefusalOf} from '../survey/image/registry-answer.ts';

@@ -1,8 +1,8 @@
 import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
 import {sendBackup} from '../../backup/send-backup.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {dockerOn} from '../../docker/container-command.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';

@@ -1,5 +1,5 @@
 import type {StepTools} from '../../actions/action.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';

@@ -1,9 +1,9 @@
 import type {Situation, Step, Transfer} from '../../actions/action.ts';
 import {monitorOf} from '../../actions/checks/cluster-facts.ts';
-import {good} from '../../cluster/problem.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
+import {good} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';

@@ -1,8 +1,8 @@
 import type {Action, ActionOutcome, Parts} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
-import {good, type Outcome, problemLine} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
+import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {type Inspection, inspectWithProgress} from '../apply/inspect-hosts.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';

@@ -2,8 +2,8 @@ import type {Action, ActionKind, Check, Plan, Situation, Step} from '../../actio
 import {mayChange} from '../../actions/checks/availability.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {actionSteps} from '../apply/action-steps.ts';
 import {type BootstrapWork, type Inspection, inspectWithProgress} from '../apply/inspect-hosts.ts';
 import type {HostCheck} from '../checks/host-check.ts';

@@ -1,4 +1,4 @@
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {ownImageAdvice, ownImageNamed, ownImages} from '../files/own-image.ts';

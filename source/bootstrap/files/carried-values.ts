@@ -1,4 +1,4 @@
-import {bad, type Outcome} from '../../cluster/problem.ts';
+import {bad, type Outcome} from '../../outcome/outcome.ts';
 
 type Place = {host: string; address: string};
 type Carried = {formation: string; monitor: Place; nodes: readonly Place[]};

@@ -1,4 +1,3 @@
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {
   ApplicationDatabase,
   BootstrapSettings,
@@ -7,6 +6,7 @@ import type {
   HostConfiguration,
   Storage,
 } from '../../config/configuration.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {carriedValues} from './carried-values.ts';
 
 /** The cluster that a bootstrap creates: one monitor and the data nodes in the order in which they join; the first becomes the primary. */

@@ -1,5 +1,5 @@
-import type {Problem} from '../../cluster/problem.ts';
 import type {HostSnapshot, MonitorReading} from '../../cluster/snapshot.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {folderCheck} from '../checks/folder-check.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import {lostNodeChecks} from '../checks/lost-node-checks.ts';

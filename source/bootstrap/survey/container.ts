@@ -1,6 +1,6 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {saysMissing} from '../../docker/docker-problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {home, labelsOf} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {encryptionScript, parseEncryption} from './encryption.ts';

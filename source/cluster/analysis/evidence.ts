@@ -1,4 +1,4 @@
-import type {Problem} from '../problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {lateAfterSeconds} from '../readings/poll-interval.ts';
 import {type SilentPart, silentPart} from '../readings/silent-part.ts';
 import {current, latest, problemOf, type Sample} from '../sample.ts';

@@ -1,4 +1,4 @@
-import type {ProblemKind} from '../problem.ts';
+import type {ProblemKind} from '../../outcome/outcome.ts';
 import {lateAfterSeconds} from '../readings/poll-interval.ts';
 import {current, problemOf, type Sample} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';

@@ -1,4 +1,4 @@
-import type {Problem} from '../problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {current, problemOf} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 import type {Evidence} from './evidence.ts';

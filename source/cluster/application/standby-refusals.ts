@@ -1,12 +1,12 @@
 import type {Found} from '../assessment.ts';
+import {certificateFindings} from '../findings/application/certificate-findings.ts';
+import {refusals} from '../findings/application/login-findings.ts';
 import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {accessFlaws} from '../setup/access-flaws.ts';
 import {decidingRules, type Login, ruleText} from '../setup/access-rules.ts';
 import type {ServerWithSetup} from '../setup/flaw.ts';
 import {serverOf} from '../setup/flaws.ts';
-import {certificateFindings} from './certificate-findings.ts';
 import type {LoggedMessage} from './clients-reading.ts';
-import {refusals} from './login-findings.ts';
 import {harmTo, partyWords, quote, type Served, stopsSome} from './served.ts';
 
 // libpq tries the hosts of a URL in their order, and gives up at the first that refuses the login. The primary then sees no attempt at all.

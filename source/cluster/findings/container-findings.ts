@@ -1,3 +1,4 @@
+import type {Problem} from '../../outcome/outcome.ts';
 import {
   containerState,
   containerWords,
@@ -9,7 +10,6 @@ import {monitorReachability} from '../analysis/monitor-reachability.ts';
 import {isBack, loopWords, restartLoop} from '../analysis/restart-loop.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
-import type {Problem} from '../problem.ts';
 import {actionMove, advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {startRemedy} from '../remedies/start-remedy.ts';
 import {current} from '../sample.ts';

@@ -1,3 +1,4 @@
+import type {Problem} from '../../outcome/outcome.ts';
 import {type Evidence, type NodeEvidence, problemSince} from '../analysis/evidence.ts';
 import {unheardBy} from '../analysis/network-partition.ts';
 import {isBack, restartLoop} from '../analysis/restart-loop.ts';
@@ -6,7 +7,6 @@ import type {Found} from '../assessment.ts';
 import {errorsOf} from '../causes/node-errors.ts';
 import {startFailureAmong} from '../causes/start-failure.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
-import type {Problem} from '../problem.ts';
 import {current} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {lastSeen, problemDetailLines, reportLine} from '../verdict/node-facts.ts';

@@ -6,7 +6,7 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import {containerWord} from '../remedies/exec-command.ts';
 import {actionMove, advice, onHost, type Remedy} from '../remedies/remedy.ts';
-import {skewFindings} from './clock-skew.ts';
+import {skewFindings} from './clock-findings.ts';
 import {monitorAwayFindings} from './monitor-away-findings.ts';
 
 /** Reports a monitor that is away or has just started, nodes that only the monitor or the configuration knows, and clocks that differ. */

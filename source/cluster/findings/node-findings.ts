@@ -20,7 +20,7 @@ import {execCommand, readLogRemedy} from '../remedies/exec-command.ts';
 import {actionMove, advice, asSentence, inCase, inspectMove, onHost} from '../remedies/remedy.ts';
 import {nextStandbyLoss} from '../verdict/fatal-loss.ts';
 import {nodeFacts} from '../verdict/node-facts.ts';
-import {refusedFinding} from './refused-finding.ts';
+import {refusedFinding} from './refused-findings.ts';
 
 type Rule = (
   node: GroupNode,

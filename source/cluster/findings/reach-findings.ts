@@ -1,8 +1,8 @@
+import type {Problem} from '../../outcome/outcome.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
-import type {Problem} from '../problem.ts';
 import {problemOf} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {lastSeen, problemDetailLines, reportLine} from '../verdict/node-facts.ts';

@@ -1,9 +1,9 @@
+import type {Problem} from '../../outcome/outcome.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import {isSilentForOthers} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
-import type {Problem} from '../problem.ts';
 import {readLogRemedy} from '../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {HostSnapshot} from '../snapshot.ts';

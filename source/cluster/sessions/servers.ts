@@ -1,5 +1,5 @@
+import type {Problem} from '../../outcome/outcome.ts';
 import type {Assessment} from '../assessment.ts';
-import type {Problem} from '../problem.ts';
 import {current, problemOf, type Sample} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 import type {SessionsReading} from './session.ts';

@@ -1,7 +1,7 @@
 import {memoize} from '../../scheduling/memoize.ts';
 import {type AccessRule, decidingRules, type Login, matches, ruleText} from './access-rules.ts';
 import {isLoopback} from './network.ts';
-import type {Client, ServerSetup} from './setup-reading.ts';
+import type {Client, Parameter, ServerSetup} from './setup-reading.ts';
 
 /** A login that the primary's pg_hba.conf accepts by `rule`. `instead` is the standby's rule for that login, if it has one. */
 export type AccessDifference = {login: Login; rule: AccessRule; instead: AccessRule | undefined};
@@ -53,8 +53,9 @@ export const refusedClients = memoize((serving: ServerSetup) =>
 
 /** Whether a client that is connected without TLS would get in with TLS. */
 export function isAdmittedWithTls({access = [], parameters}: ServerSetup, client: Client): boolean {
+  const ssl: Parameter | undefined = parameters.ssl;
   const rules = decidingRules(access, {...client, isEncrypted: true});
-  return !client.isEncrypted && parameters.ssl?.now === 'on' && rules.some(rule => !refuses(rule, client));
+  return !client.isEncrypted && ssl?.now === 'on' && rules.some(rule => !refuses(rule, client));
 }
 
 export function isOnMachine({address}: Login): boolean {

@@ -1,10 +1,10 @@
+import type {Problem, ProblemKind} from '../../outcome/outcome.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import {silenceOfMachine} from '../analysis/gone-machine.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import {monitorReachability} from '../analysis/monitor-reachability.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Condition, Finding, MonitorAssessment, NodeAssessment, Verdict} from '../assessment.ts';
-import type {Problem, ProblemKind} from '../problem.ts';
 import {current, problemOf} from '../sample.ts';
 
 const good: Condition = {level: 'good', words: 'good'};

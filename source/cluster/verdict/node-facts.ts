@@ -1,8 +1,8 @@
+import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import {stateWords} from '../analysis/change.ts';
 import {containerWords, type Evidence, type NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
-import type {Problem} from '../problem.ts';
 import {latest, type Sample} from '../sample.ts';
 
 /** What the monitor, Docker and the node itself report about a node. Each source gets one line, with the age of its reading. */

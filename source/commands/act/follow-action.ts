@@ -3,7 +3,7 @@ import type {ActionRun} from '../../actions/run/action-run.ts';
 import {executeAction} from '../../actions/run/execute-step.ts';
 import {runAction} from '../../actions/run/run-action.ts';
 import {type Operator, operatorName} from '../../audit/operator.ts';
-import type {Outcome} from '../../cluster/problem.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Collector} from '../../watch/collector.ts';
 import type {CommandIo} from '../io/command-io.ts';

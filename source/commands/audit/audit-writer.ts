@@ -1,12 +1,12 @@
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import {appendLine, auditFile, auditLog} from '../../audit/audit-log.ts';
 import {type Operator, thisOperator} from '../../audit/operator.ts';
-import type {Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
-import type {RecordSession} from '../../session/session-record.ts';
+import type {RecordExec} from '../../exec/exec-record.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';
-import {sessionLine} from './session-line.ts';
+import {sessionLine} from './exec-line.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -17,7 +17,7 @@ export function auditWriter(
 ): {
   operator: Operator;
   record(run: ActionRun): Outcome<void>;
-  recordSession: RecordSession;
+  recordExec: RecordExec;
   /** Reads the audit log from a given time, by this machine's clock. */
   audit: ReadAudit;
 } {
@@ -33,7 +33,7 @@ export function auditWriter(
   return {
     operator,
     record: auditLog(file, place, Date.now),
-    recordSession: session => appendLine(file, sessionLine(session, place, Date.now())),
+    recordExec: session => appendLine(file, sessionLine(session, place, Date.now())),
     // Imported on demand: the code that validates audit lines loads slowly, and would delay the first frame.
     audit: async since => (await import('../../audit/audit-end.ts')).readAuditLog(file, since),
   };

@@ -1,7 +1,7 @@
 import {open} from 'node:fs/promises';
 import {readAuditEnd} from '../../audit/audit-end.ts';
 import {type AuditEntry, auditEntries, parseAuditLine} from '../../audit/audit-entries.ts';
-import {errorText} from '../../cluster/problem.ts';
+import {errorText} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {CommandIo} from '../io/command-io.ts';

@@ -1,15 +1,15 @@
 import {randomBytes} from 'node:crypto';
 import {findBackup} from '../../backup/find-backup.ts';
+import {folderOf, newestKnown} from '../../backup/work/newest-backup.ts';
 import type {WorkAdapters} from '../../bootstrap/apply/inspect-hosts.ts';
 import type {ChangingWork} from '../../bootstrap/changes/asked-changes.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
-import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {ownDocker} from '../../docker/own-docker.ts';
+import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {Collector} from '../../watch/collector.ts';
-import {folderOf, newestKnown} from '../backup/newest-backup.ts';
 import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
 import {readNewPassword} from './new-password.ts';
 

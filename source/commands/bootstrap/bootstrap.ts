@@ -13,9 +13,9 @@ import {
 import {hostsOf} from '../../bootstrap/files/desired-cluster.ts';
 import {nothingToDo, refusedLine, shortPlanLines, wrongLines} from '../../bootstrap/plan/plan-text.ts';
 import {withoutSecrets} from '../../bootstrap/plan/step.ts';
-import {bad, good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {noLock} from '../../monitor/kept-lock.ts';
+import {bad, good} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {fewNames} from '../../text/words.ts';

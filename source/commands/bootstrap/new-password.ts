@@ -1,10 +1,10 @@
 import {type NewPassword, usersOf} from '../../bootstrap/changes/application-password.ts';
 import {applicationValue, passwordFault} from '../../bootstrap/files/application.ts';
 import {databasesOf} from '../../bootstrap/files/desired-cluster.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {BootstrapSettings} from '../../config/configuration.ts';
 import {readTextFile} from '../../config/read-text-file.ts';
-import {type LineDialog, openControllingTerminal} from '../io/dialog.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {type LineDialog, openControllingTerminal} from '../../terminal/line-dialog.ts';
 
 /**
  * The user and the password that `--application-password SOURCE` means. `source` is never printed, because somebody may have typed the password

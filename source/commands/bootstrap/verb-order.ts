@@ -1,5 +1,5 @@
 import {noChoices} from '../../bootstrap/files/choices.ts';
-import {good, type Outcome} from '../../cluster/problem.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import {type ChangeVerb, changeVerbs} from '../command-line/change-verbs.ts';
 import {wrongUsage} from '../command-line/options.ts';
 import type {BootstrapOrder} from './bootstrap-work.ts';

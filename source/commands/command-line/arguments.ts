@@ -1,6 +1,6 @@
 import meow, {type TypedFlags} from 'meow';
-import {errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {errorText, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {
   type CommandEntry,
   type CommandName,

@@ -1,5 +1,5 @@
 import type {Level} from '../../cluster/assessment.ts';
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 
 /** The exit status of `pgaf status` follows the Nagios convention. Its errors use sysexits: 64 usage, 69 unreachable, 78 configuration. */
 export function exitStatus(level: Level): number {

@@ -1,5 +1,5 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {defaultListen, listenForms, parseListen} from '../../config/listen-address.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 
 /** A flag in the format of the meow parser, plus its texts for help and completion. With `readsInput`, the value `-` means standard input. */
 export type CommandOption = {

@@ -1,18 +1,18 @@
 import {environmentKind} from '../../cluster/environment.ts';
-import {good, type Problem} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, Configuration} from '../../config/configuration.ts';
 import {likelyMilliseconds} from '../../config/likely-milliseconds.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
 import {receiverFaults} from '../../config/receiver-checks.ts';
 import {type Selection, selectCluster} from '../../config/select-cluster.ts';
+import type {ConnectionAdapters} from '../../init/connection-adapters.ts';
+import {tryConnections} from '../../init/try-connections.ts';
+import type {ConnectionTrial} from '../../init/try-identities.ts';
+import {good, type Problem} from '../../outcome/outcome.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {configurationStatus, unreachableStatus} from '../command-line/exit-status.ts';
 import {kindsWithKeys} from '../console/cluster-kinds.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {hasChangingNames, withPresentNames} from '../target/present-containers.ts';
-import type {ConnectionAdapters} from './connection-adapters.ts';
-import {tryConnections} from './try-connections.ts';
-import type {ConnectionTrial} from './try-identities.ts';
 
 type Output = Pick<CommandIo, 'stdout' | 'stderr'>;
 

@@ -1,8 +1,8 @@
 import {homedir} from 'node:os';
-import {good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {findConfiguration} from '../../config/find-configuration.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
+import {good} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {DemoAccess} from '../demo/demo-access.ts';
 

@@ -1,26 +1,26 @@
 import {rm} from 'node:fs/promises';
 import path from 'node:path';
-import {good, type Outcome} from '../../cluster/problem.ts';
 import {configurationText} from '../../config/configuration-text.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
+import {askForHosts, type HostDiscovery, hostDrafts} from '../../init/ask-hosts.ts';
+import {askForMonitor} from '../../init/ask-monitor.ts';
+import {askForUnseenNodes} from '../../init/ask-nodes.ts';
+import type {FoundHost} from '../../init/found-host.ts';
+import {type Answers, keepAnswers, readAnswers, writeAnswers} from '../../init/kept-answers.ts';
+import {keptConnections} from '../../init/kept-connections.ts';
+import {type Choices, clusterOf, usualChoices} from '../../init/new-cluster/choices.ts';
+import {askForReceiver, type Receiver} from '../../init/new-cluster/receiver.ts';
+import {review} from '../../init/new-cluster/review.ts';
+import {DialogEnded, type Questions, questions} from '../../init/questions.ts';
+import {readCluster} from '../../init/read-back.ts';
+import {writeConfiguration} from '../../init/write-configuration.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
+import type {LineDialog} from '../../terminal/line-dialog.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
-import type {LineDialog} from '../io/dialog.ts';
 import {checkCluster, checkStatus} from './config-check.ts';
-import type {FoundHost} from './found-host.ts';
-import {askForHosts, type HostDiscovery, hostDrafts} from './init-hosts.ts';
-import {askForMonitor} from './init-monitor.ts';
-import {askForUnseenNodes} from './init-nodes.ts';
-import {readCluster} from './init-read-back.ts';
-import {type Answers, keepAnswers, readAnswers, writeAnswers} from './kept-answers.ts';
-import {keptConnections} from './kept-connections.ts';
-import {type Choices, clusterOf, usualChoices} from './new-cluster/choices.ts';
-import {askForReceiver, type Receiver} from './new-cluster/receiver.ts';
-import {review} from './new-cluster/review.ts';
-import {DialogEnded, type Questions, questions} from './questions.ts';
-import {writeConfiguration} from './write-configuration.ts';
 
 /** The dependencies of `config init`: the locations of files, and the functions that find and test hosts. */
 export type InitEnvironment = HostDiscovery & {

@@ -4,13 +4,13 @@ import {type LoadOptions, optionsReader, ownPlaces} from '../../config/load-conf
 import type {Selection} from '../../config/select-cluster.ts';
 import {resolveHost} from '../../config/ssh-config/resolve-host.ts';
 import {sshAliases} from '../../config/ssh-config/ssh-config-file.ts';
+import {connectionAdapters} from '../../init/connection-adapters.ts';
+import {type LineDialog, openDialog} from '../../terminal/line-dialog.ts';
 import {askOnTerminal, askThrough} from '../io/ask-on-terminal.ts';
-import {type LineDialog, openDialog} from '../io/dialog.ts';
 import {onOutputClosed} from '../io/process-io.ts';
 import {configCheck} from './config-check.ts';
 import {configInit} from './config-init.ts';
 import {configSchema} from './config-schema.ts';
-import {connectionAdapters} from './connection-adapters.ts';
 
 const io = {
   stdout: (text: string) => void process.stdout.write(text),

@@ -1,6 +1,6 @@
 import {type ConfigurationPlaces, lacksConfiguration} from '../../config/find-configuration.ts';
+import type {LineDialog} from '../../terminal/line-dialog.ts';
 import {isYes} from '../io/ask-on-terminal.ts';
-import type {LineDialog} from '../io/dialog.ts';
 
 /** The result of offering `config init`: `written` if it created a file, `none` if nothing changed, or its exit status if it wrote no file. */
 type FirstConfiguration = 'written' | 'none' | number;

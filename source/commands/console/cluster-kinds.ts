@@ -1,10 +1,10 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {kindsOf} from '../../actions/custom-action.ts';
-import {good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
 import {bindings, bindingsOf, overridableCommands} from '../../console/keys/bindings.ts';
 import {bindingName, type ChosenKeys, withChosenKeys} from '../../console/keys/key-map.ts';
 import {withOtherClusters} from '../../console/overview-bindings.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import {commandList, fixedWords, overridableWords} from '../command-line/command-list.ts';
 
 /** Returns the built-in and the configured actions of a cluster. Fails when a configured action uses a reserved key or command name. */

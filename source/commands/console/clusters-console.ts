@@ -1,11 +1,11 @@
 import type {ActionRun} from '../../actions/run/action-run.ts';
-import {type Outcome, problemLine} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
 import type {OpenedCluster} from '../../config/load-configuration.ts';
 import {forgottenRuns, whatRuns} from '../../console/keys/quitting.ts';
 import {clusterCommand, createOverview, type Overview} from '../../console/overview.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
-import {askThroughStore, type Question} from '../../console/sessions/question.ts';
+import {askThroughStore, type Question} from '../../console/questions/question.ts';
+import {type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {changeHook} from '../../serve/messages/on-change.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {lacksWrites, summaryOf} from '../../watch/cluster-summary.ts';

@@ -5,7 +5,6 @@ import type {ActionKind} from '../../actions/action.ts';
 import type {ActionRun} from '../../actions/run/action-run.ts';
 import type {Operator} from '../../audit/operator.ts';
 import type {ClusterTime} from '../../cluster/cluster-clock.ts';
-import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
 import type {SavedLogs} from '../../console/log/saved-logs.ts';
@@ -13,9 +12,10 @@ import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import type {ConsoleEnvironment, OtherClusters, RunningConsole} from '../../console/running-console.ts';
 import {hasLoggedIn} from '../../console/state/awaiting.ts';
 import type {StateChanges} from '../../console/store.ts';
+import type {RecordExec} from '../../exec/exec-record.ts';
+import {terminalType} from '../../exec/terminal-type.ts';
+import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {changeHook} from '../../serve/messages/on-change.ts';
-import type {RecordSession} from '../../session/session-record.ts';
-import {terminalType} from '../../session/terminal-type.ts';
 import {hasWindowTitle} from '../../terminal/capabilities.ts';
 import {recordedCurves} from '../../triage/recording/recorded-curves.ts';
 import {recordedSince} from '../../triage/recording/recording-files.ts';
@@ -42,7 +42,7 @@ export type ConsoleOptions = {
   /** Records the run of an action in the audit log. */
   record(run: ActionRun): Outcome<void>;
   /** Records a session in a container in the audit log. */
-  recordSession: RecordSession;
+  recordExec: RecordExec;
   /** Reloads the cluster from its configuration file; absent when there is no file. */
   readAgain?: () => Promise<Outcome<ClusterConfiguration>>;
   alerting?: ConsoleEnvironment['alerting'];
@@ -121,7 +121,7 @@ export async function openConsole(
     copy: text => terminal.screen.copy(text),
     // Look for local backups only for a real cluster, because a simulated one needs none.
     ...(options.time === undefined
-      ? {lastBackup: async doubt => (await import('../backup/newest-backup.ts')).newestKnown(cluster, doubt)}
+      ? {lastBackup: async doubt => (await import('../../backup/work/newest-backup.ts')).newestKnown(cluster, doubt)}
       : {time: options.time}),
     ...(options.alerting === undefined ? {} : {alerting: options.alerting}),
     ...(options.savedLogs === undefined ? {} : {savedLogs: options.savedLogs}),
@@ -132,7 +132,7 @@ export async function openConsole(
     ...(recordings === undefined ? {} : {pane: keptPane(recordings)}),
     pastCurves: recordings === undefined ? options.pastCurves : ms => recordedCurves(recordings, ms, Date.now()),
     record: run => options.record(run),
-    recordSession: options.recordSession,
+    recordExec: options.recordExec,
     ...(options.handlers === undefined ? {} : {handlers: options.handlers}),
     commands: [
       ...(options.commands ?? []),

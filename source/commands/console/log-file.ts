@@ -1,11 +1,11 @@
 import {closeSync, mkdirSync, openSync, writeSync} from 'node:fs';
 import path from 'node:path';
-import {errorText} from '../../cluster/problem.ts';
 import {problemOf, type Sample} from '../../cluster/sample.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import type {StateChanges} from '../../console/store.ts';
+import {errorText} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
 
 /** The console's own log: JSON lines in a file, because the screen belongs to the console. */

@@ -1,4 +1,3 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
 import {loadConfiguredCluster} from '../../config/load-cluster.ts';
 import type {OpenedCluster, OpenedConfiguration} from '../../config/load-configuration.ts';
@@ -6,6 +5,7 @@ import {openConfiguration, ownPlaces} from '../../config/load-configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import {selectCluster, withSelection} from '../../config/select-cluster.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {recordingFolder} from '../../triage/recording/recording-files.ts';
 import {auditWriter} from '../audit/audit-writer.ts';
 import type {Flags} from '../command-line/arguments.ts';

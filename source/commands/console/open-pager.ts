@@ -2,8 +2,8 @@ import {spawn} from 'node:child_process';
 import {appendFile, mkdtemp, open, rm} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import type {LogPiece} from '../../console/log/log-texts.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import type {Terminal} from '../../terminal/terminal.ts';
 
 /** Shows a text in the user's pager, which has the terminal until it exits. The temporary file is private, and is deleted afterwards. */

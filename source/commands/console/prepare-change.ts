@@ -6,9 +6,9 @@ import {movedNodes, type Proposed, proposeBootstrap, wholeBootstrap} from '../..
 import {isOwn} from '../../bootstrap/files/compose-project.ts';
 import {planSentences} from '../../bootstrap/plan/plan-sentences.ts';
 import {unseenSteps} from '../../bootstrap/plan/unseen-steps.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import type {Preparing} from '../../console/actions/prepared-command.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {fewNames} from '../../text/words.ts';
 import {adaptersOn, type BootstrapOrder, workFor} from '../bootstrap/bootstrap-work.ts';
 import {proposeTeardown} from '../bootstrap/teardown.ts';

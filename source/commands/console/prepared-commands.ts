@@ -1,6 +1,6 @@
 import {noChoices} from '../../bootstrap/files/choices.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {PreparedCommand} from '../../console/actions/prepared-command.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {BootstrapOrder} from '../bootstrap/bootstrap-work.ts';
 import {verbOrder} from '../bootstrap/verb-order.ts';
 import {flagsOf, readCommandLine} from '../command-line/arguments.ts';
@@ -45,7 +45,7 @@ export function preparedCommands(program: ChangeProgram & {isSimulated: boolean}
           return bad('configuration', `the console cannot do that: type pgaf backup ${words[0]} in a shell`);
         const read = readWords(['backup', ...words], commands.backup, commands.backup.options);
         if (!read.ok) return read;
-        const {backupInConsole} = await import('../backup/backup-action.ts');
+        const {backupInConsole} = await import('../../backup/work/backup-action.ts');
         return backupInConsole(cluster, {directory: read.value.operands[0], rate: read.value.flags.rate}, ask);
       },
     },

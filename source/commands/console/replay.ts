@@ -1,6 +1,5 @@
 import {basename} from 'node:path';
 import {thisOperator} from '../../audit/operator.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {replayKinds} from '../../console/keys/bindings.ts';
 import {
   playerCommands,
@@ -8,6 +7,7 @@ import {
   recordedConfiguration,
   replayCollector,
 } from '../../console/replay/replay-collector.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {Player} from '../../triage/recording/player.ts';
 import {readRecording} from '../../triage/recording/recording-files.ts';
@@ -35,7 +35,7 @@ export async function replayCommand(
     ...{color, logFile, readOnly: true, kinds: replayKinds},
     operator: thisOperator(process.env),
     record: nothing,
-    recordSession: nothing,
+    recordExec: nothing,
     commands: playerCommands(player, Date.now),
     handlers: playerKeys(player, Date.now),
     replay: {now: () => player.observation.at, open: () => replayCollector(player, Date.now)},

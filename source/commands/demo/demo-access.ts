@@ -1,9 +1,9 @@
 import {writeFileSync} from 'node:fs';
 import {basename, dirname, join, resolve} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {bad, type Problem} from '../../cluster/problem.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {hasEnded, isKeyFolder} from '../../config/demo-folder.ts';
+import {bad, type Problem} from '../../outcome/outcome.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 
 /** How a second terminal reaches a simulated cluster. */

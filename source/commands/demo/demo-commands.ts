@@ -1,6 +1,6 @@
-import {bad, good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {PromptAnswer, PromptCommand} from '../../console/prompt/prompt.ts';
+import {bad, good} from '../../outcome/outcome.ts';
 import {type EmbeddedThread, faultCommands, scenarios, type ThreadRequest} from '../../simulator/simulator.ts';
 import {aligned} from '../../text/words.ts';
 import {mostSpeed} from '../command-line/options.ts';

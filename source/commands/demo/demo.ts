@@ -1,4 +1,4 @@
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {type EmbeddedThread, type Scenario, startEmbeddedThread} from '../../simulator/simulator.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {isSettled} from '../../watch/settled.ts';
@@ -63,7 +63,7 @@ function firstWords({step}: DemoOptions, {story, begin}: Scenario, {command}: De
 export function recorded({
   configuration,
   folder,
-}: EmbeddedThread): Pick<ConsoleOptions, 'operator' | 'record' | 'recordSession' | 'audit'> {
+}: EmbeddedThread): Pick<ConsoleOptions, 'operator' | 'record' | 'recordExec' | 'audit'> {
   return auditWriter(configuration, {...process.env, ...keptBeside(folder)});
 }
 

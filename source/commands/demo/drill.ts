@@ -1,6 +1,6 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {RunningConsole} from '../../console/running-console.ts';
 import type {ConsoleStore} from '../../console/store.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {consoleCommand} from '../console/console.ts';
 import {type DemoOptions, openCluster, recorded, startTime, statusAfter} from './demo.ts';

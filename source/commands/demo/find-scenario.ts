@@ -1,6 +1,6 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {readTextFile} from '../../config/read-text-file.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {parseScenarioFile, type Scenario, scenarioNamed, scenarios} from '../../simulator/simulator.ts';
 import {aligned} from '../../text/words.ts';
 

@@ -1,6 +1,6 @@
 import type {Ask} from '../../ssh/ask.ts';
+import {type LineDialog, openControllingTerminal} from '../../terminal/line-dialog.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {type LineDialog, openControllingTerminal} from './dialog.ts';
 
 /**
  * Shows SSH prompts on the controlling terminal, even when the standard streams are redirected. Without a terminal they stay unanswered. Commands use

@@ -1,6 +1,6 @@
+import {type LineDialog, openControllingTerminal} from '../../terminal/line-dialog.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {isYes} from './ask-on-terminal.ts';
-import {type LineDialog, openControllingTerminal} from './dialog.ts';
 
 /** The answer to a confirmation. `nobody` means that there is no terminal on which the user could answer. */
 type Confirmation = 'yes' | 'no' | 'nobody';

@@ -1,4 +1,4 @@
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {CommandIo} from './command-io.ts';
 import {problemLines} from './problem-lines.ts';
 

@@ -1,4 +1,4 @@
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {safeLine} from '../../text/safe-line.ts';
 
 /** Formats a problem for standard error: the message, the details, and the remedy. */

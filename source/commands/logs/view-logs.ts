@@ -1,11 +1,11 @@
 import {accessSync, closeSync, constants, openSync} from 'node:fs';
 import {ReadStream} from 'node:tty';
 import {thisOperator} from '../../audit/operator.ts';
-import {good} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
 import {entryFilter} from '../../logs/entry-filter.ts';
 import {fileEndInput, fileInput, isPipe, streamInput} from '../../logs/saved/saved-log.ts';
+import {good} from '../../outcome/outcome.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {consoleCommand} from '../console/console.ts';
@@ -31,7 +31,7 @@ export async function viewLogs(names: readonly string[], flags: Flags<'logs'>): 
   }));
   const status = await consoleCommand(noCluster, {
     ...{readOnly: true, color, logFile, operator: thisOperator(process.env)},
-    ...{record: () => good(undefined), recordSession: () => good(undefined), recordBootstrap: () => good(undefined)},
+    ...{record: () => good(undefined), recordExec: () => good(undefined), recordBootstrap: () => good(undefined)},
     ...(process.stdin.isTTY ? {} : {openInput: () => new ReadStream(openSync(keyboard, 'r'))}),
     savedLogs: {
       ...{inputs, secrets, level, end: isWhole ? fileEndInput(first, Date.now, encoding) : undefined},

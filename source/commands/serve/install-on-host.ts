@@ -1,9 +1,9 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {Configuration} from '../../config/configuration.ts';
 import {type Address, type Receiver, readSecret, type Secret, type Variables} from '../../config/receivers.ts';
 import type {ConfigurationFile} from '../../config/schema/configuration-schema.ts';
 import type {ReceiverEntry} from '../../config/schema/notify-schema.ts';
 import {bringConfiguration, portableConfiguration} from '../../install/bring-configuration.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {singleQuoted} from '../../text/quoting.ts';
 import {safeLine} from '../../text/safe-line.ts';

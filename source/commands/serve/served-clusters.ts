@@ -1,9 +1,9 @@
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {type Configuration, hasNoReceiver} from '../../config/configuration.ts';
 import {loadConfiguration, ownPlaces} from '../../config/load-configuration.ts';
 import {receiverFaults} from '../../config/receiver-checks.ts';
 import {type Secret, secretsOf, type Variables} from '../../config/receivers.ts';
 import {withSelection} from '../../config/select-cluster.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Flags} from '../command-line/arguments.ts';
 

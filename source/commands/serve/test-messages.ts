@@ -1,6 +1,6 @@
 import {hostname} from 'node:os';
-import {bad} from '../../cluster/problem.ts';
 import {type Address, receiverName} from '../../config/receivers.ts';
+import {bad} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {callHeartbeat} from '../../serve/heartbeat.ts';
 import {type Draft, messageOf} from '../../serve/messages/message.ts';

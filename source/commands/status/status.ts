@@ -1,3 +1,4 @@
+import {withFormerBackup} from '../../backup/work/newest-backup.ts';
 import {assess} from '../../cluster/assess.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
@@ -7,7 +8,6 @@ import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
 import {withMeasuredMachines} from '../../watch/measure-machines.ts';
-import {withFormerBackup} from '../backup/newest-backup.ts';
 import {exitStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';

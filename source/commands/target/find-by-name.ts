@@ -1,10 +1,10 @@
 import {assess} from '../../cluster/assess.ts';
-import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import type {SessionContainer} from '../../session/container-session.ts';
-import {findContainer} from '../../session/find-container.ts';
+import type {ExecContainer} from '../../exec/container-exec.ts';
+import {findContainer} from '../../exec/find-container.ts';
+import {bad, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {collect} from '../../watch/collect.ts';
 import {askOnTerminal} from '../io/ask-on-terminal.ts';
 
@@ -13,7 +13,7 @@ export async function findByName(
   word: string,
   cluster: ClusterConfiguration,
   timeoutMs: number,
-): Promise<Outcome<SessionContainer>> {
+): Promise<Outcome<ExecContainer>> {
   const found = findContainer(word, cluster.hosts);
   return found.ok || fitsContainers(word, cluster) ? found : findOnMonitor(word, cluster, timeoutMs);
 }
@@ -27,7 +27,7 @@ export async function findOnMonitor(
   word: string,
   cluster: ClusterConfiguration,
   timeoutMs: number,
-): Promise<Outcome<SessionContainer>> {
+): Promise<Outcome<ExecContainer>> {
   const collector = collect(cluster, {now: Date.now, random: Math.random, ask: askOnTerminal(), readOnly: true});
   try {
     await collector.settled(timeoutMs);

@@ -1,7 +1,7 @@
-import {good, type Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {loadConfiguredCluster} from '../../config/load-cluster.ts';
 import type {OpenedCluster} from '../../config/load-configuration.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import type {Ask} from '../../ssh/ask.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';

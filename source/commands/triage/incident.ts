@@ -1,18 +1,18 @@
 import {readAuditLog} from '../../audit/audit-end.ts';
+import {withFormerBackup} from '../../backup/work/newest-backup.ts';
 import {assess} from '../../cluster/assess.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
-import {good, type Outcome} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import {secondsSince} from '../../logs/since.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import {recordedSince, recordingFolder} from '../../triage/recording/recording-files.ts';
 import {type Past, readPast} from '../../triage/sources/read-past.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {auditFileOf} from '../audit/audit-writer.ts';
-import {withFormerBackup} from '../backup/newest-backup.ts';
 import type {CommandIo} from '../io/command-io.ts';
 
 /** One reading of a cluster, and a function that reads what happened before that reading. */

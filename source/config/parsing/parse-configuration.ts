@@ -1,5 +1,5 @@
 import {isCollection, isMap, isNode, isScalar, type ParsedNode} from 'yaml';
-import {good, type Outcome} from '../../cluster/problem.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import {type ConfigurationFile, configurationSchema} from '../schema/configuration-schema.ts';
 import {duplicateMistakes} from './duplicate-mistakes.ts';
 import {mostMistakes} from './mistake.ts';

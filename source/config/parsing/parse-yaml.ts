@@ -1,5 +1,5 @@
 import {type Document, isScalar, LineCounter, type ParsedNode, parseDocument, visit} from 'yaml';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {counted} from '../../text/words.ts';
 import {missingQuotes} from './missing-quotes.ts';
 import {byPosition, type Mistake, mistakeLine, mostMistakes} from './mistake.ts';

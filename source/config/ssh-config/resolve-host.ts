@@ -1,6 +1,6 @@
 import {existsSync} from 'node:fs';
 import path from 'node:path';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import {transportSettings} from '../../ssh/transport/transport-options.ts';
 import {parseHop, splitChain} from './jump-chain.ts';

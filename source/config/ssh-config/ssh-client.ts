@@ -1,6 +1,6 @@
 import {spawn} from 'node:child_process';
 import type {Readable} from 'node:stream';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {withoutSilentDns} from '../../ssh/transport/silent-dns.ts';
 import {transportOptions} from '../../ssh/transport/transport-options.ts';
 import {exactDuration} from '../../text/duration.ts';

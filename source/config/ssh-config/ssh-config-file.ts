@@ -1,5 +1,5 @@
 import path from 'node:path';
-import {bad, errorText, good} from '../../cluster/problem.ts';
+import {bad, errorText, good} from '../../outcome/outcome.ts';
 import {matchWords} from '../../ssh/config-words.ts';
 import {transportOptions} from '../../ssh/transport/transport-options.ts';
 import {directives, includedFiles, patternExpression} from './ssh-config-directives.ts';

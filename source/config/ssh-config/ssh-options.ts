@@ -1,4 +1,4 @@
-import type {Outcome} from '../../cluster/problem.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {WayOptions} from '../../ssh/transport/transport-options.ts';
 
 /** The ssh_config settings of one destination that pgaf uses. Paths may still hold `~`, `%` tokens and `${VARIABLES}`. */

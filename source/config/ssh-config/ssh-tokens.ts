@@ -1,5 +1,5 @@
 import os from 'node:os';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 
 /** The values that replace `~` and the tokens of ssh_config (TOKENS in its manual page) for one destination. */
 export type TokenValues = {

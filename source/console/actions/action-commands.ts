@@ -2,7 +2,7 @@ import type {Action, ActionKind, Situation} from '../../actions/action.ts';
 import {available, mayChange} from '../../actions/checks/availability.ts';
 import {targetNames, withTarget} from '../../actions/target.ts';
 import {readRequest, readUsage, standsForNode, wordsThatFollow} from '../../actions/usage.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {type PaletteEntry, type PromptCommand, promptWords} from '../prompt/prompt.ts';
 import {onSelected} from './bound-action.ts';

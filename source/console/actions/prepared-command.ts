@@ -1,6 +1,6 @@
 import type {Action, Situation, StepTools} from '../../actions/action.ts';
-import type {Outcome} from '../../cluster/problem.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {Ask} from '../../ssh/ask.ts';
 import type {Collector} from '../../watch/collector.ts';
 

@@ -1,5 +1,5 @@
 import type {Action} from '../../actions/action.ts';
-import {bad, errorText, good} from '../../cluster/problem.ts';
+import {bad, errorText, good} from '../../outcome/outcome.ts';
 import {fewNames} from '../../text/words.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';

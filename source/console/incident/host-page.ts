@@ -1,4 +1,4 @@
-import {bad, errorText} from '../../cluster/problem.ts';
+import {bad, errorText} from '../../outcome/outcome.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptAnswer} from '../prompt/prompt.ts';
 import type {Notice} from '../window-state.ts';

@@ -1,7 +1,7 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
-import {bad, errorText} from '../../cluster/problem.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
+import {bad, errorText} from '../../outcome/outcome.ts';
 import {createThrottle} from '../../scheduling/throttle.ts';
 import type {Reach} from '../../triage/reach.ts';
 import type {ReadAudit} from '../../triage/sources/read-past.ts';

@@ -1,5 +1,5 @@
 import type {Situation} from '../../actions/action.ts';
-import {bad, good} from '../../cluster/problem.ts';
+import {bad, good} from '../../outcome/outcome.ts';
 import {reachLines} from '../../triage/reach.ts';
 import {reportArchive, reportText} from '../../triage/report/report-files.ts';
 import {saveReport} from '../../triage/report/save-report.ts';

@@ -1,12 +1,12 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {actionKinds} from '../../actions/registry.ts';
-import {sessionsBindings} from '../activity/sessions-bindings.ts';
 import {curvesBindings} from '../curves/curves-bindings.ts';
 import {incidentBindings} from '../incident/incident-bindings.ts';
 import {logBindings} from '../log/log-bindings.ts';
 import {paneBindings} from '../pane/pane-bindings.ts';
 import {replayBindings} from '../replay/replay-bindings.ts';
 import {everywhere, lists, type ScreenName, withNode} from '../screen.ts';
+import {sessionsBindings} from '../sessions/sessions-bindings.ts';
 import type {Binding, Command} from './binding.ts';
 
 /** Commands that were added after the first release. If a configured action uses the key of one of them, the action keeps the key. */

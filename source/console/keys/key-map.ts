@@ -1,7 +1,7 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {readUsage} from '../../actions/usage.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {Screen} from '../screen.ts';
 import type {Binding} from './binding.ts';

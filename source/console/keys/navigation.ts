@@ -1,4 +1,4 @@
-import {problemLine} from '../../cluster/problem.ts';
+import {problemLine} from '../../outcome/outcome.ts';
 import type {PromptAnswer} from '../prompt/prompt.ts';
 import {type Screen, type Scrolled, topScreen} from '../screen.ts';
 import type {StateUpdates} from '../state/state-changes.ts';

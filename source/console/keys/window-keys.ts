@@ -1,6 +1,6 @@
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {PromptLine} from '../prompt/prompt-line.ts';
-import {answerByKey} from '../sessions/question.ts';
+import {answerByKey} from '../questions/question.ts';
 import {quitAgainMs} from '../window-state.ts';
 import type {Binding, Command} from './binding.ts';
 import type {WindowContext} from './navigation.ts';

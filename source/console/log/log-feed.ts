@@ -1,9 +1,9 @@
-import type {Problem} from '../../cluster/problem.ts';
 import type {LogEntry} from '../../logs/log-entry.ts';
 import type {LogInput} from '../../logs/log-input.ts';
 import {printLogs} from '../../logs/print-logs.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
 import {dockerEventsInput} from '../../logs/sources/docker-events.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {ContinuedLog} from './continued-log.ts';

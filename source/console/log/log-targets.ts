@@ -1,12 +1,12 @@
 import {containerAt} from '../../cluster/analysis/evidence.ts';
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {good, type Outcome} from '../../cluster/problem.ts';
 import {current, type Sample} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
+import {findContainer, routersNamed} from '../../exec/find-container.ts';
 import {compareClocks} from '../../logs/compare-clocks.ts';
-import {findContainer, routersNamed} from '../../session/find-container.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import {monitorCalled} from '../state/selection.ts';
 
 /** A container whose logs are shown. `name` is the name of its node, or else of the container. */

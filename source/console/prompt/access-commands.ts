@@ -1,4 +1,4 @@
-import {bad, good} from '../../cluster/problem.ts';
+import {bad, good} from '../../outcome/outcome.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from './prompt.ts';
 

@@ -1,7 +1,7 @@
 import {codeNamed, explainedCodes} from '../../cluster/codes/codes.ts';
 import {codeListLines, explanationLines} from '../../cluster/codes/explanation.ts';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {PromptCommand} from './prompt.ts';
 
 /** The `:explain CODE` command: shows what a finding's code means and what to do. Without a code, it lists all codes. */

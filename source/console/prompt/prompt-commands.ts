@@ -1,4 +1,4 @@
-import {good} from '../../cluster/problem.ts';
+import {good} from '../../outcome/outcome.ts';
 import {aligned} from '../../text/words.ts';
 import type {Binding} from '../keys/binding.ts';
 import type {Screen} from '../screen.ts';

@@ -1,4 +1,4 @@
-import {bad, errorText} from '../../cluster/problem.ts';
+import {bad, errorText} from '../../outcome/outcome.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {WindowContext} from '../keys/navigation.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';

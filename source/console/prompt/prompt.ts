@@ -1,6 +1,6 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
-import {commandWords} from '../../session/command-words.ts';
+import {commandWords} from '../../exec/command-words.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
 
 /** A command that can be typed after `:`. The prompt, its completion and its help are generated from a table of these commands. */

@@ -1,7 +1,7 @@
-import {type ConnectionFacts, findConnection} from '../../application/find-connection.ts';
-import {handoverOf, urlsOf} from '../../application/handover.ts';
-import {handoverLines} from '../../application/handover-text.ts';
-import {bad, good} from '../../cluster/problem.ts';
+import {type ConnectionFacts, findConnection} from '../../connect/find-connection.ts';
+import {handoverOf, urlsOf} from '../../connect/handover.ts';
+import {handoverLines} from '../../connect/handover-text.ts';
+import {bad, good} from '../../outcome/outcome.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleEnvironment} from '../running-console.ts';
 import type {PromptAnswer, PromptCommand} from './prompt.ts';

@@ -1,7 +1,7 @@
-import {bad} from '../../cluster/problem.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
+import {bad} from '../../outcome/outcome.ts';
 import {momentOf} from '../../text/moment.ts';
 import type {Player} from '../../triage/recording/player.ts';
 import type {Collector} from '../../watch/collector.ts';

@@ -1,6 +1,6 @@
-import {bad, good, type ProblemKind} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
+import {bad, good, type ProblemKind} from '../../outcome/outcome.ts';
 import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';

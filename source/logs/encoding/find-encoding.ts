@@ -1,5 +1,5 @@
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {EncodingGuess} from './guess-encoding.ts';
 
 /** The encodings in which logs are commonly saved, by their TextDecoder names. TextDecoder knows a few more encodings, and many aliases. */

@@ -2,7 +2,7 @@ import {closeSync, constants, createReadStream, openSync, readSync, statSync} fr
 import {stat} from 'node:fs/promises';
 import {Socket} from 'node:net';
 import type {Readable} from 'node:stream';
-import {bad, errorText, type Problem} from '../../cluster/problem.ts';
+import {bad, errorText, type Problem} from '../../outcome/outcome.ts';
 import {encodingNotes} from '../encoding/find-encoding.ts';
 import {encodingOf, isStream, LineDecoder} from '../encoding/line-decoder.ts';
 import {type LogInput, type RunningInput, remark} from '../log-input.ts';

@@ -1,9 +1,9 @@
-import {good, type Problem} from '../../cluster/problem.ts';
 import {failed, type Sample} from '../../cluster/sample.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {containerRuns} from '../../docker/docker.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {keepRunning, type LastExit} from '../../docker/keep-running.ts';
+import {good, type Problem} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';

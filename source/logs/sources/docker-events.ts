@@ -1,7 +1,7 @@
-import {good} from '../../cluster/problem.ts';
 import {type ContainerEvent, parseContainerEvent} from '../../docker/container-events.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {keepRunning} from '../../docker/keep-running.ts';
+import {good} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {safeLine} from '../../text/safe-line.ts';

@@ -1,7 +1,7 @@
-import {bad, good, type Problem} from '../../cluster/problem.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {keepRunning} from '../../docker/keep-running.ts';
+import {bad, good, type Problem} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection, RemoteProcess} from '../../ssh/host-connection.ts';
 import {noFolderStatus, postgresFilesScript, replacedStatus, tooEarlyStatus} from '../scripts/postgres-files.ts';

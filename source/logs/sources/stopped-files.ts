@@ -1,6 +1,6 @@
-import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {inspectionFormat, parseInspection} from '../../docker/container-inspection.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {copyMarks} from '../scripts/postgres-files.ts';
 import {type ArchivedFile, filesInArchive} from './tar-archive.ts';

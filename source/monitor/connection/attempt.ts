@@ -1,7 +1,7 @@
 import {isIP} from 'node:net';
 import type {Duplex} from 'node:stream';
 import type {Client, ClientConfig} from 'pg';
-import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {monitorProblem, passwordMissing} from '../monitor-problem.ts';

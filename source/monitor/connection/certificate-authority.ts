@@ -1,7 +1,7 @@
 import type {Duplex} from 'node:stream';
 import {type ConnectionOptions, checkServerIdentity, TLSSocket} from 'node:tls';
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {runInContainer} from '../../docker/container-command.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {credentialsOfContainer} from './credentials.ts';
 

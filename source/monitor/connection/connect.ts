@@ -1,5 +1,5 @@
-import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
+import {bad, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type MonitorConnection, type Purpose, tryWay} from './attempt.ts';

@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 
 const sslModes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 export type SslMode = (typeof sslModes)[number];

@@ -1,10 +1,10 @@
 import {Duplex, type Readable} from 'node:stream';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {serverPlaceScript} from '../../docker/data-directory.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
-import type {HostConnection, Session} from '../../ssh/host-connection.ts';
+import type {HostConnection, SshSession} from '../../ssh/host-connection.ts';
 
 /** The container of a PostgreSQL server to connect to. `port` is used only if the server's pid file names none. */
 export type ServerContainer = {
@@ -86,9 +86,9 @@ function readMark(stdout: Readable): Promise<boolean> {
 
 /** The input and output of a remote process as one stream that behaves like a socket. */
 class ProcessStream extends Duplex {
-  readonly #session: Session;
+  readonly #session: SshSession;
 
-  constructor(session: Session) {
+  constructor(session: SshSession) {
     super({allowHalfOpen: false});
     this.#session = session;
     session.stdout.on('data', (chunk: Buffer) => {

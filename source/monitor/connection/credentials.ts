@@ -1,7 +1,7 @@
-import {bad, type Outcome} from '../../cluster/problem.ts';
 import {runInContainer} from '../../docker/container-command.ts';
 import {containerOwner} from '../../docker/container-owner.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import {bad, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type ConnectionTarget, parseConnectionString} from './connection-string.ts';
 

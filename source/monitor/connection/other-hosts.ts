@@ -1,5 +1,5 @@
-import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {askIdentity, identityInside} from '../../docker/identify.ts';
+import {bad, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {monitorStatements} from '../statements.ts';
 import type {MonitorConnection, MonitorContainer, Way} from './attempt.ts';

@@ -1,6 +1,6 @@
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
 import {current} from '../../cluster/sample.ts';
 import {askHostPort, type HostPort} from '../../docker/host-port.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';

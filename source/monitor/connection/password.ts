@@ -1,6 +1,6 @@
 import {execFile} from 'node:child_process';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {shownVariable} from '../../cluster/secrets/pasted-key.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {decodeText} from '../../text/decode-text.ts';
 
 const deadlineMs = 30_000;

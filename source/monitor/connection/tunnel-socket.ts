@@ -1,5 +1,5 @@
 import {Duplex} from 'node:stream';
-import {errorText, type Outcome} from '../../cluster/problem.ts';
+import {errorText, type Outcome} from '../../outcome/outcome.ts';
 
 /** A stand-in for the TCP socket of `pg`. It opens an SSH byte stream when `pg` connects, and ends and fails like a socket. */
 export class TunnelSocket extends Duplex {

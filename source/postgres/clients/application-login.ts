@@ -3,13 +3,13 @@ import {homedir} from 'node:os';
 import {join} from 'node:path';
 import {type ConnectionOptions, checkServerIdentity} from 'node:tls';
 import type {LoginAttempt} from '../../cluster/application/attempts.ts';
-import {errorText} from '../../cluster/problem.ts';
 import {
   type ConnectionTarget,
   connectionValues,
   hostsAndPorts,
   parseConnectionString,
 } from '../../monitor/connection/connection-string.ts';
+import {errorText} from '../../outcome/outcome.ts';
 
 const attemptMs = 3000;
 

@@ -1,8 +1,8 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {Sample} from '../../cluster/sample.ts';
 import type {SessionsReading} from '../../cluster/sessions/session.ts';
 import {runInContainer} from '../../docker/container-command.ts';
 import {pollSamples} from '../../docker/poll-samples.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {number, text} from '../../text/json.ts';
 import {type PostgresOptions, type PostgresWatch, watchingPsql} from '../postgres.ts';
 import {parseProcesses, processesScript} from './process-list.ts';

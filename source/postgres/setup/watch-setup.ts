@@ -1,9 +1,9 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {current, latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {ContainerOwner} from '../../docker/container-owner.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {pollSamples} from '../../docker/poll-samples.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {withFirstValues} from '../clients/sequences.ts';
 import {parseOwner} from '../owner-only.ts';

@@ -1,5 +1,5 @@
 import type {ReactNode} from 'react';
-import type {Question} from '../../console/sessions/question.ts';
+import type {Question} from '../../console/questions/question.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Dialog, Overlay} from '../../widgets/dialog.tsx';

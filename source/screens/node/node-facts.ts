@@ -1,8 +1,8 @@
 import type {NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn, type Lsn} from '../../cluster/lsn.ts';
-import type {Problem} from '../../cluster/problem.ts';
 import {latest, problemOf, type Sample} from '../../cluster/sample.ts';
 import type {HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../../cluster/snapshot.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {Tone} from '../../terminal/style.ts';
 import {counted} from '../../text/words.ts';
 import {hostClock} from '../host-clock.ts';

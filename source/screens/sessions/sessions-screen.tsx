@@ -7,7 +7,7 @@ import {
   type SessionsScreenState as Shown,
   selectedRow,
   shownServers,
-} from '../../console/activity/listed-sessions.ts';
+} from '../../console/sessions/listed-sessions.ts';
 import {monitorCalled} from '../../console/state/selection.ts';
 import type {Column} from '../../terminal/columns.ts';
 import type {Span} from '../../terminal/span.ts';

@@ -1,6 +1,6 @@
 import type {Assessed} from '../../cluster/assess.ts';
-import type {Problem} from '../../cluster/problem.ts';
 import {reportedOutage, secondsOfGaps} from '../../cluster/writes/gaps.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import {conditionsOf, primariesOf, stageOf} from './conditions.ts';
 import {incidentRule} from './incident-rule.ts';

@@ -1,9 +1,9 @@
 import {createHash} from 'node:crypto';
 import type {Assessed} from '../../cluster/assess.ts';
-import type {Problem} from '../../cluster/problem.ts';
 import type {FailingReceiver} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {type Receiver, receiverName} from '../../config/receivers.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {decide, decideAlarm} from './decide.ts';
 import {type LaneEnvironment, openLane} from './lane.ts';

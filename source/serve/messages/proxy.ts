@@ -1,6 +1,6 @@
 import {BlockList, isIP} from 'node:net';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import type {Variables} from '../../config/receivers.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 
 /** A proxy, and the variable that names it. Messages name only the variable, because the address may have a password. */
 export type NamedProxy = {url: URL; variable: string};

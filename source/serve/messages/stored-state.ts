@@ -1,7 +1,7 @@
 import {readFileSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs';
 import * as z from 'zod';
-import {errorText, isMissing} from '../../cluster/problem.ts';
 import {replaceFile} from '../../config/own-files.ts';
+import {errorText, isMissing} from '../../outcome/outcome.ts';
 import {afterPause, emptyMemory, memorySchema} from './memory.ts';
 import {outboxSchema} from './outbox.ts';
 

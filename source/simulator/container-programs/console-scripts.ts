@@ -3,6 +3,8 @@ import {diskScript} from '../../docker/container-disk.ts';
 import {ownerScript} from '../../docker/container-owner.ts';
 import {notedRestartScript} from '../../docker/keeper-process.ts';
 import {identityScript} from '../../docker/node-identity.ts';
+import {psqlSessionScript, shellScript} from '../../exec/container-exec.ts';
+import {endScript} from '../../exec/end-remains.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
 import {ownerMark} from '../../postgres/owner-only.ts';
@@ -11,8 +13,6 @@ import {probeMark, probeScript, readOnlyAnswer} from '../../postgres/probe-scrip
 import {diskMark, readNodeScript} from '../../postgres/read-node.ts';
 import {serverErrorsScript} from '../../postgres/server-errors.ts';
 import {setupScript} from '../../postgres/setup/setup-script.ts';
-import {psqlSessionScript, shellScript} from '../../session/container-session.ts';
-import {endScript} from '../../session/end-remains.ts';
 import {reachScript} from '../../triage/sources/reach-script.ts';
 import {settingsScript} from '../../triage/sources/settings-script.ts';
 import {identityLine, identityOf} from '../model/identity.ts';

@@ -1,5 +1,5 @@
 import type {CurveHistory} from '../../cluster/curves/history.ts';
-import type {Outcome} from '../../cluster/problem.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {Truth} from '../model/truth.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import type {ServedHost} from './serve-cluster.ts';

@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {Timer} from '../../scheduling/timer.ts';
 import {duration} from '../../text/duration.ts';
 import {bestPath} from '../drill/best-path.ts';

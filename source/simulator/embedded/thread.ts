@@ -1,5 +1,5 @@
 import {isMainThread, parentPort, workerData} from 'node:worker_threads';
-import {good} from '../../cluster/problem.ts';
+import {good} from '../../outcome/outcome.ts';
 import {machineTimer} from '../../scheduling/timer.ts';
 import {type FromThread, isSetup, isToThread} from './message.ts';
 import {serveCluster} from './serve-cluster.ts';

@@ -1,6 +1,6 @@
 import {PassThrough} from 'node:stream';
 import type {Connection, ServerChannel} from 'ssh2';
-import {errorText} from '../../cluster/problem.ts';
+import {errorText} from '../../outcome/outcome.ts';
 import type {HostRequest} from '../host-shell/host.ts';
 import type {SimulatedProcess, SimulatedTerminal} from '../model/machines/program.ts';
 import {processOutput} from './process-output.ts';

@@ -1,5 +1,5 @@
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import type {MonitorCall} from '../monitor-functions/answer.ts';
 import type {World} from './world.ts';
 

@@ -1,6 +1,5 @@
 import {synchronousStandbyNames} from '../../cluster/analysis/standby-names.ts';
 import {parseLsn} from '../../cluster/lsn.ts';
-import type {Problem} from '../../cluster/problem.ts';
 import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
 import {withTrend} from '../../cluster/readings/disk-trend.ts';
 import {logErrorsIn} from '../../cluster/readings/log-errors.ts';
@@ -22,6 +21,7 @@ import type {
   Snapshot,
 } from '../../cluster/snapshot.ts';
 import {isInLoop} from '../../docker/restart-loop.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {parseSeldom, seldomMark} from '../../postgres/seldom-reading.ts';
 import {parseSetup} from '../../postgres/setup/parse-setup.ts';
 import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';

@@ -1,4 +1,4 @@
-import type {Outcome} from '../../cluster/problem.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import {runCommand} from '../model/command.ts';
 import type {World} from '../model/world.ts';
 import type {Scenario} from './scenario.ts';

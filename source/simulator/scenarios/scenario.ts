@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
 import {withoutNeedlessQuotes} from '../../config/parsing/needless-quotes.ts';
 import {parseYaml} from '../../config/parsing/parse-yaml.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {commands} from '../model/command.ts';
 
 const seconds = z

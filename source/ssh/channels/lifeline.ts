@@ -1,4 +1,4 @@
-import {good, type Outcome} from '../../cluster/problem.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import {quoteArgv} from '../quote.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type {Writable} from 'node:stream';
-import {good, type Outcome} from '../../cluster/problem.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
 import {singleQuoted} from '../../text/quoting.ts';
 import {quoteArgv} from '../quote.ts';
 

@@ -1,8 +1,8 @@
 import type {PseudoTtyOptions} from 'ssh2';
-import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';
-import type {RemoteProcess, Session} from '../host-connection.ts';
+import type {RemoteProcess, SshSession} from '../host-connection.ts';
 import {hostLabel} from '../host-settings.ts';
 import {lostProblem} from '../transport/connect-problem.ts';
 import type {SshConnection} from '../transport/connection.ts';
@@ -20,7 +20,9 @@ export function execute(
   script: string,
   signal: AbortSignal,
   pty?: PseudoTtyOptions,
-): Promise<{ok: true; closed: Promise<void>; process: RemoteProcess & Session} | {ok: false; refusal: SessionRefusal}> {
+): Promise<
+  {ok: true; closed: Promise<void>; process: RemoteProcess & SshSession} | {ok: false; refusal: SessionRefusal}
+> {
   return new Promise(resolve => {
     const stopWaiting = () => {
       signal.removeEventListener('abort', giveUp);

@@ -1,6 +1,6 @@
 import {type Readable, Writable} from 'node:stream';
-import type {Problem} from '../../cluster/problem.ts';
-import type {ProcessEnd, RemoteProcess, Session} from '../host-connection.ts';
+import type {Problem} from '../../outcome/outcome.ts';
+import type {ProcessEnd, RemoteProcess, SshSession} from '../host-connection.ts';
 import type {SshConnection} from '../transport/connection.ts';
 import {whenClosed} from '../transport/when-closed.ts';
 import type {ProgramChannel} from './channels.ts';
@@ -11,7 +11,7 @@ export function remoteProcess(
   channel: ProgramChannel,
   connection: SshConnection,
   terminal: boolean,
-): RemoteProcess & Session {
+): RemoteProcess & SshSession {
   const stdout = new OwnOutput(channel);
   const stderr = terminal ? channel.stderr : new OwnOutput(channel.stderr);
   const ended = Promise.withResolvers<ProcessEnd>();

@@ -1,7 +1,7 @@
 import type {PseudoTtyOptions} from 'ssh2';
-import {good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
-import type {RemoteProcess, Session} from '../host-connection.ts';
+import type {RemoteProcess, SshSession} from '../host-connection.ts';
 import type {SshConnection} from '../transport/connection.ts';
 import {execute, sessionLimit} from './open-channel.ts';
 
@@ -26,7 +26,7 @@ type StartOptions = {
 };
 
 /** The SSH sessions of one host. They use the first connection, and a second one when the first is full. If both are full, a new session waits. */
-export class SessionPool {
+export class SshSessionPool {
   readonly #connectSecond: () => Promise<Outcome<SshConnection>>;
   readonly #waiting = new Set<() => void>();
   readonly #first: Slots;
@@ -46,7 +46,7 @@ export class SessionPool {
     script: string,
     signal: AbortSignal,
     options: StartOptions = {},
-  ): Promise<Outcome<RemoteProcess & Session>> {
+  ): Promise<Outcome<RemoteProcess & SshSession>> {
     let refusal: Problem | undefined;
     while (!signal.aborted) {
       const slots = await this.#takePlace(signal, options.isLasting === true);

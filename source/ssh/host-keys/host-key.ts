@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {type SshQuestions, whenAlone} from '../login/questions.ts';
 import {shownCommand} from '../quote.ts';

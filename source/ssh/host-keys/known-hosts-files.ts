@@ -1,6 +1,6 @@
 import {appendFile, mkdir, open, readFile} from 'node:fs/promises';
 import path from 'node:path';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {decodeLeniently} from '../../text/decode-text.ts';
 import {type KnownHostLine, knownHostsLine, parseKnownHosts} from './known-hosts.ts';
 

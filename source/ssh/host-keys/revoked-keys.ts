@@ -1,6 +1,6 @@
 import {createHash} from 'node:crypto';
 import {readFile} from 'node:fs/promises';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {decodeLeniently} from '../../text/decode-text.ts';
 import {FieldReader} from '../login/openssh-key.ts';
 import {keyTypeOf} from './known-hosts.ts';

@@ -7,7 +7,7 @@ import ssh2, {
   type SignCallback,
   type SigningRequestOptions,
 } from 'ssh2';
-import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import {fingerprint} from '../host-keys/known-hosts.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';

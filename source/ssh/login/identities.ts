@@ -1,5 +1,5 @@
 import ssh2, {type KnownPublicKeys, type ParsedKey} from 'ssh2';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {fingerprint} from '../host-keys/known-hosts.ts';
 import type {HostSettings} from '../host-settings.ts';

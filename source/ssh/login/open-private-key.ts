@@ -2,7 +2,7 @@ import {createDecipheriv, createHash} from 'node:crypto';
 import {setImmediate as nextTurn} from 'node:timers/promises';
 import bcrypt from 'bcrypt-pbkdf';
 import ssh2, {type ParsedKey} from 'ssh2';
-import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {FieldReader, type OpenSshKey, readOpenSshKey, writeOpenKey} from './openssh-key.ts';
 
 const hashBytes = 32;

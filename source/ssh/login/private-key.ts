@@ -1,6 +1,6 @@
 import {readFile, stat} from 'node:fs/promises';
 import ssh2, {type ParsedKey} from 'ssh2';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {decodeText} from '../../text/decode-text.ts';
 import {openPrivateKey} from './open-private-key.ts';
 import {readOpenSshKey} from './openssh-key.ts';

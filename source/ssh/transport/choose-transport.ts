@@ -1,5 +1,5 @@
 import type {Duplex} from 'node:stream';
-import type {Outcome, Problem} from '../../cluster/problem.ts';
+import type {Outcome, Problem} from '../../outcome/outcome.ts';
 import {commandOf, type HostSettings} from '../host-settings.ts';
 import {unsupportedKeys} from '../login/unsupported-keys.ts';
 import type {ConnectStep} from './connect-problem.ts';

@@ -1,4 +1,4 @@
-import {bad, errorText, type Problem} from '../../cluster/problem.ts';
+import {bad, errorText, type Problem} from '../../outcome/outcome.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import {commandOf, type HostSettings, hostLabel} from '../host-settings.ts';

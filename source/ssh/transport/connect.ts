@@ -1,6 +1,6 @@
 import type {Duplex} from 'node:stream';
 import ssh2, {type Client, type NextAuthHandler} from 'ssh2';
-import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';

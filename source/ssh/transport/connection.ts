@@ -1,4 +1,4 @@
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {Channels} from '../channels/channels.ts';
 import type {HostSettings} from '../host-settings.ts';
 

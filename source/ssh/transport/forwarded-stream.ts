@@ -1,5 +1,5 @@
 import {Duplex} from 'node:stream';
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {TunnelChannel} from '../channels/channels.ts';
 
 /**

@@ -1,4 +1,4 @@
-import {bad, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
 import type {HostSettings} from '../host-settings.ts';
 import type {ConnectStep} from './connect-problem.ts';

@@ -1,5 +1,5 @@
 import {isIP, type Socket} from 'node:net';
-import {bad, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {exactDuration} from '../../text/duration.ts';
 import type {HostSettings} from '../host-settings.ts';
 import {connectAny, type Lookup, systemLookup} from './connect-any.ts';

@@ -1,6 +1,6 @@
 import {spawn} from 'node:child_process';
 import type {Duplex} from 'node:stream';
-import {bad, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
 import {commandOf, type HostSettings} from '../host-settings.ts';

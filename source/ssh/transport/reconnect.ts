@@ -1,8 +1,8 @@
-import {bad, errorText, good, type Outcome, type Problem, type ProblemKind} from '../../cluster/problem.ts';
 import {failed, problemOf, type Sample} from '../../cluster/sample.ts';
 import type {HostLink} from '../../cluster/snapshot.ts';
+import {bad, errorText, good, type Outcome, type Problem, type ProblemKind} from '../../outcome/outcome.ts';
 import {backOffMs} from '../../scheduling/back-off.ts';
-import {SessionPool} from '../channels/session-pool.ts';
+import {SshSessionPool} from '../channels/session-pool.ts';
 import type {HostEnvironment} from '../host-connection.ts';
 import {type HostSettings, hostLabel} from '../host-settings.ts';
 import {SshQuestions} from '../login/questions.ts';
@@ -10,7 +10,7 @@ import type {SshConnection} from './connection.ts';
 import {sharedLoginTurns} from './login-turns.ts';
 
 /** A connection that is up, with its sessions. */
-type Up = {connection: SshConnection; sessions: SessionPool};
+type Up = {connection: SshConnection; sessions: SshSessionPool};
 
 /** The problems that a retry alone does not fix. pgaf retries them rarely and without questions, so that no server bans this machine. */
 const lasting: readonly ProblemKind[] = [
@@ -141,7 +141,7 @@ export class Reconnecting {
   async #use(connection: SshConnection): Promise<Problem> {
     const connectedAt = this.#environment.now();
     this.#questions.mayAsk = true;
-    const sessions = new SessionPool(connection, () => this.#attempt());
+    const sessions = new SshSessionPool(connection, () => this.#attempt());
     this.#up = {connection, sessions};
     const publish = () => {
       const {remarks} = connection;

@@ -1,4 +1,4 @@
-import type {Outcome} from '../../cluster/problem.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 
 /** How long pgaf waits for ssh to look up a name. A working name server answers sooner. */

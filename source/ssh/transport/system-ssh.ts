@@ -4,7 +4,7 @@ import {createServer, type Server} from 'node:net';
 import {tmpdir} from 'node:os';
 import path from 'node:path';
 import type {Duplex} from 'node:stream';
-import {bad, errorText, good, type Outcome, type Problem} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeMessage, safeMessageLines} from '../../text/safe-line.ts';
 import {lineForLoginShell, outputMark} from '../channels/login-shell.ts';

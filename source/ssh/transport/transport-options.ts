@@ -1,4 +1,4 @@
-import type {Outcome} from '../../cluster/problem.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {HostSettings} from '../host-settings.ts';
 
 /** The ssh_config options of a host that pgaf supports, other than address, user, keys and jump hosts. */

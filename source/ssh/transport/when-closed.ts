@@ -1,4 +1,4 @@
-import type {Problem} from '../../cluster/problem.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {SshConnection} from './connection.ts';
 
 type Listener = (problem: Problem) => void;

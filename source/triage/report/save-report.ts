@@ -1,6 +1,6 @@
 import {writeFile} from 'node:fs/promises';
 import {homedir} from 'node:os';
-import {bad, errorText, good, type Outcome} from '../../cluster/problem.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 
 /** Writes a report into a new file. Only its owner can read it, and nothing is overwritten. */
 export async function saveReport(file: string, content: string | Uint8Array): Promise<Outcome<undefined>> {

@@ -1,8 +1,8 @@
-import type {Problem} from '../../cluster/problem.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {entryText} from '../../logs/entry-text.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {TextFile} from '../report/redact.ts';
 import type {Past} from './read-past.ts';

@@ -1,7 +1,7 @@
-import type {Problem} from '../../cluster/problem.ts';
 import type {LogEntry} from '../../logs/log-entry.ts';
 import type {LogInput, RunningInput} from '../../logs/log-input.ts';
 import {damageText} from '../../logs/sources/container-log.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import {dayTime} from '../time-text.ts';
 
 /** The entries that were read from a log, oldest first, and the problem that prevented reading the rest. */

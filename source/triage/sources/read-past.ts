@@ -1,6 +1,6 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
-import type {Outcome} from '../../cluster/problem.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import type {Reach} from '../reach.ts';
 import {type Observation, ObservationReader} from '../recording/recording.ts';
 import type {DamageListener} from '../recording/recording-files.ts';

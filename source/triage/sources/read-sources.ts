@@ -1,6 +1,5 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
-import type {Problem} from '../../cluster/problem.ts';
 import {current, latest, problemOf} from '../../cluster/sample.ts';
 import {monitorName} from '../../cluster/setup/flaws.ts';
 import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
@@ -9,6 +8,7 @@ import {type ContainerEvent, lastEventsOf, readContainerEvents} from '../../dock
 import {type KeeperState, readKeeperState} from '../../docker/keeper-state.ts';
 import type {LogEntry} from '../../logs/log-entry.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {type Clocks, clocksOf} from '../story/clocks.ts';

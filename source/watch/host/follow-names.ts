@@ -1,6 +1,6 @@
-import type {Problem} from '../../cluster/problem.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import {presentName} from '../../docker/changing-name.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 
 /** A configured container. If its name can change, `pattern` is how pgaf finds it. */

@@ -1,5 +1,5 @@
-import {bad} from '../../cluster/problem.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import {bad} from '../../outcome/outcome.ts';
 import {type PostgresOptions, type PostgresWatch, watchPostgres} from '../../postgres/postgres.ts';
 import {type SessionsWatch, watchSessions} from '../../postgres/sessions/watch-sessions.ts';
 

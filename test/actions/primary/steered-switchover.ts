@@ -5,9 +5,9 @@ import type {ActionRun} from '../../../source/actions/run/action-run.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {runAction} from '../../../source/actions/run/run-action.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {bad, good, type Outcome} from '../../../source/cluster/problem.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import type {KeptLock} from '../../../source/monitor/kept-lock.ts';
+import {bad, good, type Outcome} from '../../../source/outcome/outcome.ts';
 import {
   at,
   host,

@@ -4,7 +4,7 @@ import {containerRestart} from '../../../source/actions/containers/container-res
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {byExitStatus} from '../../../source/actions/run/by-exit-status.ts';
 import {runAction} from '../../../source/actions/run/run-action.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {at, container, host, monitorNode, snapshot, withNodes} from '../../snapshots/snapshot.ts';
 import {electing, settled, steeredSwitchover, switched, switchover} from '../primary/steered-switchover.ts';
 

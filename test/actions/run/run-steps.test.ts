@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import type {Progress, Step, StepTools} from '../../../source/actions/action.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {progressEntries} from '../../../source/commands/act/action-text.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {at} from '../../snapshots/snapshot.ts';
 import {steered, stepwise} from './stepwise.ts';
 

@@ -8,8 +8,8 @@ import {runAction} from '../../../source/actions/run/run-action.ts';
 import {bootstrapAction} from '../../../source/bootstrap/changes/bootstrap-action.ts';
 import {bootstrapKind, stepwisePlan} from '../../../source/bootstrap/changes/plan-action.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {good} from '../../../source/cluster/problem.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {at, snapshot} from '../../snapshots/snapshot.ts';
 
 export function situationAt(now = at, seen: Snapshot = snapshot()): Situation {

@@ -3,9 +3,9 @@ import {writeSync} from 'node:fs';
 import {PassThrough} from 'node:stream';
 import {setTimeout as delay} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {feedLogs} from '../../../source/console/log/log-feed.ts';
 import {LogPane} from '../../../source/console/log/log-pane.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 
 /**

@@ -2,8 +2,8 @@ import {PassThrough} from 'node:stream';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {pullImage} from '../../../source/bootstrap/apply/pull-image.ts';
 import {followPull} from '../../../source/bootstrap/apply/pull-progress.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
-import type {ProcessEnd, SessionOptions} from '../../../source/ssh/host-connection.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
+import type {ProcessEnd, SshSessionOptions} from '../../../source/ssh/host-connection.ts';
 
 const up = (lines: number) => `\x1b[${lines}A\x1b[2K\r`;
 const down = (lines: number) => `\r\x1b[${lines}B`;
@@ -71,7 +71,7 @@ describe('a pull', () => {
     const interrupted = new AbortController();
     const said: (readonly (number | undefined)[])[] = [];
     const never = () => Promise.resolve(bad('internal', 'nobody asks for this'));
-    const session = (_: readonly string[], {signal}: SessionOptions) => {
+    const session = (_: readonly string[], {signal}: SshSessionOptions) => {
       signal?.addEventListener('abort', () => end({exitCode: null, signal: null}));
       const rest = {stdin: new PassThrough(), stderr: new PassThrough(), resize() {}, close() {}};
       return Promise.resolve(good({...rest, stdout: output, ended}));

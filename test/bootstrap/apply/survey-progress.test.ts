@@ -1,6 +1,6 @@
 import {afterEach, expect, test, vi} from 'vitest';
 import {followSurvey} from '../../../source/bootstrap/apply/survey-progress.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 
 afterEach(() => {

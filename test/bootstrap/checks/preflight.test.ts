@@ -2,9 +2,9 @@ import {describe, expect, test} from 'vitest';
 import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
 import type {HostSurvey, VolumeSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
-import {bad} from '../../../source/cluster/problem.ts';
 import type {MonitorReading} from '../../../source/cluster/snapshot.ts';
 import type {BootstrapSettings} from '../../../source/config/configuration.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import {monitorReading} from '../../snapshots/snapshot.ts';
 import {bareHost, bareServer, hosts, madeHost, madeHostOf, orders, withData} from '../fixtures.ts';
 

@@ -10,7 +10,7 @@ import {wrongLines} from '../../../source/bootstrap/plan/plan-text.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import type {FolderSurvey} from '../../../source/bootstrap/survey/host/folder.ts';
-import {isSameName} from '../../../source/commands/config/find-cluster.ts';
+import {isSameName} from '../../../source/init/find-cluster.ts';
 import {bareHost, hosts, madeHostOf, orders, withData, withSettings} from '../fixtures.ts';
 
 function withFolder(more: Partial<FolderSurvey>, host = 'vm1'): HostSurvey {

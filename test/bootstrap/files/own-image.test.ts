@@ -9,7 +9,7 @@ import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {withKeptImage, withOwnImage} from '../../../source/bootstrap/survey/image/chosen-image.ts';
 import {parseSoftware, type Software} from '../../../source/bootstrap/survey/image/software.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {bareHost, hosts, madeHost, orders} from '../fixtures.ts';
 
 const own = {...orders, image: 'pgaf-postgres:15'};

@@ -3,7 +3,7 @@ import {openAction} from '../../../source/actions/run/action-run.ts';
 import {type Copies, leftLines, teardown} from '../../../source/bootstrap/changes/teardown.ts';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
 import {type Remains, remainsOn} from '../../../source/bootstrap/survey/host/remains.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import {cluster, situationOf} from '../../actions/situation.ts';
 import {at} from '../../snapshots/snapshot.ts';

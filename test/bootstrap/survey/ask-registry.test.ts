@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {pullImage} from '../../../source/bootstrap/apply/pull-image.ts';
 import {askRegistry} from '../../../source/bootstrap/survey/image/ask-registry.ts';
 import {architecturesIn, isLocalRegistry, registryOf} from '../../../source/bootstrap/survey/image/registry-answer.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {serve} from '../../simulator/host-server/console.ts';
 import {settledWorld} from '../../simulator/settled-world.ts';
 

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {listenerOn} from '../../../source/bootstrap/survey/host/listener.ts';
-import {good} from '../../../source/cluster/problem.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 
 const id = 'a'.repeat(64);
 const published = `${'b'.repeat(64)}|shop|0.0.0.0:5432->5432/tcp, :::5432->5432/tcp\n`;

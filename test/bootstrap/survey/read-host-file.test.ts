@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {readHostFile} from '../../../source/bootstrap/survey/host/read-host-file.ts';
-import {good} from '../../../source/cluster/problem.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 
 const nobody = 65_534;
 

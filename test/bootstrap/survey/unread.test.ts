@@ -3,7 +3,7 @@ import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
 import {surveyHost} from '../../../source/bootstrap/survey/host/host.ts';
 import {readScript} from '../../../source/bootstrap/survey/host/read-host-file.ts';
 import {surveyStorage} from '../../../source/bootstrap/survey/host/storage.ts';
-import {bad, good, type Outcome} from '../../../source/cluster/problem.ts';
+import {bad, good, type Outcome} from '../../../source/outcome/outcome.ts';
 import type {CommandResult} from '../../../source/ssh/host-connection.ts';
 import {bareHost, hosts, madeHost, orders, withSettings} from '../fixtures.ts';
 

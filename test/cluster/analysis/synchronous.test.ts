@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {parseSynchronousStandbyNames} from '../../../source/cluster/analysis/synchronous.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {bad} from '../../../source/cluster/problem.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import {at, host, monitorNode, postgresReading, withNodes} from '../../snapshots/snapshot.ts';
 
 test.each([

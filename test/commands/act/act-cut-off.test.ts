@@ -1,8 +1,8 @@
 import {expect, test} from 'vitest';
 import type {ActionKind, Situation} from '../../../source/actions/action.ts';
 import {switchover} from '../../../source/actions/primary/switchover.ts';
-import {good} from '../../../source/cluster/problem.ts';
 import {act} from '../../../source/commands/act/act.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {clusterWithFile} from '../cluster-with-file.ts';
 

@@ -1,29 +1,29 @@
 import {expect, test} from 'vitest';
 import {auditEntries, parseAuditLine} from '../../../source/audit/audit-entries.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {auditText} from '../../../source/commands/audit/audit-text.ts';
-import {sessionLine} from '../../../source/commands/audit/session-line.ts';
-import type {SessionProgram} from '../../../source/session/container-session.ts';
-import type {SessionEnd} from '../../../source/session/session-end.ts';
-import {type SessionRecord, sessionBegins} from '../../../source/session/session-record.ts';
+import {sessionLine} from '../../../source/commands/audit/exec-line.ts';
+import type {ExecProgram} from '../../../source/exec/container-exec.ts';
+import type {ExecEnd} from '../../../source/exec/exec-end.ts';
+import {type ExecRecord, execBegins} from '../../../source/exec/exec-record.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 
 const startedAt = Date.UTC(2026, 0, 15, 3, 12, 47);
 
 /** What `pgaf audit` prints for a session after its lines were written to the file and read back. */
-function told(program: SessionProgram, end: SessionEnd | undefined): string[] {
-  const records: SessionRecord[] = [];
-  const begun: SessionRecord = {
+function told(program: ExecProgram, end: ExecEnd | undefined): string[] {
+  const records: ExecRecord[] = [];
+  const begun: ExecRecord = {
     id: 'mark',
     program,
     place: {container: 'pg_node2', host: 'vm2', docker: ['sudo', '-n', 'docker'], role: 'node', port: 5432},
     terminal: program.kind === 'shell',
     startedAt,
   };
-  const record = (session: SessionRecord) => {
+  const record = (session: ExecRecord) => {
     records.push(session);
     return good(undefined);
   };
-  const noteEnd = sessionBegins(begun, record, () => startedAt + 125_000);
+  const noteEnd = execBegins(begun, record, () => startedAt + 125_000);
   if (end !== undefined) noteEnd(end);
   const place = {
     operator: {user: 'root', sudoUser: 'ann', machine: 'bastion', sshConnection: '10.0.0.9 50022 10.0.0.11 22'},
@@ -59,7 +59,7 @@ test('a session that has not ended', () => {
 });
 
 test('commands of pg_autoctl that only show something are not recorded, others are', () => {
-  const end: SessionEnd = {kind: 'exited', status: 0};
+  const end: ExecEnd = {kind: 'exited', status: 0};
   expect(told({kind: 'autoctl', words: ['show', 'state']}, end)).toEqual([]);
   expect(told({kind: 'autoctl', words: ['perform', 'failover']}, end)).toHaveLength(1);
 });

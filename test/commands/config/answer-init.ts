@@ -1,9 +1,9 @@
 import {PassThrough} from 'node:stream';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {configInit, type InitEnvironment} from '../../../source/commands/config/config-init.ts';
 import {askThrough} from '../../../source/commands/io/ask-on-terminal.ts';
-import {openDialog} from '../../../source/commands/io/dialog.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import type {Ask} from '../../../source/ssh/ask.ts';
+import {openDialog} from '../../../source/terminal/line-dialog.ts';
 import {type FakeHost, fakeAdapters, hostSettings} from './fake-adapters.ts';
 
 /** Answers, keyed by a part of their question. Several answers to one question are used in turn. Every other question gets Enter. */

@@ -2,10 +2,10 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
-import {bad} from '../../../source/cluster/problem.ts';
 import {configCheck} from '../../../source/commands/config/config-check.ts';
 import {configSchema} from '../../../source/commands/config/config-schema.ts';
 import type {Selection} from '../../../source/config/select-cluster.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import {container, type FakeHost, fakeAdapters} from './fake-adapters.ts';
 
 let directory = '';

@@ -1,8 +1,8 @@
 import {existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
 import path from 'node:path';
 import {describe, expect, test} from 'vitest';
-import {good} from '../../../source/cluster/problem.ts';
 import {configInit} from '../../../source/commands/config/config-init.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {placesIn} from './answer-init.ts';
 import {container, type FakeHost, fakeAdapters, hostSettings} from './fake-adapters.ts';
 import {addresses, initPlace, off, vms, vmsByAddress} from './init-place.ts';

@@ -1,4 +1,3 @@
-import {bad, good, type Outcome, type Problem} from '../../../source/cluster/problem.ts';
 import {
   type Container,
   defaultMonitorSettings,
@@ -7,8 +6,9 @@ import {
   type NodeIdentity,
   type PostgresReading,
 } from '../../../source/cluster/snapshot.ts';
-import type {ConnectionAdapters} from '../../../source/commands/config/connection-adapters.ts';
-import type {ContainerRole} from '../../../source/commands/config/container-role.ts';
+import type {ConnectionAdapters} from '../../../source/init/connection-adapters.ts';
+import type {ContainerRole} from '../../../source/init/container-role.ts';
+import {bad, good, type Outcome, type Problem} from '../../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
 

@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import {PassThrough} from 'node:stream';
 import {expect, onTestFinished, test} from 'vitest';
 import {offerConfiguration} from '../../../source/commands/config/first-configuration.ts';
-import {openDialog} from '../../../source/commands/io/dialog.ts';
+import {openDialog} from '../../../source/terminal/line-dialog.ts';
 
 /** A person in an empty folder who types this answer; `started` counts how often `pgaf config init` ran. */
 function stage(answer: string, status = 0) {

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {loadConfiguration} from '../../../source/config/load-configuration.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {placesIn} from './answer-init.ts';
 import {container, type FakeHost} from './fake-adapters.ts';
 import {addresses, initPlace, off, vms, vmsByAddress} from './init-place.ts';

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import type {NodeIdentity} from '../../../source/cluster/snapshot.ts';
-import {identityTrials} from '../../../source/commands/config/try-identities.ts';
+import {identityTrials} from '../../../source/init/try-identities.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 
 const reading = monitorReading([1, 2, 3].map(id => monitorNode(id, {host: `db-${id}.example.org`})));

@@ -1,10 +1,10 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {checkWithRemedy} from '../../../source/actions/checks/check.ts';
 import type {ActionRun} from '../../../source/actions/run/action-run.ts';
-import {good} from '../../../source/cluster/problem.ts';
 import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
 import {startConsole} from '../../../source/console/console.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {scenarioNamed} from '../../../source/simulator/scenarios/scenarios.ts';
 import {adaptersWithout} from '../../bootstrap/work-adapters.ts';
 import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
@@ -26,7 +26,7 @@ async function consoleOn(name: string, readOnly = false) {
     time: cluster.time,
     operator: {user: 'ann', sudoUser: undefined, machine: 'bastion', sshConnection: undefined},
     record: run => good(void records.push(run)),
-    recordSession: () => good(undefined),
+    recordExec: () => good(undefined),
     prepared: preparedCommands({isSimulated: true, adaptersOn: adaptersWithout, readAgain: async () => good(file.now)}),
   });
   onTestFinished(() => running.close());

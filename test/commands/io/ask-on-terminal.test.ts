@@ -3,7 +3,7 @@ import {fileURLToPath} from 'node:url';
 import {spawn} from '@lydell/node-pty';
 import {describe, expect, test} from 'vitest';
 import {askThrough, isYes} from '../../../source/commands/io/ask-on-terminal.ts';
-import {type LineDialog, openDialog} from '../../../source/commands/io/dialog.ts';
+import {type LineDialog, openDialog} from '../../../source/terminal/line-dialog.ts';
 
 /** A dialog with predefined answers. It records the messages and how each question was asked. */
 function scripted(answers: (string | undefined)[]) {

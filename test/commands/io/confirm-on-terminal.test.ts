@@ -1,7 +1,7 @@
 import {PassThrough} from 'node:stream';
 import {expect, test} from 'vitest';
 import {confirmOnTerminal} from '../../../source/commands/io/confirm-on-terminal.ts';
-import {openDialog} from '../../../source/commands/io/dialog.ts';
+import {openDialog} from '../../../source/terminal/line-dialog.ts';
 
 /** Asks the user to type `expected`, and types `answer` once the question has appeared. */
 async function answered(expected: string, answer: string, early = ''): Promise<{result: string; screen: string}> {

@@ -1,9 +1,9 @@
 import {expect, onTestFinished, test} from 'vitest';
-import {good} from '../../../source/cluster/problem.ts';
 import {events} from '../../../source/commands/events.ts';
-import {sessionCommand} from '../../../source/commands/session.ts';
+import {runExec} from '../../../source/commands/exec.ts';
 import {status} from '../../../source/commands/status/status.ts';
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import {openBlackHole} from '../../robot/driver/black-hole.ts';
 import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
@@ -85,7 +85,7 @@ test('a host without a sign of life is named, and nobody waits for it any longer
     ),
   ).toBe(69);
   expect(verdict.written.join('')).toMatch(/no answer from \S+ \(127\.0\.0\.1:\d+\) within 3 s/);
-  const {status: exit, problem} = await sessionCommand({...configuration, hosts}, {...session, timeoutMs: never}, () =>
+  const {status: exit, problem} = await runExec({...configuration, hosts}, {...session, timeoutMs: never}, () =>
     good(undefined),
   );
   expect([exit, problem?.message]).toEqual([

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {withNamesOfNow, withPresentContainers} from '../../../source/commands/target/load-cluster.ts';
 import {type ClusterConfiguration, defaultBootstrap} from '../../../source/config/configuration.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';

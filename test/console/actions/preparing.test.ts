@@ -1,7 +1,7 @@
 import {expect, test, vi} from 'vitest';
 import type {Action, ActionOutcome, Parts} from '../../../source/actions/action.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import type {PreparedCommand} from '../../../source/console/actions/prepared-command.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {stepwise} from '../../actions/run/stepwise.ts';
 import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 

@@ -1,9 +1,9 @@
 import {expect, test} from 'vitest';
-import {good} from '../../../source/cluster/problem.ts';
 import {hostPage} from '../../../source/console/incident/host-page.ts';
 import type {PromptAnswer} from '../../../source/console/prompt/prompt.ts';
 import type {Screen} from '../../../source/console/screen.ts';
 import {createConsoleStore} from '../../../source/console/store.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {healthy} from '../../screens/fixtures/assessments.ts';
 import {seenWithEvents} from '../../screens/fixtures/snapshots.ts';
 

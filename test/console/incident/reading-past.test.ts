@@ -1,9 +1,9 @@
 import {expect, test, vi} from 'vitest';
 import {situationOf} from '../../../source/actions/context.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {readingPast} from '../../../source/console/incident/reading-past.ts';
 import {createConsoleStore} from '../../../source/console/store.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import {partlyDown} from '../../screens/fixtures/snapshots.ts';
 import {at, host, snapshot} from '../../snapshots/snapshot.ts';

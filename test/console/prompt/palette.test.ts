@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
-import {good} from '../../../source/cluster/problem.ts';
 import {lineOf, paletteFor} from '../../../source/console/prompt/palette.ts';
 import type {PromptCommand} from '../../../source/console/prompt/prompt.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 
 const run = () => good({});
 const commands: readonly PromptCommand[] = [

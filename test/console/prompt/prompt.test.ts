@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {good} from '../../../source/cluster/problem.ts';
 import {completeLine, type PromptCommand, readLine} from '../../../source/console/prompt/prompt.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {at, container, host, snapshot} from '../../snapshots/snapshot.ts';
 import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 

@@ -1,5 +1,4 @@
 import {expect, test, vi} from 'vitest';
-import {good} from '../../../source/cluster/problem.ts';
 import {startConsole} from '../../../source/console/console.ts';
 import {replayKinds} from '../../../source/console/keys/bindings.ts';
 import {
@@ -8,6 +7,7 @@ import {
   recordedConfiguration,
   replayCollector,
 } from '../../../source/console/replay/replay-collector.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 import {Player} from '../../../source/triage/recording/player.ts';
 import {encodeObservation} from '../../../source/triage/recording/recording.ts';
 import {play} from '../../cluster/play.ts';
@@ -25,7 +25,7 @@ test('the console shows a recording, moves through it, and starts no action', as
       ...{now: () => player.observation.at, random: () => 0.5, readOnly: true, commands},
       ...{handlers: playerKeys(player, () => 0), kinds: replayKinds},
       operator: {user: 'ann', sudoUser: undefined, machine: 'desk', sshConnection: undefined},
-      ...{record: () => good(undefined), recordSession: () => good(undefined)},
+      ...{record: () => good(undefined), recordExec: () => good(undefined)},
     },
     () => replayCollector(player, () => 0),
   );

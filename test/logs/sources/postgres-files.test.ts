@@ -1,9 +1,9 @@
 import {execFileSync} from 'node:child_process';
 import {appendFileSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync} from 'node:fs';
 import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 'vitest';
-import type {Problem} from '../../../source/cluster/problem.ts';
 import {postgresLogInput} from '../../../source/logs/sources/container-inputs.ts';
 import {readPostgresFiles} from '../../../source/logs/sources/postgres-files.ts';
+import type {Problem} from '../../../source/outcome/outcome.ts';
 import {type FakeDocker, fakeDocker} from '../../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../../docker/local-host.ts';
 import {encodeText} from '../encoding/encode-text.ts';

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
-import {good} from '../../../source/cluster/problem.ts';
 import {certificateAuthority} from '../../../source/monitor/connection/certificate-authority.ts';
+import {good} from '../../../source/outcome/outcome.ts';
 
 const answering = (exitCode: number, stdout: string) =>
   certificateAuthority(

@@ -1,11 +1,11 @@
 import {mkdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
-import {bad} from '../../../source/cluster/problem.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import type {MonitorReading} from '../../../source/cluster/snapshot.ts';
 import {streamIntoContainer} from '../../../source/monitor/connection/container-stream.ts';
 import {type MonitorWatch, watchMonitor} from '../../../source/monitor/monitor.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import {type FakeDocker, fakeDocker} from '../../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../../docker/local-host.ts';
 import {type FakeMonitor, startFakeMonitor} from '../fake-monitor.ts';

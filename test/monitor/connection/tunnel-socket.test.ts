@@ -1,7 +1,7 @@
 import {Duplex, PassThrough} from 'node:stream';
 import {expect, test, vi} from 'vitest';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import {TunnelError, TunnelSocket} from '../../../source/monitor/connection/tunnel-socket.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 
 const soon = {timeout: 60_000, interval: 5};
 

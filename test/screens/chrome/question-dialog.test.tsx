@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {askThroughStore} from '../../../source/console/sessions/question.ts';
+import {askThroughStore} from '../../../source/console/questions/question.ts';
 import {consoleOnSnapshots} from '../../console/console-on-snapshots.ts';
 import {showRunning} from '../fixtures/show.tsx';
 

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Finding} from '../../../source/cluster/assessment.ts';
-import {bad} from '../../../source/cluster/problem.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import {fittingFindings} from '../../../source/screens/finding/finding-layout.ts';
 import {cluster, deadHost, host, now} from '../../cluster/example-cluster.ts';
 import {degraded, electionFinding} from '../fixtures/assessments.ts';

@@ -1,11 +1,11 @@
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {bad} from '../../../source/cluster/problem.ts';
 import {failed} from '../../../source/cluster/sample.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {statusDocument} from '../../../source/cluster/status-document.ts';
 import {parseListen} from '../../../source/config/listen-address.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import {clusterMetrics} from '../../../source/serve/metrics/cluster-metrics.ts';
 import {createPages} from '../../../source/serve/metrics/pages.ts';
 import {cluster, dead} from '../../actions/situation.ts';

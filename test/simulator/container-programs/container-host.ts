@@ -1,4 +1,4 @@
-import {bad, good, type Outcome} from '../../../source/cluster/problem.ts';
+import {bad, good, type Outcome} from '../../../source/outcome/outcome.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 import type {HostConnection, ProcessEnd, RemoteProcess} from '../../../source/ssh/host-connection.ts';
 import {type Running, start} from './run-program.ts';

@@ -1,5 +1,5 @@
 import {beforeEach, describe, expect, test, vi} from 'vitest';
-import {containerRole} from '../../../source/commands/config/container-role.ts';
+import {containerRole} from '../../../source/init/container-role.ts';
 import {credentialsOfContainer} from '../../../source/monitor/connection/credentials.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 import {accepted, advanceUntil, isSettled, settledWorld, states} from '../settled-world.ts';

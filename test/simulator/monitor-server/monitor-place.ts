@@ -1,8 +1,8 @@
 import {Duplex} from 'node:stream';
 import {Client, type ClientConfig} from 'pg';
-import {bad, good} from '../../../source/cluster/problem.ts';
 import type {MonitorOptions} from '../../../source/monitor/connection/own-host.ts';
 import {TunnelSocket} from '../../../source/monitor/connection/tunnel-socket.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {outside, type World} from '../../../source/simulator/model/world.ts';
 import {serveMonitor} from '../../../source/simulator/monitor-server/serve-monitor.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';

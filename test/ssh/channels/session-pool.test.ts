@@ -3,11 +3,11 @@ import {setImmediate} from 'node:timers/promises';
 import {setFlagsFromString} from 'node:v8';
 import {runInNewContext} from 'node:vm';
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {bad, good} from '../../../source/cluster/problem.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {askNobody} from '../../../source/ssh/ask.ts';
 import type {ProgramChannel} from '../../../source/ssh/channels/channels.ts';
 import {outputMark} from '../../../source/ssh/channels/login-shell.ts';
-import {SessionPool} from '../../../source/ssh/channels/session-pool.ts';
+import {SshSessionPool} from '../../../source/ssh/channels/session-pool.ts';
 import {SshQuestions} from '../../../source/ssh/login/questions.ts';
 import {collectOutput} from '../../../source/ssh/run-command.ts';
 import {connect} from '../../../source/ssh/transport/connect.ts';
@@ -39,7 +39,7 @@ test('a server that refused sessions for a while is asked for more again', async
   if (!connection.ok) throw new Error(connection.problem.message);
   closeAfterTest(connection.value);
   const pool = closeAfterTest(
-    new SessionPool(connection.value, () => Promise.resolve(bad('refused', 'no second connection')), 20),
+    new SshSessionPool(connection.value, () => Promise.resolve(bad('refused', 'no second connection')), 20),
   );
   expect(await pool.start('first', signal)).toMatchObject({ok: true});
   const second = pool.start('second', signal);
@@ -122,14 +122,14 @@ test('a command that ends in the packet of its start gives its place back', asyn
     over.abort();
     return Promise.resolve(bad('refused', 'no second connection'));
   };
-  const pool = closeAfterTest(new SessionPool(connectionOfShortCommands(), connectSecond));
+  const pool = closeAfterTest(new SshSessionPool(connectionOfShortCommands(), connectSecond));
   for (let count = 0; count < 20; count++) expect(await pool.start('true', over.signal)).toMatchObject({ok: true});
 });
 
 test('of several commands that wait, one takes the place that becomes free', async () => {
   const running: FakeChannel[] = [];
   const pool = closeAfterTest(
-    new SessionPool(
+    new SshSessionPool(
       connectionOf(channel => void running.push(channel)),
       () => Promise.resolve(bad('refused', 'no second connection')),
     ),
@@ -150,7 +150,7 @@ test('of several commands that wait, one takes the place that becomes free', asy
 test('what lasts leaves places to short commands as long as a second connection has room', async () => {
   const running: string[] = [];
   const open = (name: string) => connectionOf(() => void running.push(name));
-  const pool = closeAfterTest(new SessionPool(open('first'), () => Promise.resolve(good(open('second')))));
+  const pool = closeAfterTest(new SshSessionPool(open('first'), () => Promise.resolve(good(open('second')))));
   const {signal} = new AbortController();
   const start = async (count: number, isLasting: boolean) => {
     running.length = 0;
@@ -166,7 +166,7 @@ test('what lasts leaves places to short commands as long as a second connection 
 test('a session that ends after the pool was closed does not keep the program running', async () => {
   const channels: FakeChannel[] = [];
   const open = () => connectionOf(channel => void channels.push(channel));
-  const pool = new SessionPool(open(), () => Promise.resolve(good(open())));
+  const pool = new SshSessionPool(open(), () => Promise.resolve(good(open())));
   for (let each = 0; each < 6; each++) await pool.start('tail', new AbortController().signal, {isLasting: true});
   await pool.close();
   const timers = vi.spyOn(globalThis, 'setTimeout');
@@ -181,7 +181,7 @@ test('what lasts takes every place when there is no second connection', async ()
   const running: FakeChannel[] = [];
   const connection = connectionOf(channel => void running.push(channel));
   const pool = closeAfterTest(
-    new SessionPool(connection, () => Promise.resolve(bad('refused', 'no second connection'))),
+    new SshSessionPool(connection, () => Promise.resolve(bad('refused', 'no second connection'))),
   );
   const {signal} = new AbortController();
   for (let each = 0; each < 8; each++) await pool.start('tail', signal, {isLasting: true});
@@ -194,7 +194,7 @@ test('a connection does not keep the output of commands that have ended', async 
   const channels: WeakRef<ProgramChannel>[] = [];
   const connection = connectionOfShortCommands(channel => void channels.push(new WeakRef(channel)));
   const pool = closeAfterTest(
-    new SessionPool(connection, () => Promise.resolve(bad('refused', 'no second connection'))),
+    new SshSessionPool(connection, () => Promise.resolve(bad('refused', 'no second connection'))),
   );
   for (let count = 0; count < 20; count++) {
     const started = await pool.start('true', new AbortController().signal);

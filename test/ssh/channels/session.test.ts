@@ -4,7 +4,7 @@ import {existsSync} from 'node:fs';
 import path from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
-import type {Session, SessionOptions} from '../../../source/ssh/host-connection.ts';
+import type {SshSession, SshSessionOptions} from '../../../source/ssh/host-connection.ts';
 import {open} from '../hosts.ts';
 import {haveSshd, type Sshd, startSshd} from '../sshd.ts';
 import {together} from '../together.ts';
@@ -21,7 +21,7 @@ describe.skipIf(!ready)('a session on a host', () => {
   });
   afterAll(() => sshd.remove());
 
-  async function start(argv: readonly string[], more: Partial<SessionOptions> = {}) {
+  async function start(argv: readonly string[], more: Partial<SshSessionOptions> = {}) {
     const started = await open(sshd.settings).session(argv, {deadlineMs, afterLoss: ['true'], ...more});
     if (!started.ok) throw new Error(started.problem.message);
     return {...started.value, output: collect(started.value.stdout), errors: collect(started.value.stderr)};
@@ -85,7 +85,7 @@ describe.skipIf(!ready)('a session on a host', () => {
     await new Promise(resolve => session.stdin.end(resolve));
   });
 
-  const killed: readonly [string, string, Partial<SessionOptions>, boolean][] = [
+  const killed: readonly [string, string, Partial<SshSessionOptions>, boolean][] = [
     ['on a terminal', '7511', {terminal}, false],
     ['with an input that goes on', '7512', {}, false],
     ['with an input that has ended', '7513', {}, true],
@@ -157,7 +157,7 @@ describe.skipIf(!ready)('a session on a host', () => {
 });
 
 /** Collects what a stream has delivered so far. */
-function collect(stream: Session['stdout']): {(): string; bytes(): Buffer} {
+function collect(stream: SshSession['stdout']): {(): string; bytes(): Buffer} {
   const chunks: Buffer[] = [];
   stream.on('data', (chunk: Buffer) => chunks.push(chunk));
   const bytes = () => Buffer.concat(chunks);

@@ -1,5 +1,5 @@
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
-import {bad, good} from '../../../source/cluster/problem.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
 import type {ConnectStep} from '../../../source/ssh/transport/connect-problem.ts';
 import {LoginTurns} from '../../../source/ssh/transport/login-turns.ts';

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {bad} from '../../../source/cluster/problem.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import {readFiles} from '../../../source/triage/sources/read-files.ts';
 import {cluster, failedSample, host} from '../../cluster/example-cluster.ts';

@@ -1,5 +1,5 @@
-import type {Outcome, Problem} from '../../../cluster/problem.ts';
 import {isLoopback} from '../../../cluster/setup/network.ts';
+import type {Outcome, Problem} from '../../../outcome/outcome.ts';
 import type {CertificateSurvey} from '../../files/certificates.ts';
 import type {Secrets} from '../../files/secrets.ts';
 import {configurationScript} from '../autoctl-configuration.ts';

@@ -1,10 +1,10 @@
-import {bad, type Outcome, type Problem} from '../../../cluster/problem.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {routerContainer} from '../../../config/router-settings.ts';
 import {dockerProblem} from '../../../docker/docker-problem.ts';
 import {identityOutside} from '../../../docker/identify.ts';
 import {parseIdentity} from '../../../docker/node-identity.ts';
+import {bad, type Outcome, type Problem} from '../../../outcome/outcome.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
 import {isApplicationFile} from '../../files/application.ts';
 import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';

@@ -1,7 +1,7 @@
-import {bad, type Problem} from '../../../cluster/problem.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {routerContainer} from '../../../config/router-settings.ts';
+import {bad, type Problem} from '../../../outcome/outcome.ts';
 import type {HostConnection} from '../../../ssh/host-connection.ts';
 import {isApplicationFile} from '../../files/application.ts';
 import {isFileOf} from '../../files/compose-file.ts';

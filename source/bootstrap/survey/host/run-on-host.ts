@@ -1,5 +1,5 @@
-import type {Outcome, Problem} from '../../../cluster/problem.ts';
 import {dockerProblem, saysMissing} from '../../../docker/docker-problem.ts';
+import type {Outcome, Problem} from '../../../outcome/outcome.ts';
 import type {CommandResult} from '../../../ssh/host-connection.ts';
 
 /** Runs a command on the host that is being surveyed. */

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type {Outcome} from '../../../cluster/problem.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
+import type {Outcome} from '../../../outcome/outcome.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
 import {architecturesIn, isLocalRegistry, type RegistryAnswer, refusedAnswer, registryOf} from './registry-answer.ts';
 

@@ -1,5 +1,5 @@
-import {bad, good, type Outcome} from '../../../cluster/problem.ts';
 import {dockerExec} from '../../../docker/container-command.ts';
+import {bad, good, type Outcome} from '../../../outcome/outcome.ts';
 import {home} from '../../files/compose-file.ts';
 import type {Run} from '../host/run-on-host.ts';
 

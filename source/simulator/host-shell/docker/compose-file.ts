@@ -1,4 +1,4 @@
-import {errorText} from '../../../cluster/problem.ts';
+import {errorText} from '../../../outcome/outcome.ts';
 import {text as textOf} from '../../../text/json.ts';
 import type {NewContainer} from '../../model/world.ts';
 import {DockerFailure} from './daemon.ts';

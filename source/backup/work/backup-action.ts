@@ -1,0 +1,96 @@
+import type {Action, ActionKind, StepTools} from '../../actions/action.ts';
+import {available} from '../../actions/checks/availability.ts';
+import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {parseRate, type Rate} from '../../config/rate.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
+import type {Ask} from '../../ssh/ask.ts';
+import {outcomeLines} from './backup-text.ts';
+import {storeBackup, whileConnected} from './backup-work.ts';
+import {folderOf} from './newest-backup.ts';
+
+/** An action whose one step takes or tries a backup. `work` returns the message for its end. */
+export function backupAction(
+  {name}: ClusterConfiguration,
+  {title, meaning}: {title: string; meaning: readonly string[]},
+  work: (tools: StepTools) => Promise<Outcome<string>>,
+): Action {
+  let message = '';
+  const kind: ActionKind = {
+    id: 'backup',
+    usage: 'backup',
+    title: 'Backup',
+    help: 'keep a copy on this machine',
+    tier: 'read',
+    of: () => action,
+  };
+  const action: Action = {
+    kind,
+    request: {},
+    title: `Backup of ${name}`,
+    tier: 'read',
+    changesNothing: true,
+    available: () => available,
+    preflight: () => [],
+    plan: () => ({
+      meaning,
+      steps: [
+        {
+          host: '',
+          argv: [],
+          title,
+          async work(tools) {
+            const ended = await work(tools);
+            if (!ended.ok) return ended;
+            message = ended.value;
+            return good(undefined);
+          },
+        },
+      ],
+      confirmation: name,
+      usualSeconds: 60,
+      budgetSeconds: Number.POSITIVE_INFINITY,
+      isStepwise: true,
+    }),
+    verify(_before, _now, steps) {
+      const progress = byExitStatus(steps);
+      return progress.state === 'done' ? {...progress, message} : progress;
+    },
+    identity: () => '',
+  };
+  return action;
+}
+
+export const copyTitle = 'copy the data, and check the copy';
+
+/** The rate of a copy: the given one, or that of the configuration. */
+export function rateOf(cluster: ClusterConfiguration, given: string | undefined): Outcome<Rate | undefined> {
+  const text = given ?? cluster.backup?.rate;
+  return text === undefined ? good(undefined) : parseRate(text);
+}
+
+/** `:backup`. The copy has its own connections, because it would delay the readings of the console. */
+export function backupInConsole(
+  cluster: ClusterConfiguration,
+  options: {directory: string | undefined; rate: string | undefined},
+  ask: Ask,
+): Outcome<Action> {
+  const rate = rateOf(cluster, options.rate);
+  if (!rate.ok) return rate;
+  const folder = folderOf(cluster, options.directory);
+  const meaning = [
+    `copies the data of a standby into ${folder}, and checks the copy`,
+    'if no standby is healthy, it copies from the primary; writes continue',
+    'this console starts no other action until the backup has ended or you have stopped it',
+  ];
+  return good(
+    backupAction(cluster, {title: copyTitle, meaning}, tools =>
+      whileConnected(cluster, {ask, signal: tools.signal}, async collector => {
+        const stored = await storeBackup({...tools, cluster, collector, rate: rate.value}, folder, 'person');
+        if (!stored.ok) return stored;
+        const {backup, verification} = stored.value;
+        return good([`stored in ${backup.folder}`, ...outcomeLines(backup.description, verification)].join('\n'));
+      }),
+    ),
+  );
+}

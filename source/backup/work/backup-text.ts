@@ -1,0 +1,55 @@
+import {duration, exactDuration} from '../../text/duration.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {size} from '../../text/size.ts';
+import {aligned} from '../../text/words.ts';
+import type {Verification} from '../check/verify-backup.ts';
+import {type BackupDescription, bytesOf} from '../description.ts';
+import {isInFuture} from '../list-backups.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+import {type Trial, trialFile} from '../trial.ts';
+
+/** What a stored backup contains, and whether it was checked. */
+export function outcomeLines(description: BackupDescription, verification: Verification): readonly string[] {
+  const {completeUntil, wal} = description;
+  const until =
+    completeUntil === null
+      ? `the primary did not answer: the newest commits may be missing, it ends at ${wal.end}`
+      : `it has every commit that was acknowledged before ${completeUntil}`;
+  return [
+    `Stored ${size(bytesOf(description))}; ${until}`,
+    verification.kind === 'sound'
+      ? `pg_verifybackup found no fault (on ${verification.host})`
+      : `The backup was not checked: ${verification.problem.message}`,
+  ];
+}
+
+export function trialLine(trial: Trial): string {
+  if (trial.result === 'failed') return `The backup has failed its trial, and no longer counts: ${trial.reason}`;
+  const {host, seconds, databases, tables} = trial;
+  return `The backup has passed its trial on ${host}. The restore took ${exactDuration(seconds)}. Databases that answered: ${databases}, tables in them: ${tables}`;
+}
+
+export function backupLines(backups: readonly StoredBackup[], now: number): readonly string[] {
+  const rows = backups.map(backup => {
+    const {name, description, trial} = backup;
+    return [
+      name,
+      isInFuture(backup, now) ? 'IN THE FUTURE' : ageOf(description.startedAt, now),
+      size(bytesOf(description)),
+      description.verifiedAt === null && trial?.result !== 'passed' ? 'not checked' : 'checked',
+      `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}`,
+      trialCell(backup, now),
+    ];
+  });
+  return aligned([['name', 'age', 'size', 'pg_verifybackup', 'of', 'trial'], ...rows]).map(safeLine);
+}
+
+function trialCell({trial, unreadTrial}: StoredBackup, now: number): string {
+  if (trial === undefined) return unreadTrial === undefined ? 'not tried' : `${trialFile} cannot be read`;
+  const when = Date.parse(trial.triedAt) > now ? 'at a date in the future' : `${ageOf(trial.triedAt, now)} ago`;
+  return trial.result === 'passed' ? `passed ${when}, in ${exactDuration(trial.seconds)}` : `FAILED ${when}`;
+}
+
+function ageOf(time: string, now: number): string {
+  return duration((now - Date.parse(time)) / 1000);
+}

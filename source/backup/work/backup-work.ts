@@ -1,0 +1,142 @@
+import {randomBytes} from 'node:crypto';
+import {join} from 'node:path';
+import type {StepTools} from '../../actions/action.ts';
+import {assess} from '../../cluster/assess.ts';
+import {current} from '../../cluster/sample.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {replaceFile} from '../../config/own-files.ts';
+import type {Rate} from '../../config/rate.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
+import type {Ask} from '../../ssh/ask.ts';
+import {collect} from '../../watch/collect.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {backupName, thisWriter} from '../backups-folder.ts';
+import {tryBackup} from '../check/try-backup.ts';
+import {type Verification, verifyBackup} from '../check/verify-backup.ts';
+import {type BackupSource, chooseSource} from '../choose-source.ts';
+import {watchFilling} from '../filling-disk.ts';
+import {markInUse} from '../in-use.ts';
+import {beginPartial, processRuns, removeLeftovers, roomFor} from '../partial-backup.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+import {takeBackup} from '../take-backup.ts';
+import {type Trial, trialFile} from '../trial.ts';
+
+/** The dependencies that the backup commands and the backup schedule need to take or test a backup. */
+export type BackupWork = StepTools & {cluster: ClusterConfiguration; collector: Collector; rate: Rate | undefined};
+
+/** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
+const firstReadingMs = 60_000;
+
+/** Opens separate connections to the hosts for one task. A transfer over the watchers' connections would delay their readings. */
+export async function whileConnected<T>(
+  cluster: ClusterConfiguration,
+  {ask, signal}: {ask: Ask; signal: AbortSignal},
+  work: (collector: Collector) => Promise<T>,
+): Promise<T> {
+  const collector = collect(cluster, {now: Date.now, random: Math.random, ask, readOnly: true});
+  try {
+    if (!signal.aborted) await untilAborted(collector.settled(firstReadingMs), signal);
+    return await work(collector);
+  } finally {
+    await collector.close();
+  }
+}
+
+function sourceOf({collector, signal}: BackupWork): Outcome<BackupSource> {
+  const snapshot = collector.snapshot();
+  return signal.aborted ? bad('cancelled', 'it was interrupted') : chooseSource(snapshot, assess(snapshot, Date.now()));
+}
+
+function adaptersOf({cluster, collector, signal, rate}: BackupWork) {
+  return {
+    host: collector.host,
+    docker: (host: string) => cluster.hosts.find(({name}) => name === host)?.docker ?? ['docker'],
+    mark: randomBytes(6).toString('hex'),
+    now: () => new Date(),
+    bytesPerSecond: rate?.bytesPerSecond,
+    signal,
+  };
+}
+
+function progressOf({transferred}: BackupWork, what: string): (bytes: number, totalBytes: number) => void {
+  return (bytes, totalBytes) => transferred({what, bytes, totalBytes});
+}
+
+/** Takes a backup, checks it, and stores it in a new folder of `parent`. After a problem nothing is stored. */
+export async function storeBackup(
+  work: BackupWork,
+  parent: string,
+  by: 'person' | 'schedule',
+): Promise<Outcome<{backup: StoredBackup; verification: Verification}>> {
+  const {cluster, collector, rate, note} = work;
+  const source = sourceOf(work);
+  if (!source.ok) return source;
+  const writer = thisWriter();
+  for (const line of await removeLeftovers(parent, writer, processRuns)) note(line);
+  const name = backupName(new Date());
+  const begun = await beginPartial(parent, name, writer);
+  if (!begun.ok) return begun;
+  const partial = begun.value;
+  const {from, others} = source.value;
+  const why = from.role === 'standby' ? 'a standby' : 'the primary, because no standby is healthy';
+  note(`Backup of ${cluster.name} from ${from.node} on ${from.host}, ${why}`);
+  const adapters = adaptersOf(work);
+  const disk = () => current(collector.snapshot().hosts.find(({name}) => name === from.host)?.nodeDisk);
+  const whyFull = watchFilling(from.node, disk);
+  const filling = new AbortController();
+  const unsubscribe = collector.subscribe(() => {
+    if (whyFull() !== undefined) filling.abort();
+  });
+  try {
+    const taken = await takeBackup(
+      {
+        cluster: cluster.name,
+        formation: cluster.formation,
+        source: source.value,
+        folder: partial.folder,
+        rate: rate?.text,
+        progress: progressOf(work, 'copied'),
+        check: ({bytes}) => roomFor(partial.folder, bytes),
+      },
+      {...adapters, signal: AbortSignal.any([work.signal, filling.signal])},
+    );
+    if (!taken.ok) return {ok: false, problem: whyFull() ?? taken.problem};
+    const checking = {...adapters, progress: progressOf(work, 'sent to be checked')};
+    const verification = await verifyBackup(partial.folder, taken.value, [from, ...others], checking);
+    if (verification.kind === 'damaged') return {ok: false, problem: verification.problem};
+    const verifiedAt = verification.kind === 'sound' ? new Date().toISOString() : null;
+    const description = {...taken.value, verifiedAt, ...(by === 'schedule' ? {scheduledAs: name} : {})};
+    const finished = await partial.finish(description);
+    return finished.ok ? good({backup: {name, folder: finished.value, description}, verification}) : finished;
+  } finally {
+    unsubscribe();
+    // Delete the partial folder now: it does not count as a leftover while this process runs. A finished backup was already renamed.
+    await partial.discard();
+  }
+}
+
+/** Tests a backup on the host of a standby. The host of the primary is used only if the cluster has no other node. */
+export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<Outcome<Trial>> {
+  const source = sourceOf(work);
+  if (!source.ok) return source;
+  const {from, others} = source.value;
+  if (from.role === 'primary' && work.cluster.hosts.filter(({node}) => node !== undefined).length > 1)
+    return bad('postgres-down', 'no standby is healthy, and pgaf does not burden the host of the primary', {
+      remedy: '`pgaf status` shows what is wrong',
+    });
+  work.note(`Trial of ${backup.folder}`);
+  const release = await markInUse(backup.folder, thisWriter(), work.note);
+  try {
+    return await tryBackup(backup, [from, ...others], {...adaptersOf(work), progress: progressOf(work, 'sent')});
+  } finally {
+    await release();
+  }
+}
+
+/** Writes the result of a backup's trial (a test restore) beside the backup. */
+export function recordTrial({folder}: StoredBackup, trial: Trial): Outcome<Trial> {
+  const reason = replaceFile(join(folder, trialFile), `${JSON.stringify(trial, null, 2)}\n`);
+  if (reason === undefined) return good(trial);
+  return bad('internal', `the trial has ${trial.result}, but that cannot be recorded: ${reason}`);
+}

@@ -1,0 +1,56 @@
+import {resolve} from 'node:path';
+import type {LocalBackups} from '../../cluster/readings/backup-readings.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import type {KnownBackup} from '../../connect/last-backup.ts';
+import {backupsFolder} from '../backups-folder.ts';
+import {doubtsAbout, isChecked, isInFuture, listBackups, newestBackup} from '../list-backups.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+
+/** The folder with the backups of a cluster: the given one, that of the configuration, or the default. */
+export function folderOf(cluster: ClusterConfiguration, directory = cluster.backup?.folder): string {
+  return directory === undefined ? backupsFolder(cluster.name, process.env) : resolve(directory);
+}
+
+/**
+ * The newest usable backup in the cluster's folder, and what is known about all backups there. `doubt` hears of each folder that cannot be read or has
+ * a date in the future.
+ */
+export async function newestKnown(
+  cluster: ClusterConfiguration,
+  doubt?: (sentence: string) => void,
+): Promise<(KnownBackup & {local: LocalBackups}) | undefined> {
+  const {backups, unread} = await listBackups(folderOf(cluster));
+  const now = Date.now();
+  const own = backups.filter(({description}) => description.cluster === cluster.name);
+  for (const sentence of doubtsAbout(own, unread, now)) doubt?.(sentence);
+  const newest = newestBackup(own, now);
+  const local = localBackups(own.filter(backup => !isInFuture(backup, now)));
+  return newest && {at: takenAt(newest), place: newest.folder, local};
+}
+
+/** Summarizes the backups on this machine. `backups` must be sorted with the newest first. */
+function localBackups(backups: readonly StoredBackup[]): LocalBackups {
+  const checked = backups.find(isChecked);
+  const [tried] = backups.flatMap(backup => {
+    const {trial} = backup;
+    if (trial?.result !== 'passed') return [];
+    return {takenAt: takenAt(backup), at: Date.parse(trial.triedAt), seconds: trial.seconds};
+  });
+  const lastTried = backups.find(({trial}) => trial !== undefined);
+  return {
+    ...(checked && {checkedAt: takenAt(checked)}),
+    ...(tried && {tried}),
+    ...(lastTried?.trial?.result === 'failed' && {failed: {name: lastTried.name, reason: lastTried.trial.reason}}),
+  };
+}
+
+function takenAt({description}: StoredBackup): number {
+  return Date.parse(description.startedAt);
+}
+
+/** Adds the time of the newest local backup when no host has a container of the cluster. A backup shows that the cluster is lost, not new. */
+export async function withFormerBackup(cluster: ClusterConfiguration, snapshot: Snapshot): Promise<Snapshot> {
+  return isNothingCreated(snapshot) ? {...snapshot, newestBackup: (await newestKnown(cluster))?.at ?? null} : snapshot;
+}

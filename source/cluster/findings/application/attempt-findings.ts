@@ -1,0 +1,90 @@
+import {duration} from '../../../text/duration.ts';
+import type {Evidence} from '../../analysis/evidence.ts';
+import type {LoginAttempt} from '../../application/attempts.ts';
+import {overlaps, type Served, stopsAll, stopsSome} from '../../application/served.ts';
+import type {Found} from '../../assessment.ts';
+import {readLogRemedy} from '../../remedies/exec-command.ts';
+import {advice} from '../../remedies/remedy.ts';
+import {readAge} from '../../verdict/node-facts.ts';
+
+/** The result of pgaf's login as the application, unless that login began before the primary's last change of state. */
+export function loginOf({snapshot, now}: Evidence, {node}: Served): LoginAttempt | undefined {
+  const {login} = snapshot;
+  if (login === undefined || !('value' in login)) return undefined;
+  const beganAgo = (now - login.at + (login.tookMs ?? 0)) / 1000;
+  return beganAgo < (node.stateAge ?? Number.POSITIVE_INFINITY) || login.value.result === 'untried'
+    ? login.value
+    : undefined;
+}
+
+const words: Readonly<Record<Exclude<LoginAttempt['result'], 'writable'>, {title: string; remedy: string}>> = {
+  'read-only': {
+    title: 'a session of the application is read-only',
+    remedy:
+      'Look for default_transaction_read_only in its address, and in the settings of its role: :explain read-only',
+  },
+  standby: {
+    title: 'the address of the application leads to a standby',
+    remedy:
+      'Give it an address with every node and target_session_attrs=read-write: `pgaf connect` prints one. If it uses a proxy, repair that',
+  },
+  refused: {
+    title: 'the login of the application is refused',
+    remedy: 'Correct what this error names. :explain logins-refused lists the usual causes',
+  },
+  closed: {
+    title: 'nothing listens at the address of the application',
+    remedy: 'Start the proxy or the pooler at that address. If there is none, compare the address with `pgaf connect`',
+  },
+  unreached: {
+    title: 'the address of the application does not answer this machine',
+    remedy:
+      'Check the name and the firewall. If only the application can reach that address, take `application` out of the configuration',
+  },
+  untried: {
+    title: 'pgaf cannot log in as the application',
+    remedy: 'Set the variable to the address of the application, and start pgaf again',
+  },
+};
+
+/** Reports that pgaf's login as the application has failed, although the primary accepts writes. */
+export function loginAttemptFindings(evidence: Evidence, served: Served): readonly Found[] {
+  const login = loginOf(evidence, served);
+  if (login === undefined || login.result === 'writable') return [];
+  const {result, party = {}, text} = login;
+  const isConnected = served.clients.sessions?.some(each => overlaps(party, each)) === true;
+  // pgaf's login may fail even if the application's works, because pgaf takes another route and may match another line of pg_hba.conf.
+  const mayBeOurs = result === 'unreached' || result === 'closed' || /pg_hba\.conf/.test(text);
+  const harm = mayBeOurs && isConnected ? {severity: 'info' as const} : result === 'unreached' ? stopsSome : stopsAll;
+  const age = readAge((evidence.now - (evidence.snapshot.login?.at ?? 0)) / 1000);
+  return [
+    {
+      ...{code: 'application-fails', node: served.node.name, ...words[result]},
+      ...(result === 'untried' ? {severity: 'info'} : harm),
+      evidence: [
+        result === 'untried' ? text : `login from this machine${age}: ${text}`,
+        ...(mayBeOurs && isConnected
+          ? [`${party.role} has sessions on ${served.node.name}, so this may concern only this machine`]
+          : []),
+      ],
+    },
+  ];
+}
+
+/** The probe has to fail for this long before pgaf reports it. A single commit may fail while a standby reconnects. */
+const lastingSeconds = 2;
+
+/** Reports that the commits of `:probe` fail, when no other finding explains the failure. */
+export function probeFindings({snapshot: {probe}, now}: Evidence, {node}: Served): readonly Found[] {
+  const seconds =
+    probe?.node === node.name ? Math.min((now - probe.since) / 1000, node.stateAge ?? Number.POSITIVE_INFINITY) : 0;
+  if (probe === undefined || seconds < lastingSeconds) return [];
+  return [
+    {
+      ...{code: 'probe-fails', node: node.name, ...stopsAll},
+      title: `no commit of the probe has got through on ${node.name} for ${duration(seconds)}`,
+      evidence: [probe.text],
+      remedy: advice`Read its log: ${readLogRemedy(node)}. If commits only take long, look at the disk of its machine`,
+    },
+  ];
+}

@@ -1,0 +1,58 @@
+import {duration} from '../../../text/duration.ts';
+import {logged, quote, type Served, stopsAll, stopsSome} from '../../application/served.ts';
+import type {Found} from '../../assessment.ts';
+import {actionMove, advice, type Remedy} from '../../remedies/remedy.ts';
+import {type Crowd, endCulprit} from '../../sessions/culprit.ts';
+import {clientWords} from '../../sessions/session.ts';
+import {problemDetailLines} from '../../verdict/node-facts.ts';
+
+/** pgaf warns when this fraction of the allowed connections is in use. */
+const crowded = 0.95;
+
+/** Reports a server with almost no free connection. On the primary, that stops the application. */
+export function connectionFindings(served: Served, isPrimary: boolean): readonly Found[] {
+  const {name, problem, postgres} = served.node;
+  const full = `PostgreSQL of ${name} has no free connection: new clients are refused, open sessions work`;
+  const finding = {code: 'connections', node: name, severity: 'warning', remedy: remedyOf(served)} as const;
+  if (problem?.kind === 'no-free-connection') {
+    const evidence = [
+      ...problemDetailLines(problem),
+      'those for superusers are in use too, so pgaf sees only the list of processes',
+    ];
+    return [{...finding, ...(isPrimary ? stopsAll : {}), title: full, evidence}];
+  }
+  const {used = 0, allowed = 0} = postgres?.activity?.connections ?? {};
+  if (allowed <= 0 || used < allowed * crowded) return [];
+  const [refusal] = logged(served, 'full');
+  const {crowd} = served.clients;
+  // A full server may refuse nobody, because a pool can be exactly as large as the limit. libpq gives up at a standby that refuses it, so a full
+  // standby stops only the clients whose URL lists that standby before the primary.
+  const [ofFull, ofRefusing] = isPrimary ? [stopsSome, stopsAll] : [{}, stopsSome];
+  const harm = refusal === undefined ? ofFull : ofRefusing;
+  return [
+    {
+      ...finding,
+      ...(used >= allowed ? harm : {}),
+      title: used >= allowed ? full : `PostgreSQL of ${name} has only ${allowed - used} free connections`,
+      evidence: [
+        `${name} itself: ${Math.min(used, allowed)} of ${allowed} connections are in use`,
+        ...(crowd === undefined ? [] : [crowdWords(crowd)]),
+        ...(refusal === undefined ? [] : [quote(served, refusal)]),
+      ],
+    },
+  ];
+}
+
+function crowdWords(crowd: Crowd): string {
+  return `${crowd.count} sessions of ${clientWords(crowd)} are ${crowd.state}, the longest for ${duration(crowd.seconds)}`;
+}
+
+/** Advises ending the lock holder if many sessions wait for a lock. Ending the waiting sessions would not help, because new ones would queue. */
+function remedyOf({node, clients: {crowd, blocker}}: Served): Remedy {
+  const waiting = node.postgres?.activity?.lockWaits?.count ?? 0;
+  if (blocker?.kind === 'session' && waiting >= (crowd?.count ?? 0) / 2)
+    return advice`${waiting} of them wait for a lock. ${endCulprit(node.name, blocker)}`;
+  if (crowd === undefined) return 'See who has the connections with :sessions, and end those that nobody needs';
+  const end = actionMove('terminate-like', node.name, {value: crowd.pid});
+  return advice`End these ${crowd.count} sessions, which rolls back their transactions: ${end}. Then repair the program that opens them`;
+}

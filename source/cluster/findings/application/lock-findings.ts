@@ -1,0 +1,74 @@
+import {duration} from '../../../text/duration.ts';
+import type {Blocker} from '../../application/clients-reading.ts';
+import {logged, quote, type Served, sqlOn, stopsAll, stopsSome} from '../../application/served.ts';
+import type {Found} from '../../assessment.ts';
+import {advice, inCase, type Remedy} from '../../remedies/remedy.ts';
+import {culpritName, culpritState, endCulprit} from '../../sessions/culprit.ts';
+
+/** A lock wait of this length is a problem for any application. */
+const longSeconds = 10;
+/** This many waiting statements are a queue behind one session, and not just one slow statement. */
+const manyWaits = 5;
+/** This many lock timeouts in a minute are a problem. Fewer are normal for a migration that retries. */
+const manyTimeouts = 5;
+
+/** Reports statements on the primary that wait for another transaction's lock, or that repeatedly hit a lock timeout. */
+export function lockFindings(served: Served): readonly Found[] {
+  const {node, clients} = served;
+  const {blocker} = clients;
+  const waits = node.postgres?.activity?.lockWaits;
+  // A young transaction cannot have caused a long wait. A transaction that waits for a standby has its own finding.
+  const isInnocent =
+    blocker?.kind === 'session' && (blocker.transactionSeconds < longSeconds / 2 || blocker.waitsForStandby);
+  if (waits === undefined || waits.longestSeconds < longSeconds || isInnocent) return timeouts(served);
+  const {count, longestSeconds, writers = 0} = waits;
+  return [
+    {
+      ...{code: 'lock-waits', node: node.name},
+      ...(count >= manyWaits ? stopsAll : writers > 0 ? stopsSome : {severity: 'info'}),
+      title: `${count === 1 ? '1 statement waits' : `${count} statements wait`} for a lock on ${node.name}, the longest for up to ${duration(longestSeconds)}`,
+      evidence: [
+        ...(blocker === undefined ? [] : [`${node.name} itself: ${blockerWords(blocker)}`]),
+        'writes to other tables and rows are not affected',
+      ],
+      remedy: remedyOf(served, blocker),
+    },
+  ];
+}
+
+function blockerWords(blocker: Blocker): string {
+  if (blocker.kind === 'prepared') return 'a prepared transaction has the lock';
+  return `${culpritName(blocker)} has the lock; ${culpritState(blocker)}`;
+}
+
+function remedyOf({node}: Served, blocker: Blocker | undefined): Remedy {
+  if (blocker === undefined)
+    return 'Find the session that has the lock, and end it if it was forgotten: :sessions shows it on top';
+  if (blocker.kind === 'session') return endCulprit(node.name, blocker);
+  const list = {...sqlOn(node, 'select gid, database, owner, prepared from pg_prepared_xacts'), use: 'look' as const};
+  return advice`See which one it is, ${list}. Ask its owner, then type in its database: commit prepared 'GID', or rollback prepared 'GID'`;
+}
+
+/** Reports repeated lock timeouts from the log. With a lock_timeout, no statement waits long enough for pgaf to see the wait. */
+function timeouts(served: Served): readonly Found[] {
+  const {node} = served;
+  const {oldest} = served.clients;
+  const [message] = logged(served, 'lock-timeout', longSeconds);
+  const open = node.postgres?.activity?.oldestTransactionSeconds ?? 0;
+  if (message === undefined || message.lastMinute < manyTimeouts || open < message.agoSeconds + longSeconds / 2)
+    return [];
+  return [
+    {
+      ...{code: 'lock-waits', node: node.name, ...stopsSome},
+      title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
+      evidence: [
+        quote(served, message),
+        `${node.name} itself: ${oldest === undefined ? `the oldest transaction began ${duration(open)} ago` : `${culpritName(oldest)} is the oldest; ${culpritState(oldest)}`}`,
+      ],
+      remedy:
+        oldest === undefined
+          ? 'Find the oldest transaction, and end it if it was forgotten: :sessions shows it'
+          : inCase(endCulprit(node.name, oldest)),
+    },
+  ];
+}

@@ -1,0 +1,155 @@
+import {singleQuoteWord} from '../../../text/quoting.ts';
+import type {Barrier, LoggedMessage, Party} from '../../application/clients-reading.ts';
+import {
+  harmTo,
+  identifier,
+  isApplication,
+  logged,
+  overlaps,
+  partyWords,
+  quote,
+  type Served,
+  sqlOn,
+  stopsSome,
+} from '../../application/served.ts';
+import type {Found} from '../../assessment.ts';
+import {execCommand} from '../../remedies/exec-command.ts';
+import {advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
+import {latest} from '../../sample.ts';
+
+/** Reports a primary that refuses logins of the application, according to its catalogs or its log. */
+export function loginFindings(served: Served): readonly Found[] {
+  return [...byCatalog(served), ...byAccessRules(served), ...byPassword(served), ...byPrivilege(served)].slice(0, 1);
+}
+
+function byCatalog(served: Served): readonly Found[] {
+  return (served.clients.barriers ?? []).flatMap(barrier => {
+    const {kind} = barrier;
+    if (kind !== 'no-login' && kind !== 'expired' && kind !== 'limit') return [];
+    const refusal = logged(served, kind === 'expired' ? 'password' : kind).find(
+      ({role, database}) => role === barrier.role && database === barrier.database,
+    );
+    // `limit` and `expired` need a logged refusal as proof. A pool may be exactly as large as its limit, and an expired role may need no password.
+    if (refusal === undefined && (kind !== 'no-login' || !isApplication(served, barrier))) return [];
+    const {cause, seen, statement} = barrierWords(barrier);
+    const change = inCase(sqlOn(served.node, statement));
+    return [
+      {
+        code: kind === 'limit' ? 'connections' : 'logins-refused',
+        ...{node: served.node.name, ...harmTo(served, barrier)},
+        title: `${partyWords(barrier)} ${cause}: new logins are refused`,
+        evidence: [`${served.node.name} itself: ${seen}`, ...(refusal === undefined ? [] : [quote(served, refusal)])],
+        remedy:
+          kind === 'limit'
+            ? advice`Restart the application that opens too many connections. If the limit is too low, remove it, ${change}`
+            : advice`If nobody has closed it on purpose, open it again, ${change}`,
+      },
+    ];
+  });
+}
+
+function barrierWords({kind, role, database = ''}: Barrier): {cause: string; seen: string; statement: string} {
+  const alter = role === undefined ? `alter database ${identifier(database)}` : `alter role ${identifier(role)}`;
+  if (kind === 'limit')
+    return {
+      cause: 'has no free connection',
+      seen: 'its CONNECTION LIMIT is reached',
+      statement: `${alter} connection limit -1`,
+    };
+  if (kind === 'expired')
+    return {
+      cause: 'has an expired password',
+      seen: 'its VALID UNTIL is in the past',
+      statement: `${alter} valid until 'infinity'`,
+    };
+  return role === undefined
+    ? {cause: 'is closed', seen: 'ALLOW_CONNECTIONS is false', statement: `${alter} allow_connections true`}
+    : {cause: 'may not log in', seen: 'the role is NOLOGIN', statement: `${alter} login`};
+}
+
+/** The logged refusals after which no such client has logged in. Scanners try the superuser all day, so those count only if nobody is connected. */
+export function refusals(served: Served, kind: LoggedMessage['kind'], seconds?: number): readonly LoggedMessage[] {
+  const {sessions = []} = served.clients;
+  return logged(served, kind, seconds).filter(
+    message =>
+      !sessions.some(each => overlaps(message, each) && each.newestSeconds < message.agoSeconds) &&
+      (!message.isOfSuperuser || sessions.length === 0 || message.role === served.application?.role),
+  );
+}
+
+function byAccessRules(served: Served): readonly Found[] {
+  const {node} = served;
+  return refusals(served, 'access')
+    .filter(({isBeforeReload}) => !isBeforeReload)
+    .map(refusal => ({
+      ...{code: 'logins-refused', node: node.name, ...harmTo(served, refusal)},
+      title: `pg_hba.conf of ${node.name} refuses ${partyWords(refusal)} from ${refusal.address}`,
+      evidence: [quote(served, refusal)],
+      remedy: letIn(served, refusal),
+    }));
+}
+
+/** Advises a line at the top of pg_hba.conf, because the first match wins. It is a `host` line, because a client may try with and without TLS. */
+function letIn({node}: Served, {role = '', database = '', address = ''}: Party): Remedy {
+  const isPlain = [role, database].every(
+    name => /^\w[\w.-]*$/.test(name) && !/^(?:all|same\w+|replication)$/.test(name),
+  );
+  const others = 'Add the line on the other nodes too';
+  if (!isPlain || !/^[\da-f:.]+$/i.test(address))
+    return `If this is the application, add a line for it at the top of pg_hba.conf, and reload ${node.name}. ${others}`;
+  const line = `host ${database} ${role} ${address}/${address.includes(':') ? 128 : 32} md5`;
+  const known = latest(node.host?.nodeSetup)?.value.server?.accessFile;
+  const file = known !== undefined && /^[\w./-]+$/.test(known) ? known : '"$PGDATA"/pg_hba.conf';
+  const edit = onHost(
+    node.host?.name,
+    `${execCommand(node)} sh -c ${singleQuoteWord(`sed -i "1i ${line}" ${file} && pg_autoctl reload`)}`,
+  );
+  return advice`If this is the application, let it in with its password, ${inCase(edit)}. ${others}`;
+}
+
+/** How long a refused password stays a finding. Only a later session would prove the repair, and that may be too short for pgaf to see. */
+const unprovenSeconds = 30;
+/** An application that is still being refused retries within this many seconds. */
+const stillSeconds = 5;
+/** This many refused passwords in a minute come from a program. A person mistypes less often. */
+const manyRefusals = 3;
+
+function byPassword(served: Served): readonly Found[] {
+  return refusals(served, 'password', unprovenSeconds).map(refusal => {
+    const isConnected = served.clients.sessions?.some(each => overlaps(refusal, each)) === true;
+    const isRepeated = refusal.lastMinute >= manyRefusals;
+    const harm = harmTo(served, refusal);
+    const lesser = harm.stops === undefined ? harm : stopsSome;
+    return {
+      ...{code: 'logins-refused', node: served.node.name},
+      ...(isConnected
+        ? isRepeated
+          ? lesser
+          : {severity: 'info'}
+        : isRepeated && refusal.agoSeconds <= stillSeconds
+          ? harm
+          : lesser),
+      title: `${refusal.standby ?? served.node.name} refuses the password of ${partyWords(refusal)}`,
+      evidence: [quote(served, refusal)],
+      remedy:
+        'If this is the application, give it the current password of its role. :explain logins-refused shows how to set one',
+    };
+  });
+}
+
+function byPrivilege(served: Served): readonly Found[] {
+  const {node, application, clients} = served;
+  return refusals(served, 'privilege', unprovenSeconds).map(refusal => {
+    const role = (application ?? clients.only).role;
+    const grant = (to: string) => `grant connect on database ${identifier(refusal.database ?? '')} to ${to}`;
+    return {
+      ...{code: 'logins-refused', node: node.name, ...stopsSome},
+      title: `${partyWords(refusal)} refuses a role that lacks the privilege CONNECT`,
+      evidence: [quote(served, refusal)],
+      remedy:
+        role === undefined
+          ? `If this is the application, type in psql: ${grant('ROLE')}`
+          : advice`If this is the application, let it in, ${inCase(sqlOn(node, grant(identifier(role))))}`,
+    };
+  });
+}

@@ -1,0 +1,86 @@
+import type {Barrier, Party} from '../../application/clients-reading.ts';
+import {
+  harmTo,
+  identifier,
+  isApplication,
+  logged,
+  overlaps,
+  partyWords,
+  quote,
+  type Served,
+  sqlOn,
+  stopsAll,
+} from '../../application/served.ts';
+import type {Found} from '../../assessment.ts';
+import {advice, inCase} from '../../remedies/remedy.ts';
+import {canTakeWrites} from '../../replication-state.ts';
+
+const parameter = 'default_transaction_read_only';
+
+/** pg_autoctl turns off default_transaction_read_only before it reports the end of a promotion. psql sees that within this many seconds. */
+const promotedSeconds = 3;
+
+/** Reports a primary on which transactions begin read-only, either for everybody or for one role or database. */
+export function readOnlyFindings(served: Served): readonly Found[] {
+  return served.node.postgres?.readOnly === true ? ofServer(served) : ofParty(served);
+}
+
+function ofServer({node}: Served): readonly Found[] {
+  const {row, name, stateAge} = node;
+  if (row === undefined || !canTakeWrites(row.reportedState) || (stateAge ?? 0) < promotedSeconds) return [];
+  const command = sqlOn(node, [`alter system set ${parameter} = off`, 'select pg_reload_conf()']);
+  return [
+    {
+      ...{code: 'read-only', node: name, ...stopsAll},
+      title: `${name} is the primary, but it is read-only: ${parameter} is on`,
+      evidence: [
+        `${name} itself: the parameter is on for the whole server`,
+        `monitor: ${name} ${row.reportedState}, no promotion is under way`,
+      ],
+      remedy: advice`If nobody needs it read-only, switch it off, ${inCase(command)}`,
+    },
+  ];
+}
+
+function ofParty(served: Served): readonly Found[] {
+  const {node, clients, application} = served;
+  const settings = (clients.barriers ?? []).filter(({kind}) => kind === 'read-only' || kind === 'read-write');
+  const closed = settings.filter(each => each.kind === 'read-only' && !hasException(each, settings, application));
+  const own = closed.find(each => isApplication(served, each));
+  const [refusal] = logged(served, 'read-only');
+  // Read-only roles are common. The log does not say who was refused, so a read-only database is the more likely cause.
+  const barrier = own ?? closed.find(({role}) => role === undefined) ?? (refusal && closed[0]);
+  if (barrier === undefined) return [];
+  const isGuess = own === undefined && barrier.role !== undefined && application !== undefined;
+  const harm = (own ?? refusal) === undefined || isGuess ? {severity: 'info' as const} : harmTo(served, barrier);
+  const isOwnClosed = closed.some(each => overlaps(each, {database: 'postgres'}) && each.role === undefined);
+  const reset = [...(isOwnClosed ? [`set ${parameter} = off`] : []), `alter ${target(barrier)} reset ${parameter}`];
+  return [
+    {
+      ...{code: 'read-only', node: node.name, ...harm},
+      title: `${partyWords(barrier)} is read-only: ${parameter} is on`,
+      evidence: [
+        `${node.name} itself: it was set with ALTER ${barrier.role === undefined && barrier.database !== undefined ? 'DATABASE' : 'ROLE'}`,
+        ...(refusal === undefined ? [] : [quote(served, refusal)]),
+      ],
+      remedy: advice`If nobody needs it read-only, switch it off, ${inCase(sqlOn(node, reset))}. Then restart the application: open sessions stay read-only`,
+    },
+  ];
+}
+
+/** Whether a read-write setting overrides a read-only one. A role's setting beats a database's, and a setting for both beats either. */
+function hasException(barrier: Barrier, settings: readonly Barrier[], application: Party | undefined): boolean {
+  const weight = ({role, database}: Party) => (role === undefined ? 0 : 2) + (database === undefined ? 0 : 1);
+  return settings.some(
+    each =>
+      each.kind === 'read-write' &&
+      weight(each) > weight(barrier) &&
+      overlaps(each, barrier) &&
+      overlaps(each, application ?? {}),
+  );
+}
+
+function target({role, database}: Party): string {
+  if (role === undefined) return database === undefined ? 'role all' : `database ${identifier(database)}`;
+  return `role ${identifier(role)}${database === undefined ? '' : ` in database ${identifier(database)}`}`;
+}

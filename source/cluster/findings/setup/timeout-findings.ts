@@ -1,0 +1,91 @@
+import {duration} from '../../../text/duration.ts';
+import type {Evidence} from '../../analysis/evidence.ts';
+import {
+  type FailoverTimeouts,
+  failoverPresets,
+  fencingSeconds,
+  monitorTimeouts,
+  roundSeconds,
+  takeoverSeconds,
+  timeoutsFlaw,
+  timeoutsRepair,
+} from '../../analysis/failover-timeouts.ts';
+import type {Found} from '../../assessment.ts';
+import type {MonitorReach} from '../../readings/keeper-process.ts';
+import {monitorPsqlCommand} from '../../remedies/exec-command.ts';
+import {actionMove, advice, inCase, type Remedy} from '../../remedies/remedy.ts';
+import {type ServerWithSetup, setParameters} from '../../setup/flaw.ts';
+
+/**
+ * Reports timeouts with which a cut-off primary outlives the promotion of a standby. Any node can become the primary, so the slowest one counts.
+ * Synchronous commits are safe with any timeouts, so this is a warning only where commits do not wait for a standby.
+ */
+export function timeoutFindings(
+  evidence: Evidence,
+  nodes: readonly ServerWithSetup[],
+  isCreatedByPgaf: boolean,
+): readonly Found[] {
+  const reading = evidence.monitor?.reading;
+  if (reading === undefined || reading.nodes.length < 2) return [];
+  const [worst] = nodes
+    .flatMap(node => {
+      const {server, partitionSeconds = failoverPresets.standard.network_partition_timeout} = node.setup;
+      if (server?.walSenderSeconds === undefined) return [];
+      const ofNode = {wal_sender_timeout: server.walSenderSeconds, network_partition_timeout: partitionSeconds};
+      const timeouts = {...monitorTimeouts(reading.settings), ...ofNode};
+      const flaw = timeoutsFlaw(timeouts, node.setup.monitorReach);
+      return flaw === undefined ? [] : [{node, timeouts, flaw}];
+    })
+    .toSorted((one, other) => fencingSeconds(other.timeouts) - fencingSeconds(one.timeouts) || 0);
+  if (worst === undefined) return [];
+  const {node, timeouts, flaw} = worst;
+  // If the timeouts alone fit each other, the cause is the way in which the node reaches the monitor.
+  const reach = timeoutsFlaw(timeouts) === undefined ? node.setup.monitorReach : undefined;
+  const waitsForNobody =
+    reading.nodes.filter(({replicationQuorum}) => replicationQuorum).length < 2 ||
+    nodes.some(({setup}) => ['off', 'local'].includes(setup.server?.parameters.synchronous_commit?.now ?? ''));
+  return [
+    {
+      code: 'unsafe-timeouts',
+      severity: waitsForNobody ? 'warning' : 'info',
+      node: null,
+      title: 'the timeouts do not fit each other: at a failover, two nodes could acknowledge commits',
+      evidence: [
+        flaw,
+        ...(reach === undefined ? [] : [reachWords(node, reach)]),
+        `the monitor: node_considered_unhealthy_timeout ${timeouts.node_considered_unhealthy_timeout} s, primary_demote_timeout ${timeouts.primary_demote_timeout} s`,
+        `${node.name}: wal_sender_timeout ${timeouts.wal_sender_timeout} s, network_partition_timeout ${timeouts.network_partition_timeout} s`,
+        waitsForNobody
+          ? 'commits here do not wait for a standby, so those of the old primary would be lost'
+          : 'only commits with synchronous_commit off or local would be lost: the others wait for a standby',
+      ],
+      remedy:
+        reach !== undefined
+          ? repairOfReach(node, reach, isCreatedByPgaf)
+          : isCreatedByPgaf
+            ? 'Write `failover: quick` or `failover: standard` under `bootstrap` in the configuration, then: pgaf bootstrap'
+            : repairOf(evidence, node, timeouts),
+    },
+  ];
+}
+
+function reachWords({name}: ServerWithSetup, reach: MonitorReach): string {
+  const cause = reach.usesDns ? 'asks DNS for the name of the monitor' : 'has long TCP timeouts';
+  return `pg_autoctl of ${name} ${cause}, so it may need ${duration(roundSeconds(reach))} to notice that it is cut off`;
+}
+
+function repairOfReach({name}: ServerWithSetup, {usesDns}: MonitorReach, isCreatedByPgaf: boolean): Remedy {
+  if (isCreatedByPgaf) return 'Change how the nodes reach the monitor; nothing restarts: pgaf bootstrap';
+  const parameters = `keepalives_idle=1&keepalives_interval=1&tcp_user_timeout=2000${usesDns ? '&hostaddr=IP' : ''}`;
+  const where = `Add ${parameters} to \`monitor\` in pg_autoctl.cfg of each node${usesDns ? ', with the IP address of the monitor' : ''}`;
+  return advice`${where}. Then: ${inCase(actionMove('reload', name))}`;
+}
+
+function repairOf({snapshot}: Evidence, node: ServerWithSetup, timeouts: FailoverTimeouts): Remedy {
+  const {name, seconds} = timeoutsRepair(timeouts);
+  if (name === 'wal_sender_timeout')
+    return advice`Set it as pg_autoctl does, ${inCase(setParameters(node, [[name, '30s']]))}. Then: ${inCase(actionMove('reload', node.name))}`;
+  const onMonitor = (statement: string) => inCase(monitorPsqlCommand(snapshot, statement, 'case'));
+  const longer = takeoverSeconds({...timeouts, [name]: seconds}) - takeoverSeconds(timeouts);
+  return advice`Let a failover wait ${longer} s longer, ${onMonitor(`alter system set pgautofailover.primary_demote_timeout = '${seconds}s'`)}. Then, ${onMonitor('select pg_reload_conf()')}`;
+}

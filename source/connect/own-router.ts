@@ -1,0 +1,69 @@
+import {composeText} from '../bootstrap/files/compose-file.ts';
+import {projectName} from '../bootstrap/files/compose-project.ts';
+import {dockerfile, ownImageNamed} from '../bootstrap/files/own-image.ts';
+import {loginScript, withMountedLogin} from '../bootstrap/files/router/login-script.ts';
+import {
+  type RoutedNode,
+  type Router,
+  routerFiles,
+  routerLogin,
+  routerLoginFile,
+  routerService,
+} from '../bootstrap/files/router/router-service.ts';
+import type {MonitorReading} from '../cluster/snapshot.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import {usualRouterPorts} from '../config/router-settings.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
+import {anyUser, type Handover} from './handover.ts';
+
+/** The first words of the Compose file. They show that pgaf wrote the folder, and may overwrite it. */
+export const ownRouterMark = '# A router for the application, written by `pgaf connect --router`';
+
+/** The router for the application's own machine: its files by name, and where it listens. Its health check logs in as the application. */
+export type OwnRouter = {files: ReadonlyMap<string, string>; router: Router};
+
+export function ownRouter(
+  {name, bootstrap}: ClusterConfiguration,
+  {nodes: places, database, user = anyUser, password = '', sslMode}: Handover,
+  monitor: MonitorReading | undefined,
+): Outcome<OwnRouter> {
+  // Accept only plain addresses, because they come from the monitor and are written into HAProxy's configuration and a shell file.
+  const odd = places.find(({address}) => !/^[\w:][\w.:-]*$/.test(address));
+  if (odd !== undefined) return bad('configuration', `a router cannot use the address ${JSON.stringify(odd.address)}`);
+  if (!/^[\w.@-]+$/.test(database + user))
+    return bad('configuration', `a router cannot log in to the database ${JSON.stringify(database)}`, {
+      remedy: 'choose another one for its check: `pgaf connect --router --database NAME`',
+    });
+  const names = places.map(
+    ({address, port}) => monitor?.nodes.find(row => row.host === address && row.port === port)?.name,
+  );
+  const areUsable = names.every((each, index) => /^\w[\w.-]*$/.test(each ?? '') && names.indexOf(each) === index);
+  const nodes = places.map(
+    (place, index): RoutedNode => ({...place, name: (areUsable && names[index]) || `node${index + 1}`, way: 'direct'}),
+  );
+  const {port, readPort} = bootstrap.router ?? usualRouterPorts;
+  const router = {port, readPort, listens: '127.0.0.1', admits: ['127.0.0.0/8'], nodes};
+  const image = bootstrap.router?.image;
+  const isBuilt = image === undefined || ownImageNamed(image) !== undefined;
+  const service = {
+    ...(isBuilt ? {build: {context: '.', network: 'host'}} : {image}),
+    ...withMountedLogin(routerService(router, `${projectName(name) || 'pgaf'}_local_router`)),
+  };
+  const files = new Map([
+    ['docker-compose.yml', `${ownRouterMark}.\n${composeText({services: {router: service}})}`],
+    ...(isBuilt
+      ? ([
+          ['Dockerfile', dockerfile],
+          ['.dockerignore', '*\n'],
+        ] as const)
+      : []),
+    ...routerFiles(router),
+    ['login.sh', loginScript],
+    // The application verifies the certificate itself, through the router.
+    [
+      routerLoginFile,
+      routerLogin({database, user, password, sslMode: sslMode.startsWith('verify') ? 'require' : sslMode}),
+    ],
+  ]);
+  return good({files, router});
+}

@@ -1,0 +1,131 @@
+import {ownImages} from '../../bootstrap/files/own-image.ts';
+import {isLoopback} from '../../cluster/setup/network.ts';
+import {defaultBootstrap} from '../../config/configuration.ts';
+import type {BackupDraft, BootstrapDraft} from '../../config/configuration-text.ts';
+import type {RouterPorts} from '../../config/router-settings.ts';
+import {isPlainName} from '../../config/schema/bootstrap-schema.ts';
+import type {ChosenMonitor, FoundHost} from '../found-host.ts';
+import {usualHosts} from '../propose-host.ts';
+import type {Receiver} from './receiver.ts';
+
+/** All answers about a cluster that `pgaf bootstrap` should create. */
+export type Choices = Pick<
+  BootstrapDraft,
+  'authentication' | 'ssl' | 'certificates' | 'numberSyncStandbys' | 'database'
+> & {
+  name: string;
+  environment: string;
+  hosts: readonly FoundHost[];
+  /** The address at which the other VMs reach a host, where it is not the one that ssh uses. */
+  addresses: ReadonlyMap<string, string>;
+  monitor: string;
+  /** The host of the monitor has a data node too. */
+  isShared: boolean;
+  isQuick: boolean;
+  router: RouterPorts | undefined;
+  image: string;
+  backup: BackupDraft | undefined;
+  receiver: Receiver | undefined;
+  file: string;
+};
+
+export const usualBackups: BackupDraft = {schedule: '30 2 * * *', keep: 7, try: '0 4 * * sun'};
+
+/** What a user gets who changes nothing. */
+export function usualChoices(given: Pick<Choices, 'name' | 'environment' | 'hosts' | 'receiver' | 'file'>): Choices {
+  const {hosts} = given;
+  const name = composeName(given.name);
+  const plain = name.replaceAll('-', '_');
+  const database = isPlainName(plain) ? plain : 'app';
+  const {authentication, ssl, numberSyncStandbys} = defaultBootstrap;
+  return {
+    ...given,
+    name,
+    addresses: new Map(
+      hostsWithoutAddress(hosts).flatMap(host =>
+        (host.network?.addresses ?? []).slice(0, 1).map(address => [host.name, address]),
+      ),
+    ),
+    monitor: hosts[Math.min(usualHosts, hosts.length) - 1]?.name ?? '',
+    isShared: true,
+    numberSyncStandbys,
+    isQuick: false,
+    database: {name: database, user: database},
+    router: undefined,
+    image: ownImages.find(({postgres}) => postgres === 15)?.name ?? '',
+    authentication,
+    ssl,
+    certificates: undefined,
+    backup: usualBackups,
+  };
+}
+
+/** The name as Docker Compose accepts it for a project. */
+export function composeName(name: string): string {
+  if (/^[a-z0-9][a-z0-9_-]*$/.test(name)) return name;
+  const plain = name
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9_-]+/g, '-')
+    .replaceAll(/^[-_]+|-+$/g, '');
+  return plain === '' ? 'orders' : plain;
+}
+
+/**
+ * The hosts whose address is not on an interface of their VM, although nodes register with it. `localhost` leads each VM to itself, Ubuntu resolves a VM's
+ * own name to 127.0.1.1, and a cloud translates the public address.
+ */
+export function hostsWithoutAddress(hosts: readonly FoundHost[]): readonly FoundHost[] {
+  return hosts.filter(host => {
+    const {addresses = [], resolved = []} = host.network ?? {};
+    return isLocal(host) ? hosts.length > 1 : addresses.length > 0 && !resolved.some(each => addresses.includes(each));
+  });
+}
+
+function isLocal({given, settings, name}: FoundHost): boolean {
+  return isLoopback(given.address ?? settings?.address ?? name);
+}
+
+export function nodeCount({hosts, isShared}: Choices): number {
+  return hosts.length - (isShared ? 0 : 1);
+}
+
+/** The monitor requires one standby more than the synchronous ones, so two data nodes leave no choice. */
+export function mostSyncStandbys(choices: Choices): number {
+  return Math.max(0, nodeCount(choices) - 2);
+}
+
+export function mayHaveRouters({database, hosts}: Choices): boolean {
+  return database !== undefined && hosts.length > 1;
+}
+
+/** The hosts with their containers and addresses, the monitor, and the settings of the bootstrap. */
+export function clusterOf(choices: Choices): {
+  hosts: readonly FoundHost[];
+  monitor: ChosenMonitor;
+  bootstrap: BootstrapDraft;
+} {
+  const {monitor, isShared, authentication, ssl, certificates, database, router} = choices;
+  const hosts = choices.hosts.map((host, index): FoundHost => {
+    const address = choices.addresses.get(host.name);
+    // A port on localhost may be a tunnel to another machine. Only port 22 means that this machine is the VM.
+    const key = isLocal(host) && (host.settings?.port ?? 22) === 22 ? 'address' : 'clusterAddress';
+    return {
+      ...host,
+      given: address === undefined ? host.given : {...host.given, [key]: address},
+      nodes: host.name === monitor && !isShared ? [] : [{container: `pg_node${index + 1}`, port: 5432}],
+    };
+  });
+  return {
+    hosts,
+    monitor: {host: monitor, container: 'pg_monitor', port: isShared ? 6000 : 5432},
+    bootstrap: {
+      authentication,
+      ssl,
+      certificates,
+      numberSyncStandbys: Math.min(choices.numberSyncStandbys, mostSyncStandbys(choices)),
+      ...(choices.isQuick && nodeCount(choices) > 1 && {failover: 'quick'}),
+      database,
+      ...(router !== undefined && mayHaveRouters(choices) && {router}),
+    },
+  };
+}

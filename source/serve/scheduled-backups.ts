@@ -1,0 +1,82 @@
+import {setTimeout as delay} from 'node:timers/promises';
+import {thisWriter} from '../backup/backups-folder.ts';
+import {listBackups} from '../backup/list-backups.ts';
+import {processRuns} from '../backup/partial-backup.ts';
+import {deleteOld} from '../backup/schedule/delete-old.ts';
+import {type Attempt, runSchedule} from '../backup/schedule/run-schedule.ts';
+import {outcomeLines, trialLine} from '../backup/work/backup-text.ts';
+import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from '../backup/work/backup-work.ts';
+import {folderOf} from '../backup/work/newest-backup.ts';
+import {assess} from '../cluster/assess.ts';
+import {cronTimes} from '../config/cron.ts';
+import {parseRate} from '../config/rate.ts';
+import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
+import {askNobody} from '../ssh/ask.ts';
+import type {ServedCluster} from './service.ts';
+
+/** The longest delay that Node's timers accept. */
+const longestDelayMs = 2 ** 31 - 1;
+
+/** Takes, tests and deletes the backups of a cluster on its configured schedule. `close` interrupts the work, and resolves when it has ended. */
+export function scheduleBackups({
+  configuration: cluster,
+  alarm,
+  log,
+}: Pick<ServedCluster, 'configuration' | 'alarm' | 'log'>): {close(): Promise<void>} | undefined {
+  const {schedule, try: trials, keep, timeZone, rate: rateText} = cluster.backup ?? {};
+  if (schedule === undefined && trials === undefined) return undefined;
+  const closing = new AbortController();
+  const {signal} = closing;
+  const folder = folderOf(cluster);
+  const rate = rateText === undefined ? undefined : parseRate(rateText);
+  const common = {cluster, signal, rate: rate?.ok ? rate.value : undefined, note: log, transferred: () => undefined};
+  const attempt = <T>(run: (work: BackupWork) => Promise<Outcome<T>>): Promise<Attempt<T>> =>
+    whileConnected(cluster, {ask: askNobody, signal}, async (collector): Promise<Attempt<T>> => {
+      const verdict = () => assess(collector.snapshot(), Date.now()).verdict;
+      const {primary} = verdict();
+      const ended = await run({...common, collector});
+      return ended.ok ? ended : {...ended, isChanging: verdict().level === 'changing' || verdict().primary !== primary};
+    }).catch(error => bad('internal', errorText(error)));
+
+  const running = runSchedule({
+    nextBackup: schedule === undefined ? undefined : cronTimes(schedule, timeZone),
+    nextTrial: trials === undefined ? undefined : cronTimes(trials, timeZone),
+    list: async () =>
+      (await listBackups(folder)).backups.filter(
+        ({description}) => description.cluster === cluster.name && description.formation === cluster.formation,
+      ),
+    take: () =>
+      attempt(async work => {
+        const stored = await storeBackup(work, folder, 'schedule');
+        if (!stored.ok) return stored;
+        for (const line of outcomeLines(stored.value.backup.description, stored.value.verification)) log(line);
+        return good(stored.value.backup);
+      }),
+    tryOut: backup =>
+      attempt(async work => {
+        const tried = await runTrial(work, backup);
+        if (!tried.ok) return tried;
+        log(trialLine(tried.value));
+        return recordTrial(backup, tried.value);
+      }),
+    async deleteOld({name}) {
+      if (keep === undefined) return;
+      const machine = {writer: thisWriter(), runs: processRuns, now: Date.now};
+      for (const line of await deleteOld(folder, name, keep, machine)) log(line);
+    },
+    now: Date.now,
+    // The delay rejects only when it is aborted, and the caller checks its signal.
+    sleep: (milliseconds, until) =>
+      delay(Math.min(milliseconds, longestDelayMs), undefined, {signal: until}).catch(() => undefined),
+    ...{alarm, log, signal},
+  }).catch(error => {
+    const message = `the schedule of backups has stopped: ${errorText(error)}`;
+    alarm('backup', {kind: 'internal', message, remedy: 'restart `pgaf serve`'});
+  });
+  return {
+    close() {
+      closing.abort();
+      return running;
+    },
+  };
+}
