@@ -1,7 +1,8 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
-import {codeNamed, codeTopics} from '../source/cluster/codes/codes.ts';
+import {codeTopics, explainedCodes} from '../source/cluster/codes/codes.ts';
 import type {ExplainedCode} from '../source/cluster/codes/explained-code.ts';
+import {symptoms} from '../source/cluster/codes/topics.ts';
 import {firstAnswers} from '../test/cluster/verdict/first-answers.ts';
 import {readResults, resultTable} from '../test/lab/truth/results.ts';
 
@@ -13,115 +14,26 @@ export function findingsText(): string {
   return `${[title, index(), introduction, ...topics, delays(), ...onRealCluster()].join('\n\n')}\n`;
 }
 
-const title = `<!-- Written by scripts/findings-page.ts from source/cluster/codes/. Do not edit it here. -->
+const title = `<!-- Written by scripts/findings-page.ts from source/cluster/findings/ and source/cluster/codes/. Do not edit it here. -->
 
 # Findings
 
 Look up a code with \`pgaf explain R05\`, or find it here by what you see. [The verdict](#the-verdict) is the first line of the
 console. The end of the page says [how soon it is right](#how-soon-the-verdict-is-right).`;
 
-/** Symptoms that a person notices, each with the codes that can cause it. A test fails if a code is missing here. */
-export const symptoms: Readonly<Record<string, readonly string[]>> = {
-  'Commits hang': ['R03', 'R30', 'R04', 'R58', 'lock-waits', 'probe-fails'],
-  'The primary is gone, and no standby takes over': [
-    'R27',
-    'R05',
-    'R06',
-    'R08',
-    'R09',
-    'R10',
-    'R24',
-    'R18',
-    'no-candidate',
-  ],
-  'A switchover or a failover does not end': ['R07', 'R13', 'R14', 'R41', 'R42', 'stuck-transition', 'wait'],
-  'The application cannot connect to its one address': ['router-down', 'router-disagrees'],
-  'The application cannot log in': ['logins-refused', 'connections', 'certificate-expires', 'application-fails'],
-  'The application logs in, and its writes fail': [
-    'read-only',
-    'primary-in-recovery',
-    'wraparound',
-    'sequence-runs-out',
-    'R32',
-  ],
-  'Connections broke, and came back': ['crashed', 'out-of-memory', 'unsteady', 'was-cut-off'],
-  'Two nodes may accept writes': ['R29', 'R20', 'not-fenced'],
-  'A container has stopped, or keeps restarting': [
-    'R37',
-    'R12',
-    'R34',
-    'R36',
-    'R31',
-    'R33',
-    'R40',
-    'R45',
-    'container-missing',
-  ],
-  'A container runs, and its node is unhealthy': ['R11', 'R26', 'R35', 'node-silent', 'postgres-down', 'psql-failed'],
-  'A standby falls behind, or does not follow': ['lagging', 'not-streaming', 'replay-paused', 'R23', 'R25', 'R28'],
-  'The nodes cannot connect to each other': ['R17', 'R43', 'R44', 'R46', 'no-reports'],
-  'The monitor is down, or has just started': ['R18', 'R19', 'R59', 'R60', 'R22', 'monitor-startup', 'monitor-unseen'],
-  'A disk fills up': ['R32', 'slot-keeps-wal', 'archiving-fails', 'long-transaction', 'R53'],
-  'A node is missing from the table, or should not be in it': [
-    'R15',
-    'R38',
-    'R39',
-    'configuration',
-    'not-configured',
-    'not-registered',
-    'not-identified',
-  ],
-  'pgaf cannot reach a host, or Docker on it': [
-    'host-unreachable',
-    'jump-host-unreachable',
-    'docker-down',
-    'docker-failed',
-    'docker-missing',
-    'docker-permission',
-  ],
-  'Writes work, and the next failure would stop them or lose data': [
-    'next-failover-blocks',
-    'asynchronous',
-    'single',
-    'R21',
-    'R49',
-    'R50',
-    'no-backup',
-    'no-alerts',
-    'receiver-fails',
-    'no-base-backup',
-    'backup-failed-trial',
-  ],
-  'Writes work, and the next restart would cause trouble': [
-    'would-not-start',
-    'would-lock-out',
-    'differs-from-primary',
-    'not-in-effect',
-    'R16',
-  ],
-  'Writes work, and a setting is unsafe': [
-    'unsafe-timeouts',
-    'stale-timeline',
-    'loopback-trust',
-    'router-without-password',
-    'sql-ascii',
-    'small-shared-memory',
-    'R51',
-  ],
-  'You plan a restart or a maintenance': ['R02', 'R47', 'R48', 'R54', 'R55', 'R56', 'R57'],
-  'None of these': ['no-cause'],
-};
-
 function index(): string {
-  const link = (code: string) => {
-    const anchor = `${code} ${codeNamed(code)?.name}`
+  const link = ({code, name}: ExplainedCode) => {
+    const anchor = `${code} ${name}`
       .toLowerCase()
       .replaceAll(/[^\w -]/g, '')
       .replaceAll(' ', '-');
-    return `[${code}](#${anchor})`;
+    return `[${name}](#${anchor})`;
   };
-  const rows = Object.entries(symptoms).map(([symptom, codes]) => `| ${symptom} | ${codes.map(link).join(', ')} |`);
-  return ['## By symptom', '', '| what you see | codes |', '|---|---|', ...rows].join('\n');
+  const rows = Object.entries(symptoms).map(([key, symptom]) => {
+    const causes = explainedCodes.filter(code => code.symptoms.some(each => each === key));
+    return `| ${symptom} | ${causes.map(link).join('; ')} |`;
+  });
+  return ['## By symptom', '', '| what you see | what it can be |', '|---|---|', ...rows].join('\n');
 }
 
 const introduction = `## The verdict

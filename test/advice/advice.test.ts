@@ -3,7 +3,7 @@ import {describe, expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
+import {findingCodes} from '../../source/cluster/codes/codes.ts';
 import {moveText} from '../../source/cluster/remedies/remedy.ts';
 import {requestOf} from '../actions/request-of.ts';
 import {expands, unquotedNames, withOddNames} from '../text/odd-names.ts';
@@ -59,8 +59,8 @@ test('the comparison finds the harm of bad advice: maintenance of the standbys w
 test('every code that the source gives to a finding is in the list', () => {
   const folder = new URL('../../source/cluster/', import.meta.url);
   const source = readdirSync(folder, {recursive: true, encoding: 'utf8'})
-    .filter(file => /(findings?|skew|reasons|flaws|reports)\.ts$/.test(file) && file !== 'findings/findings.ts')
-    .map(file => readFileSync(new URL(file, folder), 'utf8'))
+    .filter(file => /(findings|reasons|flaws)\.ts$/.test(file) && file !== 'findings/findings.ts')
+    .map(file => readFileSync(new URL(file, folder), 'utf8').replace(/^export const \w+Codes = \[$.*/ms, ''))
     .join('\n');
   const written = new Set([...source.matchAll(/'(R\d\d)'/g)].map(([, code]) => code));
   expect([...written].filter(code => !findingCodes.some(known => known === code))).toEqual([]);

@@ -1,10 +1,9 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {expect, test, vi} from 'vitest';
-import {findingsPage, findingsText, symptoms} from '../../scripts/findings-page.ts';
+import {findingsPage, findingsText} from '../../scripts/findings-page.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {readRequest} from '../../source/actions/usage.ts';
-import {codeNamed, explainedCodes} from '../../source/cluster/codes/codes.ts';
-import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
+import {codeNamed, explainedCodes, findingCodes} from '../../source/cluster/codes/codes.ts';
 import {commandList, fixedWords} from '../../source/commands/command-line/command-list.ts';
 import {explain} from '../../source/commands/explain.ts';
 import {runCommand} from '../../source/commands/main.ts';
@@ -122,5 +121,6 @@ test(':explain in the console opens a page, and tab completes the codes', async 
 });
 
 test('the index of docs/findings.md has every code under a symptom', () => {
-  expect(new Set(Object.values(symptoms).flat())).toEqual(new Set(codes));
+  const [index = ''] = findingsText().split('## The verdict');
+  expect(codes.filter(code => !index.includes(`(#${code.toLowerCase()}-`))).toEqual([]);
 });

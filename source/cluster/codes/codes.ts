@@ -1,29 +1,105 @@
-import {applicationCodes} from './application.ts';
-import {commitCodes} from './commits.ts';
-import {electionCodes} from './elections.ts';
+import {alertCodes} from '../findings/alert-findings.ts';
+import {attemptCodes} from '../findings/application/attempt-findings.ts';
+import {certificateCodes} from '../findings/application/certificate-findings.ts';
+import {connectionCodes} from '../findings/application/connection-findings.ts';
+import {crashCodes} from '../findings/application/crash-findings.ts';
+import {lockCodes} from '../findings/application/lock-findings.ts';
+import {loginCodes} from '../findings/application/login-findings.ts';
+import {readOnlyCodes} from '../findings/application/read-only-findings.ts';
+import {sequenceCodes} from '../findings/application/sequence-findings.ts';
+import {wraparoundCodes} from '../findings/application/wraparound-findings.ts';
+import {backupCodes} from '../findings/backup-findings.ts';
+import {clockCodes} from '../findings/clock-findings.ts';
+import {commitCodes} from '../findings/commit-findings.ts';
+import {containerCodes} from '../findings/container-findings.ts';
+import {diskCodes} from '../findings/disk-findings.ts';
+import {electionCodes} from '../findings/election-findings.ts';
+import {goneCodes} from '../findings/gone-findings.ts';
+import {hostCodes} from '../findings/host-findings.ts';
+import {identityCodes} from '../findings/identity-findings.ts';
+import {lagCodes} from '../findings/lag-findings.ts';
+import {monitorAwayCodes} from '../findings/monitor-away-findings.ts';
+import {monitorCodes} from '../findings/monitor-findings.ts';
+import {noReportCodes} from '../findings/no-report-findings.ts';
+import {nodeCodes} from '../findings/node-findings.ts';
+import {openRouterCodes} from '../findings/open-router-findings.ts';
+import {pastCodes} from '../findings/past-findings.ts';
+import {reachCodes} from '../findings/reach-findings.ts';
+import {reasonCodes} from '../findings/reason-findings.ts';
+import {refusedCodes} from '../findings/refused-findings.ts';
+import {replicationCodes} from '../findings/replication-findings.ts';
+import {routerCodes} from '../findings/router-findings.ts';
+import {serverCodes} from '../findings/server-findings.ts';
+import {settingsCodes} from '../findings/settings-findings.ts';
+import {flawCodes} from '../findings/setup/flaw-findings.ts';
+import {setupCodes} from '../findings/setup/setup-findings.ts';
+import {timelineCodes} from '../findings/setup/timeline-findings.ts';
+import {timeoutCodes} from '../findings/setup/timeout-findings.ts';
+import {silentPostgresCodes} from '../findings/silent-postgres-findings.ts';
+import {slotCodes} from '../findings/slot-findings.ts';
+import {standingCodes} from '../findings/standing-findings.ts';
+import {unexplainedCodes} from '../findings/unexplained-findings.ts';
+import {checkCodes} from './check-codes.ts';
 import type {ExplainedCode} from './explained-code.ts';
-import {hostCodes} from './hosts.ts';
-import {monitorCodes} from './monitor.ts';
-import {nodeCodes} from './nodes.ts';
-import {routerCodes} from './routers.ts';
-import {serverCodes} from './servers.ts';
-import {settingCodes} from './settings.ts';
-import {setupCodes} from './setup.ts';
-import {startCodes} from './starts.ts';
+import type {FindingCode} from './finding-code.ts';
+import {topics} from './topics.ts';
+
+/** The codes of all files of rules. */
+const ofRules = [
+  ...alertCodes,
+  ...attemptCodes,
+  ...certificateCodes,
+  ...connectionCodes,
+  ...crashCodes,
+  ...lockCodes,
+  ...loginCodes,
+  ...readOnlyCodes,
+  ...sequenceCodes,
+  ...wraparoundCodes,
+  ...backupCodes,
+  ...clockCodes,
+  ...commitCodes,
+  ...containerCodes,
+  ...diskCodes,
+  ...electionCodes,
+  ...goneCodes,
+  ...hostCodes,
+  ...identityCodes,
+  ...lagCodes,
+  ...monitorAwayCodes,
+  ...monitorCodes,
+  ...noReportCodes,
+  ...nodeCodes,
+  ...openRouterCodes,
+  ...pastCodes,
+  ...reachCodes,
+  ...reasonCodes,
+  ...refusedCodes,
+  ...replicationCodes,
+  ...routerCodes,
+  ...serverCodes,
+  ...settingsCodes,
+  ...flawCodes,
+  ...setupCodes,
+  ...timelineCodes,
+  ...timeoutCodes,
+  ...silentPostgresCodes,
+  ...slotCodes,
+  ...standingCodes,
+  ...unexplainedCodes,
+];
+
+export const findingCodes: readonly FindingCode[] = ofRules.map(({code}) => code);
 
 /** Every code that can appear on a screen or in JSON, by topic. `docs/findings.md`, `pgaf explain` and `:explain` are built from this list. */
-export const codeTopics: ReadonlyArray<{title: string; codes: readonly ExplainedCode[]}> = [
-  {title: 'Writes and replication', codes: commitCodes},
-  {title: 'Failover and elections', codes: electionCodes},
-  {title: 'The monitor', codes: monitorCodes},
-  {title: 'Nodes and containers', codes: nodeCodes},
-  {title: 'Nodes that do not start or connect', codes: startCodes},
-  {title: 'The application', codes: [...applicationCodes, ...routerCodes]},
-  {title: 'PostgreSQL and its clients', codes: serverCodes},
-  {title: 'How the servers are set up', codes: setupCodes},
-  {title: 'Hosts, Docker and disks', codes: hostCodes},
-  {title: 'Settings and planned work', codes: settingCodes},
-];
+export const codeTopics: ReadonlyArray<{title: string; codes: readonly ExplainedCode[]}> = Object.entries(topics).map(
+  ([name, title]) => ({
+    title,
+    codes: [...ofRules, ...checkCodes]
+      .filter(({topic}) => topic === name)
+      .toSorted((one, other) => (one.code < other.code ? -1 : 1)),
+  }),
+);
 
 export const explainedCodes: readonly ExplainedCode[] = codeTopics.flatMap(({codes}) => codes);
 

@@ -1,6 +1,10 @@
+import type {symptoms, topics} from './topics.ts';
+
 /** The explanation of a finding code. Commands are in backticks, and words in capitals are placeholders for a name or a number. */
 export type ExplainedCode = {
   code: string;
+  topic: keyof typeof topics;
+  symptoms: readonly [keyof typeof symptoms, ...(keyof typeof symptoms)[]];
   /** A short title: what is wrong, or what the rule is about. */
   name: string;
   /** What is happening and why, in one to three sentences. */

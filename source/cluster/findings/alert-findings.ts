@@ -1,6 +1,7 @@
 import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {isProduction} from '../environment.ts';
 
 export const receiverRemedy =
@@ -38,4 +39,40 @@ function missingReceiver({snapshot, nodes}: Evidence): readonly Found[] {
       remedy: 'Add `notify` to the configuration, then start the watch: `pgaf serve --install`',
     },
   ];
+}
+
+export const alertCodes = [
+  {
+    code: 'no-alerts',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'nobody gets a message when this cluster fails',
+    meaning:
+      'The cluster is in production, and the configuration has neither `notify` nor `onChange`. pg_auto_failover tells nobody about a failover.',
+    effect: 'Writes work. A lost node can stay unnoticed until the next failure stops the writes.',
+    whatToDo: [
+      'Add `notify` to the configuration, and try it: `pgaf serve --test`',
+      'Start the watch on a machine outside the cluster: `pgaf serve --install`',
+      'If something else watches the cluster, write `notify: []`',
+    ],
+  },
+  {
+    code: 'receiver-fails',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'messages do not reach a receiver',
+    meaning:
+      '`pgaf serve` on this machine cannot use a receiver under `notify`. Its address, key or program is wrong, it has failed for a minute, or it has refused an urgent message or two messages in a row.',
+    effect: 'The cluster is not affected. Whoever reads only this receiver does not hear of an incident.',
+    whatToDo: [
+      'Correct the receiver, and try it where the watch runs: `pgaf serve --test`',
+      'Then start the watch again: `pgaf serve --install`',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    alert: typeof alertCodes;
+  }
 }

@@ -2,6 +2,7 @@ import {duration} from '../../text/duration.ts';
 import {quoteWord, typedWord} from '../../text/quoting.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {archivingPrimary} from '../readings/archiving-primary.ts';
 import {latest, problemOf} from '../sample.ts';
 
@@ -87,4 +88,50 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
 
 function noBackup(title: string, evidence: readonly string[], remedy: string): Found {
   return {code: 'no-backup', severity: 'info', node: null, title, evidence, remedy};
+}
+
+export const backupCodes = [
+  {
+    code: 'no-backup',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'this machine has no backup of the cluster',
+    meaning:
+      'pgaf looks for backups that `pgaf backup` stored here, and asks pgBackRest if `archive_command` calls it. A backup does not count if it has failed its trial, or is older than a week. Standbys do not replace a backup: they copy a `DROP TABLE` within milliseconds.',
+    effect: 'Writes work. Nobody can restore a table that was deleted by mistake.',
+    whatToDo: [
+      'Take one: `pgaf backup`',
+      'To have one every night, write `backup.schedule` in the configuration, and keep `pgaf serve` running',
+      'If another machine or another program takes the backups, look there',
+    ],
+  },
+  {
+    code: 'no-base-backup',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'WAL is archived, but the archive has no backup',
+    meaning:
+      'pgBackRest has no backup of this cluster. A restore begins with a backup, and replays the archived WAL on it.',
+    effect: 'Writes work. Nothing can be restored from the archive.',
+    whatToDo: ['Take a full backup on the primary, with the command that the finding shows', 'Repeat it every week'],
+  },
+  {
+    code: 'backup-failed-trial',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'a backup has failed its trial',
+    meaning:
+      'A file of the backup is damaged, or PostgreSQL did not start on a copy of it. No newer backup has passed a trial since.',
+    effect: 'Writes work. pgaf does not count this backup, and a restore of `latest` takes an older one.',
+    whatToDo: [
+      'Take another one, and try it: `pgaf backup`, then `pgaf backup try`',
+      'If a file has changed since the backup was taken, check the disk that holds the backups',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    backup: typeof backupCodes;
+  }
 }

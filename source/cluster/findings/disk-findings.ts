@@ -4,6 +4,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {fullBytes} from '../analysis/writable.ts';
 import type {Found, Severity} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {fillRate, freePart, secondsUntilFull} from '../readings/disk-trend.ts';
 import {actionMove, advice, joinRemedies, type Remedy} from '../remedies/remedy.ts';
 import {current, type Sample} from '../sample.ts';
@@ -161,4 +162,28 @@ function remedy(evidence: Evidence, situations: readonly GroupSituation[], host:
     ...(node === undefined || largest === undefined ? [] : [slotRemedy(evidence, node, largest)]),
   ];
   return joinRemedies(steps, '. ');
+}
+
+export const diskCodes = [
+  {
+    code: 'R32',
+    topic: 'hosts',
+    symptoms: ['writesFail', 'diskFills'],
+    name: 'a disk is nearly full',
+    meaning:
+      'PostgreSQL stops when the disk with its WAL is full, and a failover follows. Often a replication slot that nobody reads keeps the WAL.',
+    effect:
+      'PostgreSQL stops when the disk is full, and nobody can write until another node takes over. No acknowledged commit is lost.',
+    whatToDo: [
+      'Bring back the standby for which WAL is kept: `:container start NODE`. If it is gone for good: `:drop NODE --lost`',
+      'Make the disk larger, or delete old logs of Docker and in PGDATA/log',
+    ],
+    avoid: ['Do not delete files in pg_wal: this destroys the database'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    disk: typeof diskCodes;
+  }
 }

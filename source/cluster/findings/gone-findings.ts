@@ -3,6 +3,7 @@ import {failoverWords} from '../analysis/countdown.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import {reportLine} from '../verdict/node-facts.ts';
 
@@ -42,4 +43,29 @@ function nextStep({silence, change, group, election}: GroupSituation, {name}: No
   if (election?.stuck !== undefined) return undefined;
   const isReplaced = change?.kind === 'failover' && !change.overdue && change.from === name;
   return isReplaced && group.primary?.proof.writable !== true ? 'the monitor is promoting another node' : undefined;
+}
+
+export const goneCodes = [
+  {
+    code: 'host-unreachable',
+    topic: 'hosts',
+    symptoms: ['hostAway'],
+    name: 'pgaf cannot reach a host',
+    meaning:
+      'SSH to this host fails. If PostgreSQL and pg_autoctl fell silent at the same moment, the machine is gone: its power or its network. Otherwise only the connection from pgaf fails, and the finding shows who still hears from it.',
+    effect:
+      'If the machine with the primary is gone, nobody can write for about 55 s (20 s with `failover: quick`). If only the connection from pgaf fails, writes continue.',
+    whatToDo: [
+      'If it ran the primary: wait. The monitor replaces a lost primary automatically',
+      'Follow the reason in the finding',
+      'Try it in a shell: `ssh HOST`',
+      'Try all connections: `pgaf config check`',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    gone: typeof goneCodes;
+  }
 }

@@ -4,6 +4,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {isOfAnotherCluster} from '../analysis/other-cluster.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {containerWord} from '../remedies/exec-command.ts';
 import {actionMove, advice, onHost, type Remedy} from '../remedies/remedy.ts';
 import {skewFindings} from './clock-findings.ts';
@@ -109,4 +110,69 @@ function strayRemedy(node: NodeEvidence, registered: readonly NodeEvidence[]): R
 
 function isOpen({postgres}: NodeEvidence): boolean {
   return postgres !== undefined && !postgres.inRecovery && !postgres.readOnly;
+}
+
+export const monitorCodes = [
+  {
+    code: 'R20',
+    topic: 'writes',
+    symptoms: ['twoPrimaries'],
+    name: 'a node accepts writes, and the monitor does not know it',
+    meaning:
+      'The node was removed from the monitor while it was the primary, or it is registered under another name. If there is a second primary, writes on this node will be lost.',
+    effect:
+      'Writes on this node are lost if there is another primary. If there is none, nobody takes over when this node fails.',
+    whatToDo: [
+      'If the screen shows another primary: stop this node on its host: `docker stop CONTAINER`',
+      'If it shows none: do not stop it. Compare the names and addresses of `pg_autoctl show state` with the configuration',
+    ],
+    avoid: ['Do not stop the node before you know whether there is another primary'],
+  },
+  {
+    code: 'R22',
+    topic: 'monitor',
+    symptoms: ['monitorDown'],
+    name: 'the monitor knows no node',
+    meaning:
+      'The monitor answers, and its formation is empty. It was replaced by a new one, the configuration names another formation, or the cluster is new.',
+    effect: 'Writes continue on the primary. If it is lost, nobody takes over.',
+    whatToDo: [
+      'Check `formation` in the configuration',
+      'If the monitor has lost its data: `pgaf rebuild-monitor` registers the nodes again, the primary first',
+    ],
+    avoid: ['Do not register a standby first: the monitor would make it the primary'],
+  },
+  {
+    code: 'monitor-startup',
+    topic: 'monitor',
+    symptoms: ['monitorDown'],
+    name: 'the monitor has just started',
+    meaning: 'After its start, the monitor starts no failover for startup_grace_period (10 s by default).',
+    effect: 'Writes work. If the primary fails now, the failover begins some seconds later.',
+    whatToDo: ['Wait'],
+  },
+  {
+    code: 'not-configured',
+    topic: 'monitor',
+    symptoms: ['wrongMembers'],
+    name: 'the monitor has a node that the configuration lacks',
+    meaning: 'pgaf shows what the monitor knows of this node. It cannot see its container, its log or its PostgreSQL.',
+    effect: 'Writes and data are not affected.',
+    whatToDo: ['Add its host to the configuration, then: `pgaf config check`'],
+  },
+  {
+    code: 'not-registered',
+    topic: 'monitor',
+    symptoms: ['wrongMembers'],
+    name: 'a node of the configuration is not in the monitor',
+    meaning: 'The node was dropped, or it has never joined the cluster.',
+    effect: 'Writes continue on the other nodes. There is one standby fewer.',
+    whatToDo: ['To have it back: `:rejoin NODE`', 'If it left for good: remove it from the configuration'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    monitor: typeof monitorCodes;
+  }
 }

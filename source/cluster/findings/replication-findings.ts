@@ -10,6 +10,7 @@ import {commitsWait, synchronousReplication} from '../analysis/synchronous.ts';
 import {canBePromoted, isSoundStandby} from '../analysis/tolerance.ts';
 import {isBeingDemoted} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {bringBack, bringOneBack} from '../remedies/bring-back.ts';
 import {containerWord, psqlCommand} from '../remedies/exec-command.ts';
 import {
@@ -275,4 +276,118 @@ function primaryInRecovery(evidence: Evidence, {group, change}: GroupSituation):
         : advice`Promote it, ${promote}`,
     },
   ];
+}
+
+export const replicationCodes = [
+  {
+    code: 'R04',
+    topic: 'writes',
+    symptoms: ['commitsHang'],
+    name: 'the primary cannot finish applying a setting',
+    meaning:
+      'A setting was changed while no synchronous standby was connected, or the only standby was lost while it joined. The primary waits for a standby, in the state apply_settings or wait_primary, and writes wait with it.',
+    effect: 'Commits wait. No acknowledged commit is lost.',
+    whatToDo: [
+      'Bring a standby back: `:container start NODE`. The primary then continues at once',
+      'If number_sync_standbys is 0 and no standby comes back: set a priority again, even to its present value: `:set NODE priority N`',
+    ],
+    avoid: ['Do not change number_sync_standbys now: the monitor refuses it'],
+  },
+  {
+    code: 'R21',
+    topic: 'writes',
+    symptoms: ['nextFailure'],
+    name: 'the primary has worked without a standby for a while',
+    meaning:
+      'Writes work, and no standby acknowledges them. If the primary is lost now, the newest commits are lost with it.',
+    effect: 'Writes work. If the primary is lost, the newest commits are lost with it.',
+    whatToDo: [
+      'Bring a standby back: `:container start NODE`',
+      'If the standbys run: look for their own findings, which say why they do not follow',
+    ],
+    avoid: ['Do not restart the primary: no standby could take over without a loss'],
+  },
+  {
+    code: 'primary-in-recovery',
+    topic: 'writes',
+    symptoms: ['writesFail'],
+    name: 'the primary runs as a standby',
+    meaning:
+      'The monitor and pg_autoctl call this node the primary, but its PostgreSQL is in recovery and accepts no writes. Usually somebody has started it with a standby.signal file. The monitor does not see this, so there is no failover.',
+    effect: 'Nobody can write, and there is no automatic failover. No data is lost.',
+    whatToDo: [
+      'Let the monitor promote the node with the newest data: `:switchover`',
+      'If no standby can take over, promote this one, on its host: `docker exec CONTAINER psql -d postgres -c "select pg_promote()"`',
+    ],
+    avoid: ['Do not promote the node by hand while another one accepts writes'],
+  },
+  {
+    code: 'R29',
+    topic: 'writes',
+    symptoms: ['twoPrimaries'],
+    name: 'two nodes accept writes',
+    meaning:
+      'Two nodes act as the primary, and each of them has commits that the other one lacks. An old primary was cut off, or removed from the monitor, and continues.',
+    effect: 'The application writes to both nodes. What is written on one of them is lost, unless you save it.',
+    whatToDo: [
+      'At once, stop the one that the monitor does not call the primary, on its host: `docker stop CONTAINER`',
+      'Keep its data until you know whether its own commits are needed',
+    ],
+    avoid: ['Do not delete the data of the stopped node before you know whether its own commits are needed'],
+  },
+  {
+    code: 'asynchronous',
+    topic: 'writes',
+    symptoms: ['nextFailure'],
+    name: 'no standby acknowledges commits',
+    meaning: 'synchronous_standby_names is empty on the primary. A failover can lose acknowledged commits.',
+    effect: 'Writes work. If the primary is lost, the newest commits are lost with it.',
+    whatToDo: [
+      'Bring the standbys back: `:container start NODE`',
+      'When two standbys are healthy: `:set sync-standbys 1`',
+    ],
+  },
+  {
+    code: 'not-fenced',
+    topic: 'writes',
+    symptoms: ['twoPrimaries'],
+    name: 'an old primary may still accept writes',
+    meaning:
+      'The monitor has replaced this node, and nothing proves that its PostgreSQL has stopped. Applications that still reach it can write there, and these writes will be lost.',
+    effect: 'Writes work on the new primary. Writes on this node are lost when it follows the new primary.',
+    whatToDo: [
+      'Make sure that its machine is off, or that no application reaches it',
+      'If you reach its host: `docker stop CONTAINER`. To have it back as a standby: `:container start NODE`',
+    ],
+  },
+  {
+    code: 'replay-paused',
+    topic: 'writes',
+    symptoms: ['standbyBehind'],
+    name: 'a standby receives WAL and does not replay it',
+    meaning:
+      'Somebody paused the replay, or it stopped at its recovery target after an election. In the second case resuming would promote the node, and two nodes would accept writes.',
+    effect: 'Writes work. Queries on this standby return old data, and a failover to it takes longer.',
+    whatToDo: [
+      'Read its log: press `l` on its row',
+      'If it says "pausing at the end of recovery": `:reclone NODE`',
+      'If somebody paused it by hand, in its psql: `select pg_wal_replay_resume()`',
+    ],
+    avoid: ['Do not resume the replay before you have read its log: this may promote the node'],
+  },
+  {
+    code: 'single',
+    topic: 'writes',
+    symptoms: ['nextFailure'],
+    name: 'the cluster has no standby',
+    meaning: 'There is one node. If its disk fails, the data is lost.',
+    effect: 'Writes work. If the disk of this node fails, everything since the last backup is lost.',
+    whatToDo: ['Add a node to the configuration, then: `pgaf bootstrap --plan` and `pgaf bootstrap`'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    replication: typeof replicationCodes;
+  }
 }

@@ -3,6 +3,7 @@ import {assessRouter, containerOfRouter, routerReading} from '../analysis/router
 import type {GroupSituation} from '../analysis/situation.ts';
 import {stopsSome} from '../application/served.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import type {RouterAssessment, RouterReading} from '../readings/router-reading.ts';
 import {advice, inCase, inspectMove, onHost, type Remedy} from '../remedies/remedy.ts';
 import {problemOf} from '../sample.ts';
@@ -117,4 +118,42 @@ function remedyFor({host, container}: RouterAssessment, node: string, state: str
   if (state === 'replaced')
     return advice`The router has seen a newer timeline than that of ${node}. If that other node is stopped for good, let the router forget it: ${inCase(onHost(host, `docker restart ${container}`))}`;
   return advice`Read what the router says of ${node}: ${log}`;
+}
+
+export const routerCodes = [
+  {
+    code: 'router-down',
+    topic: 'application',
+    symptoms: ['noRouter'],
+    name: 'a router is down',
+    meaning:
+      'The container of a router is stopped, missing or hangs, or its VM does not answer. pgaf does not know which router an application uses.',
+    effect: 'An application that knows only this router cannot connect. The nodes and the other routers work.',
+    whatToDo: [
+      'Start it on its host: `docker start CONTAINER`',
+      'Create one that is missing: `pgaf bootstrap`',
+      'While its VM is off, give the application the address of another VM',
+      'To depend on no single VM, run a router beside the application: `pgaf connect --router`',
+    ],
+  },
+  {
+    code: 'router-disagrees',
+    topic: 'application',
+    symptoms: ['noRouter'],
+    name: 'a router does not send writes to the primary',
+    meaning:
+      'A router asks the nodes, not the monitor. It may not know a new node, may not reach a node, or its check may be refused. It also sends no writes to a node on an older timeline.',
+    effect: 'An application that uses this router cannot write, now or after the next failover. No data is lost.',
+    whatToDo: [
+      'Read what it says of each node: `pgaf logs router`',
+      'After you have added a node or changed an address: `pgaf apply --rolling`',
+    ],
+    avoid: ['Do not restart a router while two nodes accept writes: it remembers which of them was replaced'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    router: typeof routerCodes;
+  }
 }

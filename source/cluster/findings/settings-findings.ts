@@ -3,6 +3,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {readLogRemedy} from '../remedies/exec-command.ts';
 import {actionMove, advice} from '../remedies/remedy.ts';
 
@@ -112,4 +113,43 @@ function quorumStandbys<N extends {row: {replicationQuorum: boolean; assignedSta
 
 function normal(names: string): string {
   return names.replaceAll(/[\s"']/g, '').toLowerCase();
+}
+
+export const settingsCodes = [
+  {
+    code: 'no-candidate',
+    topic: 'elections',
+    symptoms: ['noTakeover'],
+    name: 'no standby may be promoted',
+    meaning: 'Every standby has candidate priority 0. If the primary is lost, nobody takes over.',
+    effect: 'Writes work. If the primary is lost, nobody can write until somebody sets a priority.',
+    whatToDo: ['Allow one to be promoted: `:set NODE priority 50`'],
+  },
+  {
+    code: 'R49',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'number_sync_standbys does not fit the standbys',
+    meaning:
+      'It says how many standbys acknowledge each commit. If it is too high, commits wait and elections fail. If it is 0, commits can be lost in a failover.',
+    effect:
+      'If it is too high, commits wait when a standby is lost. If it is 0, a failover can lose the newest commits.',
+    whatToDo: ['With three healthy nodes: `:set sync-standbys 1`'],
+  },
+  {
+    code: 'R50',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'a candidate priority is left over from an election',
+    meaning:
+      'The monitor changes priorities to values outside 0 to 100 during a switchover. An interrupted switchover leaves such a value behind.',
+    effect: 'Writes work. The next failover may choose another node than you expect.',
+    whatToDo: ['Set it to what it was before: `:set NODE priority 50`'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    settings: typeof settingsCodes;
+  }
 }

@@ -4,6 +4,7 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import {isSilentForOthers} from '../analysis/writable.ts';
 import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {readLogRemedy} from '../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {HostSnapshot} from '../snapshot.ts';
@@ -92,4 +93,38 @@ function isOnItsWay(node: NodeEvidence, problem: Problem): boolean {
   return ['primary', 'single', 'secondary'].includes(row.assignedState) && row.reportedState === row.assignedState
     ? age < 5
     : age < 45;
+}
+
+export const silentPostgresCodes = [
+  {
+    code: 'postgres-down',
+    topic: 'nodes',
+    symptoms: ['nodeUnhealthy'],
+    name: 'PostgreSQL of a node does not accept connections',
+    meaning:
+      'While a node changes its role, pg_autoctl stops and starts PostgreSQL, and this is normal for up to a minute. After that PostgreSQL has a fault.',
+    effect: 'If this is the primary, nobody can write until PostgreSQL is back or another node takes over.',
+    whatToDo: ['If it lasts: read the log, press `l` on its row, or `docker logs --tail 100 CONTAINER`'],
+  },
+  {
+    code: 'psql-failed',
+    topic: 'nodes',
+    symptoms: ['nodeUnhealthy'],
+    name: 'PostgreSQL hangs, or pgaf cannot run psql in its container',
+    meaning:
+      'pgaf reads lag and commits with psql inside the container. If PostgreSQL runs and answers nobody, it hangs: often its disk does not answer. Otherwise only psql fails.',
+    effect:
+      'If PostgreSQL of the primary hangs, nobody can write, and the monitor does not fail over. If only psql fails, writes are not affected.',
+    whatToDo: [
+      'See whether it is only slow, by the load of its machine and by its log: press `l` on its row. A restart of the primary stops all writes',
+      'If it has answered nobody for 30 s, on its host: `docker restart CONTAINER`',
+      'If only psql fails, try it: press `p` on its row, or on its host: `docker exec -it CONTAINER psql`',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    silentPostgres: typeof silentPostgresCodes;
+  }
 }

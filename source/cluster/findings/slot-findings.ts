@@ -4,6 +4,7 @@ import {quotedName} from '../../text/words.ts';
 import {inMaintenance} from '../analysis/election.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Found, Severity} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 import {slotGrowth} from '../readings/slot-trend.ts';
 import {bringBack} from '../remedies/bring-back.ts';
 import {psqlCommand} from '../remedies/exec-command.ts';
@@ -134,4 +135,37 @@ function lossOf({type}: ReplicationSlot): string {
   return type === 'logical'
     ? 'Without the slot its reader misses changes, and needs a new snapshot of the tables'
     : 'Without the slot its reader misses WAL: backups need a new base backup before they can restore again';
+}
+
+export const slotCodes = [
+  {
+    code: 'R25',
+    topic: 'nodes',
+    symptoms: ['standbyBehind'],
+    name: 'the primary no longer has the WAL that a standby needs',
+    meaning: 'The standby was away for too long, or lost its replication slot. It cannot catch up from where it is.',
+    effect: 'Writes work. There is one standby fewer until it has a new copy.',
+    whatToDo: ['Copy the data of the primary again: `:reclone NODE`'],
+  },
+  {
+    code: 'slot-keeps-wal',
+    topic: 'hosts',
+    symptoms: ['diskFills'],
+    name: 'a replication slot fills the disk',
+    meaning:
+      'The primary keeps all WAL since the last read from this slot, without a limit. Nothing reads from it now.',
+    effect: 'Writes work until the disk is full. Then PostgreSQL stops.',
+    whatToDo: [
+      'If the slot is for a standby: bring it back, `:container start NODE`, or remove it for good, `:drop NODE --lost`',
+      'If it is for another program: start that program',
+      'If nobody needs the slot: `docker exec CONTAINER psql -c "select pg_drop_replication_slot(\'SLOT\')"`',
+    ],
+    avoid: ['Do not drop the slot of a standby that should come back: it could not catch up'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    slot: typeof slotCodes;
+  }
 }

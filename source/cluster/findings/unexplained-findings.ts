@@ -1,4 +1,5 @@
 import type {Finding, Found, Verdict} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
 
 /** Adds a finding with a remedy to a verdict that is not healthy, if no rule has found a cause. */
 export function unexplainedFindings({level, summary, change}: Verdict, findings: readonly Finding[]): readonly Found[] {
@@ -24,4 +25,34 @@ export function unexplainedFindings({level, summary, change}: Verdict, findings:
       remedy: 'Change nothing yet: it may pass within seconds. If it stays, see what has happened: `pgaf triage`',
     },
   ];
+}
+
+export const unexplainedCodes = [
+  {
+    code: 'wait',
+    topic: 'settings',
+    symptoms: ['changeHangs'],
+    name: 'nothing needs you yet',
+    meaning: 'A change is under way and runs as usual, or pgaf still waits for answers.',
+    effect: 'The first line says whether writes work.',
+    whatToDo: [
+      'Wait. If the change takes too long or a host does not answer, another finding takes the place of this one',
+    ],
+  },
+  {
+    code: 'no-cause',
+    topic: 'settings',
+    symptoms: ['other'],
+    name: 'the cluster is not healthy, and pgaf knows no cause',
+    meaning:
+      'Most causes are named only after some seconds, because they often pass. The finding repeats what pgaf sees.',
+    effect: 'The first line says whether writes work.',
+    whatToDo: ['If it stays, see what has happened, and what is safe to do: `pgaf triage`', 'Read the logs: press `l`'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    unexplained: typeof unexplainedCodes;
+  }
 }

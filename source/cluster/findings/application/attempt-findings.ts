@@ -3,6 +3,7 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import type {LoginAttempt} from '../../application/attempts.ts';
 import {overlaps, type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {readLogRemedy} from '../../remedies/exec-command.ts';
 import {advice} from '../../remedies/remedy.ts';
 import {readAge} from '../../verdict/node-facts.ts';
@@ -87,4 +88,40 @@ export function probeFindings({snapshot: {probe}, now}: Evidence, {node}: Served
       remedy: advice`Read its log: ${readLogRemedy(node)}. If commits only take long, look at the disk of its machine`,
     },
   ];
+}
+
+export const attemptCodes = [
+  {
+    code: 'application-fails',
+    topic: 'application',
+    symptoms: ['noLogin'],
+    name: 'a login with the address of the application fails',
+    meaning:
+      'With the key `application` in the configuration, pgaf logs in from this machine as the application does. That has failed, or the session may not write, although the primary accepts writes.',
+    effect:
+      'The application probably cannot write. If it has sessions and only the login from this machine fails, the verdict stays as it is.',
+    whatToDo: [
+      'Correct what the error in the finding names',
+      'Compare the address with that of the cluster: `pgaf connect`',
+    ],
+  },
+  {
+    code: 'probe-fails',
+    topic: 'application',
+    symptoms: ['commitsHang'],
+    name: 'commits of the probe do not get through',
+    meaning:
+      'The probe commits on the primary twice a second. Its commits fail or take more than 3 s, and no other finding says why.',
+    effect: 'Commits of the application fail or wait in the same way.',
+    whatToDo: [
+      'Read the log of the primary: press `l` on its row',
+      'If commits only take long, look at the disk, on its host: `iostat -x 1`',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    attempt: typeof attemptCodes;
+  }
 }

@@ -2,6 +2,7 @@ import {singleQuoteWord} from '../../../text/quoting.ts';
 import type {NodeEvidence} from '../../analysis/evidence.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand, portOptions} from '../../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
 import {latest} from '../../sample.ts';
@@ -47,4 +48,26 @@ function renew(node: NodeEvidence): Remedy {
   const script = `cd "$PGDATA" && c=${setting('ssl_cert_file')} k=${setting('ssl_key_file')} && ${sign} && pg_autoctl reload`;
   const command = onHost(node.host?.name, `${execCommand(node)} sh -c ${singleQuoteWord(script)}`);
   return advice`Renew it, ${inCase(command)}. Clients that have a copy of the old one as their sslrootcert need a copy of the new one`;
+}
+
+export const certificateCodes = [
+  {
+    code: 'certificate-expires',
+    topic: 'clients',
+    symptoms: ['noLogin'],
+    name: 'a TLS certificate expires soon',
+    meaning: 'PostgreSQL shows this certificate to everybody who connects.',
+    effect:
+      'After that day, clients and nodes that check the certificate cannot connect. Those that do not check it are not affected.',
+    whatToDo: [
+      'Put a new certificate in the place of the old one, on the host or in the container, then: `:reload NODE`',
+      'Do this on one node after the other, the primary last',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    certificate: typeof certificateCodes;
+  }
 }

@@ -3,6 +3,7 @@ import {typedWord} from '../../../text/quoting.ts';
 import {size} from '../../../text/size.ts';
 import {logged, quote, type Served} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {ContainerMemory} from '../../readings/container-checks.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
@@ -64,4 +65,41 @@ function raise({node}: Served, {limitBytes}: ContainerMemory, availableBytes: nu
     `docker update --memory ${limit} --memory-swap ${limit} ${containerWord(node)}`,
   );
   return advice`Raise the limit, ${inCase(update)}. Write it into the Compose file too. The log names the statement that needed the memory: \`pgaf logs ${typedWord(node.name)}\``;
+}
+
+export const crashCodes = [
+  {
+    code: 'crashed',
+    topic: 'application',
+    symptoms: ['connectionsBroke'],
+    name: 'PostgreSQL has crashed and recovered',
+    meaning:
+      'A process of PostgreSQL was killed or has crashed. PostgreSQL then ends every session and recovers. This is usually over before the monitor notices.',
+    effect: 'Nobody can write for some seconds, and open transactions are rolled back. No committed data is lost.',
+    whatToDo: [
+      'Read which statement ran: press `l` on its row, and look for "Failed process was running"',
+      'After signal 9, see whether the kernel lacked memory, on its host: `dmesg | grep -i "out of memory"`',
+    ],
+  },
+  {
+    code: 'out-of-memory',
+    topic: 'clients',
+    symptoms: ['connectionsBroke'],
+    name: 'a machine or a container has too little memory',
+    meaning:
+      'When no memory is left, or a container reaches its limit, the kernel ends the process that uses most of it. Often this is PostgreSQL, and pg_autoctl starts it again.',
+    effect:
+      'Every connection to the node is closed. If it is the primary, nobody can write for some seconds. No committed data is lost.',
+    whatToDo: [
+      'See what uses the memory, on the host: `ps aux --sort=-rss | head`',
+      'Raise the limit of a container, and write it into the Compose file too: `docker update --memory SIZE --memory-swap SIZE CONTAINER`',
+      'Give the machine more memory, or PostgreSQL less: `shared_buffers`, `work_mem`',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    crash: typeof crashCodes;
+  }
 }

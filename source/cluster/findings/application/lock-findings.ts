@@ -2,6 +2,7 @@ import {duration} from '../../../text/duration.ts';
 import type {Blocker} from '../../application/clients-reading.ts';
 import {logged, quote, type Served, sqlOn, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, inCase, type Remedy} from '../../remedies/remedy.ts';
 import {culpritName, culpritState, endCulprit} from '../../sessions/culprit.ts';
 
@@ -71,4 +72,27 @@ function timeouts(served: Served): readonly Found[] {
           : inCase(endCulprit(node.name, oldest)),
     },
   ];
+}
+
+export const lockCodes = [
+  {
+    code: 'lock-waits',
+    topic: 'clients',
+    symptoms: ['commitsHang'],
+    name: 'statements wait for a lock',
+    meaning:
+      'Another transaction holds a lock that they need. Often somebody changes a table, or has left a transaction open.',
+    effect: 'Writes to the locked rows or tables wait. All others work.',
+    whatToDo: [
+      'See who blocks whom: `:sessions` shows the session at the root on top',
+      'If its transaction may be rolled back, end it: `K` on its row',
+    ],
+    avoid: ['Do not restart PostgreSQL for this: it ends every session'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    lock: typeof lockCodes;
+  }
 }

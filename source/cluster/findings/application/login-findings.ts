@@ -13,6 +13,7 @@ import {
   stopsSome,
 } from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
 import {latest} from '../../sample.ts';
@@ -152,4 +153,28 @@ function byPrivilege(served: Served): readonly Found[] {
           : advice`If this is the application, let it in, ${inCase(sqlOn(node, grant(identifier(role))))}`,
     };
   });
+}
+
+export const loginCodes = [
+  {
+    code: 'logins-refused',
+    topic: 'application',
+    symptoms: ['noLogin'],
+    name: 'the primary refuses logins',
+    meaning:
+      'pg_hba.conf has no line for the client, its password is wrong or has expired, or its role or its database is closed. pgaf sees this in the catalogs and in the last minute of the log.',
+    effect: 'Sessions that are open work. The client cannot open a new one.',
+    whatToDo: [
+      'Read the refusal in the log: press `l` on the row of the primary',
+      'If pg_hba.conf has no line, add one on every node, then: `:reload NODE`',
+      'To set a password, on the host of the primary: `docker exec -it CONTAINER psql -d postgres -c "\\password ROLE"`',
+    ],
+    avoid: ['Do not let a client in that you do not know'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    login: typeof loginCodes;
+  }
 }

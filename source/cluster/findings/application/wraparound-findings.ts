@@ -4,6 +4,7 @@ import type {NodeEvidence} from '../../analysis/evidence.ts';
 import type {Counter} from '../../application/clients-reading.ts';
 import {type Served, sqlOn, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../remedies/exec-command.ts';
 import {advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
 import {culpritName, endCulprit} from '../../sessions/culprit.ts';
@@ -88,4 +89,31 @@ function repair(node: NodeEvidence, {vacuumFailure}: Counter): Remedy {
     return `Repair ${vacuumFailure.table === undefined ? 'what this error names' : `the table ${vacuumFailure.table}`}. ${thenVacuum}`;
   const open = onHost(node.host?.name, `${execCommand(node)} sh -c 'chmod u+rw "$PGDATA"/${file}'`);
   return advice`Let PostgreSQL open the file again, ${inCase(open)}. ${thenVacuum}`;
+}
+
+export const wraparoundCodes = [
+  {
+    code: 'wraparound',
+    topic: 'application',
+    symptoms: ['writesFail'],
+    name: 'transaction IDs or multixacts run out',
+    meaning:
+      'PostgreSQL has two billion of each, and VACUUM frees the old ones. It cannot while an old transaction, a prepared transaction or a replication slot needs them, or while it fails on a table. pgaf warns when a database is 200 million older than the age at which autovacuum starts.',
+    effect: 'Writes work until none is left. Then PostgreSQL refuses every write. No data is lost.',
+    whatToDo: [
+      'End what the finding names: the session, the prepared transaction or the slot',
+      'Vacuum the database, on the host of the primary: `docker exec CONTAINER psql -d DATABASE -c "vacuum (truncate false)"`',
+      "If the age stays, find the oldest tables. A temporary one goes with its session: `select oid::regclass, age(relfrozenxid) from pg_class where relkind in ('r', 'm', 't') order by 2 desc limit 5`",
+    ],
+    avoid: [
+      'Do not start a switchover: every standby has the same age',
+      'Do not use VACUUM FULL: it needs a transaction ID itself',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    wraparound: typeof wraparoundCodes;
+  }
 }
