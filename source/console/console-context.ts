@@ -4,7 +4,6 @@ import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {Collector} from '../watch/collector.ts';
-import type {Binding} from './keys/binding.ts';
 import type {Navigation} from './keys/navigation.ts';
 import type {LogPiece} from './log/log-texts.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
@@ -19,8 +18,8 @@ export type ConsoleContext = Navigation &
     collector: Collector;
     store: ConsoleStore;
     kinds: readonly ActionKind[];
-    /** The default key bindings. The bindings in the state include the user's custom keys. */
-    usualBindings: readonly Binding[];
+    /** Whether keys currently go to a text field or a dialog. */
+    isTyping(): boolean;
     /** The name of the selected node; undefined while the monitor is selected. */
     selected(): string | undefined;
     /** The name of the selected node, or the key of the monitor's row. */

@@ -1,14 +1,11 @@
+import {actionKinds} from '../actions/registry.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {collect} from '../watch/collect.ts';
-import {actionOf} from './actions/bound-action.ts';
 import {type ConsoleParts, consoleParts} from './console-parts.ts';
-import type {Binding} from './keys/binding.ts';
-import {commandHandlers} from './keys/command-handlers.ts';
-import {pressing} from './keys/key-handlers.ts';
-import {runBinding} from './keys/window-keys.ts';
+import {bindingsOf} from './keys/bindings.ts';
+import {dispatching} from './keys/dispatch.ts';
 import {openContext} from './open-context.ts';
-import {consoleCommands} from './prompt/console-commands.ts';
-import {promptLine} from './prompt/prompt-line.ts';
+import {withOtherClusters} from './overview-bindings.ts';
 import type {ConsoleEnvironment, RunningConsole} from './running-console.ts';
 import {awaitSnapshot} from './state/awaiting.ts';
 
@@ -19,26 +16,20 @@ export function startConsole(
   open = collect,
 ): RunningConsole {
   const left = Promise.withResolvers<void>();
-  const context = openContext(cluster, environment, open, () => parts.logs.close());
-  const {store, selected, notify, showPage, onDraw, onRedraw, resize, scrolled} = context;
+  const own = bindingsOf(environment.kinds ?? actionKinds);
+  const keys = environment.clusters === undefined ? own : withOtherClusters(own);
+  const context = openContext(cluster, environment, open, keys, () => parts.logs.close());
+  const {store, notify, showPage, onDraw, onRedraw, resize, scrolled} = context;
   const parts: ConsoleParts = consoleParts(context, left.resolve);
   const {actions, incident, logs} = parts;
-
-  const prompt = promptLine(context, selected, typed => consoleCommands(context, parts, run, typed));
-  const handlers = commandHandlers(context, parts, prompt);
-  function run(binding: Binding): void {
-    const action = actionOf(binding, context.kinds, selected(), context.situation());
-    if (action === undefined) runBinding(binding, handlers, context);
-    else actions.start(action);
-  }
-
+  const {press, setRowLookup} = dispatching(context, parts, keys, left.resolve);
   if (environment.savedLogs !== undefined) logs.openSaved(environment.savedLogs);
   return {
     store,
     logPane: logs.pane,
-    press: pressing(context, parts, prompt, {run, suspend: () => handlers.suspend?.(), quit: left.resolve}),
+    press,
     setVisibilityCheck: actions.setVisibilityCheck,
-    setRowLookup: parts.pointing.setRowLookup,
+    setRowLookup,
     setPane: parts.pane.setDrawn,
     setVisible: context.setVisible,
     awaitSnapshot: (holds, deadlineMs) => awaitSnapshot(context, holds, deadlineMs),

@@ -4,12 +4,12 @@ import {assess} from '../cluster/assess.ts';
 import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
 import type {collect} from '../watch/collect.ts';
 import type {ConsoleContext} from './console-context.ts';
-import {bindingsOf} from './keys/bindings.ts';
+import type {Binding} from './keys/binding.ts';
 import {withChosenKeys} from './keys/key-map.ts';
 import {navigation} from './keys/navigation.ts';
-import {withOtherClusters} from './overview-bindings.ts';
 import {askWhileVisible} from './questions/ssh-questions.ts';
 import type {ConsoleEnvironment} from './running-console.ts';
+import {isTyping} from './screen-list.ts';
 import {followWanted} from './sessions/wanted-sessions.ts';
 import {observing} from './state/observing.ts';
 import {monitorCalled, selectedKey} from './state/selection.ts';
@@ -21,13 +21,13 @@ export function openContext(
   cluster: ClusterConfiguration,
   environment: ConsoleEnvironment,
   open: typeof collect,
+  usualBindings: readonly Binding[],
   closeLog: () => Partial<ConsoleState>,
 ): ConsoleContext {
   const {now, clusters, keys = {}, kinds = actionKinds} = environment;
   const asking = askWhileVisible(question => drawing.set({question}, true));
   const collector = open(cluster, {...environment, ask: asking.ask});
   const snapshot = collector.snapshot();
-  const usualBindings = clusters === undefined ? bindingsOf(kinds) : withOtherClusters(bindingsOf(kinds));
   // The custom keys were validated together with `previous-cluster`, a command that a console of one cluster does not have.
   const {'previous-cluster': _previous, ...ownKeys} = keys;
   const chosen = withChosenKeys(usualBindings, kinds, clusters === undefined ? ownKeys : keys);
@@ -45,10 +45,11 @@ export function openContext(
   };
   if (environment.pane !== undefined) store.setState({pane: environment.pane.choice});
   return {
-    ...{cluster, environment, collector, store, kinds, usualBindings, situation, docker, now},
+    ...{cluster, environment, collector, store, kinds, situation, docker, now},
     ...drawing,
     ...screens,
     observe,
+    isTyping: () => isTyping(store.getState()),
     readSessions: followWanted(store, collector),
     selectedServer,
     selected() {

@@ -1,10 +1,11 @@
-import type {Binding, Command} from './keys/binding.ts';
+import type {Binding} from './keys/binding.ts';
 import {bindingsOf} from './keys/bindings.ts';
+import {previousCluster} from './keys/general-keys.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
-import {lists} from './screen.ts';
+import type {Key} from './screen-record.ts';
 
 /** The console keys that also work in the list of clusters, with the properties that differ there. */
-const inOverview: Partial<Record<Command, Partial<Binding>>> = {
+const inOverview: Readonly<Record<string, Partial<Binding>>> = {
   open: {
     keys: ['enter', 'd'],
     title: 'go to the selected cluster; esc comes back',
@@ -34,19 +35,11 @@ export function overviewBindingsWith(chosen: ChosenKeys): readonly Binding[] {
 }
 
 /** Adds the bindings for switching to other clusters to the bindings of a console. */
-export function withOtherClusters(own: readonly Binding[]): readonly Binding[] {
-  const previous: Binding = {
-    id: 'previous-cluster',
-    keys: ['ctrl-o'],
-    title: 'go to the cluster that you looked at before',
-    short: '',
-    screens: lists,
-    group: 'general',
-  };
-  return [...own.map(toOverview), previous];
+export function withOtherClusters(own: readonly Key[]): readonly Key[] {
+  return [...own.map(toOverview), previousCluster];
 }
 
-function toOverview(binding: Binding): Binding {
+function toOverview(binding: Key): Key {
   if (binding.id === 'all-nodes')
     return {...binding, title: 'show all nodes again, or go back to all clusters', short: 'clusters'};
   if (binding.id === 'quit')

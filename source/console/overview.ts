@@ -7,11 +7,12 @@ import type {ListedCluster} from '../watch/cluster-summary.ts';
 import {fittingLines, type TypedFilter} from './filters/line-filter.ts';
 import {lineFilterKeys} from './filters/line-filter-keys.ts';
 import {bindingAmong} from './keys/bindings.ts';
+import {windowKeyList} from './keys/general-keys.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
 import {type Pointing, pointing} from './keys/mouse.ts';
 import {navigation, type WindowContext} from './keys/navigation.ts';
 import {keyOf} from './keys/typing.ts';
-import {type CommandHandlers, runBinding, windowHandlers, windowKeys} from './keys/window-keys.ts';
+import {windowKeys} from './keys/window-keys.ts';
 import {overviewBindingsWith} from './overview-bindings.ts';
 import type {PromptCommand} from './prompt/prompt.ts';
 import {promptLine} from './prompt/prompt-line.ts';
@@ -102,10 +103,11 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
     plain('quit', ['q', 'q!', 'qa'], 'leave pgaf', quit),
   ];
   const prompt = promptLine(context, selected, () => commands);
-  const mouse = pointing(context, move, select);
+  const mouse = pointing(context, move, () => (screen().name === 'clusters' ? select : undefined));
   const filter = lineFilterKeys(context, move);
-  const handlers: CommandHandlers = {
-    ...windowHandlers(context, prompt, move),
+  const controls = {...context, move, openPrompt: prompt.open};
+  const handlers: Readonly<Record<string, () => void>> = {
+    ...Object.fromEntries(windowKeyList.map(({id, run}) => [id, () => run(controls)])),
     open() {
       const name = selected();
       if (name !== undefined) enter(name);
@@ -127,7 +129,7 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
       context.byKey(() => {
         if (first.some(handle => handle(event))) return;
         const binding = bindingAmong(store.getState().bindings, keyOf(event), screen().name);
-        if (binding !== undefined) runBinding(binding, handlers, context);
+        if (binding !== undefined) handlers[binding.id]?.();
       }),
     see(next) {
       const levels = (all: readonly ListedCluster[]) => all.map(({sample}) => sample?.assessment.verdict.level).join();

@@ -14,7 +14,6 @@ import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
 import type {PreparedCommand} from './actions/prepared-command.ts';
 import type {ReadPastCurves} from './curves/keep-curves.ts';
 import type {TerminalHandover} from './exec/terminal-handover.ts';
-import type {Command} from './keys/binding.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
 import type {Navigation} from './keys/navigation.ts';
 import type {LogPane} from './log/log-pane.ts';
@@ -98,8 +97,8 @@ export type ConsoleEnvironment = AdapterClock & {
   record(run: ActionRun): Outcome<void>;
   /** Records a session in a container in the audit log. */
   recordExec: RecordExec;
-  /** Key handlers in addition to the console's own. */
-  handlers?: {readonly [command in Command]?: () => void};
+  /** Moves through the recording; set only during a replay. */
+  player?: Readonly<Record<'back' | 'forward' | 'previous' | 'next' | 'pause', () => void>>;
   /** Prompt commands in addition to the console's own. */
   commands?: readonly PromptCommand[];
   /** Opens the write probe, which tests commits on the primary. Without this function, the console never probes. */

@@ -98,7 +98,7 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
       return isWatching && hasRoom ? <ClusterScreen /> : <ActionScreen windowRows={windowRows} />;
     case 'help':
       return <HelpScreen screen={screen} />;
-    case 'page':
+    default:
       return <PageScreen screen={screen} />;
   }
 }

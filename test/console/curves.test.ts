@@ -5,6 +5,7 @@ import {assess} from '../../source/cluster/assess.ts';
 import {type CurveHistory, withPresent} from '../../source/cluster/curves/history.ts';
 import {marksOf} from '../../source/cluster/curves/marks.ts';
 import {keepCurves} from '../../source/console/curves/keep-curves.ts';
+import {bindingsOf} from '../../source/console/keys/bindings.ts';
 import {replayCollector} from '../../source/console/replay/replay-collector.ts';
 import {createConsoleStore} from '../../source/console/store.ts';
 import {machineTimer} from '../../source/scheduling/timer.ts';
@@ -69,7 +70,7 @@ test('a recording of an earlier version plays, and gets the curves that it has f
   const player = playerOf(old);
   const collector = replayCollector(player, () => 0);
   const {snapshot, at} = player.observation;
-  const store = createConsoleStore(snapshot, assess(snapshot, at), at, state.kinds);
+  const store = createConsoleStore(snapshot, assess(snapshot, at), at, state.kinds, bindingsOf(state.kinds));
   const kept = keepCurves(store, collector, undefined, () => undefined);
   const {figures = {}} = kept.next()[0] ?? {};
   kept.stop();
@@ -83,7 +84,7 @@ test.each(['null', '{"at":5}', '{"at":5,"ms":0}', '{"at":"5","ms":1}', '{"at":5,
 
 test('a console begins with the recorded past, and reads a day only for the span of a day', async () => {
   const {folder, state, lines} = record();
-  const store = createConsoleStore(state.snapshot, state.assessment, state.now, state.kinds);
+  const store = createConsoleStore(state.snapshot, state.assessment, state.now, state.kinds, bindingsOf(state.kinds));
   const collector = {...replayCollector(playerOf(lines), () => 0), curves: () => undefined};
   const readPast = vi.fn((ms: number) => recordedCurves(folder, ms, Date.now()));
   const kept = keepCurves(store, collector, readPast, curves => store.setState({curves}));

@@ -3,6 +3,7 @@ import {containerRestart} from '../../source/actions/containers/container-restar
 import {actionKinds} from '../../source/actions/registry.ts';
 import {setPriority} from '../../source/actions/settings/set-priority.ts';
 import {asBeingCreated} from '../../source/cluster/verdict/nothing-created.ts';
+import {bindingsOf} from '../../source/console/keys/bindings.ts';
 import type {PromptState} from '../../source/console/prompt/prompt.ts';
 import {type ConsoleState, createConsoleStore} from '../../source/console/store.ts';
 import {pileUp, withSessions} from '../cluster/sessions/a-session.ts';
@@ -320,7 +321,7 @@ describe('every level of the verdict', () => {
 });
 
 it('the first frame of a store says that it connects', () => {
-  const state = createConsoleStore(connecting, nothingKnown, at, actionKinds).getState();
+  const state = createConsoleStore(connecting, nothingKnown, at, actionKinds, bindingsOf(actionKinds)).getState();
   const text = frameText(state, small);
   expect(text.match(/connecting/g)).toHaveLength(4);
   expect(text).not.toMatch(/\b0 B\b/);

@@ -25,7 +25,7 @@ function justStarted() {
     ...{nodeDisk: undefined, monitorDisk: undefined},
   }));
   const snapshot = {...seen.snapshot, hosts, monitor: undefined, events: [], monitorMessages: []};
-  return createConsoleStore(snapshot, assess(snapshot, hourLater), hourLater, []).getState();
+  return createConsoleStore(snapshot, assess(snapshot, hourLater), hourLater, [], []).getState();
 }
 
 test('the next console first shows the last answer of the monitor, and calls it old', () => {

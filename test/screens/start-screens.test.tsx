@@ -1,5 +1,6 @@
 import {afterEach, expect, it, vi} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
+import {bindingsOf} from '../../source/console/keys/bindings.ts';
 import {navigation} from '../../source/console/keys/navigation.ts';
 import type {Question} from '../../source/console/questions/question.ts';
 import type {Urgency} from '../../source/console/state/state-changes.ts';
@@ -36,7 +37,7 @@ function start(more: Partial<ConsoleState> = {}, size = {columns: 80, rows: 24})
     close: () => undefined,
   };
   const screen = new TerminalScreen({sink, ...size});
-  const store = createConsoleStore(seenWithEvents, healthy, at, actionKinds);
+  const store = createConsoleStore(seenWithEvents, healthy, at, actionKinds, bindingsOf(actionKinds));
   store.setState(more);
   const draws = new Set<(urgency: Urgency) => void>();
   const redraws = new Set<() => void>();

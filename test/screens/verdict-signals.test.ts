@@ -10,7 +10,7 @@ function signals(options: {bell: boolean; windowTitle: boolean}) {
   const [first, ...others] = seconds;
   if (first === undefined) throw new Error('there are seconds');
   const heard: string[] = [];
-  const store = createConsoleStore(first.snapshot, first, first.now, []);
+  const store = createConsoleStore(first.snapshot, first, first.now, [], []);
   const screen = {ring: () => heard.push('bell'), setTitle: (title: string) => heard.push(title)};
   const end = signalVerdict(store, screen, options);
   for (const {snapshot, now, ...assessment} of others) store.setState({snapshot, assessment, now});

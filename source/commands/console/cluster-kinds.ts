@@ -1,7 +1,7 @@
 import type {ActionKind} from '../../actions/action.ts';
 import {kindsOf} from '../../actions/custom-action.ts';
 import type {ClusterConfiguration, ConsoleSettings} from '../../config/configuration.ts';
-import {bindings, bindingsOf, overridableCommands} from '../../console/keys/bindings.ts';
+import {bindings, bindingsOf} from '../../console/keys/bindings.ts';
 import {bindingName, type ChosenKeys, withChosenKeys} from '../../console/keys/key-map.ts';
 import {withOtherClusters} from '../../console/overview-bindings.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
@@ -10,7 +10,9 @@ import {commandList, fixedWords, overridableWords} from '../command-line/command
 /** Returns the built-in and the configured actions of a cluster. Fails when a configured action uses a reserved key or command name. */
 export function kindsOfCluster({actions}: Pick<ClusterConfiguration, 'actions'>): Outcome<readonly ActionKind[]> {
   // The keys of the log and sessions screens are not reserved: existing configurations may already use them for actions.
-  const others = bindings.filter(({id}) => !/^(?:action|log|sessions):/.test(id) && !overridableCommands.includes(id));
+  const others = bindings.filter(
+    ({id, yieldsToActions}) => !/^(?:action|log|sessions):/.test(id) && yieldsToActions !== true,
+  );
   return kindsOf(actions, {
     keys: others.flatMap(binding => binding.keys),
     words: [...others.map(binding => binding.id), ...wordsOfThePrompt, ...wordsOfTheCommandLine].filter(

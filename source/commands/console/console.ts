@@ -48,8 +48,8 @@ export type ConsoleOptions = {
   alerting?: ConsoleEnvironment['alerting'];
   /** Reads the audit log from a given time, by this machine's clock. */
   audit?: ReadAudit;
-  /** Key handlers in addition to the console's own. */
-  handlers?: ConsoleEnvironment['handlers'];
+  /** Controls the replay of a recording; absent on a live cluster. */
+  player?: ConsoleEnvironment['player'];
   /** Prompt commands in addition to the console's own. */
   commands?: readonly PromptCommand[];
   /** Switches to the other clusters of the configuration; absent when there is only one cluster. */
@@ -133,7 +133,7 @@ export async function openConsole(
     pastCurves: recordings === undefined ? options.pastCurves : ms => recordedCurves(recordings, ms, Date.now()),
     record: run => options.record(run),
     recordExec: options.recordExec,
-    ...(options.handlers === undefined ? {} : {handlers: options.handlers}),
+    ...(options.player === undefined ? {} : {player: options.player}),
     commands: [
       ...(options.commands ?? []),
       copyCommand(

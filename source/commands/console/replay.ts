@@ -37,7 +37,7 @@ export async function replayCommand(
     record: nothing,
     recordExec: nothing,
     commands: playerCommands(player, Date.now),
-    handlers: playerKeys(player, Date.now),
+    player: playerKeys(player, Date.now),
     replay: {now: () => player.observation.at, open: () => replayCollector(player, Date.now)},
     opened: running =>
       running.notify(

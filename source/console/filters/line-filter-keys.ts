@@ -4,7 +4,7 @@ import {keyOf, typeInto} from '../keys/typing.ts';
 import type {Screen} from '../screen.ts';
 import type {TypedFilter} from './line-filter.ts';
 
-/** Handles the typing of a filter on the clusters, sessions, events and help screens. */
+/** Handles the typing of a filter on a screen that has one. */
 export type LineFilterKeys = {
   /** Starts editing the filter, and keeps its previous text. */
   edit(): void;
@@ -15,9 +15,10 @@ export type LineFilterKeys = {
 export function lineFilterKeys({screen, replace}: WindowContext, move: (by: number) => void): LineFilterKeys {
   function show(filter: TypedFilter | undefined): void {
     const top = screen();
-    if (top.name === 'clusters') replace({...top, filter});
-    else if (top.name === 'sessions') replace({...top, filter, selected: undefined});
-    else if (top.name === 'events' || top.name === 'help') replace({...top, scroll: 0, filter});
+    // Other lines are listed now, so the place among the old ones means nothing.
+    const place = {...('scroll' in top && {scroll: 0}), ...('selected' in top && {selected: undefined})};
+    const filtered = {...top, ...place, filter};
+    replace(filtered);
   }
 
   function filterOf(top: Screen): TypedFilter | undefined {

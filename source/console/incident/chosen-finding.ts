@@ -1,5 +1,12 @@
 import type {Assessment, Finding} from '../../cluster/assessment.ts';
 
+declare module '../store.ts' {
+  interface PartStates {
+    /** The selected finding on the cluster screen; unset while the focus is on the nodes. */
+    chosenFinding?: ChosenFinding | undefined;
+  }
+}
+
 /** The selected finding. It is identified by a key, because its text and its position in the list change from second to second. */
 export type ChosenFinding = {key: string; index: number};
 
@@ -17,7 +24,7 @@ export function findingKeys(findings: readonly Finding[]): readonly string[] {
 /** The index of the selected finding, or of the finding that took its place; undefined when the focus is on the nodes. */
 export function chosenIndex(state: {
   assessment: Assessment;
-  chosenFinding: ChosenFinding | undefined;
+  chosenFinding?: ChosenFinding | undefined;
 }): number | undefined {
   const {chosenFinding} = state;
   const {findings} = state.assessment;

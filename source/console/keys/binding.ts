@@ -1,8 +1,9 @@
-import type {Screen, ScreenName} from '../screen.ts';
+import type {ScreenName} from '../screen.ts';
 
-/** A key and what it does on the screens where it works. Footer, help and dispatch use this table. */
+/** A key as the user knows it. The footer, the help and the manual show this. Its handler is in the `Key` that it was derived from. */
 export type Binding = {
-  id: Command;
+  /** The name of the key in the configuration, and after `:`. */
+  id: string;
   /** The names of the keys, as in `KeyEvent.key`. The first one is shown to the user. */
   keys: readonly string[];
   /** The default keys; set only when the user has configured other keys. */
@@ -13,49 +14,12 @@ export type Binding = {
   short: string;
   screens: readonly ScreenName[];
   group: 'move' | 'look' | 'change' | 'general';
-  /** The binding yields its key to a configured action, because configurations could use that key before the binding existed. */
+  /** Under `keys:`, the user may give this key to another command. Configurations could do so before the binding existed. */
   isOverridable?: true;
-  /** The screen that the key opens. A key that opens no screen needs a handler in command-handlers.ts. */
-  opens?: Screen;
+  /** A configured action may have this key or this name, for the same reason. */
+  yieldsToActions?: true;
+  /** The key is no command after `:`. It only navigates, or a command of the same name can do more. */
+  isWordless?: true;
+  /** The key comes last in the footer. */
+  isRare?: true;
 };
-
-export type Command =
-  | ScreenName
-  | 'down'
-  | 'up'
-  | 'page-down'
-  | 'page-up'
-  | 'top'
-  | 'bottom'
-  | 'left'
-  | 'right'
-  | 'open'
-  | 'findings'
-  | 'logs'
-  | 'single-events'
-  | 'remedy'
-  | 'connect'
-  | 'bootstrap'
-  | 'shell'
-  | 'psql'
-  | 'autoctl'
-  | 'filter'
-  | 'filter-nodes'
-  | 'all-nodes'
-  | 'filter-lines'
-  | 'follow'
-  | 'pause'
-  | 'wrap'
-  | 'prompt'
-  | 'back'
-  | 'quit'
-  | 'redraw'
-  | 'retry'
-  | 'suspend'
-  | 'previous-cluster'
-  | `log:${string}`
-  | `pane:${string}`
-  | `sessions:${string}`
-  | `curves:${string}`
-  | `replay:${string}`
-  | `action:${string}`;

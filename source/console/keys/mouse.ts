@@ -10,9 +10,10 @@ export type Pointing = {
 
 /** Handles the mouse, which only scrolls and selects. It never starts an action, and it is ignored while a prompt is open. */
 export function pointing(
-  {store, screen}: WindowContext,
+  {store}: WindowContext,
   move: (by: number) => void,
-  select: (name: string) => void,
+  /** How the visible screen selects a row; undefined if it has no table. */
+  selecting: () => ((name: string) => void) | undefined,
   clickTab: (row: number, column: number) => boolean = () => false,
 ): Pointing {
   let nodeAt: (row: number, column: number) => string | undefined = () => undefined;
@@ -21,10 +22,10 @@ export function pointing(
       if (event.kind !== 'wheel' && event.kind !== 'click') return false;
       const {question, prompt} = store.getState();
       if (question !== undefined || prompt !== undefined) return true;
-      const isTable = ['cluster', 'clusters', 'sessions', 'action'].includes(screen().name);
+      const select = selecting();
       // One notch of the wheel scrolls a text by several lines, but a table by one row.
-      if (event.kind === 'wheel') move(isTable ? Math.sign(event.by) : event.by);
-      else if (isTable && !clickTab(event.row, event.column)) {
+      if (event.kind === 'wheel') move(select === undefined ? event.by : Math.sign(event.by));
+      else if (select !== undefined && !clickTab(event.row, event.column)) {
         const name = nodeAt(event.row, event.column);
         if (name !== undefined) select(name);
       }

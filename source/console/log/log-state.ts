@@ -2,6 +2,13 @@ import type {ErrorCounts} from '../../logs/buffer/error-history.ts';
 import type {FilterMistake} from '../../logs/filter-mistake.ts';
 import type {LogLevel} from '../../logs/severity.ts';
 
+declare module '../store.ts' {
+  interface PartStates {
+    /** The open log. Its lines are not in the state: see log-pane.ts. */
+    logPane?: LogPaneState | undefined;
+  }
+}
+
 /** How log times are shown: in local time, in UTC, or as an age. */
 export type LogTime = 'local' | 'utc' | 'relative';
 

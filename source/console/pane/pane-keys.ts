@@ -1,56 +1,31 @@
-import type {ConsoleContext} from '../console-context.ts';
-import type {CommandHandlers} from '../keys/window-keys.ts';
-import {type PaneChoice, type PaneTab, paneSizes, type TabAt} from './pane-choice.ts';
-import {openTab, tabsOf} from './pane-state.ts';
+import type {OwnKey, ScreenRecord} from '../screen-record.ts';
 
-export type PaneKeys = {
-  handlers: CommandHandlers;
-  /** Opens the tab that the user has clicked. Returns false for a click elsewhere. */
-  click(row: number, column: number): boolean;
-  /** The screens call this when the pane appears, and with null when it disappears. */
-  setDrawn(tabAt: TabAt | null): void;
-};
+const keys: readonly OwnKey<'cluster'>[] = [
+  {
+    isOverridable: true,
+    id: 'pane:next',
+    keys: [']'],
+    title: 'show the next tab of the pane: story, log, sessions, node',
+    short: 'pane',
+    run: ({pane}) => pane.step(1),
+  },
+  {
+    isOverridable: true,
+    id: 'pane:previous',
+    keys: ['['],
+    title: 'show the previous tab of the pane',
+    short: '',
+    run: ({pane}) => pane.step(-1),
+  },
+  {
+    isOverridable: true,
+    id: 'pane:size',
+    keys: ['z'],
+    title: 'make the pane large, hide it, or show it again',
+    short: '',
+    run: ({pane}) => pane.nextSize(),
+  },
+];
 
-/** Handles the keys and clicks that choose the tab and the size of the pane. */
-export function paneKeys({store, set, screen, replace, environment}: ConsoleContext): PaneKeys {
-  let drawn: TabAt | null = null;
-
-  function choose(change: Partial<PaneChoice>): void {
-    const pane = {...store.getState().pane, ...change};
-    set({pane}, true);
-    environment.pane?.keep(pane);
-  }
-
-  function open(tab: PaneTab): void {
-    if (screen().name === 'action') replace({name: 'action', tab});
-    else if (tab !== 'action') choose({tab});
-  }
-
-  function step(by: 1 | -1): void {
-    const state = store.getState();
-    if (screen().name === 'cluster' && state.pane.size === 'hidden') choose({size: 'usual'});
-    else open(beside(tabsOf(state), openTab(state), by));
-  }
-
-  return {
-    handlers: {
-      'pane:next': () => step(1),
-      'pane:previous': () => step(-1),
-      'pane:size': () => choose({size: beside(paneSizes, store.getState().pane.size, 1)}),
-    },
-    click(row, column) {
-      const tab = drawn?.(row, column);
-      if (tab !== undefined) open(tab);
-      return tab !== undefined;
-    },
-    setDrawn(tabAt) {
-      drawn = tabAt;
-      store.setState({isPaneDrawn: tabAt !== null});
-    },
-  };
-}
-
-/** The next or the previous item of a ring. */
-function beside<Item>(ring: readonly Item[], item: Item, by: 1 | -1): Item {
-  return ring.at((ring.indexOf(item) + by) % ring.length) ?? item;
-}
+/** The pane is a part of the first screen, and adds its keys to it. */
+export const paneOfFirstScreen: ScreenRecord<'cluster'> = {name: 'cluster', keys};

@@ -8,7 +8,7 @@ export type PaneState = {
   isPaneDrawn: boolean;
 };
 
-type Shown = {pane: PaneChoice; screens: readonly Screen[]; action: ActionRun | undefined};
+type Shown = {pane: PaneChoice; screens: readonly Screen[]; action?: ActionRun | undefined};
 
 /** Whether the user watches an action that was confirmed. The table stays in view then, and the pane has the progress. */
 export function isWatchingAction(state: Omit<Shown, 'pane'>): boolean {

@@ -1,20 +1,19 @@
 import {actionCommands} from '../actions/action-commands.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleParts} from '../console-parts.ts';
-import type {Binding} from '../keys/binding.ts';
 import {accessCommands} from './access-commands.ts';
 import type {PromptCommand} from './prompt.ts';
 import {ownCommands} from './prompt-commands.ts';
 import {uriCommand} from './uri-command.ts';
 
-/** The commands that the `:` prompt offers now. `run` executes a key binding. `typed` is the text so far, which may name an action's node. */
+/** The commands that the `:` prompt offers now. `run` runs a key by its id. `typed` is the text so far, which may name an action's node. */
 export function consoleCommands(
   context: ConsoleContext,
   parts: ConsoleParts,
-  run: (binding: Binding) => void,
+  run: (id: string) => void,
   typed = '',
 ): readonly PromptCommand[] {
-  const {actions, leave, sessions, incident, logs} = parts;
+  const {actions, leave, execs, incident, logs} = parts;
   const {commands = [], savedLogs} = context.environment;
   const own = ownCommands({
     ...{run, leave, showPage: context.showPage},
@@ -30,7 +29,7 @@ export function consoleCommands(
     ...own.filter(isFree),
     ...ofActions,
     ...parts.prepared.commands.filter(isFree),
-    ...sessions.commands,
+    ...execs.commands,
     ...accessCommands(context),
     uriCommand(context),
     ...incident.commands,

@@ -9,25 +9,11 @@ import type {PromptCommand} from './prompt.ts';
 type CommandSurroundings = {
   screen: Screen['name'];
   bindings: readonly Binding[];
-  run(binding: Binding): void;
+  run(id: string): void;
   leave(): void;
   showPage(page: {title: string; lines: readonly string[]}): void;
   all(): readonly PromptCommand[];
 };
-
-/** Key bindings that do not become prompt commands: they only navigate, or they have a prompt command of their own that can do more. */
-const wordless: readonly Binding['id'][] = [
-  'open',
-  'prompt',
-  'quit',
-  'help',
-  'back',
-  'shell',
-  'psql',
-  'autoctl',
-  'logs',
-  'bootstrap',
-];
 
 /** The built-in prompt commands: `:q`, `:help`, and one for each named key of the current screen, such as `:events`. */
 export function ownCommands({
@@ -39,20 +25,14 @@ export function ownCommands({
   all,
 }: CommandSurroundings): readonly PromptCommand[] {
   const fromKeys = bindings
-    .filter(
-      binding =>
-        binding.group !== 'move' &&
-        !wordless.includes(binding.id) &&
-        !/^(?:action|log|sessions):/.test(binding.id) &&
-        binding.screens.includes(screen),
-    )
+    .filter(binding => binding.group !== 'move' && binding.isWordless !== true && binding.screens.includes(screen))
     .map(
       (binding): PromptCommand => ({
         name: binding.id,
         parameters: '',
         help: binding.title,
         run() {
-          run(binding);
+          run(binding.id);
           return good({});
         },
       }),

@@ -3,10 +3,17 @@ import type {ClusterConfiguration, HostConfiguration} from '../../config/configu
 import {defaultBootstrap} from '../../config/configuration.ts';
 import {bad} from '../../outcome/outcome.ts';
 import {momentOf} from '../../text/moment.ts';
-import type {Player} from '../../triage/recording/player.ts';
+import type {Player, Timeline} from '../../triage/recording/player.ts';
 import type {Collector} from '../../watch/collector.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ConsoleEnvironment} from '../running-console.ts';
+
+declare module '../store.ts' {
+  interface PartStates {
+    /** The timeline of the recording; set only during a replay. */
+    timeline?: Timeline | undefined;
+  }
+}
 
 const tickMs = 200;
 
@@ -70,15 +77,15 @@ export function recordedConfiguration({cluster, hosts}: Snapshot): ClusterConfig
 const step = {part: 1 / 200, leastMs: 1000};
 
 /** The key handlers for replaying a recording. */
-export function playerKeys(player: Player, machineNow: () => number): NonNullable<ConsoleEnvironment['handlers']> {
+export function playerKeys(player: Player, machineNow: () => number): NonNullable<ConsoleEnvironment['player']> {
   const {from, to} = player.range;
   const stepMs = Math.max(step.leastMs, (to - from) * step.part);
   return {
-    'replay:back': () => player.move(-stepMs, machineNow()),
-    'replay:forward': () => player.move(stepMs, machineNow()),
-    'replay:previous': () => void player.change(-1, machineNow()),
-    'replay:next': () => void player.change(1, machineNow()),
-    'replay:pause': () => player.pause(),
+    back: () => player.move(-stepMs, machineNow()),
+    forward: () => player.move(stepMs, machineNow()),
+    previous: () => void player.change(-1, machineNow()),
+    next: () => void player.change(1, machineNow()),
+    pause: () => player.pause(),
   };
 }
 

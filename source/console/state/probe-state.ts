@@ -2,6 +2,13 @@ import type {ProbeFailure} from '../../cluster/application/attempts.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
 
+declare module '../store.ts' {
+  interface PartStates {
+    /** The results of the write probe; unset while the probe is off. */
+    probe?: ProbeState | undefined;
+  }
+}
+
 /** Starts the write probe in a container; see write-probe.ts. */
 export type OpenProbe = (options: ProbeOptions, listener: (answer: ProbeAnswer) => void) => {close(): void};
 

@@ -1,8 +1,8 @@
 import {whyUnavailable} from '../../console/actions/bound-action.ts';
 import type {Binding} from '../../console/keys/binding.ts';
+import {keyLabel} from '../../console/keys/hint.ts';
 import {logCommandHelp} from '../../console/log/log-command-help.ts';
 import type {ConsoleState} from '../../console/store.ts';
-import {keyLabel} from '../chrome/footer-hints.ts';
 import {mainBindings} from '../chrome/main-keys.ts';
 import type {ShownState} from '../hooks.tsx';
 

@@ -1,15 +1,19 @@
 import {type ReactNode, useLayoutEffect, useMemo} from 'react';
-import type {ScreenNamed} from '../../console/screen.ts';
+import type {Screen, Scrolled} from '../../console/screen.ts';
+import {recordOf} from '../../console/screen-list.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {displayWidth} from '../../terminal/width.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {ScrollTitle} from '../../widgets/scroll-view.tsx';
-import {useReports} from '../hooks.tsx';
+import {type ShownState, useReports, useShown} from '../hooks.tsx';
 
-/** Plain text under a title. It may have thousands of lines, so only the rows in the window become components. */
-export function PageScreen({screen: {title, lines, scroll}}: {screen: ScreenNamed<'page'>}): ReactNode {
+/** A screen whose record gives it as plain text under a title. It may have thousands of lines, so only the rows in the window become components. */
+export function PageScreen({screen}: {screen: Screen & Scrolled}): ReactNode {
+  const state = useShown(all => all);
+  const {title, lines} = pageOf(state, screen);
+  const {scroll} = screen;
   const [columns, room] = [useColumns(), Math.max(0, useRows() - 2)];
   const {scrolled} = useReports();
   const rows = useMemo(() => lines.flatMap(line => wrapped(safeLine(line), columns)), [lines, columns]);
@@ -29,6 +33,12 @@ export function PageScreen({screen: {title, lines, scroll}}: {screen: ScreenName
       ))}
     </>
   );
+}
+
+/** The list of clusters has no records. It shows only the pages that its commands answer with. */
+function pageOf(state: ShownState, screen: Screen): {title: string; lines: readonly string[]} {
+  const page = 'clusters' in state ? undefined : recordOf(screen).page?.(state, screen);
+  return page ?? (screen.name === 'page' ? screen : {title: '', lines: []});
 }
 
 /** Wraps a long line of a page. If the line is a table row, its continuation is indented to the last column. */

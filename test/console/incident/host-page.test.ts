@@ -11,7 +11,7 @@ const page = good({page: {title: 'How to connect', lines: ['Writes']}});
 
 /** A console whose hosts answer only when the test lets them. */
 function scene() {
-  const store = createConsoleStore(seenWithEvents, healthy, 0, []);
+  const store = createConsoleStore(seenWithEvents, healthy, 0, [], []);
   const questions: PromiseWithResolvers<PromptAnswer>[] = [];
   const answers: PromptAnswer[] = [];
   let screen: Screen = {name: 'cluster'};

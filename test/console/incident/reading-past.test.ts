@@ -36,7 +36,7 @@ function scene() {
   // Without containers there are no logs to wait for.
   const none = {containers: {value: [], at: at - 800, source: 'docker'}};
   const first = snapshot({hosts: [1, 2, 3].map(id => host(id, none))});
-  const store = createConsoleStore(first, assess(first, at), at, []);
+  const store = createConsoleStore(first, assess(first, at), at, [], []);
   const past = readingPast({
     store,
     set: more => store.setState(more),

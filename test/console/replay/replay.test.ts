@@ -23,7 +23,7 @@ test('the console shows a recording, moves through it, and starts no action', as
     recordedConfiguration(player.observation.snapshot),
     {
       ...{now: () => player.observation.at, random: () => 0.5, readOnly: true, commands},
-      ...{handlers: playerKeys(player, () => 0), kinds: replayKinds},
+      ...{player: playerKeys(player, () => 0), kinds: replayKinds},
       operator: {user: 'ann', sudoUser: undefined, machine: 'desk', sshConnection: undefined},
       ...{record: () => good(undefined), recordExec: () => good(undefined)},
     },

@@ -4,8 +4,8 @@ import type {ConsoleContext} from '../console-context.ts';
 import {chosenIndex, findingKeys} from './chosen-finding.ts';
 import {findingHere, remedyHere} from './remedy-here.ts';
 
-/** The key handlers with which the user selects a finding, opens it and starts its remedy. */
-export type FindingKeys = {
+/** How the user selects a finding, opens it and starts its remedy. */
+export type FindingFocus = {
   /** Moves the focus from the nodes to the findings, or back. */
   toggle(): void;
   /** Moves the focus back to the nodes. Returns false when it was there already. */
@@ -20,11 +20,11 @@ export type FindingKeys = {
   remedy(): void;
 };
 
-export function findingScreenKeys(
+export function findingFocus(
   {store, set, show, notify}: ConsoleContext,
   start: (action: Action) => void,
   beganAt: (finding: Finding) => number,
-): FindingKeys {
+): FindingFocus {
   function choose(index: number): void {
     const {findings, nodes} = store.getState().assessment;
     const finding = findings[index];

@@ -2,7 +2,6 @@ import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {current} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {remark} from '../../logs/log-input.ts';
-import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {exactDuration} from '../../text/duration.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
@@ -13,14 +12,13 @@ import {feedLogs, type LogBegin, type LogContainer, type LogFeed, type OtherLog,
 import {oldestLine, readHistory} from './log-history.ts';
 import {LogPane} from './log-pane.ts';
 import {logCommands} from './log-prompt.ts';
-import {type LogScreenContext, pressOnLog} from './log-screen-keys.ts';
 import {followInTab} from './log-tab.ts';
 import {allTargets, differingClocks, type LogTarget, renamedContainers, targetOfRow} from './log-targets.ts';
 import {monitorLog} from './monitor-log.ts';
 import {openSavedLogs, type SavedLogs} from './saved-logs.ts';
 
-/** The key handlers with which the user opens, filters and closes the log screen. */
-export type LogKeys = {
+/** Opens and closes the log that the log screen or the pane shows. */
+export type OpenLogs = {
   pane(): LogPane | undefined;
   /** Follows the logs of the selected node. */
   open(): void;
@@ -28,8 +26,6 @@ export type LogKeys = {
   openAll(around?: number): void;
   /** Shows saved logs: files, or a pipe. */
   openSaved(saved: SavedLogs): void;
-  /** Handles a key of the log screen. Returns false for any other key. */
-  press(event: KeyEvent): boolean;
   commands(): readonly PromptCommand[];
   retryNow(): void;
   /** Closes the log. Returns the changes that remove it from the state. */
@@ -38,15 +34,17 @@ export type LogKeys = {
   stop(): void;
 };
 
-type LogContext = LogScreenContext &
-  Pick<ConsoleContext, 'cluster' | 'store' | 'set' | 'selectedServer' | 'host' | 'docker' | 'clock'>;
+type LogContext = Pick<
+  ConsoleContext,
+  'notify' | 'cluster' | 'store' | 'set' | 'selectedServer' | 'host' | 'docker' | 'clock'
+>;
 
 /** When the user jumps to a time, the log is read from this many milliseconds before that time. */
 const beforeMs = 600_000;
 /** The tab of the pane does not scroll, so it needs only the last lines. */
 const tabBegin = {lines: 200};
 
-export function logKeys(context: LogContext): LogKeys {
+export function openLogs(context: LogContext): OpenLogs {
   const {cluster, store, set, selectedServer, host, docker, clock, notify} = context;
   let pane: LogPane | undefined;
   let feed: LogFeed | undefined;
@@ -225,7 +223,6 @@ export function logKeys(context: LogContext): LogKeys {
       ({pane, feed} = opened);
       set({logPane: opened.pane.state(), screens: [{name: 'log'}]}, true);
     },
-    press: event => pane !== undefined && pressOnLog(pane, event, context),
     commands() {
       const now = clusterClock(store.getState().snapshot, clock.now());
       const ofCluster = {

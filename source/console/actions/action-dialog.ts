@@ -1,0 +1,182 @@
+import type {Action} from '../../actions/action.ts';
+import {placeOf} from '../../actions/checks/cluster-facts.ts';
+import type {ActionAdapters} from '../../actions/run/action-adapters.ts';
+import {type ActionRun, confirmationOf, openAction} from '../../actions/run/action-run.ts';
+import {executeAction} from '../../actions/run/execute-step.ts';
+import {runAction} from '../../actions/run/run-action.ts';
+import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
+import {operatorName} from '../../audit/operator.ts';
+import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import {keyOf, typeInto} from '../keys/typing.ts';
+import {isSameScreen} from '../screen.ts';
+
+declare module '../store.ts' {
+  interface PartStates {
+    /** The action that is being confirmed, runs, or has ended. */
+    action?: ActionRun | undefined;
+  }
+}
+
+/** How the user starts an action, confirms it and stops it. */
+export type ActionDialog = {
+  /** Opens the confirmation dialog of an action, or shows the running action instead. `forced` overrides failed checks. */
+  start(action: Action, forced?: boolean): void;
+  /** Takes a key as part of the confirmation. */
+  type(event: KeyEvent, run: ActionRun): void;
+  stopBeforeNextStep(): void;
+  /** The user may need another action to repair a stuck one, and only one is watched at a time. */
+  stopWatching(): void;
+  setVisibilityCheck(isShownWhole: (run: ActionRun) => boolean): void;
+  /** Shows a run that still goes on, or a long one that has ended while its screen was closed. Returns false if there is none. */
+  showsUnseen(): boolean;
+  /** Stops a long plan, and resolves when the audit log has recorded that. */
+  close(): Promise<unknown>;
+};
+
+/** A dialog ignores keys for this long after it opens, because they were meant for the previous screen. */
+const armMs = 250;
+/** A destructive action cannot be confirmed until its dialog has been open for this long. */
+const destructiveArmMs = 3000;
+
+/** An action runs only if its effects and its doubts were in view, and the confirmation was typed, not pasted. */
+export function actionDialog(context: ConsoleContext): ActionDialog {
+  const {store, set, situation, now, collector, environment, notify} = context;
+  const showRun = () => context.show({name: 'action'});
+  let isShownWhole: (run: ActionRun) => boolean = () => false;
+  let identity = '';
+  /** Set when the dialog has ignored early keys. A following `n` may then be a letter of the name, not a "no". */
+  let isHasty = false;
+  let stop = new AbortController();
+  let leave = new AbortController();
+  let ending: Promise<unknown> = Promise.resolve();
+  let unseen: ActionRun | undefined;
+
+  function start(action: Action, forced = false): void {
+    const running = store.getState().action;
+    if (running?.phase === 'running') {
+      showRun();
+      return;
+    }
+    const available = action.available(situation());
+    if (!available.available) {
+      notify(`${action.title} is not possible: ${available.reason}`, 'warning');
+      return;
+    }
+    if (action.kind.readsSessions === true) void openWithSessions(action, forced);
+    else open(action, forced);
+  }
+
+  /** Reads the database sessions again, then opens the dialog. The dialog does not open if the user has left the screen or is typing. */
+  async function openWithSessions(action: Action, forced: boolean): Promise<void> {
+    const from = context.screen();
+    await context.readSessions(placeOf(situation(), action.request.node)?.host.name, () => {
+      if (isSameScreen(from, context.screen()) && !context.isTyping()) open(action, forced);
+    });
+  }
+
+  function open(action: Action, forced: boolean): void {
+    context.observe(false);
+    identity = action.identity(situation());
+    isHasty = false;
+    const run = openAction(action, situation(), forced);
+    set({action: run}, true);
+    showRun();
+    if (collector.readSetup !== undefined && restsOnSetup(run.checks)) void readSetup();
+    // The dialog shows when it starts to accept keys, so that the user does not type too early.
+    setTimeout(() => arm(run), leastMs(run)).unref();
+  }
+
+  async function readSetup(): Promise<void> {
+    await collector.readSetup?.();
+    context.observe(false);
+  }
+
+  function arm(opened: ActionRun): void {
+    const run = store.getState().action;
+    if (run?.phase === 'confirm' && run.action === opened.action && run.openedAt === opened.openedAt)
+      set({action: {...run, armed: true}}, true);
+  }
+
+  function confirm(run: ActionRun): void {
+    if (run.typed !== confirmationOf(run, store.getState().snapshot.cluster)) {
+      context.back();
+      notify(`${run.action.title} was not confirmed; nothing was started`, 'warning');
+      return;
+    }
+    stop = new AbortController();
+    leave = new AbortController();
+    const adapters: ActionAdapters = {
+      execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
+      lock: () => collector.lock(operatorName(environment.operator), run.action.title),
+      record: recorded => environment.record(recorded),
+      situation,
+      ...(collector.readSetup && {readSetup}),
+      subscribe: listener =>
+        store.subscribe((state, before) =>
+          state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),
+        ),
+      now,
+      onChange: changed => set({action: changed}, true),
+    };
+    ending = runAction(run, identity, adapters, {stop: stop.signal, leave: leave.signal}).then(ended => {
+      if (run.plan.isStepwise !== true || store.getState().screens.some(({name}) => name === 'action')) return;
+      unseen = ended;
+      const isDone = ended.outcome?.kind === 'done';
+      notify(
+        `${ended.action.title} ${isDone ? 'is done' : 'has failed'}: press B to see it`,
+        isDone ? 'info' : 'warning',
+      );
+    });
+  }
+
+  function showsUnseen(): boolean {
+    const run = store.getState().action;
+    if (run === undefined || (run.phase !== 'running' && run !== unseen)) return false;
+    unseen = undefined;
+    showRun();
+    return true;
+  }
+
+  function type(event: KeyEvent, run: ActionRun): void {
+    if (keyOf(event) === 'n' && isNo(run)) context.back();
+    else typeConfirmation(run, event);
+  }
+
+  /** Whether the key `n` means "no", rather than a letter of the name that confirms the action. */
+  function isNo(run: ActionRun): boolean {
+    const expected = confirmationOf(run, store.getState().snapshot.cluster);
+    return run.typed === '' && !expected.startsWith('n') && !(isHasty && expected.includes('n'));
+  }
+
+  function typeConfirmation(run: ActionRun, event: KeyEvent): void {
+    const isRead = run.armed || now() - run.openedAt >= leastMs(run);
+    if (!isShownWhole(run) || event.kind === 'paste' || !isRead) {
+      isHasty = true;
+      return;
+    }
+    if (keyOf(event) === 'enter') confirm(run);
+    else set({action: {...run, typed: typeInto(run.typed, event)}}, true);
+  }
+
+  return {
+    start,
+    type,
+    stopBeforeNextStep: () => stop.abort(),
+    stopWatching: () => leave.abort(),
+    showsUnseen,
+    close() {
+      if (store.getState().action?.plan.isStepwise !== true) return Promise.resolve();
+      stop.abort();
+      leave.abort();
+      return ending;
+    },
+    setVisibilityCheck(predicate) {
+      isShownWhole = predicate;
+    },
+  };
+}
+
+function leastMs(run: ActionRun): number {
+  return run.action.tier === 'destructive' ? destructiveArmMs : armMs;
+}

@@ -1,0 +1,46 @@
+import {opens, type ScreenRecord, within} from '../screen-record.ts';
+import {curveSpans, usualSpan} from './spans.ts';
+
+declare module '../screen.ts' {
+  interface ScreenStates {
+    /** `span` indexes `curveSpans`. */
+    curves: {span: number};
+  }
+}
+
+/** The curves in the whole window. */
+export const curvesScreen: ScreenRecord<'curves'> = {
+  name: 'curves',
+  openedBy: [
+    {
+      id: 'curves',
+      keys: ['v'],
+      title: 'show the curves in the whole window, with those of the VMs',
+      short: '',
+      screens: ['cluster', 'node', 'curves'],
+      group: 'look',
+      isOverridable: true,
+      yieldsToActions: true,
+      run: opens({name: 'curves', span: usualSpan}),
+    },
+  ],
+  keys: [
+    {
+      id: 'curves:longer',
+      keys: ['-'],
+      title: 'show a longer time, up to 24 hours',
+      short: 'longer time',
+      isOverridable: true,
+      run: ({move}) => move(1),
+    },
+    {
+      id: 'curves:shorter',
+      keys: ['+', '='],
+      title: 'show a shorter time',
+      short: 'shorter time',
+      isOverridable: true,
+      run: ({move}) => move(-1),
+    },
+  ],
+  move: ({replace}, screen, by) => replace({...screen, span: within(curveSpans.length, screen.span + by)}),
+};

@@ -1,0 +1,56 @@
+import type {Action} from '../../actions/action.ts';
+import {clusterClock} from '../../cluster/cluster-clock.ts';
+import type {ConsoleContext} from '../console-context.ts';
+import type {PromptCommand} from '../prompt/prompt.ts';
+import {FindingTimes} from '../state/finding-times.ts';
+import {probing} from '../state/probing.ts';
+import {type FindingFocus, findingFocus} from './finding-focus.ts';
+import {readingPast} from './reading-past.ts';
+import {reachCommand, reportCommand} from './triage-page.ts';
+
+/** What the screens of an incident share: the findings, the cluster's past, and the write probe. */
+export type Incident = {
+  findings: FindingFocus;
+  /** Begins to read what has happened. */
+  readPast(): void;
+  showTriage(): void;
+  commands: readonly PromptCommand[];
+  stop(): void;
+};
+
+/** `start` opens the dialog of an action. */
+export function followIncident(context: ConsoleContext, start: (action: Action) => void): Incident {
+  const {store, show, clock} = context;
+  const {audit, recorded, probe: open} = context.environment;
+  const past = readingPast({...context, audit});
+  const probe = probing({...context, open});
+  const times = new FindingTimes();
+  times.see(store.getState());
+  const unsubscribe = store.subscribe(state => times.see(state));
+  const findings = findingFocus(context, start, finding => {
+    past.rebuild();
+    const {snapshot, past: pastState} = store.getState();
+    return times.beganAt(finding, pastState.story, clusterClock(snapshot, clock.now()));
+  });
+  const screen = () => store.getState().screens.at(-1);
+  const showTriage = () => {
+    past.open();
+    if (screen()?.name !== 'triage') show({name: 'triage', scroll: 0});
+  };
+
+  return {
+    findings,
+    readPast: past.open,
+    showTriage,
+    commands: [
+      reportCommand({...context, audit, recorded}),
+      reachCommand(past, showTriage),
+      ...(probe.command === undefined ? [] : [probe.command]),
+    ],
+    stop() {
+      unsubscribe();
+      past.stop();
+      probe.stop();
+    },
+  };
+}

@@ -1,0 +1,153 @@
+import {problemOf} from '../../cluster/sample.ts';
+import type {ScreenName} from '../screen.ts';
+import {screenRecords} from '../screen-list.ts';
+import {type Controls, type Key, opens} from '../screen-record.ts';
+import type {Binding} from './binding.ts';
+import {hidden, weights} from './hint.ts';
+import {whatRuns} from './quitting.ts';
+
+const everywhere: readonly ScreenName[] = screenRecords.map(({name}) => name);
+
+/** The screens that are no dialogs. */
+const lists: readonly ScreenName[] = screenRecords.filter(({isDialog}) => isDialog !== true).map(({name}) => name);
+
+/** What a console and the list of clusters both offer to a handler. */
+export type WindowControls = Pick<Controls, 'screen' | 'show' | 'back' | 'move' | 'pageRows' | 'openPrompt' | 'redraw'>;
+
+const moves = {short: '', screens: lists, group: 'move'} as const;
+const general = {short: '', screens: lists, group: 'general'} as const;
+
+/** The keys that do the same in a console and in the list of clusters. */
+export const windowKeyList: readonly (Binding & {run(controls: WindowControls): void})[] = [
+  {...moves, id: 'down', keys: ['j', 'down', 'ctrl-n'], title: 'move down', run: ({move}) => move(1)},
+  {...moves, id: 'up', keys: ['k', 'up', 'ctrl-p'], title: 'move up', run: ({move}) => move(-1)},
+  {
+    ...moves,
+    id: 'page-down',
+    keys: ['ctrl-d', 'ctrl-f', 'pagedown'],
+    title: 'move a page down',
+    run: ({move, pageRows}) => move(pageRows()),
+  },
+  {
+    ...moves,
+    id: 'page-up',
+    keys: ['ctrl-u', 'ctrl-b', 'pageup'],
+    title: 'move a page up',
+    run: ({move, pageRows}) => move(-pageRows()),
+  },
+  {
+    ...moves,
+    id: 'top',
+    keys: ['g', 'home'],
+    title: 'go to the first line',
+    run: ({move}) => move(Number.NEGATIVE_INFINITY),
+  },
+  {
+    ...moves,
+    id: 'bottom',
+    keys: ['G', 'end'],
+    title: 'go to the last line; in a log: follow it',
+    run: ({move}) => move(Number.POSITIVE_INFINITY),
+  },
+  {
+    ...general,
+    id: 'help',
+    keys: ['?', 'f1'],
+    title: 'show every key',
+    short: 'help',
+    isWordless: true,
+    run: opens({name: 'help', scroll: 0}),
+  },
+  {
+    ...general,
+    id: 'prompt',
+    keys: [':'],
+    title: 'type a command; tab completes it, :help lists all',
+    isWordless: true,
+    run: ({openPrompt}) => openPrompt(),
+  },
+  {
+    ...general,
+    id: 'redraw',
+    keys: ['ctrl-l'],
+    title: 'draw the screen again',
+    screens: everywhere,
+    run: ({redraw}) => redraw(),
+  },
+  {
+    ...general,
+    id: 'back',
+    keys: ['escape'],
+    title: 'go back',
+    short: 'back',
+    screens: everywhere.filter(name => name !== 'cluster'),
+    isWordless: true,
+    run: ({back}) => back(),
+  },
+];
+
+/** The keys that belong to no screen. */
+export const generalKeys: readonly Key[] = [
+  {
+    id: 'filter-lines',
+    keys: ['/'],
+    title: 'show only matching lines (text, /regex/, !text)',
+    short: 'filter',
+    screens: ['events', 'help'],
+    group: 'look',
+    run: ({editFilter}) => editFilter(),
+  },
+  ...windowKeyList,
+  {
+    ...general,
+    id: 'retry',
+    keys: ['r', 'ctrl-r'],
+    title: 'connect and read again now',
+    short: 'retry',
+    run({collector, logs, notify}) {
+      collector.retryNow(true);
+      collector.refresh();
+      logs.retryNow();
+      notify('connecting and reading again', 'info');
+    },
+    // All that answers is read once a second anyway.
+    offer: ({snapshot: {hosts, monitor}}) =>
+      problemOf(monitor) !== undefined || hosts.some(({link}) => problemOf(link) !== undefined)
+        ? {label: 'retry', weight: weights.usual}
+        : hidden,
+  },
+  {
+    ...general,
+    id: 'suspend',
+    keys: ['ctrl-z'],
+    title: 'suspend pgaf; fg continues',
+    screens: everywhere,
+    yieldsToActions: true,
+    run({store, environment, notify}) {
+      if (whatRuns(store.getState()) === undefined) environment.suspend?.();
+      else notify('pgaf cannot be suspended while an action is running', 'warning');
+    },
+  },
+  {
+    ...general,
+    id: 'quit',
+    keys: ['q'],
+    title: 'go back; on the first screen: quit (ctrl-c twice quits anywhere)',
+    short: 'quit',
+    isWordless: true,
+    run({store, back, environment, leave}) {
+      if (store.getState().screens.length > 1) back();
+      else if (environment.clusters !== undefined) environment.clusters.overview();
+      else leave();
+    },
+  },
+];
+
+/** Only a configuration with several clusters has this key. */
+export const previousCluster: Key = {
+  ...general,
+  id: 'previous-cluster',
+  keys: ['ctrl-o'],
+  title: 'go to the cluster that you looked at before',
+  run: ({environment}) => environment.clusters?.previous(),
+};

@@ -1,0 +1,41 @@
+import {actionScreen} from './actions/action-screen.ts';
+import {clusterScreen, nodeScreen} from './cluster-screens.ts';
+import {curvesScreen} from './curves/curves-screen.ts';
+import {eventsScreen} from './incident/events-screen.ts';
+import {findingScreen} from './incident/finding-screen.ts';
+import {triageScreen} from './incident/triage-screen.ts';
+import {logScreen} from './log/log-screen.ts';
+import {paneOfFirstScreen} from './pane/pane-keys.ts';
+import {type Screen, topScreen} from './screen.ts';
+import type {ScreenRecord} from './screen-record.ts';
+import {sessionsScreen} from './sessions/sessions-screen.ts';
+import type {ConsoleState} from './store.ts';
+import {helpScreen, pageScreen} from './text-screens.ts';
+import {editedFilter} from './window-state.ts';
+
+/** Every screen of a console. The footer and the help show the keys in this order. */
+export const screenRecords: readonly ScreenRecord[] = [
+  clusterScreen,
+  findingScreen,
+  logScreen,
+  eventsScreen,
+  triageScreen,
+  nodeScreen,
+  curvesScreen,
+  paneOfFirstScreen,
+  sessionsScreen,
+  actionScreen,
+  helpScreen,
+  pageScreen,
+];
+
+export function recordOf({name}: Screen): ScreenRecord {
+  return screenRecords.find(record => record.name === name) ?? {name};
+}
+
+/** Whether keys currently go to a text field or a dialog, instead of the key bindings. */
+export function isTyping(state: ConsoleState): boolean {
+  if (state.question !== undefined || state.prompt !== undefined) return true;
+  const record = recordOf(topScreen(state));
+  return record.isDialog === true || record.isTyping?.(state) === true || editedFilter(state) !== undefined;
+}
