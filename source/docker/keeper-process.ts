@@ -6,6 +6,15 @@ export const restartNotes = '/tmp/pgaf-restarts-';
 /** Notes the restart of a service, and then runs its arguments: `pg_autoctl do service restart SERVICE`. */
 export const notedRestartScript = `date +%s >>${restartNotes}$5; exec "$@"`;
 
+/**
+ * Keeps the health check from restarting the service node-active, which it does only without a file of notes. Then waits until a restart that has just
+ * begun is over.
+ */
+export const holdRestartScript = `
+notes=${restartNotes}node-active
+[ -e $notes ] || touch $notes || exit 0
+for _ in 1 2 3 4 5 6 7 8; do [ $(($(date +%s) - $(stat -c %Y $notes))) -gt 3 ] || sleep 1; done`.trim();
+
 /** pg_autoctl counts the restarts of the last 300 s. A note is older than its restart, because the service has to stop first. */
 const countedSeconds = 330;
 

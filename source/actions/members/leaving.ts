@@ -1,6 +1,7 @@
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import {holdRestartScript} from '../../docker/keeper-process.ts';
 import {duration} from '../../text/duration.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
@@ -21,7 +22,8 @@ import {containerProof} from '../checks/container-proof.ts';
 import {describe} from '../checks/guards.ts';
 import {lastReport, nodeFault} from '../checks/node-fault.ts';
 import {provenRegistration} from '../checks/registration-proof.ts';
-import {docker, monitorFunction, onMonitor} from '../commands.ts';
+import {docker, inContainer, monitorFunction, onMonitor} from '../commands.ts';
+import {keeperProcessOf} from '../maintenance/restart-service.ts';
 import {movingNodes} from '../primary/new-primary.ts';
 
 /** No step waits for a keeper that has been silent for this long. */
@@ -38,7 +40,20 @@ export function leavingSteps(situation: Situation, node: MonitorNode, place: Pla
   const [before, after] = [keepDown(situation, place), stopContainer(situation, place)];
   if (drop === undefined) return [before, after];
   // Drop a silent node first: its machine may be down without pgaf knowing yet, and Docker commands there must not hold up the drop.
-  return isSilent(situation, node) ? [drop, before, after] : [before, drop, after];
+  return isSilent(situation, node)
+    ? [drop, before, after]
+    : [before, ...holdRestart(situation, node, place), drop, after];
+}
+
+/**
+ * A service node-active that starts during a drop registers its node again, under a new id. The health check of a bootstrap restarts that service once
+ * after each start of the container.
+ */
+function holdRestart(situation: Situation, node: MonitorNode, place: Place): readonly Step[] {
+  const keeper = keeperProcessOf(situation, node.name);
+  if (keeper?.origin !== 'started' && (keeper?.recentRestarts['node-active'] ?? 0) === 0) return [];
+  const step = inContainer(situation, place, ['sh', '-c', holdRestartScript]);
+  return [{...step, title: 'keep pg_autoctl from restarting during the drop', isRepeatable: true}];
 }
 
 /** Whether pgaf can stop a node's container: Docker answers, and the container is known to be this node. */

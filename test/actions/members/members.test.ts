@@ -4,7 +4,9 @@ import {reclone} from '../../../source/actions/members/reclone.ts';
 import {rejoin} from '../../../source/actions/members/rejoin.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import type {Container, ContainerMaking, HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
+import {holdRestartScript, parseKeeperProcess} from '../../../source/docker/keeper-process.ts';
 import {moveAsideScript} from '../../../source/docker/move-aside.ts';
+import {setupReading} from '../../snapshots/setup.ts';
 import {at, container, withNodes} from '../../snapshots/snapshot.ts';
 import {type Changes, checksOf, cluster, dead, sentenceOf, situationOf} from '../situation.ts';
 
@@ -111,6 +113,17 @@ describe('dropping a node', () => {
     expect(commandsOf({})).toEqual(['update --restart=no pg_node3', dropping, 'stop -t 60 pg_node3']);
     expect(commandsOf({nodes: {3: dead(30)}, hosts: {3: away}})).toEqual([dropping]);
     expect(commandsOf({nodes: {3: dead(30)}})[0]).toBe(dropping);
+  });
+
+  it.each([
+    ['started 0 0 0', true],
+    ['restarted 0 0 1', true],
+    ['restarted 0 0 0', false],
+    ['created 0 0 0', false],
+  ])('first holds the restart of a pg_autoctl that is %s: %s', (words, isHeld) => {
+    const nodeSetup = {value: setupReading(at, {keeper: parseKeeperProcess(words)}), at, source: 'test'};
+    const {steps} = planOf({hosts: {3: {nodeSetup}}});
+    expect(steps.map(({argv}) => argv.at(-1)).indexOf(holdRestartScript)).toBe(isHeld ? 1 : -1);
   });
 
   it('asks the monitor whether it is still the same node as the superuser, whatever PGUSER is in its container', () => {
