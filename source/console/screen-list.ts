@@ -13,7 +13,7 @@ import type {ConsoleState} from './store.ts';
 import {helpScreen, pageScreen} from './text-screens.ts';
 import {editedFilter} from './window-state.ts';
 
-/** Every screen of a console. The footer and the help show the keys in this order. */
+/** Every screen of a console. The footer and the help show the keys in this order. A later record of the same name only adds keys. */
 export const screenRecords: readonly ScreenRecord[] = [
   clusterScreen,
   findingScreen,
@@ -29,7 +29,7 @@ export const screenRecords: readonly ScreenRecord[] = [
   pageScreen,
 ];
 
-export function recordOf({name}: Screen): ScreenRecord {
+export function recordOf({name}: Pick<Screen, 'name'>): ScreenRecord {
   return screenRecords.find(record => record.name === name) ?? {name};
 }
 

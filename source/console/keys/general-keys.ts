@@ -1,15 +1,15 @@
 import {problemOf} from '../../cluster/sample.ts';
 import type {ScreenName} from '../screen.ts';
-import {screenRecords} from '../screen-list.ts';
+import {recordOf, screenRecords} from '../screen-list.ts';
 import {type Controls, type Key, opens} from '../screen-record.ts';
 import type {Binding} from './binding.ts';
 import {hidden, weights} from './hint.ts';
 import {whatRuns} from './quitting.ts';
 
-const everywhere: readonly ScreenName[] = screenRecords.map(({name}) => name);
+const everywhere: readonly ScreenName[] = [...new Set(screenRecords.map(({name}) => name))];
 
 /** The screens that are no dialogs. */
-const lists: readonly ScreenName[] = screenRecords.filter(({isDialog}) => isDialog !== true).map(({name}) => name);
+const lists: readonly ScreenName[] = everywhere.filter(name => recordOf({name}).isDialog !== true);
 
 /** What a console and the list of clusters both offer to a handler. */
 export type WindowControls = Pick<Controls, 'screen' | 'show' | 'back' | 'move' | 'pageRows' | 'openPrompt' | 'redraw'>;
