@@ -3,8 +3,8 @@ import {duration} from '../../text/duration.ts';
 import {outagesOf} from '../analysis/history.ts';
 import type {ClusterEvent, Snapshot} from '../snapshot.ts';
 
-/** The seconds without writes that pgaf promises for a cluster whose monitor shows no switchover. */
-const typicalSeconds = 3;
+/** The seconds without writes that pgaf promises for a cluster whose monitor shows no switchover. Clients of the lab see that much. */
+const typicalSeconds = 5;
 const mostSwitchovers = 5;
 /** A switchover that took more seconds than this was stuck, and says nothing about the next one. */
 const stuckSeconds = 60;

@@ -23,7 +23,7 @@ function switchovers(...factors: readonly number[]): readonly ClusterEvent[] {
 }
 
 test.each([
-  [[], 'about 3 s without a writable primary (typical, not measured here)', 3],
+  [[], 'about 5 s without a writable primary (typical, not measured here)', 5],
   [[1], 'about 2 s without a writable primary (as in the last switchover)', 2],
   [[1, 5, 6], 'about 10 s without a writable primary (as in the last 3 switchovers)', 10],
   [[1, 300], 'about 2 s without a writable primary (as in the last switchover)', 2],
