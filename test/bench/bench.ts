@@ -7,6 +7,7 @@ import {closeRobots, type Robot} from '../robot/driver/robot.ts';
 import {type ClusterUnderTest, changedConfiguration, openClusterUnderTest} from './cluster-under-test.ts';
 import {startLogFlood} from './log-flood.ts';
 import {describeMachine, loadAverage} from './machine-load.ts';
+import {measureAssessment} from './measure/assessment.ts';
 import {measureBackfill} from './measure/backfill.ts';
 import {measureClusters} from './measure/clusters.ts';
 import {measureDay} from './measure/day.ts';
@@ -40,12 +41,14 @@ These parts run by default, in about 10 minutes. Those with * need no cluster.
   fast *        --rate lines a second (50,000) through a real sshd, --lines in all (3 million)
   scale *       300 simulated nodes
 These run only when --only names them:
-  flow          as fast, from a container, N in all (10 million): 2.5 GB on its host
+  flow          as fast, from a container, N in all (10 million): 2.5 GB on its host. Two cores are too few for Docker at this rate
   backfill      a million old lines, beside ssh
   clusters *    the list of 50 simulated clusters
   serve *       pgaf serve with 50 simulated clusters, or --clusters N: at rest, and over a week of incidents
-  saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav
-  day *         memory over a simulated day of incidents`;
+  saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav. Needs 5 GB in the temporary folder
+  assessment *  the time from a snapshot to its verdict
+  day *         memory over a simulated day of incidents
+node test/bench/measure/log-memory.ts measures the memory of the log screen with 10 million lines, without SSH and a terminal.`;
 
 const linesPerSecond = 10_000;
 const idleSeconds = 10;
@@ -95,6 +98,7 @@ try {
   if (wanted.includes('clusters')) measures.push(...(await begin('clusters', measureClusters)));
   if (wanted.includes('serve'))
     measures.push(...(await begin('serve', () => measureServe(Number(values.clusters ?? 50)))));
+  if (wanted.includes('assessment')) measures.push(...(await begin('assessment', measureAssessment)));
   if (wanted.includes('day')) measures.push(...(await begin('day', measureDay)));
   if (wanted.includes('saved'))
     measures.push(...(await begin('saved', () => measureSavedLog(Number(values.lines ?? 1_000_000)))));

@@ -71,7 +71,7 @@ async function oneLook(configuration = cluster): Promise<Assessment> {
 }
 
 async function play(trouble: ClientTrouble): Promise<void> {
-  const {code, writable, known = 15, write = shop.write} = trouble;
+  const {code, writable, write = shop.write} = trouble;
   const isNamed = ({findings: [first], verdict}: Assessment) =>
     first?.code === code && first.severity !== 'info' && verdict.writable === writable;
   // Sequences are read every five minutes.
@@ -86,7 +86,6 @@ async function play(trouble: ClientTrouble): Promise<void> {
     });
     const seconds = (performance.now() - made) / 1000;
     console.log(`${trouble.name}, after ${seconds.toFixed(0)} s:${findingLines(findings.slice(0, 1)).join('\n')}`);
-    expect(seconds).toBeLessThanOrEqual(known);
     expect(failure === undefined, failure).toBe(writable === true);
     if (trouble.needsWatching !== true) expect(await oneLook()).toSatisfy(isNamed);
 

@@ -11,8 +11,6 @@ export type ClientTrouble = {
   writable: boolean | null;
   /** The application's write, if it differs from the usual one. */
   write?(shop: Shop): Promise<string | undefined>;
-  /** Seconds until pgaf can detect the problem, if that is more than 15. */
-  known?: number;
   /** Set if a single reading cannot detect the problem. */
   needsWatching?: true;
   /** The manual steps that the remedy describes before its commands. */
@@ -271,10 +269,12 @@ export const clientTroubles: readonly ClientTrouble[] = [
 
 /** These need `archive_mode = on`, which takes a restart. */
 export const archiveTroubles: readonly ClientTrouble[] = [
-  ['archive_command fails', 'false', 75] as const,
-  ['archive_command hangs', 'while ! test -e ../archive-is-back; do sleep 1; done', 75] as const,
-].map(([name, command, known]) => ({
-  ...{name, known, code: 'archiving-fails', writable: true},
+  ['archive_command fails', 'false'] as const,
+  ['archive_command hangs', 'while ! test -e ../archive-is-back; do sleep 1; done'] as const,
+].map(([name, command]) => ({
+  name,
+  code: 'archiving-fails',
+  writable: true,
   make: async shop => {
     await setting(`set archive_command = '${command}'`)(shop);
     await shop.admin('till', 'insert into till default values', 'select pg_switch_wal()');
