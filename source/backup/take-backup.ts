@@ -70,7 +70,10 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
     const {cluster, formation} = order;
     return good({
       format: backupFormat,
-      ...{cluster, formation, systemIdentifier: facts.systemIdentifier, version: facts.version},
+      cluster,
+      formation,
+      systemIdentifier: facts.systemIdentifier,
+      version: facts.version,
       takenFrom: {node: from.node, host: from.host, role: from.role},
       startedAt: startedAt.toISOString(),
       endedAt: adapters.now().toISOString(),

@@ -135,7 +135,11 @@ function onTerminal(
   return withStandardTerminal(
     lent =>
       execOnTerminal(lent, {
-        ...{connection, place, program, cluster, record},
+        connection,
+        place,
+        program,
+        cluster,
+        record,
         now: Date.now,
         type: terminalType(process.env.TERM),
         newMark: randomUUID,
@@ -169,7 +173,10 @@ async function onPipes(
   const {columns = 80, rows = 24} = process.stdout;
   const mark = randomUUID();
   const opened = await openExec({
-    ...{connection, place, program, mark},
+    connection,
+    place,
+    program,
+    mark,
     terminal: terminal ? {type: terminalType(process.env.TERM), size: {columns, rows}} : undefined,
     signal: ending.signal,
   });

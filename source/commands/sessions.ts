@@ -81,14 +81,29 @@ function textOf(servers: readonly Server[], width: number): string {
 function documentOf(server: Server) {
   const {name, role, reading, problem} = server;
   return {
-    ...{name, isPrimary: role === 'primary', error: problem?.message ?? null},
-    ...{source: reading?.source ?? null, maxConnections: reading?.maxConnections ?? null},
+    name,
+    isPrimary: role === 'primary',
+    error: problem?.message ?? null,
+    source: reading?.source ?? null,
+    maxConnections: reading?.maxConnections ?? null,
     sessions: sessionRows([server], {order: 0, fits: () => true}).map(({session, blocks}) => {
       const {pid, kind, role: user, application, address: client, database, state, wait} = session;
       const {transactionSeconds, stateSeconds, blocker: blockedBy, lock, query} = session;
       return {
-        ...{pid, kind, user, application, client, database, state, wait},
-        ...{transactionSeconds, stateSeconds, blockedBy, blocks, lock, query},
+        pid,
+        kind,
+        user,
+        application,
+        client,
+        database,
+        state,
+        wait,
+        transactionSeconds,
+        stateSeconds,
+        blockedBy,
+        blocks,
+        lock,
+        query,
       };
     }),
   };

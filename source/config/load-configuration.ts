@@ -120,7 +120,9 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   const {theme, mouse, keys} = content;
   const actions = content.clusters.flatMap(cluster => cluster.actions.map(({name}) => name));
   return good({
-    ...{file, clusters, console: {theme, mouse, keys, ...(actions.length === 0 ? {} : {actions})}},
+    file,
+    clusters,
+    console: {theme, mouse, keys, ...(actions.length === 0 ? {} : {actions})},
     ...(content.listen === undefined ? {} : {listen: String(content.listen)}),
     ...(content.heartbeat === undefined ? {} : {heartbeat: resolveAddress(content.heartbeat, folders)}),
   });
@@ -191,7 +193,14 @@ function clusterOf(entry: ClusterEntry): ClusterConfiguration {
   const omits = (['image', 'bootstrap'] as const).filter(key => entry[key] === undefined);
   const actions = entry.actions.map(({key, ...action}) => ({...action, ...(key === undefined ? {} : {key})}));
   return {
-    ...{name, formation, image, readOnly, bell, windowTitle, hosts: [], actions},
+    name,
+    formation,
+    image,
+    readOnly,
+    bell,
+    windowTitle,
+    hosts: [],
+    actions,
     bootstrap: entry.bootstrap === undefined ? defaultBootstrap : bootstrapSettings(entry.bootstrap),
     ...(omits.length === 0 ? {} : {omits}),
     ...(environment === undefined ? {} : {environment}),

@@ -22,7 +22,8 @@ export function parseApplicationFile(text: string): ApplicationSettings | undefi
   const numbers = ports.split(',');
   return {
     nodes: hosts.split(',').map((address, index) => ({address, port: Number(numbers[index] ?? numbers[0])})),
-    ...{database, user},
+    database,
+    user,
     sslMode: values.get('PGSSLMODE') ?? 'prefer',
     password: applicationPassword(text),
   };

@@ -100,7 +100,8 @@ async function hostFacts(
   );
   const path = (chosen ?? files[0])?.path;
   return {
-    ...{host: name, unreachable: undefined},
+    host: name,
+    unreachable: undefined,
     application: chosen?.settings,
     ...(path !== undefined && {path}),
     others: files.flatMap(each => (each === chosen ? [] : (each.settings?.database ?? []))),

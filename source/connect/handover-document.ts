@@ -14,18 +14,27 @@ export function handoverDocument(
   const {nodes, database, user, sslMode, file, password, data, notes} = handover;
   const {writes, reads} = urlsOf(handover, showPassword ? password : undefined);
   return {
-    ...{cluster: configuration.name, formation: configuration.formation},
-    ...{writes, reads, readsWithLibpq16: `${reads}&load_balance_hosts=random`},
+    cluster: configuration.name,
+    formation: configuration.formation,
+    writes,
+    reads,
+    readsWithLibpq16: `${reads}&load_balance_hosts=random`,
     routers: handover.routers.map(({address, port, readPort}) => ({
       writes: routerUrl(handover, address, port, showPassword ? password : undefined),
       reads: routerUrl(handover, address, readPort, showPassword ? password : undefined),
     })),
-    ...{database, user: user ?? null, sslMode, nodes},
-    ...{tryCommand: loginTestCommand(configuration, handover), passwordKnown: password !== undefined},
+    database,
+    user: user ?? null,
+    sslMode,
+    nodes,
+    tryCommand: loginTestCommand(configuration, handover),
+    passwordKnown: password !== undefined,
     ...(showPassword ? {password: password ?? null} : {}),
     variables: file === undefined ? null : {...file, ...urlVariables},
     data: data.map(({host, container, storage}) => ({
-      ...{host, container, pgdata: storage?.pgdata ?? null},
+      host,
+      container,
+      pgdata: storage?.pgdata ?? null,
       volume: storage?.place !== undefined && 'volume' in storage.place ? storage.place.volume : null,
       folder: storage?.place !== undefined && 'folder' in storage.place ? storage.place.folder : null,
     })),

@@ -33,7 +33,12 @@ export function startConsole(
     setPane: parts.pane.setDrawn,
     setVisible: context.setVisible,
     awaitSnapshot: (holds, deadlineMs) => awaitSnapshot(context, holds, deadlineMs),
-    ...{notify, showPage, onDraw, onRedraw, resize, scrolled},
+    notify,
+    showPage,
+    onDraw,
+    onRedraw,
+    resize,
+    scrolled,
     left: left.promise,
     async close() {
       context.stop();

@@ -45,7 +45,14 @@ export function openContext(
   };
   if (environment.pane !== undefined) store.setState({pane: environment.pane.choice});
   return {
-    ...{cluster, environment, collector, store, kinds, situation, docker, now},
+    cluster,
+    environment,
+    collector,
+    store,
+    kinds,
+    situation,
+    docker,
+    now,
     ...drawing,
     ...screens,
     observe,

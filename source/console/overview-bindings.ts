@@ -18,8 +18,15 @@ const inOverview: Readonly<Record<string, Partial<Binding>>> = {
   prompt: {title: 'type a command, such as :cluster NAME; tab completes it'},
   back: {title: 'show all clusters again'},
   quit: {title: 'quit (ctrl-c twice quits anywhere)', short: 'quit'},
-  ...{down: {}, up: {}, 'page-down': {}, 'page-up': {}},
-  ...{help: {}, retry: {}, suspend: {}, redraw: {}, 'previous-cluster': {}},
+  down: {},
+  up: {},
+  'page-down': {},
+  'page-up': {},
+  help: {},
+  retry: {},
+  suspend: {},
+  redraw: {},
+  'previous-cluster': {},
 };
 
 /** The bindings for the list of clusters, with the user's custom keys. A custom key overrides a default key of this list. */

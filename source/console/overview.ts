@@ -60,7 +60,8 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
   const {now, enter, suspend} = environment;
   const store = createStore<OverviewState>(() => ({
     ...newWindow({name: 'clusters'}, overviewBindingsWith(environment.keys), now()),
-    ...{clusters, selected: undefined},
+    clusters,
+    selected: undefined,
   }));
   const drawing = stateUpdatesOf(store);
   const context = {...drawing, ...navigation({store, set: drawing.set, now}), store, now};
@@ -88,7 +89,10 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
   }
 
   const plain = (name: string, aliases: readonly string[], help: string, work: () => void): PromptCommand => ({
-    ...{name, aliases, help, parameters: ''},
+    name,
+    aliases,
+    help,
+    parameters: '',
     run() {
       work();
       return good({});
@@ -124,7 +128,9 @@ export function createOverview(clusters: readonly ListedCluster[], environment: 
   const first = [mouse.press, windowKeys(context, prompt, environment.quit), filter.press];
 
   return {
-    ...{...context, select, setRowLookup: mouse.setRowLookup},
+    ...context,
+    select,
+    setRowLookup: mouse.setRowLookup,
     press: event =>
       context.byKey(() => {
         if (first.some(handle => handle(event))) return;

@@ -28,8 +28,14 @@ export type Notice = {text: string; tone: 'info' | 'warning' | 'danger'; at: num
 
 export function newWindow(first: Screen, bindings: readonly Binding[], now: number): WindowState {
   return {
-    ...{now, bindings, screens: [first], nodeFilter: undefined},
-    ...{question: undefined, prompt: undefined, notice: undefined, quitAskedAt: undefined},
+    now,
+    bindings,
+    screens: [first],
+    nodeFilter: undefined,
+    question: undefined,
+    prompt: undefined,
+    notice: undefined,
+    quitAskedAt: undefined,
   };
 }
 

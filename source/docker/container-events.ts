@@ -28,7 +28,9 @@ export function parseContainerEvent(line: string): ContainerEvent | undefined {
   const name = podmanWords[action] ?? action;
   const {signal} = attributes;
   return {
-    ...{at, container, action: name},
+    at,
+    container,
+    action: name,
     ...(name === 'die' && Number.isInteger(exitCode) ? {exitCode} : {}),
     ...(name === 'kill' && signal !== undefined ? {signal: String(signal)} : {}),
   };

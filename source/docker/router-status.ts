@@ -40,7 +40,11 @@ export function watchRouter(
     listener(outcome.ok ? {value: outcome.value, at, source} : failed(undefined, outcome.problem, at, source));
   };
   const kept = keepRunning({
-    ...{host, clock, deadlineMs: 10_000, settledAfterMs: 5000, stdin: true},
+    host,
+    clock,
+    deadlineMs: 10_000,
+    settledAfterMs: 5000,
+    stdin: true,
     argv: async () => good(dockerExec(docker, container, ['sh', '-c', routerStatusScript], {interactive: true})),
     started(process) {
       let rest = '';

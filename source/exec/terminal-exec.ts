@@ -100,7 +100,11 @@ async function run(
   const end = await handOver(lent, async (size, signal) => {
     const mark = exec.newMark();
     const opened = await openExec({
-      ...{connection, place, program, signal, owner: known.owner},
+      connection,
+      place,
+      program,
+      signal,
+      owner: known.owner,
       terminal: {type, size},
       mark,
     });

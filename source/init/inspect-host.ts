@@ -106,7 +106,12 @@ async function examine(container: Container, place: Place): Promise<FoundContain
   const registered =
     role === 'monitor' && runs ? await nodesOfMonitor(name, published ?? reported?.port ?? 5432, place) : [];
   return {
-    ...{name, image, state, role, published, registered},
+    name,
+    image,
+    state,
+    role,
+    published,
+    registered,
     port: reported?.port,
     identity: role === 'node' ? identity : undefined,
     address: reported?.address,

@@ -59,7 +59,8 @@ export async function readCluster(
   const isUsual = folder === systemFolder || folder.endsWith(`/pgaf/${projectName(name)}`);
   const timeouts = foundTimeouts(cluster.value.nodes, surveys, answer.value.reading);
   return {
-    ...{name, formation},
+    name,
+    formation,
     bootstrap: {...read.bootstrap, ...(timeouts && {failover: choiceOf(timeouts)}), ...(!isUsual && {folder})},
     hosts: drafts
       .toSorted((a, b) => joined(a) - joined(b))

@@ -38,7 +38,10 @@ export async function surveyForInstallation(
   const [system = '', machine = '', prefix = '', free = '', name = '', version = '', foreign = ''] =
     answer.value.split('\n');
   return good({
-    ...{system, machine, prefix, freeKilobytes: Number(free)},
+    system,
+    machine,
+    prefix,
+    freeKilobytes: Number(free),
     installed: name === '' ? undefined : {name, version},
     foreignCommand: foreign === '' ? undefined : foreign,
   });

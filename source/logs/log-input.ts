@@ -46,7 +46,11 @@ export function remark(at: number, text: string): LogEntry {
   const message = safeLine(text);
   const component: LogComponent = 'pgaf';
   return {
-    ...{at, order: at, severity: null, level: 'warning', pid: null},
+    at,
+    order: at,
+    severity: null,
+    level: 'warning',
+    pid: null,
     component,
     message,
     text: message,

@@ -48,8 +48,12 @@ export async function readArchiveBackups(
   const owner = await containerOwner(host, docker, container, {deadlineMs, pgdata});
   if (!owner.ok) return owner;
   const environment = {
-    ...{PGUSER: '', PGPORT: String(owner.value.port ?? port), PGDATABASE: 'postgres'},
-    ...{PGAPPNAME: 'pgaf', PGCONNECT_TIMEOUT: '5', LC_ALL: 'C'},
+    PGUSER: '',
+    PGPORT: String(owner.value.port ?? port),
+    PGDATABASE: 'postgres',
+    PGAPPNAME: 'pgaf',
+    PGCONNECT_TIMEOUT: '5',
+    LC_ALL: 'C',
   };
   const ran = await runInContainer({host, docker, container}, ['sh', '-c', archiveScript], {
     owner: owner.value,
@@ -100,7 +104,9 @@ export function parseArchiveBackups(output: string, now: number): Outcome<Archiv
     return bad('command-failed', `pgBackRest cannot read its repository: ${text(unread.message) ?? '?'}`);
   const isForeign = databases.length === 0 && records(stanza.db).length > 0;
   return good({
-    ...{tool: 'pgbackrest', stanza: name, newestAt: ends.length === 0 ? null : Math.max(...ends) * 1000},
+    tool: 'pgbackrest',
+    stanza: name,
+    newestAt: ends.length === 0 ? null : Math.max(...ends) * 1000,
     status: isForeign ? 'it holds the data of another cluster' : (text(status.message) ?? '?'),
     ...(own.length > ends.length && {
       leftOut: `pgaf does not count ${counted(own.length - ends.length, 'backup')} with ${flaw}`,

@@ -54,7 +54,12 @@ export function probeWrites(options: ProbeOptions, listener: (answer: ProbeAnswe
     listener(probeAnswerOf(end));
   };
   const kept = keepRunning({
-    ...{host, clock, stdin: true, deadlineMs: 8000, settledAfterMs: 3000, maxBackOffMs: 2000},
+    host,
+    clock,
+    stdin: true,
+    deadlineMs: 8000,
+    settledAfterMs: 3000,
+    maxBackOffMs: 2000,
     argv: async () => good(dockerExec(docker, container, argv, {interactive: true, owner, environment})),
     started(started) {
       process = started;

@@ -68,7 +68,9 @@ export function scheduleBackups({
     // The delay rejects only when it is aborted, and the caller checks its signal.
     sleep: (milliseconds, until) =>
       delay(Math.min(milliseconds, longestDelayMs), undefined, {signal: until}).catch(() => undefined),
-    ...{alarm, log, signal},
+    alarm,
+    log,
+    signal,
   }).catch(error => {
     const message = `the schedule of backups has stopped: ${errorText(error)}`;
     alarm('backup', {kind: 'internal', message, remedy: 'restart `pgaf serve`'});

@@ -22,7 +22,10 @@ export function commandAction({host, line}: CommandMove, remedy: string): Action
     of: () => action,
   };
   const action: Action = {
-    ...{kind, tier: kind.tier, request: {}, title: `Command on ${host}`},
+    kind,
+    tier: kind.tier,
+    request: {},
+    title: `Command on ${host}`,
     available: situation =>
       allOf(mayChange(situation), isReached(situation, host) ? available : unavailable(`${host} is not reachable`)),
     preflight: situation => [

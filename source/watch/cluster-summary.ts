@@ -43,7 +43,10 @@ export function snapshotOfMonitor(
 ): Snapshot {
   return {
     cluster: {name, environment, formation, readOnly},
-    ...{hosts: [], monitor, events: [], monitorMessages: []},
+    hosts: [],
+    monitor,
+    events: [],
+    monitorMessages: [],
   };
 }
 

@@ -24,7 +24,9 @@ export function monitorOptions(
     const {node, docker: otherDocker} = other.configuration;
     if (node === undefined || isSameMachine(other.configuration.ssh, ssh)) return [];
     return {
-      ...{host: other.connection, docker: otherDocker, pgdata: node.pgdata},
+      host: other.connection,
+      docker: otherDocker,
+      pgdata: node.pgdata,
       get container() {
         return node.container;
       },
@@ -36,7 +38,15 @@ export function monitorOptions(
     get container() {
       return monitor.container;
     },
-    ...{docker, address: ssh.address, port, pgdata, formation, clock, database, others, nodes},
+    docker,
+    address: ssh.address,
+    port,
+    pgdata,
+    formation,
+    clock,
+    database,
+    others,
+    nodes,
     folder: bootstrap?.folder,
     ...(user === undefined ? {} : {user}),
     ...(sslMode === undefined ? {} : {sslMode}),

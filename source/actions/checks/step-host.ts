@@ -15,13 +15,13 @@ export function clearContainers(situation: Situation, {node}: Request, steps: re
     const {message, remedy} = problem;
     return [
       {
-        ...{
-          id: `container-${host.name}`,
-          result: 'fail',
-          title: 'the configuration fits one container',
-          absolute: true,
-        },
-        ...{evidence: message, fault: message, ...(remedy === undefined ? {} : {remedy})},
+        id: `container-${host.name}`,
+        result: 'fail',
+        title: 'the configuration fits one container',
+        absolute: true,
+        evidence: message,
+        fault: message,
+        ...(remedy === undefined ? {} : {remedy}),
       },
     ];
   });

@@ -16,7 +16,9 @@ export const containerStart: ActionKind = {
     containerAction(containerStart, request, {
       noun: 'Start',
       from: ['exited', 'created', 'dead'],
-      ...{guards, plan, verify: servesAgain},
+      guards,
+      plan,
+      verify: servesAgain,
       undo: 'container-stop',
     }),
 };

@@ -30,7 +30,9 @@ export const containerStop: ActionKind = {
     containerAction(containerStop, request, {
       noun: 'Stop',
       from: ['running', 'paused', 'restarting'],
-      ...{guards, plan, verify},
+      guards,
+      plan,
+      verify,
       undo: 'container-start',
     }),
 };

@@ -43,7 +43,10 @@ export const cancel = signalKind(
   'Cancel',
   'cancel the statement that a session runs',
   request => ({
-    ...{signal: 'cancel', title: `Cancel in session ${request.value}`, isGroup: false, named: sessionOf(request)},
+    signal: 'cancel',
+    title: `Cancel in session ${request.value}`,
+    isGroup: false,
+    named: sessionOf(request),
     fits: (session, named) =>
       isSame(session, named) && session.state === 'active' && session.queryBegan === named?.queryBegan,
     condition: (_, first) => isStatement(first),
@@ -56,12 +59,10 @@ export const terminate = signalKind(
   'Terminate',
   'end a session, and roll back its transaction',
   request => ({
-    ...{
-      signal: 'terminate',
-      title: `Termination of session ${request.value}`,
-      isGroup: false,
-      named: sessionOf(request),
-    },
+    signal: 'terminate',
+    title: `Termination of session ${request.value}`,
+    isGroup: false,
+    named: sessionOf(request),
     fits: isSame,
     condition: (_, first) => isSession(first),
   }),
@@ -73,12 +74,10 @@ export const terminateLike = signalKind(
   'Terminate a client',
   'end all sessions with the user, application, client and state of this one',
   request => ({
-    ...{
-      signal: 'terminate',
-      title: `Termination of the sessions like ${request.value}`,
-      isGroup: true,
-      named: sessionOf(request),
-    },
+    signal: 'terminate',
+    title: `Termination of the sessions like ${request.value}`,
+    isGroup: true,
+    named: sessionOf(request),
     fits: (session, named) => named !== undefined && isAlike(session, named),
     condition: ({readAt}, first) => isLike(first, readAt),
   }),
@@ -92,7 +91,9 @@ export const terminateIdle = signalKind(
   ({value}) => {
     const seconds = Math.max(0, Number(value)) * 60;
     return {
-      ...{signal: 'terminate', title: `Termination of the sessions idle for more than ${value} min`, isGroup: true},
+      signal: 'terminate',
+      title: `Termination of the sessions idle for more than ${value} min`,
+      isGroup: true,
       fits: ({state, stateSeconds}) => state.startsWith('idle') && (stateSeconds ?? -1) > seconds,
       condition: ({readAt}) => isIdleSince(Math.max(0, readAt - seconds * 1e6)),
     };
@@ -147,7 +148,10 @@ function targetsOf(choice: Choice, reading: SessionsReading): readonly ServerSes
 function signalAction(kind: ActionKind, request: Request, choice: Choice): Action {
   const {node = 'a node'} = request;
   return {
-    ...{kind, request, tier: 'service', title: `${choice.title} on ${node}`},
+    kind,
+    request,
+    tier: 'service',
+    title: `${choice.title} on ${node}`,
     available: situation => allOf(mayChange(situation), containerIsReachable(situation, request.node)),
     preflight: situation => checksOf(choice, readingOf(situation, node), node),
     plan(situation) {
@@ -202,7 +206,8 @@ function checksOf(choice: Choice, reading: SessionsReading | undefined, node: st
     choice.isGroup ? 'such sessions exist' : 'the session exists',
     `${length} found`,
     {
-      ...{fault, remedy: ':sessions lists them'},
+      fault,
+      remedy: ':sessions lists them',
     },
   );
   return [...guards, absolute(found)];

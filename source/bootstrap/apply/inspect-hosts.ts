@@ -25,7 +25,7 @@ export type BootstrapWork = {
   fresh: FreshSecrets;
   /** The options that apply to every survey of the hosts, also to those after the first plan. */
   choices: Pick<BootstrapChoices, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
-  /** The backup that `--restore` names. */
+  /** The backup that `pgaf restore` names. */
   backup?: StoredBackup | undefined;
   adapters: WorkAdapters;
 };

@@ -26,7 +26,7 @@ export function applicationPasswordChange(cluster: DesiredCluster, next: NewPass
   return bootstrapAction(
     {
       id: 'bootstrap-application-password',
-      usage: 'bootstrap --application-password',
+      usage: 'change-application-password SOURCE',
       title: 'New password',
       help: 'change the password of the application',
       tier: 'service',

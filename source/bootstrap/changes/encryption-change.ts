@@ -32,7 +32,7 @@ export function encryptionChange(cluster: DesiredCluster, surveys: readonly Host
   return keeperChange(
     {
       id: 'bootstrap-ssl',
-      usage: 'bootstrap --ssl',
+      usage: 'enable-tls',
       title: 'Encryption',
       help: 'encrypt the connections of a running cluster without downtime',
       tier: 'service',

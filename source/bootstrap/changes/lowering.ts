@@ -19,7 +19,7 @@ export function lowering(cluster: DesiredCluster, surveys: readonly HostSurvey[]
   const action = keeperChange(
     {
       id: 'bootstrap-lowering',
-      usage: 'bootstrap --rolling',
+      usage: 'apply --rolling',
       title: 'Lower parameters on the primary',
       help: 'restart PostgreSQL of the primary with lower parameters, before the standbys get them',
       tier: 'service',

@@ -31,7 +31,7 @@ export function rollingChange(
   return bootstrapAction(
     {
       id: 'bootstrap-rolling',
-      usage: 'bootstrap --rolling',
+      usage: 'apply --rolling',
       title: 'Rolling change',
       help: 'recreate the containers whose configuration has changed, one after the other',
       tier: 'service',

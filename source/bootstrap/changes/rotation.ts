@@ -56,7 +56,7 @@ export function rotation(
   const action = keeperChange(
     {
       id: 'bootstrap-rotate-passwords',
-      usage: 'bootstrap --rotate-passwords',
+      usage: 'change-passwords',
       title: 'New passwords',
       help: 'change the passwords of the monitor, of replication and of the applications',
       tier: 'service',

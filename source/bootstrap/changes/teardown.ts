@@ -24,7 +24,7 @@ export function teardown(cluster: DesiredCluster, remains: readonly Remains[], c
   return bootstrapAction(
     {
       id: 'bootstrap-teardown',
-      usage: 'bootstrap --teardown CLUSTER',
+      usage: 'teardown CLUSTER',
       title: 'Teardown',
       help: 'delete a cluster with all its data',
       tier: 'destructive',

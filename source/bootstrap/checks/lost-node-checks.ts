@@ -6,7 +6,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {lostNodes, nodeOf} from '../survey/membership.ts';
 import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
-/** A node that has lost its data is unregistered only with `--replace`. That option refuses a node that still has a container or data. */
+/** A node that has lost its data is unregistered only by `pgaf replace-node`. That command refuses a node that still has a container or data. */
 export function lostNodeChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],

@@ -22,7 +22,7 @@ export function rotationChecks(
     return refuse(
       'the cluster has no passwords to change',
       'the cluster has no passwords to change: `bootstrap.authentication` is trust',
-      'leave out --rotate-passwords',
+      'nothing has to be done',
     );
   if (rotatePasswords && monitorIsLost)
     return refuse(

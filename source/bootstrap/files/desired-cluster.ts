@@ -127,8 +127,13 @@ export function desiredCluster(cluster: ClusterConfiguration): Outcome<DesiredCl
     });
   const misfit = misfitOf(cluster, monitor, nodes);
   return carriedValues({
-    ...{name, formation, image, settings: bootstrap},
-    ...{monitor, nodes, certificates: certificates.value},
+    name,
+    formation,
+    image,
+    settings: bootstrap,
+    monitor,
+    nodes,
+    certificates: certificates.value,
     ...(misfit === undefined ? {} : {misfit}),
   });
 }

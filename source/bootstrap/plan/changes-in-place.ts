@@ -29,7 +29,8 @@ export function reachMonitorSteps({cluster, surveys, monitor, docker}: InPlace, 
   const number = cluster.monitorNumber === undefined ? '' : `, at ${cluster.monitorNumber} without DNS`;
   return [
     {
-      ...{kind: 'command', host: node.host},
+      kind: 'command',
+      host: node.host,
       title: hasMoved
         ? `${node.container} connects to the monitor at ${addressPart(wanted)}, no longer at ${addressPart(place)}`
         : `${node.container} connects to the monitor with TCP timeouts of 2 s${number}`,
@@ -58,7 +59,8 @@ export function moveNodeSteps(
   const isPrimary = node === primary;
   return [
     {
-      ...{kind: 'command', host: node.host},
+      kind: 'command',
+      host: node.host,
       title: `${node.container} is at ${node.address}, no longer at ${row.host}`,
       argv: dockerExec(docker(node.host), node.container, [
         'pg_autoctl',
@@ -112,7 +114,9 @@ function restartSteps(
   const source = streamedFrom(row, primary);
   return [
     {
-      ...{kind: 'command', host, title: `restart ${container}, ${why}`},
+      kind: 'command',
+      host,
+      title: `restart ${container}, ${why}`,
       argv: [...docker, 'restart', '-t', '60', container],
       proof: standbyProof(docker, container, row),
     },
@@ -120,7 +124,9 @@ function restartSteps(
       ? []
       : [
           {
-            ...{kind: 'command' as const, host, serves: container},
+            kind: 'command' as const,
+            host,
+            serves: container,
             title: `${container} streams from ${source.container}`,
             argv: dockerExec(docker, container, ['sh', '-c', untilItStreams, 'stream', String(port), source.address]),
           },

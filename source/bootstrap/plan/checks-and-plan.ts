@@ -72,7 +72,9 @@ export function checksAndPlan(
       .slice(0, 1)
       .map(({address}) => address);
   return {
-    ...{cluster, others, misfit: cluster.misfit},
+    cluster,
+    others,
+    misfit: cluster.misfit,
     checks: [
       ...hostChecks(cluster, surveys, monitor, choices),
       ...surveys

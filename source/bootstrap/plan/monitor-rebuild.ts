@@ -94,7 +94,9 @@ export function registeringSteps(
 ): readonly BootstrapStep[] {
   const {host, container} = cluster.monitor;
   const onMonitor = (title: string, sql: string): BootstrapStep => ({
-    ...{kind: 'command', host, title},
+    kind: 'command',
+    host,
+    title,
     argv: psqlIn(docker(host), cluster.monitor, 'pg_auto_failover', [sql]),
   });
   return [...primariesAmong(found), ...standbysAmong(found)].flatMap(({node, isOrphan}): readonly BootstrapStep[] => {
@@ -111,7 +113,9 @@ export function registeringSteps(
             ),
           ]),
       {
-        ...{kind: 'command', host: node.host, title: `register ${node.container} with ${container}`},
+        kind: 'command',
+        host: node.host,
+        title: `register ${node.container} with ${container}`,
         argv: dockerExec(docker(node.host), node.container, [
           'sh',
           '-c',

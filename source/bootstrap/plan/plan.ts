@@ -230,7 +230,10 @@ function settingSteps(
   const formation = literal(cluster.formation);
   const set = (what: string, from: string, to: string, call: string): Setting => ({
     kind: 'setting',
-    ...{host, what, from, to},
+    host,
+    what,
+    from,
+    to,
     argv: psqlIn(docker, cluster.monitor, 'pg_auto_failover', [`SELECT pgautofailover.${call}`]),
   });
   const quorumStandbys = cluster.nodes.filter(node => node.replicationQuorum).length - 1;

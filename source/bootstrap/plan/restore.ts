@@ -157,7 +157,9 @@ function planWithRestore(
       ? []
       : [
           {
-            ...{kind: 'command', host, title: `create the volume ${storage.volume}`},
+            kind: 'command',
+            host,
+            title: `create the volume ${storage.volume}`,
             argv: [
               ...[...prefix, 'volume', 'create'],
               ...labels.flatMap(label => ['--label', `com.docker.compose.${label}`]),
@@ -167,7 +169,11 @@ function planWithRestore(
         ];
   const databases = after.filter(step => step.kind === 'database');
   const restore: BootstrapStep = {
-    ...{kind: 'restore', host, container, backup, docker: prefix},
+    kind: 'restore',
+    host,
+    container,
+    backup,
+    docker: prefix,
     argv: restoreArgv(cluster, first, backup, prefix),
     applications: databases.map(({database, password}) => ({user: database.user, password})),
   };

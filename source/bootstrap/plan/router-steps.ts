@@ -84,7 +84,10 @@ function imageSteps(
 function loginStep(cluster: DesiredCluster, host: string, login: string): RouterStep {
   const path = `${folderOn(cluster, host)}/${routerLoginFile}`;
   return {
-    ...{kind: 'router', host, isEarly: true, summary: 'Keep the password of the routers on HOSTS.'},
+    kind: 'router',
+    host,
+    isEarly: true,
+    summary: 'Keep the password of the routers on HOSTS.',
     title: `write ${path}, readable only by its owner`,
     argv: writeCommand(path, login, '077'),
     secret: login,
@@ -95,7 +98,9 @@ function loginStep(cluster: DesiredCluster, host: string, login: string): Router
 function roleStep({host, container, port}: DesiredNode, verifier: string, {docker}: SurveyedServers): RouterStep {
   const quiet = ["log_statement = 'none'", 'log_duration = off', 'log_min_duration_statement = -1'];
   return {
-    ...{kind: 'router', host, summary: `Let the routers log in as ${routerRole}, a role without privileges.`},
+    kind: 'router',
+    host,
+    summary: `Let the routers log in as ${routerRole}, a role without privileges.`,
     title: `let the routers log in as ${routerRole}`,
     argv: psqlIn(dockerOn(docker, host), {container, port}, 'postgres'),
     secret: [

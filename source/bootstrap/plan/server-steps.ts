@@ -115,7 +115,9 @@ export function parameterSteps(
     ...reset.map(({name, from}) => `${name} was ${from}, and is no longer in the configuration`),
   ];
   const set: BootstrapStep = {
-    ...{kind: 'server', host: node.host, what: was.length === 0 ? what : `${what} (${was.join(', ')})`},
+    kind: 'server',
+    host: node.host,
+    what: was.length === 0 ? what : `${what} (${was.join(', ')})`,
     losses: [
       ...changed.flatMap(({name, from, to}) => (from === undefined ? [] : [`change ${name} to ${to} (was ${from})`])),
       ...reset.map(({name, from}) => `reset ${name} (was ${from})`),
@@ -139,7 +141,10 @@ export function parameterSteps(
   };
   const waits = !isSet || (server?.waiting ?? []).some(name => names.includes(name));
   const restart: BootstrapStep = {
-    ...{kind: 'server', host: node.host, what: `restart PostgreSQL of ${node.container} if they need it`, input: ''},
+    kind: 'server',
+    host: node.host,
+    what: `restart PostgreSQL of ${node.container} if they need it`,
+    input: '',
     argv: fedIn(found, node, ['sh', '-c', restartForParametersScript, 'restart', String(node.port), ...names]),
   };
   return {

@@ -44,7 +44,9 @@ export async function containerOf(
     .split('|')
     .map(each => (each === '<no value>' ? '' : each));
   return good({
-    ...{id, state, image},
+    id,
+    state,
+    image,
     imageId: imageId === '' ? undefined : imageId,
     project: project === '' ? undefined : project,
     storage: storage === '' ? undefined : storage,

@@ -118,6 +118,9 @@ export function outageSeconds(timeouts: MonitorTimeouts): number {
   return Math.ceil((noticed + electionSeconds + timeouts.primary_demote_timeout) / 5) * 5;
 }
 
+/** The time without writes after the primary is lost, for a text that fits every cluster. */
+export const anyFailoverTimeWords = `about ${outageSeconds(standard)} s (${outageSeconds(failoverPresets.quick)} s with \`failover: quick\`)`;
+
 /** Formats the usual time without writes after the primary is lost: `about 55 s`. */
 export function failoverTimeWords(settings: MonitorSettings): string {
   return `about ${duration(outageSeconds(monitorTimeouts(settings)))}`;

@@ -49,7 +49,10 @@ function byAccessRules(served: Served, {node}: Served): readonly Found[] {
     const remedy = refusal.isBeforeReload ? undefined : letIn(standby, primary, refusal);
     if (remedy === undefined) return [];
     return {
-      ...{code: 'logins-refused', node: standby.name, ...harmTo(served, refusal), remedy},
+      code: 'logins-refused',
+      node: standby.name,
+      ...harmTo(served, refusal),
+      remedy,
       title: `pg_hba.conf of the standby ${standby.name} refuses ${partyWords(refusal)} from ${refusal.address}`,
       evidence: [quote(served, refusal)],
     };

@@ -23,7 +23,9 @@ function failedTrial({snapshot}: Evidence): readonly Found[] {
   if (failed === undefined) return [];
   return [
     {
-      ...{code: 'backup-failed-trial', severity: 'info', node: null},
+      code: 'backup-failed-trial',
+      severity: 'info',
+      node: null,
       title: `the backup ${failed.name} has failed its trial`,
       evidence: [failed.reason],
       remedy: 'Take another one, and try it: `pgaf backup`, then `pgaf backup try`',
@@ -47,7 +49,9 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
     if (newestAt === null)
       return [
         {
-          ...{code: 'no-base-backup', severity: 'info', node: null},
+          code: 'no-base-backup',
+          severity: 'info',
+          node: null,
           title: `the archive has no ${leftOut.length > 0 ? 'good ' : ''}backup: its WAL alone restores nothing`,
           evidence: [`pgbackrest info, stanza ${stanza}: ${status}`, ...leftOut],
           remedy: status.startsWith('missing stanza')

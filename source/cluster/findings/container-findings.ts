@@ -6,6 +6,7 @@ import {
   isStoppedByHand,
   type NodeEvidence,
 } from '../analysis/evidence.ts';
+import {anyFailoverTimeWords} from '../analysis/failover-timeouts.ts';
 import {monitorReachability} from '../analysis/monitor-reachability.ts';
 import {isBack, loopWords, restartLoop} from '../analysis/restart-loop.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
@@ -213,8 +214,7 @@ export const containerCodes = [
     name: 'a container does not run',
     meaning:
       'Exit status 137 means that it was killed, often because memory ran out; 12 that pg_autoctl gave up; 0 or 143 that somebody stopped it.',
-    effect:
-      'If it is the primary, nobody can write for about 55 s (20 s with `failover: quick`). If it is the last synchronous standby, commits wait.',
+    effect: `If it is the primary, nobody can write for ${anyFailoverTimeWords}. If it is the last synchronous standby, commits wait.`,
     whatToDo: [
       '`:container start NODE`',
       'If all nodes are down: `:cold start`, because the order matters',

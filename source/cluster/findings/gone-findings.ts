@@ -1,6 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import {failoverWords} from '../analysis/countdown.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {anyFailoverTimeWords} from '../analysis/failover-timeouts.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
@@ -53,8 +54,7 @@ export const goneCodes = [
     name: 'pgaf cannot reach a host',
     meaning:
       'SSH to this host fails. If PostgreSQL and pg_autoctl fell silent at the same moment, the machine is gone: its power or its network. Otherwise only the connection from pgaf fails, and the finding shows who still hears from it.',
-    effect:
-      'If the machine with the primary is gone, nobody can write for about 55 s (20 s with `failover: quick`). If only the connection from pgaf fails, writes continue.',
+    effect: `If the machine with the primary is gone, nobody can write for ${anyFailoverTimeWords}. If only the connection from pgaf fails, writes continue.`,
     whatToDo: [
       'If it ran the primary: wait. The monitor replaces a lost primary automatically',
       'Follow the reason in the finding',

@@ -81,8 +81,12 @@ function nodeContainer(
     const remedy = 'In the configuration, write more of the name, so that only the container of this cluster fits';
     return [
       {
-        ...{code: 'configuration', severity: 'warning', node: node.name, title: problem.message},
-        ...{evidence: reportLine(node), remedy},
+        code: 'configuration',
+        severity: 'warning',
+        node: node.name,
+        title: problem.message,
+        evidence: reportLine(node),
+        remedy,
       },
     ];
   }

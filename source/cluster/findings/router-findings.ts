@@ -72,7 +72,9 @@ function downFinding(
 
 function missingFinding(hosts: readonly string[]): Found {
   return {
-    ...{code: 'router-down', severity: 'warning', node: null},
+    code: 'router-down',
+    severity: 'warning',
+    node: null,
     title: `the configuration has a router, but ${hosts.join(', ')} ${hosts.length === 1 ? 'has' : 'have'} no container for it`,
     evidence: [],
     remedy: 'Create it, which stops no node: `pgaf bootstrap`',
@@ -82,7 +84,9 @@ function missingFinding(hosts: readonly string[]): Found {
 function wrongFinding(router: RouterAssessment, reading: RouterReading, primary: string): Found {
   const state = reading.nodes.find(({name}) => name === primary)?.state;
   return {
-    ...{code: 'router-disagrees', node: null, ...stopsSome},
+    code: 'router-disagrees',
+    node: null,
+    ...stopsSome,
     title: `the router on ${router.host} sends writes to ${reading.writes ?? 'no node'}, but ${primary} is the primary`,
     evidence: [`it sees ${reading.nodes.map(({name, state}) => `${name} as ${state}`).join(', ')}`],
     remedy: remedyFor(router, primary, state),
@@ -100,7 +104,9 @@ function blindFindings(
   if (node === undefined) return [];
   return [
     {
-      ...{code: 'router-disagrees', severity: 'warning', node: null},
+      code: 'router-disagrees',
+      severity: 'warning',
+      node: null,
       title: `the router on ${router.host} would not follow a failover to ${node}`,
       evidence: [
         stateOf(node) === undefined ? 'it does not know that node' : 'that node refuses the login of its check',

@@ -8,7 +8,10 @@ export function unexplainedFindings({level, summary, change}: Verdict, findings:
     const isChanging = level === 'changing';
     return [
       {
-        ...{code: 'wait', severity: 'info', node: null, evidence: [summary]},
+        code: 'wait',
+        severity: 'info',
+        node: null,
+        evidence: [summary],
         title: isChanging
           ? `a change is under way${change === undefined ? '' : `: ${change.step}`}`
           : 'pgaf does not see enough yet',
@@ -20,7 +23,10 @@ export function unexplainedFindings({level, summary, change}: Verdict, findings:
   }
   return [
     {
-      ...{code: 'no-cause', severity: level === 'degraded' ? 'warning' : 'critical', node: null, title: summary},
+      code: 'no-cause',
+      severity: level === 'degraded' ? 'warning' : 'critical',
+      node: null,
+      title: summary,
       evidence: ['pgaf knows no cause for this'],
       remedy: 'Change nothing yet: it may pass within seconds. If it stays, see what has happened: `pgaf triage`',
     },

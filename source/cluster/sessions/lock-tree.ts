@@ -5,18 +5,21 @@ export type LockTree = {session: ServerSession; waiters: readonly LockTree[]; bl
 
 /** A placeholder session for prepared transactions, which hold locks but have no session. */
 const prepared: ServerSession = {
-  ...{
-    pid: 0,
-    began: 0,
-    kind: 'client',
-    role: '',
-    application: '',
-    address: '',
-    database: '',
-    state: 'prepared',
-    wait: '',
-  },
-  ...{transactionSeconds: null, stateSeconds: null, queryBegan: null, hasWritten: true, blocker: null, lock: null},
+  pid: 0,
+  began: 0,
+  kind: 'client',
+  role: '',
+  application: '',
+  address: '',
+  database: '',
+  state: 'prepared',
+  wait: '',
+  transactionSeconds: null,
+  stateSeconds: null,
+  queryBegan: null,
+  hasWritten: true,
+  blocker: null,
+  lock: null,
   query: 'a prepared transaction: pg_prepared_xacts names it',
 };
 

@@ -23,7 +23,9 @@ export function serversOf({hosts}: Snapshot, {nodes}: Assessment): readonly Serv
     sample: Sample<SessionsReading> | undefined,
     away?: Problem | null,
   ): Server => ({
-    ...{name, role, reading: current(sample)},
+    name,
+    role,
+    reading: current(sample),
     // A lack of free connections is not shown as a problem, because pgaf then reads the server's process list instead.
     problem: sample !== undefined || away?.kind === 'no-free-connection' ? problemOf(sample) : (away ?? undefined),
   });

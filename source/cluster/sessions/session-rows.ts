@@ -143,12 +143,10 @@ export function statementRows(
     .filter(({statement: {role, database, query}}) => fits(`${role} ${database} ${query}`))
     .map(
       ({server, statement}): StatementRow => ({
-        ...{
-          view: 'statements',
-          key: `${server} ${statement.id} ${statement.role} ${statement.database}`,
-          server,
-          statement,
-        },
+        view: 'statements',
+        key: `${server} ${statement.id} ${statement.role} ${statement.database}`,
+        server,
+        statement,
         share: total === 0 ? 0 : statement.milliseconds / total,
       }),
     )

@@ -60,7 +60,10 @@ export function accessFlaws(
   if (own === undefined || serving === undefined || !isLoadable(own.access) || !isLoadable(serving.access)) return [];
   const flaw = (cause: string, evidence: readonly string[], remedy: Remedy): readonly Flaw[] => [
     {
-      ...{kind: 'clients', code: 'differs-from-primary', name: standby.name, cause},
+      kind: 'clients',
+      code: 'differs-from-primary',
+      name: standby.name,
+      cause,
       evidence: [
         ...evidence,
         `a URL that names ${standby.name} first may fail already: libpq gives up at a refused login`,

@@ -36,8 +36,12 @@ export function clientFlaws(
   {hosts, now}: {hosts: readonly [standby: string, primary: string]; now: number},
 ): readonly Flaw[] {
   const flaw = (cause: string, remedy: Remedy): Flaw => ({
-    ...{kind: 'clients', code: 'differs-from-primary', name: standby.name},
-    ...{cause, evidence: [], remedy},
+    kind: 'clients',
+    code: 'differs-from-primary',
+    name: standby.name,
+    cause,
+    evidence: [],
+    remedy,
   });
   const certificate = certificateFault(standby.setup.certificate, primary.setup.certificate, hosts, now);
   return [

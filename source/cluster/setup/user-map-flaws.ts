@@ -46,7 +46,9 @@ export function userMapFlaws(standby: ServerWithSetup, primary: ServerWithSetup)
   const edits = missing.slice(0, mostLines).flatMap(each => ['-e', `$a ${mappingText(each).replaceAll('\\', '\\\\')}`]);
   return [
     {
-      ...{kind: 'clients', code: 'differs-from-primary', name: standby.name},
+      kind: 'clients',
+      code: 'differs-from-primary',
+      name: standby.name,
       cause: `its pg_ident.conf lacks the line ${mappingText(first)}`,
       evidence: [`that is ${linePlaceWords(first)} on ${primary.name}`],
       remedy: advice`Copy the missing lines, ${inFiles(standby, ['sed', '-i', ...edits, own.file])}. Then: ${actionMove('reload', standby.name)}`,

@@ -26,7 +26,10 @@ export function orNothingCreated(snapshot: Snapshot, assessment: Assessment, now
   return {
     verdict: {
       ...verdict,
-      ...{level: 'down', writable: false, toleratesFailures: 0, isCreated: false},
+      level: 'down',
+      writable: false,
+      toleratesFailures: 0,
+      isCreated: false,
       summary: 'nothing is created yet: press B, or run `pgaf bootstrap`',
     },
     nodes: nodes.map(
@@ -41,7 +44,9 @@ function allLost({hosts, cluster}: Snapshot, {verdict, nodes}: Assessment, ageSe
   const restore = 'pgaf restore latest';
   const advice = `Restore the backup: \`${restore}\`. It refuses if a volume still has data: \`pgaf bootstrap\` then starts the cluster with that data, which is newer`;
   const finding: Finding = {
-    ...{code: 'container-missing', severity: 'critical', node: null},
+    code: 'container-missing',
+    severity: 'critical',
+    node: null,
     title: `${cluster.name} has existed, and Docker on ${fewNames(hosts.map(host => host.name))} has no container of it`,
     evidence: [`this machine has a backup of it that is ${duration(ageSeconds)} old`],
     remedy: advice,
@@ -49,7 +54,9 @@ function allLost({hosts, cluster}: Snapshot, {verdict, nodes}: Assessment, ageSe
   return {
     verdict: {
       ...verdict,
-      ...{level: 'down', writable: false, toleratesFailures: 0},
+      level: 'down',
+      writable: false,
+      toleratesFailures: 0,
       summary: `the cluster is gone. Its backup is ${duration(ageSeconds)} old: \`${restore}\``,
     },
     nodes: nodes.map((node): NodeAssessment => ({...node, error: node.error && {...node.error, remedy: advice}})),

@@ -71,7 +71,11 @@ function optionsOf(
     commands: [configPromptCommand(cluster, config)],
     alerting: presentAlerting(cluster, ownPlaces(config)),
     readAgain: () => loadConfiguredCluster({config, formation, cluster: cluster.name}),
-    ...{readOnly, color, logFile, settings: {...settings, keys}, kinds},
+    readOnly,
+    color,
+    logFile,
+    settings: {...settings, keys},
+    kinds,
     ...auditWriter(cluster, process.env),
   });
 }

@@ -32,7 +32,10 @@ export async function replayCommand(
   }
   const nothing = () => good(undefined);
   const status = await consoleCommand(recordedConfiguration(player.observation.snapshot), {
-    ...{color, logFile, readOnly: true, kinds: replayKinds},
+    color,
+    logFile,
+    readOnly: true,
+    kinds: replayKinds,
     operator: thisOperator(process.env),
     record: nothing,
     recordExec: nothing,

@@ -50,7 +50,9 @@ export function openSharedTerminal({
     return undefined;
   }
   return {
-    ...{terminal, log, gone: gone.promise},
+    terminal,
+    log,
+    gone: gone.promise,
     hear(next) {
       press = next;
     },

@@ -77,7 +77,11 @@ export async function openCluster(
   const {seed, speed, groups, nodes, step} = options;
   const starting = startEmbeddedThread(new URL('simulator.js', program), {
     kind: 'pgaf embedded cluster',
-    ...{seed, speed, groups, scenario, drill},
+    seed,
+    speed,
+    groups,
+    scenario,
+    drill,
     paused: step,
     isLively: !drill,
     startAt: Date.now(),

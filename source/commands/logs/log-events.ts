@@ -37,7 +37,12 @@ export function eventInputs(options: EventOptions): readonly LogInput[] {
       const names = ofHost.map(({container}) => container);
       const from = since ?? clock.now() - pastMs;
       const input = dockerEventsInput({
-        ...{host: connection(host), docker: host.docker, containers: names, since: from, follow, clock},
+        host: connection(host),
+        docker: host.docker,
+        containers: names,
+        since: from,
+        follow,
+        clock,
       });
       return {...input, name: 'docker', newest: follow ? undefined : tail};
     }),

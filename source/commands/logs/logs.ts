@@ -107,7 +107,12 @@ export async function logs(
       cluster === undefined
         ? []
         : eventInputs({
-            ...{cluster, containers, connection: open, follow: flags.follow, tail: flags.tail, clock},
+            cluster,
+            containers,
+            connection: open,
+            follow: flags.follow,
+            tail: flags.tail,
+            clock,
             since: readFrom,
             offsetMs: name => hosts.get(name)?.offsetMs ?? 0,
           }).filter(input => !isAway(input));
@@ -125,7 +130,9 @@ export async function logs(
     /** Events before this time are skipped, because they would have no log lines to explain. */
     let eventsFrom = since === undefined ? clock.now() + skew.usual : Number.NEGATIVE_INFINITY;
     const read = await printLogs(inputs, {
-      ...{follow: flags.follow, now: clock.now, signal: io.signal},
+      follow: flags.follow,
+      now: clock.now,
+      signal: io.signal,
       offsetMs: ({host}) => skew.differing.get(host ?? '') ?? 0,
       print(given, input) {
         const isLine = !isEvent(given);

@@ -30,15 +30,21 @@ export async function viewLogs(names: readonly string[], flags: Flags<'logs'>): 
     newest: tail,
   }));
   const status = await consoleCommand(noCluster, {
-    ...{readOnly: true, color, logFile, operator: thisOperator(process.env)},
-    ...{record: () => good(undefined), recordExec: () => good(undefined), recordBootstrap: () => good(undefined)},
+    readOnly: true,
+    color,
+    logFile,
+    operator: thisOperator(process.env),
+    record: () => good(undefined),
+    recordExec: () => good(undefined),
     ...(process.stdin.isTTY ? {} : {openInput: () => new ReadStream(openSync(keyboard, 'r'))}),
     savedLogs: {
-      ...{inputs, secrets, level, end: isWhole ? fileEndInput(first, Date.now, encoding) : undefined},
-      ...{
-        follow: follow || names.some(name => name === '-' || isPipe(name)),
-        filter: grep === undefined ? undefined : `/${grep}/`,
-      },
+      inputs,
+      secrets,
+      level,
+      end: isWhole ? fileEndInput(first, Date.now, encoding) : undefined,
+
+      follow: follow || names.some(name => name === '-' || isPipe(name)),
+      filter: grep === undefined ? undefined : `/${grep}/`,
       passes: entryFilter({since}),
     },
   });
@@ -67,6 +73,11 @@ function canRead(name: string): boolean {
 }
 
 const noCluster: ClusterConfiguration = {
-  ...{name: 'logs', formation: 'default', image: '', readOnly: true},
-  ...{hosts: [], actions: [], bootstrap: defaultBootstrap},
+  name: 'logs',
+  formation: 'default',
+  image: '',
+  readOnly: true,
+  hosts: [],
+  actions: [],
+  bootstrap: defaultBootstrap,
 };

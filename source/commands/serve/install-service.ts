@@ -48,9 +48,12 @@ export function thisMachine(program: URL): ServiceMachine {
   return {
     // sd_booted(3) detects systemd by the same folder.
     hasSystemd: existsSync('/run/systemd/system'),
-    ...{user, home: homedir(), systemUnits: uid === 0 ? '/etc/systemd/system' : undefined},
+    user,
+    home: homedir(),
+    systemUnits: uid === 0 ? '/etc/systemd/system' : undefined,
     program: [process.execPath, fileURLToPath(program)].map(lastingPath),
-    ...{variables: process.env, run: runProgram},
+    variables: process.env,
+    run: runProgram,
   };
 }
 

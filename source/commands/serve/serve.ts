@@ -34,8 +34,14 @@ export async function serve(flags: Flags<'serve'>): Promise<number> {
   });
   const log = (line: string) => io.stdout(`${new Date().toISOString()}  ${safeLine(maskPasswords(line))}\n`);
   const service = startService({
-    ...{now: Date.now, random: Math.random, ask: askNobody, log, companions},
-    ...{elapsed: () => performance.now(), variables: process.env, typed: asTypedInShell},
+    now: Date.now,
+    random: Math.random,
+    ask: askNobody,
+    log,
+    companions,
+    elapsed: () => performance.now(),
+    variables: process.env,
+    typed: asTypedInShell,
     stateFolder: stateFolder(process.env),
     withNames: cluster => withNamesOfNow(cluster, 'watch', askNobody),
     lastBackup: newestKnown,

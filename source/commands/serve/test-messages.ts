@@ -52,7 +52,10 @@ export async function testMessages(flags: Flags, io: CommandIo): Promise<number>
 
 function testDraft(clusters: readonly string[]): Draft {
   return {
-    ...{thread: `test-${new Date().toISOString()}`, kind: 'test', urgency: 'normal', isOpen: false},
+    thread: `test-${new Date().toISOString()}`,
+    kind: 'test',
+    urgency: 'normal',
+    isOpen: false,
     title: 'this is a test of pgaf',
     lines: [`The messages of pgaf serve on ${hostname()} about ${fewNames(clusters)} will arrive here.`],
   };

@@ -44,7 +44,8 @@ export async function withNamesOfNow(
   const openHost = open ?? (await import('../../ssh/keep-connected.ts')).openHost;
   const adapters = {
     ask: ask ?? (await import('../io/ask-on-terminal.ts')).askOnTerminal(),
-    ...{now: Date.now, random: Math.random},
+    now: Date.now,
+    random: Math.random,
   };
   return withPresentNames(cluster, settings => openHost(settings, adapters), use);
 }

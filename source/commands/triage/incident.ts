@@ -49,11 +49,20 @@ export async function withIncident<T>(
     const now = Date.now();
     const assessment = assess(snapshot, now);
     return await use({
-      ...{snapshot, assessment, now, docker, collector},
+      snapshot,
+      assessment,
+      now,
+      docker,
+      collector,
       isReached: snapshot.hosts.some(({link}) => current(link) !== undefined),
       past: (seconds, deadlineMs) =>
         readPast({
-          ...{snapshot, assessment, docker, seconds, deadlineMs, clock},
+          snapshot,
+          assessment,
+          docker,
+          seconds,
+          deadlineMs,
+          clock,
           host: collector.host,
           recorded: (since, damaged) =>
             recordedSince(recordingFolder(stateFolder(process.env), cluster.name), since, damaged),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import {
+  anyFailoverTimeWords,
   type FailoverPreset,
   type FailoverTimeouts,
   failoverPresets,
@@ -60,6 +61,6 @@ export function failoverSchema() {
       context.addIssue({code: 'custom', message});
     })
     .describe(
-      'The timeouts of a failover. standard: about 55 s without writes. quick: about 20 s, but a primary that is silent for 7 s is replaced. Default: a cluster keeps its timeouts, and a new one is standard.',
+      `The timeouts of a failover, which stops writes for ${anyFailoverTimeWords}. With quick, a primary that is silent for 7 s is replaced. Default: a cluster keeps its timeouts, and a new one is standard.`,
     );
 }

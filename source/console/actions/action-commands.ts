@@ -55,7 +55,8 @@ function entryOf(kind: ActionKind, {situation, selected, typed}: ActionCommandCo
   const possible = action?.available(now) ?? (kind.tier === 'read' ? available : mayChange(now));
   const {usage, help} = kind;
   return {
-    ...{usage, help},
+    usage,
+    help,
     ...(target === undefined || !request.ok ? {} : {target}),
     ...(possible.available ? {} : {unavailable: possible.reason}),
   };

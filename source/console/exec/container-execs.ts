@@ -64,7 +64,15 @@ export function containerExecs(context: ConsoleContext): ContainerExecs {
     const end = await lend(async lent => {
       const watched = watchTyping(lent);
       const ended = await execOnTerminal(watched.terminal, {
-        ...{connection, place, program, type, newMark, history, inLine, record, now},
+        connection,
+        place,
+        program,
+        type,
+        newMark,
+        history,
+        inLine,
+        record,
+        now,
         cluster: {...cluster, readOnly},
         state: stateOf(place),
         nodes: nodes().map(node => node.name),

@@ -48,7 +48,13 @@ export function reportCommand(context: TriageContext): PromptCommand {
 
 function readReportPeriod({host, audit, recorded, clock}: TriageContext, {snapshot, assessment, docker}: Situation) {
   return readPast({
-    ...{snapshot, assessment, docker, host, clock, deadlineMs, seconds: reportsSeconds},
+    snapshot,
+    assessment,
+    docker,
+    host,
+    clock,
+    deadlineMs,
+    seconds: reportsSeconds,
     audit: audit ?? (() => Promise.resolve(good([]))),
     recorded,
   });

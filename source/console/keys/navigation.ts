@@ -53,7 +53,11 @@ export function navigation({store, set, now, closeLog}: NavigationOptions): Navi
   }
 
   return {
-    ...{screen, show, replace, notify, showPage},
+    screen,
+    show,
+    replace,
+    notify,
+    showPage,
     back() {
       const {screens} = store.getState();
       if (screens.length > 1)

@@ -176,7 +176,11 @@ export function feedLogs(
   ending.signal.addEventListener('abort', () => clearTimeout(sorting));
 
   void printLogs(inputs, {
-    ...{follow: true, patienceMs, openingMs, now: clock.now, signal: ending.signal},
+    follow: true,
+    patienceMs,
+    openingMs,
+    now: clock.now,
+    signal: ending.signal,
     offsetMs: input => origins.get(input)?.offsetMs ?? 0,
     print(entry, input, isLate) {
       if (entry.order <= known) return;

@@ -25,7 +25,9 @@ export async function readHistory(
   const logs = containerLogs(containers, {follow: false, begin, clock});
   let older = 0;
   await printLogs([...logs.keys()], {
-    ...{follow: false, now: clock.now, signal},
+    follow: false,
+    now: clock.now,
+    signal,
     offsetMs: input => logs.get(input)?.offsetMs ?? 0,
     print(entry, input) {
       const source = logs.get(input)?.sourceOf(entry) ?? 0;

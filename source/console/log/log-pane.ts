@@ -145,8 +145,18 @@ export class LogPane {
     const filters = this.#filters.state();
     const repeated = this.#filters.hidden.size > 0 ? 0 : ring.copies.size;
     return {
-      ...{node, host, container, isSaved, seen, dropped, late, repeated},
-      ...{...filters, search, found, editingFilter: isTyped || filters.draft !== undefined},
+      node,
+      host,
+      container,
+      isSaved,
+      seen,
+      dropped,
+      late,
+      repeated,
+      ...filters,
+      search,
+      found,
+      editingFilter: isTyped || filters.draft !== undefined,
       mistake: mistake ?? filters.mistake,
       sources: sources.map((name, index) => ({name, isShown: !this.#filters.hidden.has(index)})),
       following: place.isFollowing,

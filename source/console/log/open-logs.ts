@@ -128,7 +128,9 @@ export function openLogs(context: LogContext): OpenLogs {
     const subject =
       more.length === 0
         ? {
-            ...{node: only.name, host: only.host, container: only.container},
+            node: only.name,
+            host: only.host,
+            container: only.container,
             sources: isRouter(only) ? ownSources.with(0, 'HAProxy') : ownSources,
           }
         : {node: 'Logs', host: '', container: `${targets.length} containers`, sources: names, monitor};
@@ -233,8 +235,14 @@ export function openLogs(context: LogContext): OpenLogs {
         },
       };
       return logCommands({
-        ...{hosts: cluster.hosts, nodes: nodes(), open, show, pane: isOnScreen() ? pane : undefined, now},
-        ...{findingOf: code => findings.of(code), notify: text => notify(text, 'info')},
+        hosts: cluster.hosts,
+        nodes: nodes(),
+        open,
+        show,
+        pane: isOnScreen() ? pane : undefined,
+        now,
+        findingOf: code => findings.of(code),
+        notify: text => notify(text, 'info'),
         ...(containers.length === 0 ? {} : ofCluster),
       });
     },

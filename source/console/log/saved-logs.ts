@@ -32,9 +32,13 @@ export function openSavedLogs(
   const names = saved.inputs.map(({name}) => (name === '-' ? 'standard input' : name));
   const [only = '', ...others] = names;
   const subject: LogSubject = {
-    ...{node: others.length === 0 ? 'Log' : 'Logs', host: ''},
-    ...{container: others.length === 0 ? only : `${names.length} files`, sources: names.map(shortName)},
-    ...{isSaved: true, showsNames: others.length > 0, secrets: saved.secrets},
+    node: others.length === 0 ? 'Log' : 'Logs',
+    host: '',
+    container: others.length === 0 ? only : `${names.length} files`,
+    sources: names.map(shortName),
+    isSaved: true,
+    showsNames: others.length > 0,
+    secrets: saved.secrets,
   };
   const whole = new LogContent({overflow: new OverflowFile()});
   const content = saved.end === undefined ? whole : new LogContent();
@@ -58,7 +62,10 @@ export function openSavedLogs(
   };
   const read = (inputs: readonly LogInput[], add: LogPane['add']) =>
     printLogs(inputs, {
-      ...{follow: saved.follow, now: clock.now, signal: ending.signal, offsetMs: () => 0},
+      follow: saved.follow,
+      now: clock.now,
+      signal: ending.signal,
+      offsetMs: () => 0,
       print(entry, input, isLate) {
         if (saved.passes(entry)) add(entry, Math.max(0, inputs.indexOf(input)), isLate);
       },

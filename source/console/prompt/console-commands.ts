@@ -16,7 +16,9 @@ export function consoleCommands(
   const {actions, leave, execs, incident, logs} = parts;
   const {commands = [], savedLogs} = context.environment;
   const own = ownCommands({
-    ...{run, leave, showPage: context.showPage},
+    run,
+    leave,
+    showPage: context.showPage,
     screen: context.screen().name,
     bindings: context.store.getState().bindings,
     all: () => consoleCommands(context, parts, run),

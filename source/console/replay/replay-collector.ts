@@ -56,15 +56,27 @@ export function replayCollector(player: Player, machineNow: () => number): Colle
 export function recordedConfiguration({cluster, hosts}: Snapshot): ClusterConfiguration {
   const {name, environment, formation} = cluster;
   return {
-    ...{name, formation, image: '', readOnly: true, actions: [], bootstrap: defaultBootstrap},
+    name,
+    formation,
+    image: '',
+    readOnly: true,
+    actions: [],
+    bootstrap: defaultBootstrap,
     ...(environment === undefined ? {} : {environment}),
     hosts: hosts.map(
       (host): HostConfiguration => ({
         name: host.name,
         docker: ['docker'],
         ssh: {
-          ...{name: host.name, address: host.address, port: 22, user: '', identityFiles: [], identitiesOnly: true},
-          ...{agentSocket: undefined, knownHostsFiles: [], jump: []},
+          name: host.name,
+          address: host.address,
+          port: 22,
+          user: '',
+          identityFiles: [],
+          identitiesOnly: true,
+          agentSocket: undefined,
+          knownHostsFiles: [],
+          jump: [],
         },
         ...(host.node === undefined ? {} : {node: host.node}),
         ...(host.monitor === undefined ? {} : {monitor: {...host.monitor, database: 'pg_auto_failover'}}),
@@ -98,7 +110,9 @@ export function playerCommands(player: Player, machineNow: () => number): readon
     return `${time}Z, ${part}% of the recording${player.isPaused ? ', paused' : ''}`;
   };
   const command = (name: string, parameters: string, help: string, run: (word: string) => string | undefined) => ({
-    ...{name, parameters, help},
+    name,
+    parameters,
+    help,
     run(words: readonly string[]) {
       const mistake = run(words.join(' '));
       return mistake === undefined ? {ok: true as const, value: {text: place()}} : bad('configuration', mistake);

@@ -38,7 +38,10 @@ export function rowDetails(row: ListedRow): {title: string; lines: readonly stri
   } = row.session;
   const changes = hasWritten === true ? ', and has changed or locked rows' : '';
   const facts = {
-    ...{user: role, application, client: address, database},
+    user: role,
+    application,
+    client: address,
+    database,
     state: stateSeconds === null ? state : `${state} for ${duration(stateSeconds)}`,
     transaction: transactionSeconds === null ? '' : `began ${duration(transactionSeconds)} ago${changes}`,
     wait,

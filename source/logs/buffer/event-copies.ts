@@ -30,8 +30,11 @@ export class EventCopies {
   /** Records an event, and returns the earlier lines that repeat it. */
   event(entry: LogEntry, sequence: number): readonly Copy[] {
     const event: Event = {
-      ...{order: entry.order, sequence, message: entry.message},
-      ...{states: statesOfEvent(entry), copiedBy: new Set()},
+      order: entry.order,
+      sequence,
+      message: entry.message,
+      states: statesOfEvent(entry),
+      copiedBy: new Set(),
     };
     for (const text of new Set([event.message, event.states])) this.#remember(text, event);
     const found = this.#lines.filter(line => {

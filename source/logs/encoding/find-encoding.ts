@@ -13,8 +13,16 @@ export const encodings: readonly string[] = [
 
 /** The names that PostgreSQL, Windows and Python use for some encodings, with TextDecoder's name for each. */
 const otherNames: Readonly<Record<string, string>> = {
-  ...{euccn: 'gbk', uhc: 'euc-kr', latin9: 'iso-8859-15', utf16: 'utf-16le', win866: 'ibm866'},
-  ...{cp874: 'windows-874', cp932: 'shift_jis', cp936: 'gbk', cp949: 'euc-kr', cp950: 'big5'},
+  euccn: 'gbk',
+  uhc: 'euc-kr',
+  latin9: 'iso-8859-15',
+  utf16: 'utf-16le',
+  win866: 'ibm866',
+  cp874: 'windows-874',
+  cp932: 'shift_jis',
+  cp936: 'gbk',
+  cp949: 'euc-kr',
+  cp950: 'big5',
 };
 
 /** Resolves the name of an encoding as a user may type it: `Windows-1251`, `cp1251`, `WIN1251`, `EUC_JP`. */

@@ -244,8 +244,13 @@ export class EntryReader {
     const who = `[${pid ?? ''}]${client === '' ? '' : ` ${client}`}`;
     this.#begin(
       {
-        ...{at: Number.isNaN(at) ? null : at, order: 0},
-        ...{severity, pid, component: 'postgres', message: first, lines: [...rest, ...lines]},
+        at: Number.isNaN(at) ? null : at,
+        order: 0,
+        severity,
+        pid,
+        component: 'postgres',
+        message: first,
+        lines: [...rest, ...lines],
         level: levelOf(meaning, first),
         text: `${timestamp} ${who} ${severity}:  ${first}`,
       },

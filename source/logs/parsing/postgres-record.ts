@@ -95,8 +95,13 @@ export function readJsonRecord(value: Readonly<Record<string, unknown>>): Postgr
     ['STATEMENT', 'statement'],
   ] as const;
   return recordOf({
-    ...{timestamp: text('timestamp'), pid: text('pid'), severity: text('error_severity'), message: text('message')},
-    ...{user: text('user'), database: text('dbname'), parts: names.map(([name, key]) => [name, text(key)])},
+    timestamp: text('timestamp'),
+    pid: text('pid'),
+    severity: text('error_severity'),
+    message: text('message'),
+    user: text('user'),
+    database: text('dbname'),
+    parts: names.map(([name, key]) => [name, text(key)]),
   });
 }
 
@@ -104,7 +109,10 @@ function recordOf({timestamp, pid, severity, user, database, message, parts}: Fi
   const meaning = severityWord(severity);
   if (meaning === undefined) return undefined;
   return {
-    ...{timestamp: safeLine(timestamp.replaceAll('\u00a0', ' ')), severity, meaning, message: linesOf(message)},
+    timestamp: safeLine(timestamp.replaceAll('\u00a0', ' ')),
+    severity,
+    meaning,
+    message: linesOf(message),
     pid: /^\d+$/.test(pid) ? Number(pid) : null,
     client: user === '' && database === '' ? '' : safeLine(`${user}@${database}`),
     lines: parts.flatMap(([name, text]) => (text === '' ? [] : linesOf(`${name}:  ${text}`))),

@@ -46,7 +46,10 @@ export function dockerLogInput(options: ContainerInputOptions): LogInput {
       };
       const log = followContainerLog(
         {
-          ...{...options, follow, longestLine, tail: tail ?? 'all'},
+          ...options,
+          follow,
+          longestLine,
+          tail: tail ?? 'all',
           clean: (text, isPlain) => (isPlain ? withoutEnd(text) : cleanLine(text)),
         },
         {

@@ -86,8 +86,16 @@ export function readDockerEvent(line: string): LogEntry | undefined {
   const [level, description] = meaningOf(event);
   const message = safeLine(description);
   return {
-    ...{at, order: at, severity: null, level, pid: null, component: 'docker'},
-    ...{message, text: message, lines: noLines, origin: safeLine(container)},
+    at,
+    order: at,
+    severity: null,
+    level,
+    pid: null,
+    component: 'docker',
+    message,
+    text: message,
+    lines: noLines,
+    origin: safeLine(container),
   };
 }
 

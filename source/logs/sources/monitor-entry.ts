@@ -15,8 +15,15 @@ export function entryOfEvent({at, description, nodeName, reportedState, assigned
 export function monitorEntry(at: number, description: string): LogEntry {
   const message = safeLine(description.replaceAll('\n', ' '));
   return {
-    ...{at, order: at, severity: null, level: levelOfAutoctlInfo(message), pid: null, component: 'monitor'},
-    ...{message, text: message, lines: noLines},
+    at,
+    order: at,
+    severity: null,
+    level: levelOfAutoctlInfo(message),
+    pid: null,
+    component: 'monitor',
+    message,
+    text: message,
+    lines: noLines,
   };
 }
 

@@ -19,7 +19,9 @@ const answerMs = 5000;
 export function monitorEventsInput(options: MonitorEventsOptions): LogInput {
   const {host, follow, newest, hostTime} = options;
   return {
-    ...{name: 'monitor', host: host.name, newest},
+    name: 'monitor',
+    host: host.name,
+    newest,
     start(listener) {
       let events: readonly ClusterEvent[] = [];
       const end = () => {

@@ -74,7 +74,12 @@ async function logIn(
   if (typeof ssl === 'string') return {result: 'untried', text: ssl};
   const {Client} = await import('pg');
   const client = new Client({
-    ...{host, port, user, database, ssl, application_name: 'pgaf'},
+    host,
+    port,
+    user,
+    database,
+    ssl,
+    application_name: 'pgaf',
     // The password is passed as a function, because pg would otherwise look in the local ~/.pgpass.
     password: () => password ?? '',
     ...(options === undefined ? {} : {options}),

@@ -72,7 +72,11 @@ function parseCulprit(row: JsonObject): Culprit | undefined {
   if (pid === undefined || began === undefined) return undefined;
   const client = parseClient(row);
   return {
-    ...{pid, began, ...client, transactionSeconds: number(row.age) ?? 0, waitsForStandby: row.wait === 'SyncRep'},
+    pid,
+    began,
+    ...client,
+    transactionSeconds: number(row.age) ?? 0,
+    waitsForStandby: row.wait === 'SyncRep',
     of: kindOf({...client, backendType: text(row.type) ?? '', isOwner: row.owner === true}),
   };
 }

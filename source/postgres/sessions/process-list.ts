@@ -24,26 +24,23 @@ export function parseProcesses(output: string): SessionsReading {
     const state = activity.startsWith('idle') ? activity : 'active';
     return [
       {
-        ...{
-          pid: Number(pid),
-          began: Number(began),
-          kind,
-          role,
-          application: '',
-          address,
-          database,
-          state,
-          wait,
-          query: activity,
-        },
-        ...{
-          transactionSeconds: null,
-          stateSeconds: null,
-          queryBegan: null,
-          hasWritten: null,
-          blocker: null,
-          lock: null,
-        },
+        pid: Number(pid),
+        began: Number(began),
+        kind,
+        role,
+        application: '',
+        address,
+        database,
+        state,
+        wait,
+        query: activity,
+
+        transactionSeconds: null,
+        stateSeconds: null,
+        queryBegan: null,
+        hasWritten: null,
+        blocker: null,
+        lock: null,
       },
     ];
   });

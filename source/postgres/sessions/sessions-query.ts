@@ -81,11 +81,16 @@ export function parseSessions(
     const origin = {role, application: masked(name), address: text(client) ?? 'local'};
     const where = text(database) ?? '';
     return {
-      ...{pid: number(pid) ?? 0, began: microseconds(began) ?? 0, ...origin, database: where},
+      pid: number(pid) ?? 0,
+      began: microseconds(began) ?? 0,
+      ...origin,
+      database: where,
       kind: kindOf({...origin, backendType: text(type) ?? '', isOwner: role === server[2]}),
       state: text(state) ?? (type === 'startup' ? 'replay' : 'starting'),
       wait: text(wait) ?? '',
-      ...{transactionSeconds: ago(transaction), stateSeconds: ago(changed), queryBegan: microseconds(started)},
+      transactionSeconds: ago(transaction),
+      stateSeconds: ago(changed),
+      queryBegan: microseconds(started),
       hasWritten: hasId === true,
       blocker: number(blocker) ?? null,
       lock: typeof mode === 'string' ? {mode, table: typeof table === 'number' ? tableName(where, table) : ''} : null,

@@ -59,8 +59,13 @@ function parseCounters(lines: readonly string[]): Counters | undefined {
   if (rows.length === 0) return undefined;
   const statements = rows
     .map(([id, role, database, calls, milliseconds, count]) => ({
-      ...{id: text(id) ?? '', role: text(role) ?? '', database: text(database) ?? '', query: ''},
-      ...{calls: number(calls) ?? 0, milliseconds: number(milliseconds) ?? 0, rows: number(count) ?? 0},
+      id: text(id) ?? '',
+      role: text(role) ?? '',
+      database: text(database) ?? '',
+      query: '',
+      calls: number(calls) ?? 0,
+      milliseconds: number(milliseconds) ?? 0,
+      rows: number(count) ?? 0,
     }))
     // Accept only numeric IDs, because they are later put into SQL.
     .filter(({id}) => /^-?\d+$/.test(id));

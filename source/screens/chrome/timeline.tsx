@@ -10,8 +10,12 @@ import {levelTones} from '../level-tones.ts';
 
 /** The timeline's mark for each level. A taller bar means a worse level. */
 const marks: Readonly<Record<Level, string>> = {
-  ...{healthy: '▁', degraded: '▃', changing: '▄'},
-  ...{unknown: '?', blocked: '▆', down: '█'},
+  healthy: '▁',
+  degraded: '▃',
+  changing: '▄',
+  unknown: '?',
+  blocked: '▆',
+  down: '█',
 };
 const worstFirst: readonly Level[] = ['down', 'blocked', 'unknown', 'changing', 'degraded', 'healthy'];
 const halfDayMs = 43_200_000;

@@ -62,7 +62,10 @@ function standbyColumns(standbys: readonly Standby[], columns: number): readonly
     20,
   );
   const amount = (header: string, text: (row: Standby) => string, gap = 0): Column<Standby> => ({
-    ...{header, gap, width: 7, align: 'right'},
+    header,
+    gap,
+    width: 7,
+    align: 'right',
     cell: row => ({text: text(row)}),
   });
   // If the three lag times do not fit, keep only the replay lag, which matters for a promotion.

@@ -44,19 +44,27 @@ export function clusterColumns(clusters: readonly ListedCluster[], columns: numb
       cell: row => ({text: shortName(row.name, name)}),
     },
     {
-      ...{header: 'VERDICT', gap, width: levelWidth},
+      header: 'VERDICT',
+      gap,
+      width: levelWidth,
       cell({level, isCreated}) {
         const {text, tone} = level === null ? {text: '', tone: undefined} : levelSpan({level, isCreated});
         return {text, tone: ['bold', tone]};
       },
     },
     {
-      ...{header: 'FOR', gap, width: sinceWidth, align: 'right'},
+      header: 'FOR',
+      gap,
+      width: sinceWidth,
+      align: 'right',
       cell: ({sinceSeconds}) => ({text: sinceSeconds === null ? '' : duration(sinceSeconds)}),
     },
     {header: 'PRIMARY', gap, width: primary, cell: row => ({text: shortName(row.primary ?? '', primary)})},
     {
-      ...{header: 'WORST FINDING', gap, width: Number.POSITIVE_INFINITY, isProse: true},
+      header: 'WORST FINDING',
+      gap,
+      width: Number.POSITIVE_INFINITY,
+      isProse: true,
       cell: ({trouble, level}) => ({text: trouble, tone: level === null && 'dim'}),
     },
   ];

@@ -25,7 +25,9 @@ export function decide(before: Memory, assessed: Assessed, at: number): Decision
   const conditions = [...conditionsOf(assessed, stage), ...(isStarting ? ['starting'] : [])];
   const since = Object.fromEntries(conditions.map(each => [each, before.since[each] ?? at]));
   const moment: Moment = {
-    ...{assessed, at, stage},
+    assessed,
+    at,
+    stage,
     lasted: (condition, seconds) => at - (since[condition] ?? Number.POSITIVE_INFINITY) >= seconds * 1000,
   };
   const followed = {...before, planned: followPlanned(before, assessed, at)};
@@ -63,7 +65,10 @@ function primaryRule(memory: Memory, {assessed, at, lasted}: Moment): RuleResult
   if (memory.primary === null || isExplained) return {memory: {...memory, primary}};
   const last = reportedOutage(assessed, at)?.gap;
   const draft: Draft = {
-    ...{thread: `primary-${new Date(assessed.now).toISOString()}`, kind: 'missed', urgency: 'normal', isOpen: false},
+    thread: `primary-${new Date(assessed.now).toISOString()}`,
+    kind: 'missed',
+    urgency: 'normal',
+    isOpen: false,
     title: 'the primary has changed while pgaf was not watching',
     lines: [
       verdictLine(assessed),

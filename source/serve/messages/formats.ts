@@ -47,7 +47,10 @@ export function pagerDutyEvents(message: Message, routingKey: string): readonly 
   const writesKey = `${key}/writes`;
   const resolve = (alert: string) => ({routing_key: routingKey, event_action: 'resolve', dedup_key: alert});
   const trigger = (alert: string, severity: string) => ({
-    ...{routing_key: routingKey, event_action: 'trigger', dedup_key: alert, client: 'pgaf'},
+    routing_key: routingKey,
+    event_action: 'trigger',
+    dedup_key: alert,
+    client: 'pgaf',
     payload: {summary: title, source: cluster, severity, timestamp: at, custom_details: {text}},
   });
   if (kind === 'planned') return [];

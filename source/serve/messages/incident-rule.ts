@@ -98,7 +98,10 @@ function worsened(
   const isBack = known !== undefined && known.stage !== stage && ['over', 'degraded'].includes(known.stage);
   const incident: Incident = {
     ...(known ?? newIncident(memory, moment)),
-    ...{stage, reminders: 0, isStuck: moment.lasted('stuck', 0), isPlanned: false},
+    stage,
+    reminders: 0,
+    isStuck: moment.lasted('stuck', 0),
+    isPlanned: false,
     ...(isBack ? {isUnsteady: isRelapse} : {}),
   };
   const findings = [...new Set([...added, ...troublesIn(moment.assessed.assessment)])];
@@ -124,7 +127,10 @@ function troubleDraft(
   };
   const action = planned?.by ? `an action of ${planned.by}${workWords(planned)}` : 'a switchover or a maintenance';
   return {
-    ...{thread, kind, isOpen: true, urgency: stage === 'degraded' ? 'normal' : 'urgent'},
+    thread,
+    kind,
+    isOpen: true,
+    urgency: stage === 'degraded' ? 'normal' : 'urgent',
     title: titles[stage === 'over' ? 'degraded' : stage],
     lines: [
       verdictLine(assessed),
@@ -141,7 +147,10 @@ function better(memory: Memory, incident: Incident, moment: Moment): RuleResult 
   const {assessed, at} = moment;
   const {gap} = memory;
   const draft: Draft = {
-    ...{thread: incident.thread, kind: 'better', urgency: 'normal', isOpen: true},
+    thread: incident.thread,
+    kind: 'better',
+    urgency: 'normal',
+    isOpen: true,
     title: gap.seconds > 0 ? `writes work again, after ${gapWords(gap, gap.seconds)}` : 'pgaf sees that writes work',
     lines: [
       verdictLine(assessed),
@@ -159,7 +168,10 @@ function ended(memory: Memory, incident: Incident, moment: Moment): RuleResult {
   const {gap} = memory;
   const lasted = duration(((memory.since.well ?? at) - incident.beganAt) / 1000);
   const draft: Draft = {
-    ...{thread: incident.thread, kind: 'end', urgency: 'quiet', isOpen: false},
+    thread: incident.thread,
+    kind: 'end',
+    urgency: 'quiet',
+    isOpen: false,
     title: `the incident is over${gap.seconds > 0 ? `, after ${gapWords(gap, gap.seconds)}` : ''}`,
     lines: [
       verdictLine(assessed),

@@ -46,7 +46,10 @@ export function messageOf(
   while (Buffer.byteLength(kept.join('\n')) > mostTextBytes) kept.pop();
   return {
     id: `${thread}/${draft.kind}-${at}`,
-    ...{...draft, thread, cluster, at},
+    ...draft,
+    thread,
+    cluster,
+    at,
     title: plainLine(`${cluster}: ${draft.title}`, longestTitle),
     text: kept.join('\n'),
     secondsWithoutWrites: secondsWithoutWrites === undefined ? null : Math.round(secondsWithoutWrites),

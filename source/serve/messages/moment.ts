@@ -25,7 +25,13 @@ export function newIncident({primary}: Memory, {assessed, at}: Moment): Incident
   return {
     thread: `incident-${new Date(assessed.now).toISOString()}`,
     cause: troublesIn(assessed.assessment)[0]?.title ?? assessed.assessment.verdict.summary,
-    ...{beganAt: at, toldAt: at, primary, stage: 'degraded', reminders: 0},
-    ...{isStuck: false, isUnsteady: false, isPlanned: false},
+    beganAt: at,
+    toldAt: at,
+    primary,
+    stage: 'degraded',
+    reminders: 0,
+    isStuck: false,
+    isUnsteady: false,
+    isPlanned: false,
   };
 }

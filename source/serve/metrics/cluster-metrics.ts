@@ -132,7 +132,9 @@ function ofNodes(
   value: (node: NodeAssessment, host: HostSnapshot | undefined, now: number) => Reading[0],
 ): ClusterMetric {
   return {
-    ...{name, help, labels: ['node']},
+    name,
+    help,
+    labels: ['node'],
     read: of => of.assessment.nodes.map(node => [value(node, hostOf(of, node), of.now), {node: node.name}]),
   };
 }
@@ -149,7 +151,9 @@ function ofMachines(name: string, help: string, field: 'cpuPercent' | 'memoryPer
 
 function ofDisks(name: string, help: string, field: 'freeBytes' | 'totalBytes'): ClusterMetric {
   return {
-    ...{name, help, labels: ['node', 'holds']},
+    name,
+    help,
+    labels: ['node', 'holds'],
     read: of =>
       of.assessment.nodes.flatMap(node => {
         const host = hostOf(of, node);

@@ -49,7 +49,14 @@ function monitorAddress({world}: ContainerPlace): string {
 function psqlOptions(target: {host: string; port: number; database: string; user: string}) {
   return {
     ...target,
-    ...{commands: [], tuplesOnly: false, unaligned: false, expanded: false, separator: '|'},
-    ...{quiet: false, stopOnError: false, prompt: undefined, information: undefined},
+    commands: [],
+    tuplesOnly: false,
+    unaligned: false,
+    expanded: false,
+    separator: '|',
+    quiet: false,
+    stopOnError: false,
+    prompt: undefined,
+    information: undefined,
   };
 }

@@ -79,7 +79,13 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
       if (isRepair && isRepeating) stopScenario();
     },
     record: () => ({
-      ...{causes, faults, diagnoses, moves, samples, refusedSteps, healthyAt},
+      causes,
+      faults,
+      diagnoses,
+      moves,
+      samples,
+      refusedSteps,
+      healthyAt,
       stillWrong: healthyAt === undefined ? stillWrong() : [],
     }),
     end() {

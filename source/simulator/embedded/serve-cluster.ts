@@ -41,7 +41,7 @@ export async function serveCluster(
         programs: containerProgram,
       });
       const {address, port} = server;
-      const host = {...{name, address, port}, hostKey: hostKey.public, ...placesOn(world, name, index)};
+      const host = {name, address, port, hostKey: hostKey.public, ...placesOn(world, name, index)};
       return {server, host};
     }),
   );

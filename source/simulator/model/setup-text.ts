@@ -5,8 +5,12 @@ import type {World} from './world.ts';
 const access = [
   {line_number: 1, type: 'local', database: ['all'], user_name: ['all'], auth_method: 'trust'},
   {
-    ...{line_number: 2, type: 'host', database: ['all', 'replication'], user_name: ['all']},
-    ...{address: 'all', auth_method: 'scram-sha-256'},
+    line_number: 2,
+    type: 'host',
+    database: ['all', 'replication'],
+    user_name: ['all'],
+    address: 'all',
+    auth_method: 'scram-sha-256',
   },
 ];
 

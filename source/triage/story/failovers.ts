@@ -68,7 +68,12 @@ function summedUp(
   const during = events.filter(({at}) => at >= beganAt && (reportedAt === null || at <= reportedAt));
   const before = events.filter(({at}) => at < beganAt);
   return {
-    ...{group, cause, from, to, writesEndedAt, endedAt},
+    group,
+    cause,
+    from,
+    to,
+    writesEndedAt,
+    endedAt,
     secondsWithoutWrites: endedAt === null ? null : (ownFigure(outage, audit) ?? (endedAt - writesEndedAt) / 1000),
     isLeast: bound === 'least',
     isMost: bound === 'most',

@@ -36,6 +36,6 @@ test.each<[string, Case, RegExp | undefined]>([
 test('a cluster without passwords gets none', () => {
   const choices = {rotatePasswords: true, rebuildMonitor: false};
   expect(rotationChecks(orders, hosts.map(madeHost), choices, false).map(check => check.remedy)).toEqual([
-    'leave out --rotate-passwords',
+    'nothing has to be done',
   ]);
 });

@@ -68,7 +68,13 @@ export function parseFolder(output: string): FolderSurvey | undefined {
   const one = (name: string) => all(name)[0] ?? '';
   if (!one('folder').startsWith('/')) return undefined;
   return {
-    ...{path: one('folder'), isWritable: one('writable') === 'yes', fileSystem: one('file-system'), names: all('name')},
-    ...{user: one('user'), home: one('home'), isSnap: one('snap') === 'yes', distribution: one('distribution')},
+    path: one('folder'),
+    isWritable: one('writable') === 'yes',
+    fileSystem: one('file-system'),
+    names: all('name'),
+    user: one('user'),
+    home: one('home'),
+    isSnap: one('snap') === 'yes',
+    distribution: one('distribution'),
   };
 }

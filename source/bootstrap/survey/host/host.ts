@@ -148,22 +148,29 @@ function unreachableHost(host: string, unreachable: Problem | undefined): HostSu
   return {
     host,
     unreachable,
-    ...{architecture: undefined, memoryBytes: undefined, freeBytes: undefined, clockSkewSeconds: undefined},
-    ...{
-      docker: undefined,
-      compose: undefined,
-      image: undefined,
-      listeningPorts: [],
-      addresses: [],
-      cutOff: [],
-      peers: [],
-    },
+    architecture: undefined,
+    memoryBytes: undefined,
+    freeBytes: undefined,
+    clockSkewSeconds: undefined,
+
+    docker: undefined,
+    compose: undefined,
+    image: undefined,
+    listeningPorts: [],
+    addresses: [],
+    cutOff: [],
+    peers: [],
     containers: new Map(),
-    ...{strays: [], strayVolumes: []},
+    strays: [],
+    strayVolumes: [],
     volumes: new Map(),
     servers: new Map(),
-    ...{folder: undefined, files: new Map(), hidden: []},
-    ...{certificates: undefined, secrets: undefined, applications: new Map()},
+    folder: undefined,
+    files: new Map(),
+    hidden: [],
+    certificates: undefined,
+    secrets: undefined,
+    applications: new Map(),
   };
 }
 
@@ -244,7 +251,8 @@ async function straysOf(
   return {
     strays: await Promise.all(
       strays.map(async ({container, status}) => ({
-        ...{container, isRunning: /^(Up|Restarting)/.test(status)},
+        container,
+        isRunning: /^(Up|Restarting)/.test(status),
         systemIdentifier: await systemIdentifierOf(container, docker, run),
       })),
     ),
@@ -278,7 +286,10 @@ async function filesOf(
     read(names.filter(isApplicationFile)),
   ]);
   return {
-    ...{folder, files, applications, hidden},
+    folder,
+    files,
+    applications,
+    hidden,
     secrets: parseSecrets(secrets.get(secretsFileName) ?? ''),
     hasPasswordFile: names.includes(passwordFileName),
   };

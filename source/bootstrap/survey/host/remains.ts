@@ -86,7 +86,12 @@ export async function remainsOn(
     .filter(isOwnFile)
     .toSorted((a, b) => Number(a === composeFileName) - Number(b === composeFileName));
   return {
-    ...{host, folder, unreachable: undefined, containers, volumes, networks},
+    host,
+    folder,
+    unreachable: undefined,
+    containers,
+    volumes,
+    networks,
     files: isOurs ? files : [],
     strange: [
       ...mounts

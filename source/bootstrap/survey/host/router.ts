@@ -38,7 +38,8 @@ export async function surveyRouter(
         60_000,
       );
   const survey: RouterSurvey = {
-    ...{container, imageId},
+    container,
+    imageId,
     lacks: checked?.ok === true ? checked.value.stdout.split('\n').filter(line => line !== '') : [],
     login: typeof login === 'string' ? login : undefined,
     ports: [...(files.get('haproxy.cfg') ?? '').matchAll(/^ +bind \S*:(\d+)/gm)].map(([, port]) => Number(port)),

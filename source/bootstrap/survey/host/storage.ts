@@ -6,8 +6,11 @@ import type {Inquiry} from './run-on-host.ts';
 
 const deadlineMs = 60_000;
 const nothing: VolumeSurvey = {
-  ...{exists: false, hasData: false, systemIdentifier: undefined},
-  ...{isOwn: true, isEmpty: true},
+  exists: false,
+  hasData: false,
+  systemIdentifier: undefined,
+  isOwn: true,
+  isEmpty: true,
 };
 /** A volume that cannot be inspected is assumed to have data. */
 const unknown: VolumeSurvey = {...nothing, exists: true, hasData: true, isEmpty: false};

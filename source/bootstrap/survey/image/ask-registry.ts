@@ -41,7 +41,8 @@ export async function askRegistry(
   if (plainManifests !== undefined) return hasIt(plainManifests);
   const mirrors = registry === undefined ? daemon?.RegistryConfig.Mirrors : undefined;
   return refusedAnswer(last.ok ? last.value.stderr : last.problem.message, {
-    ...{image, host},
+    image,
+    host,
     clientVersion: outputOf(version)?.trim() ?? '',
     hasOwnWay: [daemon?.HttpProxy, daemon?.HttpsProxy, mirrors?.[0]].some(Boolean),
   });

@@ -67,7 +67,11 @@ export function parseSoftware(output: string): Software | undefined {
   if (userId === undefined || !/^locales/m.test(output)) return undefined;
   const postgres = /^postgres \(PostgreSQL\) (\d+)/m.exec(output)?.[1];
   return {
-    ...{userId: Number(userId), user, home: all('home')[0] ?? '', closed: all('closed'), lacks: all('lacks')},
+    userId: Number(userId),
+    user,
+    home: all('home')[0] ?? '',
+    closed: all('closed'),
+    lacks: all('lacks'),
     postgres: postgres === undefined ? undefined : Number(postgres),
     extension: /"pgautofailover": *"([\d.]+)"/.exec(output)?.[1],
     libc: all('glibc')[0],

@@ -60,7 +60,9 @@ export function loginAttemptFindings(evidence: Evidence, served: Served): readon
   const age = readAge((evidence.now - (evidence.snapshot.login?.at ?? 0)) / 1000);
   return [
     {
-      ...{code: 'application-fails', node: served.node.name, ...words[result]},
+      code: 'application-fails',
+      node: served.node.name,
+      ...words[result],
       ...(result === 'untried' ? {severity: 'info'} : harm),
       evidence: [
         result === 'untried' ? text : `login from this machine${age}: ${text}`,
@@ -82,7 +84,9 @@ export function probeFindings({snapshot: {probe}, now}: Evidence, {node}: Served
   if (probe === undefined || seconds < lastingSeconds) return [];
   return [
     {
-      ...{code: 'probe-fails', node: node.name, ...stopsAll},
+      code: 'probe-fails',
+      node: node.name,
+      ...stopsAll,
       title: `no commit of the probe has got through on ${node.name} for ${duration(seconds)}`,
       evidence: [probe.text],
       remedy: advice`Read its log: ${readLogRemedy(node)}. If commits only take long, look at the disk of its machine`,

@@ -19,7 +19,8 @@ export function certificateFindings(served: Served, now: number): readonly Found
   const isConnected = (clients.sessions ?? []).length > 0;
   return [
     {
-      ...{code: 'certificate-expires', node: node.name},
+      code: 'certificate-expires',
+      node: node.name,
       ...(hasLoggedIn || (isConnected && !hasExpired) ? stopsSome : stopsAll),
       title: hasExpired
         ? `the TLS certificate of ${node.name} has expired: clients that check it cannot connect`

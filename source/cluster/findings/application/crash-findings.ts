@@ -27,7 +27,9 @@ export function crashFindings(served: Served, now: number): readonly Found[] {
     const isReached = (own.peakBytes ?? own.limitBytes) >= own.limitBytes * nearLimit;
     return [
       {
-        ...{code: 'out-of-memory', node: node.name, severity: isReached ? 'warning' : 'info'},
+        code: 'out-of-memory',
+        node: node.name,
+        severity: isReached ? 'warning' : 'info',
         title: isReached
           ? `the container of ${node.name} ran into its memory limit of ${size(own.limitBytes)}: the kernel killed a process ${duration(ago)} ago`
           : `the kernel killed a process of ${node.name} for lack of memory ${duration(ago)} ago`,
@@ -42,7 +44,9 @@ export function crashFindings(served: Served, now: number): readonly Found[] {
   if (last === undefined) return [];
   return [
     {
-      ...{code: 'crashed', node: node.name, severity: crashes.length > 1 ? 'warning' : 'info'},
+      code: 'crashed',
+      node: node.name,
+      severity: crashes.length > 1 ? 'warning' : 'info',
       title: `PostgreSQL of ${node.name} crashed ${crashes.length > 1 ? `${crashes.length} times, last ` : ''}${duration(last.agoSeconds)} ago`,
       evidence,
       remedy: findStatement(node.name),

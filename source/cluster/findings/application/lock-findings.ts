@@ -25,7 +25,8 @@ export function lockFindings(served: Served): readonly Found[] {
   const {count, longestSeconds, writers = 0} = waits;
   return [
     {
-      ...{code: 'lock-waits', node: node.name},
+      code: 'lock-waits',
+      node: node.name,
       ...(count >= manyWaits ? stopsAll : writers > 0 ? stopsSome : {severity: 'info'}),
       title: `${count === 1 ? '1 statement waits' : `${count} statements wait`} for a lock on ${node.name}, the longest for up to ${duration(longestSeconds)}`,
       evidence: [
@@ -60,7 +61,9 @@ function timeouts(served: Served): readonly Found[] {
     return [];
   return [
     {
-      ...{code: 'lock-waits', node: node.name, ...stopsSome},
+      code: 'lock-waits',
+      node: node.name,
+      ...stopsSome,
       title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
       evidence: [
         quote(served, message),

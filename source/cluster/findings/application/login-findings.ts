@@ -37,7 +37,8 @@ function byCatalog(served: Served): readonly Found[] {
     return [
       {
         code: kind === 'limit' ? 'connections' : 'logins-refused',
-        ...{node: served.node.name, ...harmTo(served, barrier)},
+        node: served.node.name,
+        ...harmTo(served, barrier),
         title: `${partyWords(barrier)} ${cause}: new logins are refused`,
         evidence: [`${served.node.name} itself: ${seen}`, ...(refusal === undefined ? [] : [quote(served, refusal)])],
         remedy:
@@ -83,7 +84,9 @@ function byAccessRules(served: Served): readonly Found[] {
   return refusals(served, 'access')
     .filter(({isBeforeReload}) => !isBeforeReload)
     .map(refusal => ({
-      ...{code: 'logins-refused', node: node.name, ...harmTo(served, refusal)},
+      code: 'logins-refused',
+      node: node.name,
+      ...harmTo(served, refusal),
       title: `pg_hba.conf of ${node.name} refuses ${partyWords(refusal)} from ${refusal.address}`,
       evidence: [quote(served, refusal)],
       remedy: letIn(served, refusal),
@@ -122,7 +125,8 @@ function byPassword(served: Served): readonly Found[] {
     const harm = harmTo(served, refusal);
     const lesser = harm.stops === undefined ? harm : stopsSome;
     return {
-      ...{code: 'logins-refused', node: served.node.name},
+      code: 'logins-refused',
+      node: served.node.name,
       ...(isConnected
         ? isRepeated
           ? lesser
@@ -144,7 +148,9 @@ function byPrivilege(served: Served): readonly Found[] {
     const role = (application ?? clients.only).role;
     const grant = (to: string) => `grant connect on database ${identifier(refusal.database ?? '')} to ${to}`;
     return {
-      ...{code: 'logins-refused', node: node.name, ...stopsSome},
+      code: 'logins-refused',
+      node: node.name,
+      ...stopsSome,
       title: `${partyWords(refusal)} refuses a role that lacks the privilege CONNECT`,
       evidence: [quote(served, refusal)],
       remedy:

@@ -32,7 +32,9 @@ function ofServer({node}: Served): readonly Found[] {
   const command = sqlOn(node, [`alter system set ${parameter} = off`, 'select pg_reload_conf()']);
   return [
     {
-      ...{code: 'read-only', node: name, ...stopsAll},
+      code: 'read-only',
+      node: name,
+      ...stopsAll,
       title: `${name} is the primary, but it is read-only: ${parameter} is on`,
       evidence: [
         `${name} itself: the parameter is on for the whole server`,
@@ -58,7 +60,9 @@ function ofParty(served: Served): readonly Found[] {
   const reset = [...(isOwnClosed ? [`set ${parameter} = off`] : []), `alter ${target(barrier)} reset ${parameter}`];
   return [
     {
-      ...{code: 'read-only', node: node.name, ...harm},
+      code: 'read-only',
+      node: node.name,
+      ...harm,
       title: `${partyWords(barrier)} is read-only: ${parameter} is on`,
       evidence: [
         `${node.name} itself: it was set with ALTER ${barrier.role === undefined && barrier.database !== undefined ? 'DATABASE' : 'ROLE'}`,

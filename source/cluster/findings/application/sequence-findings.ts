@@ -43,7 +43,8 @@ export function sequenceFindings(served: Served, nodes: readonly NodeEvidence[],
     const used = `has used ${Math.floor(100 - (100 * left) / total)} % of its numbers${seconds === undefined ? '' : `, and runs out ${timeLeftWords(seconds)}`}`;
     return [
       {
-        ...{code: 'sequence-runs-out', node: node.name},
+        code: 'sequence-runs-out',
+        node: node.name,
         ...(failure === undefined ? {severity: isSoon ? 'warning' : 'info'} : stopsSome),
         title: `the sequence ${name} in the database ${database} ${left === 0 ? 'has run out: inserts that need it fail' : used}`,
         evidence: [

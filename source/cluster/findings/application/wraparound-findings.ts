@@ -28,7 +28,8 @@ export function wraparoundFindings({node, clients}: Served): readonly Found[] {
     const holder = counter.holder !== undefined && counter.holder.age > age / 2 ? counter.holder : undefined;
     const out = kind === 'transaction' ? 'PostgreSQL refuses every write' : 'statements that share a row lock fail';
     return {
-      ...{code: 'wraparound', node: node.name},
+      code: 'wraparound',
+      node: node.name,
       ...(left <= 0
         ? kind === 'transaction'
           ? stopsAll

@@ -208,7 +208,9 @@ export async function inspectManifest(
     ],
   };
   const descriptor = {
-    ...{mediaType, digest: imageId(`${knownImage}/digest`), size: 529},
+    mediaType,
+    digest: imageId(`${knownImage}/digest`),
+    size: 529,
     platform: {architecture: 'amd64', os: 'linux'},
   };
   const answer = options.has('verbose') ? {Ref: name, Descriptor: descriptor, SchemaV2Manifest: manifest} : manifest;

@@ -20,17 +20,23 @@ export function endSession(postgres: Postgres, pid: number): void {
 /** The client sessions of a server: the application's idle pool, a forgotten transaction, and the sessions that it blocks. */
 export function clientSessions(postgres: Postgres, poolSize: number, now: number): readonly ServerSession[] {
   const session = (pid: number, since: number, more: Partial<ServerSession>): ServerSession => ({
-    ...{
-      pid,
-      began: since * 1000,
-      kind: 'client',
-      role: 'shop',
-      application: 'orders-api',
-      address: '10.0.0.50',
-      database: 'shop',
-    },
-    ...{state: 'active', wait: '', transactionSeconds: (now - since) / 1000, stateSeconds: (now - since) / 1000},
-    ...{queryBegan: since * 1000, hasWritten: false, blocker: null, lock: null, query: '', ...more},
+    pid,
+    began: since * 1000,
+    kind: 'client',
+    role: 'shop',
+    application: 'orders-api',
+    address: '10.0.0.50',
+    database: 'shop',
+    state: 'active',
+    wait: '',
+    transactionSeconds: (now - since) / 1000,
+    stateSeconds: (now - since) / 1000,
+    queryBegan: since * 1000,
+    hasWritten: false,
+    blocker: null,
+    lock: null,
+    query: '',
+    ...more,
   });
   const pool = Array.from({length: poolSize}, (_, index) =>
     session(firstPoolPid + index, postgres.startedAt, {state: 'idle', transactionSeconds: null, query: 'COMMIT'}),
