@@ -6,12 +6,14 @@ import {exitRows} from '../source/commands/help/help.ts';
 import type {Binding} from '../source/console/keys/binding.ts';
 import {bindings} from '../source/console/keys/bindings.ts';
 import {bindingName} from '../source/console/keys/key-map.ts';
+import {configurationKeys} from './configuration-keys.ts';
 
 /** The pages with generated tables. `node scripts/readme-tables.ts` writes the tables; a test fails when they are not current. */
 export const pages: readonly {name: string; tables: Readonly<Record<string, () => readonly string[]>>}[] = [
   {name: 'docs/commands.md', tables: {commands: commandsTable, exits: exitsTable}},
   {name: 'docs/console.md', tables: {keys: keysTable}},
   {name: 'docs/actions.md', tables: {actions: actionsTable}},
+  {name: 'docs/configuration.md', tables: {keys: configurationKeys}},
 ];
 
 const root = fileURLToPath(new URL('..', import.meta.url));
