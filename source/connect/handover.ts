@@ -86,7 +86,7 @@ export function handoverOf(configuration: ClusterConfiguration, facts: Connectio
         ? [`Applications outside Docker's network connect to ${configured.map(placeOf).join(' and ')}.`]
         : []),
       ...(file !== undefined && nodes.some(node => !places.includes(placeOf(node)))
-        ? [`${path} does not name every node yet: \`pgaf bootstrap\` updates it.`]
+        ? [`${path} does not name every node yet: \`pgaf apply\` updates it.`]
         : []),
       ...(file === undefined ? userNotes(described, facts, path) : []),
       ...(others.length === 0
@@ -159,13 +159,13 @@ function userNotes(
   );
   if (hidden.length > 0) return hidden;
   if (described !== undefined)
-    return [`No host has ${path}: \`pgaf bootstrap --plan\` shows whether ${described.user} has to be created.`];
+    return [`No host has ${path}: \`pgaf apply --plan\` shows whether ${described.user} has to be created.`];
   const isOwn = hosts.some(({storage}) => storage?.isOwn);
   return [
     `${anyUser} stands for the user of your application: pgaf does not know it.`,
     ...(isOwn
       ? [
-          'To create one with a database of its own: write `database: {name: shop, user: shop}` under `bootstrap:` in the configuration, then `pgaf bootstrap`.',
+          'To create one with a database of its own: write `database: {name: shop, user: shop}` under `bootstrap:` in the configuration, then `pgaf apply`.',
         ]
       : []),
   ];

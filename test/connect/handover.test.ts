@@ -121,7 +121,7 @@ describe('a cluster with a database of pgaf', () => {
     const older = factsOf({application: fileOf({nodes: [second, first]})});
     const handover = handoverOf(clusterOf({database}), older);
     expect(handover.nodes.map(({address}) => address)).toEqual(['10.0.0.12', '10.0.0.11', '10.0.0.13']);
-    expect(handover.notes).toEqual([expect.stringContaining('`pgaf bootstrap` updates it')]);
+    expect(handover.notes).toEqual([expect.stringContaining('`pgaf apply` updates it')]);
   });
 
   test('names the certificate that clients need to verify the servers', () => {
@@ -152,9 +152,7 @@ describe('a cluster without such a file', () => {
   });
 
   test('that pgaf created: it says how to get a user and a database', () => {
-    expect(textOf(clusterOf({}), factsOf({}))).toMatch(
-      /write `database: \{name: shop, user: shop\}`.*`pgaf bootstrap`/,
-    );
+    expect(textOf(clusterOf({}), factsOf({}))).toMatch(/write `database: \{name: shop, user: shop\}`.*`pgaf apply`/);
   });
 
   test('whose file belongs to another user of the host: it says whom to connect as', () => {

@@ -40,7 +40,7 @@ test('routers that agree share a line, and a healthy cluster stays healthy', asy
 test.each([
   ['exited', 'router-down', null, 'On ubuntu24.04-2: docker start orders_router'],
   ['paused', 'router-down', null, 'On ubuntu24.04-2: docker unpause orders_router'],
-  ['missing', 'router-down', true, 'Create it, which stops no node: `pgaf bootstrap`'],
+  ['missing', 'router-down', true, 'Create it, which stops no node: `pgaf apply`'],
   [
     lost,
     'router-disagrees',

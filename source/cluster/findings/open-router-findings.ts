@@ -85,7 +85,7 @@ export const openRouterCodes = [
       'Everybody whom the router admits can log in as each role of that line, also as a superuser. A standby is open on the port for reads.',
     whatToDo: [
       'Write `scram-sha-256` as the method of that line on each node, then `pgaf reload NODE`. Programs that use the line need a password first',
-      'If the line is under `hba` in the configuration, change it there, then `pgaf bootstrap`',
+      'If the line is under `hba` in the configuration, change it there, then `pgaf apply`',
       'To keep the line, remove the routers: delete `router:`, then `pgaf apply --remove-access`',
     ],
   },

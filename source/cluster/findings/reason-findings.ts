@@ -193,7 +193,7 @@ export const reasonCodes = [
     meaning: 'One side asks for an encrypted connection, and the other does not offer it.',
     effect: 'Writes work as long as another standby acknowledges them. This node does not follow the primary.',
     whatToDo: [
-      'Use the same setting on the monitor and on every node. In a cluster that pgaf created: `pgaf bootstrap`',
+      'Use the same setting on the monitor and on every node. In a cluster that pgaf created: `pgaf apply`',
       'See whether the environment of a container has PGSSLMODE, on its host: `docker inspect CONTAINER`',
     ],
   },

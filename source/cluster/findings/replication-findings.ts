@@ -382,7 +382,7 @@ export const replicationCodes = [
     name: 'the cluster has no standby',
     meaning: 'There is one node. If its disk fails, the data is lost.',
     effect: 'Writes work. If the disk of this node fails, everything since the last backup is lost.',
-    whatToDo: ['Add a node to the configuration, then: `pgaf bootstrap --plan` and `pgaf bootstrap`'],
+    whatToDo: ['Add a node to the configuration, then: `pgaf add-node NODE`'],
   },
 ] as const satisfies readonly ExplainedCode[];
 

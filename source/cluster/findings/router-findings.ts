@@ -77,7 +77,7 @@ function missingFinding(hosts: readonly string[]): Found {
     node: null,
     title: `the configuration has a router, but ${hosts.join(', ')} ${hosts.length === 1 ? 'has' : 'have'} no container for it`,
     evidence: [],
-    remedy: 'Create it, which stops no node: `pgaf bootstrap`',
+    remedy: 'Create it, which stops no node: `pgaf apply`',
   };
 }
 
@@ -120,7 +120,7 @@ function remedyFor({host, container}: RouterAssessment, node: string, state: str
   const log = inspectMove(host, `docker logs -t --tail 20 ${container}`);
   if (state === undefined) return 'Give the routers the present list of nodes: `pgaf apply --rolling`';
   if (state === 'refused')
-    return advice`Read why the login fails: ${log}. \`pgaf bootstrap\` writes the lines of pg_hba.conf again`;
+    return advice`Read why the login fails: ${log}. \`pgaf apply\` writes the lines of pg_hba.conf again`;
   if (state === 'replaced')
     return advice`The router has seen a newer timeline than that of ${node}. If that other node is stopped for good, let the router forget it: ${inCase(onHost(host, `docker restart ${container}`))}`;
   return advice`Read what the router says of ${node}: ${log}`;
@@ -137,7 +137,7 @@ export const routerCodes = [
     effect: 'An application that knows only this router cannot connect. The nodes and the other routers work.',
     whatToDo: [
       'Start it on its host: `docker start CONTAINER`',
-      'Create one that is missing: `pgaf bootstrap`',
+      'Create one that is missing: `pgaf apply`',
       'While its VM is off, give the application the address of another VM',
       'To depend on no single VM, run a router beside the application: `pgaf connect --router`',
     ],

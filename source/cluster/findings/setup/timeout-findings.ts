@@ -64,7 +64,7 @@ export function timeoutFindings(
         reach !== undefined
           ? repairOfReach(node, reach, isCreatedByPgaf)
           : isCreatedByPgaf
-            ? 'Write `failover: quick` or `failover: standard` under `bootstrap` in the configuration, then: pgaf bootstrap'
+            ? 'Write `failover: quick` or `failover: standard` under `bootstrap` in the configuration, then: pgaf apply'
             : repairOf(evidence, node, timeouts),
     },
   ];
@@ -76,7 +76,7 @@ function reachWords({name}: ServerWithSetup, reach: MonitorReach): string {
 }
 
 function repairOfReach({name}: ServerWithSetup, {usesDns}: MonitorReach, isCreatedByPgaf: boolean): Remedy {
-  if (isCreatedByPgaf) return 'Change how the nodes reach the monitor; nothing restarts: pgaf bootstrap';
+  if (isCreatedByPgaf) return 'Change how the nodes reach the monitor; nothing restarts: pgaf apply';
   const parameters = `keepalives_idle=1&keepalives_interval=1&tcp_user_timeout=2000${usesDns ? '&hostaddr=IP' : ''}`;
   const where = `Add ${parameters} to \`monitor\` in pg_autoctl.cfg of each node${usesDns ? ', with the IP address of the monitor' : ''}`;
   return advice`${where}. Then: ${inCase(actionMove('reload', name))}`;
@@ -102,7 +102,7 @@ export const timeoutCodes = [
     effect:
       'Writes work. After such a failover, the commits of the old primary that did not wait for a standby are lost: all of them without a standby in the quorum, and otherwise those with synchronous_commit off or local.',
     whatToDo: [
-      'In a cluster that pgaf created, write `failover: quick` or `failover: standard` under `bootstrap`, then: `pgaf bootstrap`',
+      'In a cluster that pgaf created, write `failover: quick` or `failover: standard` under `bootstrap`, then: `pgaf apply`',
       'In any other, do what the finding says: raise primary_demote_timeout on the monitor, or change the address of the monitor on the nodes. Nothing restarts',
     ],
     avoid: ['Do not lower only the timeouts of the monitor to shorten a failover'],
