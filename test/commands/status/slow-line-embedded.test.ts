@@ -44,7 +44,7 @@ test('a healthy cluster is healthy over a line with a round trip of 800 ms', asy
     status(cluster, {...options, json: true, watch: false, changes: false}, verdict.io),
     events(cluster, {...options, json: false, follow: false, count: 5}, news.io),
   ]);
-  expect(statuses).toEqual([0, 0]);
+  expect(statuses, verdict.written.join('')).toEqual([0, 0]);
   expect(JSON.parse(verdict.written.join(''))).toMatchObject({verdict: {level: 'healthy'}});
   expect(news.written).toHaveLength(5);
 });

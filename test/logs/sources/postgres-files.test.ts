@@ -188,7 +188,9 @@ describe("PostgreSQL's files", () => {
     rmSync(fake.path('stopped'));
     appendFileSync(file('c.log'), '8\n');
     await vi.waitFor(() => expect(text).toBe('6\n7 the last words\n8\n'), soon);
-    expect(events).toEqual(['vm1 closed the connection', expect.stringContaining('not running'), 'resumed']);
+    // Every try reports the stopped container, and a slow machine makes more tries.
+    const changes = events.filter((event, index) => event !== events[index - 1]);
+    expect(changes).toEqual(['vm1 closed the connection', expect.stringContaining('not running'), 'resumed']);
   });
 
   test('are followed into a file whose name has come again, and when the one that is read is emptied', async () => {
