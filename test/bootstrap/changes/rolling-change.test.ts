@@ -48,7 +48,7 @@ describe('a rolling change', () => {
   test('touches only what has to be made anew, and switches over only for the primary', () => {
     expect(commands([renewal('pg_node3')])).toEqual(inMaintenance('pg_node3'));
     expect(opened([renewal('pg_node3')]).plan.meaning).toContain('no switchover is needed: writes continue');
-    expect(opened([renewal('pg_node1')]).plan.meaning.join()).toContain('3 s without a writable primary');
+    expect(opened([renewal('pg_node1')]).plan.meaning.join()).toContain('5 s without a writable primary');
   });
 
   test('says why each is made anew, and calls Compose on its file', () => {
