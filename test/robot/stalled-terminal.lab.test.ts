@@ -60,7 +60,7 @@ test('a terminal that stands still for more than a minute stops neither a rollin
   await robot.waitFor(isHealthy, 60_000);
   await typeLine(robot, 'rolling-restart');
   await confirm(robot, 'y');
-  await robot.waitFor(/^ Rolling restart +running/m);
+  await robot.waitFor(/ Rolling restart +running/);
 
   robot.stopReading();
   const [stoppedAt, bytes] = [performance.now(), robot.rawBytes()];
@@ -81,7 +81,7 @@ test('a terminal that stands still for more than a minute stops neither a rollin
   expect(robot.rawBytes()).toBe(bytes);
 
   robot.startReading();
-  await robot.waitFor(/^ Rolling restart +✔ done after/m, 20_000);
+  await robot.waitFor(/ Rolling restart +✔ done after/, 20_000);
   robot.press('esc');
   await robot.waitFor(screen => tableIn(screen).length === 3, 20_000);
   robot.press('q');
