@@ -22,6 +22,7 @@ import {measureServe} from './measure/serve.ts';
 import {measureSessions} from './measure/sessions.ts';
 import {measureStall} from './measure/stall.ts';
 import {measureStarts} from './measure/start.ts';
+import {measureSwitchover, switchoverParts} from './measure/switchover.ts';
 import {type Measure, markdown, withKeyBudgets} from './report.ts';
 import {logTitleWords, newestFloodLine, selectionMark, showsWholeTable} from './screen-marks.ts';
 import {consoleSubject, type Subject, watchSubject, whileOpen} from './subject.ts';
@@ -43,6 +44,8 @@ These parts run by default, in about 10 minutes. Those with * need no cluster.
 These run only when --only names them:
   flow          as fast, from a container, N in all (10 million): 2.5 GB on its host. Two cores are too few for Docker at this rate
   backfill      a million old lines, beside ssh
+  waits, throughput, dirty-buffers, faults
+                what the clients of a pool notice in a switchover, 5 to 10 minutes each. Only on the bench's own lab
   clusters *    the list of 50 simulated clusters
   serve *       pgaf serve with 50 simulated clusters, or --clusters N: at rest, and over a week of incidents
   saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav. Needs 5 GB in the temporary folder
@@ -86,7 +89,7 @@ const wanted = values.only?.split(',') ?? [
 const measures: Measure[] = [];
 const loadBefore = loadAverage();
 try {
-  if (wanted.some(name => Object.hasOwn(onCluster, name) || name === 'sessions'))
+  if (wanted.some(name => Object.hasOwn(onCluster, name) || name === 'sessions' || switchoverParts.includes(name)))
     measures.push(...(await measureOnCluster()));
   if (wanted.includes('fast'))
     measures.push(
@@ -140,6 +143,8 @@ async function measureOnCluster(): Promise<Measure[]> {
       }
       if (wanted.includes('sessions') && lab !== undefined)
         found.push(...(await begin('sessions', () => measureSessions(lab, consoleProgram))));
+      if (wanted.some(name => switchoverParts.includes(name)) && lab !== undefined)
+        found.push(...(await begin('switchover', () => measureSwitchover(lab, wanted))));
       return found;
     } finally {
       await closeRobots();

@@ -120,8 +120,9 @@ export async function startWriters(addresses: readonly string[], {port, user, pa
       const [id = '', result] = line.split(' ');
       if (result === 'error') return void errors.push(line);
       committed.push(id);
-      lastAt.set(language, performance.now());
-      longestMs = Math.max(longestMs, Number(result));
+      const now = performance.now();
+      longestMs = Math.max(longestMs, Number(result), now - (lastAt.get(language) ?? now));
+      lastAt.set(language, now);
     });
     return {program, closed: once(program, 'close')};
   });
@@ -130,11 +131,11 @@ export async function startWriters(addresses: readonly string[], {port, user, pa
     errors,
     /** How many of the four have committed since this time of `performance.now`. */
     writingSince: (time: number) => [...lastAt.values()].filter(at => at > time).length,
-    /** The longest transaction since the last call, in seconds. */
+    /** The longest transaction since the last call, or the longest time in which a driver has committed nothing, in milliseconds. */
     takeLongest() {
-      const seconds = longestMs / 1000;
+      const longest = Math.round(longestMs);
       longestMs = 0;
-      return seconds;
+      return longest;
     },
     async stop() {
       for (const {program} of programs) program.kill('SIGKILL');

@@ -1,71 +1,40 @@
-import {execFile} from 'node:child_process';
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {promisify} from 'node:util';
 import {afterAll, afterEach, beforeAll, expect, onTestFinished, test} from 'vitest';
 import {routerImage} from '../../source/bootstrap/files/router/router-image.ts';
 import {ended, startPgafAt} from '../commands/run-pgaf.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
-import {prepareRouterImage} from '../lab/machines/image.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
-import {startWriters, writesTable} from './plain-writers.ts';
-import {routedLab, soon} from './routed-lab.ts';
+import {poolHosts as hosts, poolPort as pool, pooledLab} from './pooled-lab.ts';
+import {soon} from './routed-lab.ts';
 
 const lab = await sharedLab();
-const routed = routedLab(lab);
-const {login, container, addressOf} = routed;
-const hosts = ['vm1', 'vm2', 'vm3'];
-const pool = 5002;
+const routed = pooledLab(lab);
+const {login, addressOf, act, inRouter} = routed;
 const patience = 1_500_000;
 
-beforeAll(async () => {
-  const image = await prepareRouterImage(console.log);
-  for (const host of hosts) {
-    const [program = '', ...words] = lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
-    await promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, program, ...words]);
-  }
-  // The pools of three routers must fit into max_connections.
-  await routed.add({router: {pool: {size: 10}}});
-  await routed.asSuperuser(`${writesTable}; grant all on writes to ${login.user}`, login.database);
-}, patience);
-
+beforeAll(() => routed.add(), patience);
 afterEach(() => lab.restore(), patience);
+afterAll(() => routed.remove(), patience);
 
-afterAll(async () => {
-  await routed.asSuperuser('drop schema if exists pgaf_pool cascade');
-  await routed.remove();
-}, patience);
-
-async function act(...argv: string[]): Promise<string> {
-  const {exitCode, stderr} = await routed.pgaf(...argv, '--yes');
-  expect(exitCode, stderr).toBe(0);
-  return stderr;
-}
-
-/** Four drivers write 200 rows a second through these routers. */
 async function load(through = hosts, port = pool) {
-  const writers = await startWriters(through.map(addressOf), {...login, port});
+  const writers = await routed.load(through, port);
   onTestFinished(writers.stop);
-  const untilAllWrite = (since = performance.now()) =>
-    waitUntil('every driver writes', 180_000, () => writers.writingSince(since) === 4);
-  await untilAllWrite();
-  writers.takeLongest();
   /** Stops the drivers, and expects each acknowledged row exactly once. */
   async function expectEveryRow() {
-    await untilAllWrite();
+    await writers.untilAllWrite();
     await writers.stop();
     const client = await routed.connected(through[0] ?? '', 5000);
     const {rows} = await client.query('select id from writes').finally(() => client.end());
     const stored = new Set(rows.map(({id}) => id));
     expect([writers.committed.filter(id => !stored.has(id)), stored.size]).toEqual([[], rows.length]);
   }
-  return {...writers, untilAllWrite, expectEveryRow};
+  return {...writers, expectEveryRow};
 }
 
-const inRouter = (host: string, script: string) => lab.exec(host, ['docker', 'exec', container, 'sh', '-c', script]);
 const findings = async () => (await routed.status()).findings.map(({title}: {title: string}) => title).join('\n');
 
 test(
@@ -98,17 +67,14 @@ test(
     const asking = (async () => {
       while (!stop.signal.aborted) answers.add(await routed.reaches('vm1'));
     })();
-    const waits: number[] = [];
     for (let round = 0; round < 20; round++) {
       expect(await act('switchover')).toMatch(/clients of a pool wait.*The routers held their clients for up to/s);
       await writers.untilAllWrite();
-      waits.push(writers.takeLongest());
       expect([writers.errors, answers]).toEqual([[], new Set(['primary'])]);
     }
     stop.abort();
     await asking;
     await writers.expectEveryRow();
-    console.log(`${writers.committed.length} rows; the longest waits: ${waits.toSorted((one, other) => one - other)}`);
   },
   patience,
 );
@@ -142,7 +108,6 @@ test(
       stderr: expect.stringContaining(`within 2 s: session ${pid} of shopper`),
     });
     await writers.untilAllWrite();
-    console.log(`the longest wait: ${writers.takeLongest()} s`);
     expect(await primaryOf(lab)).toEqual(before);
     await holder.query('select 1');
     await act('switchover', '--anyway');
@@ -165,7 +130,6 @@ test(
     }
     expect((await ended(program)).exitCode).toBe(null);
     await writers.expectEveryRow();
-    console.log(`the longest wait: ${writers.takeLongest()} s`);
     expect(writers.errors).toEqual([]);
   },
   patience,
@@ -216,7 +180,7 @@ test(
       await there('printf %s "$2" >"$1"', name, text);
     }
     onTestFinished(async () => void (await there('docker-compose down; rm -r /opt/router')));
-    const inside = `docker exec -i --env-file router.env ${lab.name}_local_router`;
+    const inside = `docker exec -i --env-file router.env --env PGOPTIONS= ${lab.name}_local_router`;
     expect(await there(`docker-compose up -d && ${inside} sh /pgaf/router.sh wait`)).toMatchObject({exitCode: 0});
     const script = "insert into writes values ('beside-' || gen_random_uuid());";
     const session = there(
@@ -235,24 +199,15 @@ test(
 );
 
 test(
-  'after a power cut of the primary, the pool writes again as the plain port does',
+  'after a power cut of the primary, the pool writes again',
   async () => {
     if ((await primaryOf(lab)).host !== 'vm1') await movePrimary(lab, 'pg_node1');
     await routed.untilRoutersKnow('pg_node1');
-    const [pooled, plain] = [await load(['vm2']), await load(['vm2'], 5000)];
+    const pooled = await load(['vm2']);
     await lab.fault('poweroff', 'vm1');
-    const cutAt = performance.now();
-    const isBack = async (writers: typeof pooled) => {
-      // A commit that was acknowledged before the cut may be reported a moment after it.
-      await waitUntil('a write fails', 180_000, () => writers.errors.length > 0);
-      await writers.untilAllWrite();
-      return ((performance.now() - cutAt) / 1000).toFixed(1);
-    };
-    console.log(
-      'seconds until all drivers write, through the pool and the plain port:',
-      await Promise.all([pooled, plain].map(isBack)),
-    );
-    await plain.stop();
+    // A commit that was acknowledged before the cut may be reported a moment after it.
+    await waitUntil('a write fails', 180_000, () => pooled.errors.length > 0);
+    await pooled.untilAllWrite();
     await lab.restore();
     await pooled.expectEveryRow();
   },

@@ -1,0 +1,50 @@
+import {execFile} from 'node:child_process';
+import {promisify} from 'node:util';
+import type {Lab} from '../lab/lab.ts';
+import {prepareRouterImage} from '../lab/machines/image.ts';
+import {waitUntil} from '../lab/wait.ts';
+import {startWriters, writesTable} from './plain-writers.ts';
+import {routedLab} from './routed-lab.ts';
+
+export const poolHosts = ['vm1', 'vm2', 'vm3'];
+export const poolPort = 5002;
+
+/** A lab whose routers have pools. */
+export function pooledLab(lab: Lab) {
+  const routed = routedLab(lab);
+  const {login, addressOf, container} = routed;
+  return {
+    ...routed,
+    async add(more: object = {}) {
+      const image = await prepareRouterImage(() => undefined);
+      for (const host of poolHosts) {
+        const [program = '', ...words] = lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
+        await promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, program, ...words]);
+      }
+      // The pools of three routers must fit into max_connections.
+      await routed.add({router: {pool: {size: 10}}, ...more});
+      await routed.asSuperuser(`${writesTable}; grant all on writes to ${login.user}`, login.database);
+    },
+    async remove() {
+      await routed.asSuperuser('drop schema if exists pgaf_pool cascade');
+      await routed.remove();
+    },
+    /** Runs an action, and returns what it has printed. Throws unless it is done. */
+    async act(...argv: string[]): Promise<string> {
+      const {exitCode, stderr} = await routed.pgaf(...argv, '--yes');
+      if (exitCode !== 0) throw new Error(stderr);
+      return stderr;
+    },
+    inRouter: (host: string, script: string) =>
+      lab.exec(host, ['docker', 'exec', container, 'sh', '-c', script], {timeout: 600_000}),
+    /** Four drivers write 200 rows a second through these routers, until `stop`. */
+    async load(through = poolHosts, port = poolPort) {
+      const writers = await startWriters(through.map(addressOf), {...login, port});
+      const untilAllWrite = (since = performance.now()) =>
+        waitUntil('every driver writes', 180_000, () => writers.writingSince(since) === 4);
+      await untilAllWrite();
+      writers.takeLongest();
+      return {...writers, untilAllWrite};
+    },
+  };
+}
