@@ -42,6 +42,9 @@ const shortDeadlineMs = 30_000;
 /** The fraction of a host's disk that must stay free, for the WAL of the databases on that disk. */
 const freePart = 0.1;
 
+/** A shell condition: less than a twentieth of the container's disk is free. */
+export const isDiskLow = `df -Pk /tmp | awk 'NR == 2 && $4 * 20 < $2 { print "low" }' | grep -q low`;
+
 /**
  * The first process of the container. Arguments: the size of the first file, a script, and its arguments. It unpacks the backup and runs the script.
  * It gives up when less than a twentieth of the disk is free. It also gives up when nothing has arrived for five minutes, because sshd may need hours
@@ -57,7 +60,7 @@ exec 3<&0
 {
   round=0
   while sleep 1; do
-    df -Pk /tmp | awk 'NR == 2 && $4 * 20 < $2 { print "low" }' | grep -q low && give_up 'stopped, because the disk is nearly full'
+    ${isDiskLow} && give_up 'stopped, because the disk is nearly full'
     round=$((round + 1))
     [ $((round % 60)) != 0 ] || [ -e /tmp/unpacked ] || [ $round -lt 300 ] ||
       [ -n "$(find ${copyFolder} -cmin -5 | head -n 1)" ] || give_up 'stopped, because nothing has arrived for 5 minutes'
@@ -109,7 +112,7 @@ export async function checkInContainer(
 const removeDeadlineMs = 5000;
 
 /** Returns the image of a node's container, if the node's host has room to unpack a backup. */
-async function imageWithRoom(
+export async function imageWithRoom(
   host: HostConnection,
   docker: readonly string[],
   {container}: BackupNode,

@@ -1,11 +1,11 @@
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {size} from '../../text/size.ts';
 import type {BackupNode} from '../choose-source.ts';
 import {connectedArgv, nodePlaceOf} from '../node-session.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import type {Trial} from '../trial.ts';
+import {closeServerLines, limitedOptions, memoryLimit} from './closed-server.ts';
 import {
   type CheckAdapters,
   checkInContainer,
@@ -15,30 +15,6 @@ import {
 } from './temporary-container.ts';
 
 const deadlineMs = 30_000;
-const megabyte = 1024 ** 2;
-/** The container may use half of the host's available memory, within these limits. */
-const [leastMemory, mostMemory] = [256 * megabyte, 1024 * megabyte];
-
-/**
- * These settings replace all settings of the backup, so that the copy archives nothing, follows no primary, and starts no job or subscription. Without
- * fsync, the copy does not slow down the commits of the node on the same disk. The WAL limits fit the largest WAL segment size.
- */
-const settings = [
-  "listen_addresses = ''",
-  "unix_socket_directories = '/tmp'",
-  "restore_command = 'false'",
-  "recovery_target_timeline = 'current'",
-  'hot_standby = off',
-  'archive_mode = off',
-  'max_worker_processes = 0',
-  'autovacuum = off',
-  'fsync = off',
-  'huge_pages = off',
-  'shared_buffers = 64MB',
-  'min_wal_size = 2GB',
-  'max_wal_size = 2GB',
-  "statement_timeout = '5min'",
-];
 
 /**
  * Checks the unpacked backup, replays its WAL, and queries every database. Arguments: the major version of PostgreSQL, the system identifier, and the
@@ -61,14 +37,7 @@ image=$(postgres --version | sed 's/[^0-9]*\\([0-9]*\\).*/\\1/')
 cd $PGDATA || exit 1
 nice pg_verifybackup --quiet $PGDATA 2>$log
 case $? in 0) ;; 1) fault 'pg_verifybackup found a fault' ;; *) give_up "pg_verifybackup did not finish: $(cat $log)" ;; esac
-rm -f standby.signal backup_manifest postgresql.conf postgresql.auto.conf pg_hba.conf pg_ident.conf
-cat >postgresql.conf <<END
-${settings.join('\n')}
-max_prepared_transactions = $(pg_controldata | sed -n 's/^max_prepared_xacts setting: *//p')
-END
-echo 'local all all trust' >pg_hba.conf
-: >pg_ident.conf
-: >recovery.signal
+${closeServerLines}
 nice postgres 2>$log &
 server=$!
 until grep -q 'ready to accept connections' $log; do
@@ -109,11 +78,7 @@ export async function tryBackup(
     const {user} = place.value.owner;
     beganAt = adapters.now();
     return good({
-      options: [
-        // If the host runs short of memory or CPU time, the real node has priority over the trial.
-        ...['--memory', String(memory.value), '--oom-score-adj', '1000', '--cpu-shares', '64'],
-        ...['--no-healthcheck', '--cap-drop', 'ALL', ...(user === undefined ? [] : ['--user', user])],
-      ],
+      options: limitedOptions(memory.value, user),
       argv: [description.version.split('.')[0] ?? '', description.systemIdentifier, role.value.stdout.trim()],
     });
   };
@@ -139,15 +104,4 @@ export async function tryBackup(
 
 function fault(stderr: string): Problem {
   return bad('command-failed', stderr.split('\n').at(-1) ?? '').problem;
-}
-
-async function memoryLimit(host: HostConnection, signal: AbortSignal): Promise<Outcome<number>> {
-  const read = await host.run(['cat', '/proc/meminfo'], {deadlineMs, signal});
-  if (!read.ok) return read;
-  const kilobytes = /^MemAvailable: +(\d+) kB$/m.exec(read.value.stdout)?.[1];
-  if (kilobytes === undefined) return bad('command-failed', `${host.name} does not report its available memory`);
-  const available = Number(kilobytes) * 1024;
-  if (available >= 2 * leastMemory) return good(Math.min(mostMemory, available / 2));
-  const message = `${host.name} has ${size(available)} of memory available, a trial needs ${size(2 * leastMemory)}`;
-  return bad('command-failed', message);
 }

@@ -1,0 +1,58 @@
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {size} from '../../text/size.ts';
+
+const deadlineMs = 30_000;
+const megabyte = 1024 ** 2;
+/** The container may use half of the host's available memory, within these limits. */
+const [leastMemory, mostMemory] = [256 * megabyte, 1024 * megabyte];
+
+/**
+ * These settings replace all settings of the backup, so that the copy archives nothing, follows no primary, and starts no job or subscription. Without
+ * fsync, the copy does not slow down the commits of the node on the same disk. The WAL limits fit the largest WAL segment size.
+ */
+const settings = [
+  "listen_addresses = ''",
+  "unix_socket_directories = '/tmp'",
+  "restore_command = 'false'",
+  "recovery_target_timeline = 'current'",
+  'hot_standby = off',
+  'archive_mode = off',
+  'max_worker_processes = 0',
+  'autovacuum = off',
+  'fsync = off',
+  'huge_pages = off',
+  'shared_buffers = 64MB',
+  'min_wal_size = 2GB',
+  'max_wal_size = 2GB',
+  "statement_timeout = '5min'",
+];
+
+/** Shell lines that prepare the unpacked backup in the working directory for a recovery with these settings. */
+export const closeServerLines = `rm -f standby.signal backup_manifest postgresql.conf postgresql.auto.conf pg_hba.conf pg_ident.conf
+cat >postgresql.conf <<END
+${settings.join('\n')}
+max_prepared_transactions = $(pg_controldata | sed -n 's/^max_prepared_xacts setting: *//p')
+END
+echo 'local all all trust' >pg_hba.conf
+: >pg_ident.conf
+: >recovery.signal`;
+
+/** The options of `docker run` for a copy. If the host runs short of memory or CPU time, the real node has priority. */
+export function limitedOptions(memoryBytes: number, user: string | undefined): readonly string[] {
+  return [
+    ...['--memory', String(memoryBytes), '--oom-score-adj', '1000', '--cpu-shares', '64'],
+    ...['--no-healthcheck', '--cap-drop', 'ALL', ...(user === undefined ? [] : ['--user', user])],
+  ];
+}
+
+export async function memoryLimit(host: HostConnection, signal: AbortSignal): Promise<Outcome<number>> {
+  const read = await host.run(['cat', '/proc/meminfo'], {deadlineMs, signal});
+  if (!read.ok) return read;
+  const kilobytes = /^MemAvailable: +(\d+) kB$/m.exec(read.value.stdout)?.[1];
+  if (kilobytes === undefined) return bad('command-failed', `${host.name} does not report its available memory`);
+  const available = Number(kilobytes) * 1024;
+  if (available >= 2 * leastMemory) return good(Math.min(mostMemory, available / 2));
+  const message = `${host.name} has ${size(available)} of memory available, a trial needs ${size(2 * leastMemory)}`;
+  return bad('command-failed', message);
+}
