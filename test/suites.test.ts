@@ -20,7 +20,7 @@ test('the suites together have every file once, and none is empty', () => {
 });
 
 test('a new test of a real cluster needs a row, because it would otherwise never run', () => {
-  expect(() => placeOf('test/undo/undo.lab.test.ts')).toThrow('add it to test/suites.ts');
+  expect(() => placeOf('test/unknown/unknown.lab.test.ts')).toThrow('add it to test/suites.ts');
   expect(placeOf('test/undo/undo.test.tsx')).toMatchObject({project: 'unit', command: 'test'});
 });
 

@@ -45,6 +45,8 @@ jobs:
           - serve
           - truth
           - two-nodes
+          - undo
+          - undo-17
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The same container as in test.yml.

@@ -31,6 +31,8 @@ const schema = z.object({
   verifiedAt: z.iso.datetime().nullable(),
   /** The folder name under which the schedule stored the backup. pgaf deletes a backup only while its folder still has this name. */
   scheduledAs: z.string().optional(),
+  /** The schedule took it between its times, because the WAL since the last one was about to go. */
+  isExtra: z.boolean().optional(),
 });
 
 /** The content of `backup.json`. Times are UTC. */

@@ -125,7 +125,7 @@ function programOf({words, argv, write}: ExecArguments): Outcome<ExecProgram> {
   }
 }
 
-function onTerminal(
+export function onTerminal(
   cluster: ClusterConfiguration,
   connection: HostConnection,
   place: ExecContainer,

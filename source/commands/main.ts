@@ -152,6 +152,10 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     withCluster(flags, 'act', async cluster =>
       (await import('./backup/backup.ts')).backup(cluster, {directory, rate}, processIo()),
     ),
+  undo: (flags, [transaction]) =>
+    withCluster(flags, 'act', async cluster =>
+      (await import('./undo/undo.ts')).undoCommand(cluster, transaction, flags, processIo(), await auditOf(cluster)),
+    ),
   bootstrap: flags =>
     withCluster(flags, 'act', async cluster =>
       (await import('./bootstrap/bootstrap.ts')).bootstrap(cluster, flags, processIo(), await auditOf(cluster)),

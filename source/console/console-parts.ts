@@ -8,6 +8,7 @@ import {leave} from './keys/quitting.ts';
 import {type OpenLogs, openLogs} from './log/open-logs.ts';
 import {controlPane, type PaneControl} from './pane/pane-control.ts';
 import {connectPage} from './prompt/uri-command.ts';
+import {controlUndo, type UndoControl} from './undo/undo-control.ts';
 
 /** What outlives a screen, because it reads from the hosts or runs something there. The handlers of keys call these parts. */
 export type ConsoleParts = {
@@ -17,6 +18,7 @@ export type ConsoleParts = {
   logs: OpenLogs;
   incident: Incident;
   pane: PaneControl;
+  undo: UndoControl;
   /** Quits the console. While an action runs, it asks for confirmation first. */
   leave(): void;
   /** Shows how an application connects to the cluster. */
@@ -31,6 +33,7 @@ export function consoleParts(context: ConsoleContext, left: () => void): Console
     logs: openLogs(context),
     incident: followIncident(context, actions.start),
     pane: controlPane(context),
+    undo: controlUndo(context),
     execs: containerExecs(context),
     prepared: preparedKeys(context, actions),
     leave: () => leave(context, left),

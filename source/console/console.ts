@@ -45,7 +45,7 @@ export function startConsole(
       incident.stop();
       logs.stop();
       parts.prepared.close();
-      const ended = actions.close();
+      const ended = Promise.all([actions.close(), parts.undo.close()]);
       await context.collector.close();
       await ended;
     },

@@ -9,8 +9,10 @@ import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {Outcome} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {Timer} from '../scheduling/timer.ts';
+import type {Ask} from '../ssh/ask.ts';
 import type {KeyEvent} from '../terminal/key-decoder.ts';
 import type {ReadAudit, ReadRecorded} from '../triage/sources/read-past.ts';
+import type {Undo} from '../undo/open-undo.ts';
 import type {PreparedCommand} from './actions/prepared-command.ts';
 import type {ReadPastCurves} from './curves/keep-curves.ts';
 import type {TerminalHandover} from './exec/terminal-handover.ts';
@@ -82,6 +84,8 @@ export type ConsoleEnvironment = AdapterClock & {
   copy?(text: string): void;
   /** The commands that look at the hosts before they ask, such as the bootstrap. */
   prepared?: readonly PreparedCommand[];
+  /** Opens an undo with its own connections; absent without a real cluster. */
+  undo?(ask: Ask): Promise<Undo>;
   /** Returns the cluster's newest backup on this machine. */
   lastBackup?(doubt?: (sentence: string) => void): Promise<KnownBackup | undefined>;
   /** Finds out who gets the messages about the cluster. */

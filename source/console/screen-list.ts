@@ -11,6 +11,7 @@ import type {ScreenRecord} from './screen-record.ts';
 import {sessionsScreen} from './sessions/sessions-screen.ts';
 import type {ConsoleState} from './store.ts';
 import {helpScreen, pageScreen} from './text-screens.ts';
+import {undoCopyScreen, undoScreen} from './undo/undo-screens.ts';
 import {editedFilter} from './window-state.ts';
 
 /** Every screen of a console. The footer and the help show the keys in this order. A later record of the same name only adds keys. */
@@ -24,6 +25,8 @@ export const screenRecords: readonly ScreenRecord[] = [
   curvesScreen,
   paneOfFirstScreen,
   sessionsScreen,
+  undoScreen,
+  undoCopyScreen,
   actionScreen,
   helpScreen,
   pageScreen,

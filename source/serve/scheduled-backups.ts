@@ -22,7 +22,8 @@ export function scheduleBackups({
   configuration: cluster,
   alarm,
   log,
-}: Pick<ServedCluster, 'configuration' | 'alarm' | 'log'>): {close(): Promise<void>} | undefined {
+  present,
+}: Pick<ServedCluster, 'configuration' | 'alarm' | 'log' | 'present'>): {close(): Promise<void>} | undefined {
   const {schedule, try: trials, keep, timeZone, rate: rateText} = cluster.backup ?? {};
   if (schedule === undefined && trials === undefined) return undefined;
   const closing = new AbortController();
@@ -45,9 +46,10 @@ export function scheduleBackups({
       (await listBackups(folder)).backups.filter(
         ({description}) => description.cluster === cluster.name && description.formation === cluster.formation,
       ),
-    take: () =>
+    isUndoEnding: () => present()?.assessment.findings.some(({code}) => code === 'undo-ends') === true,
+    take: isExtra =>
       attempt(async work => {
-        const stored = await storeBackup(work, folder, 'schedule');
+        const stored = await storeBackup(work, folder, isExtra ? 'extra' : 'schedule');
         if (!stored.ok) return stored;
         for (const line of outcomeLines(stored.value.backup.description, stored.value.verification)) log(line);
         return good(stored.value.backup);

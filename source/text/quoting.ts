@@ -37,3 +37,13 @@ export function literal(text: string): string {
   const quoted = `'${text.replaceAll("'", "''")}'`;
   return text.includes('\\') ? `E${quoted.replaceAll('\\', '\\\\')}` : quoted;
 }
+
+/** Quotes an SQL identifier. Even a plain word is quoted, because it may be a key word. */
+export function identifier(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}
+
+/** An identifier as a person writes it: without quotes if it has only small letters, digits and underscores. */
+export function plainIdentifier(name: string): string {
+  return /^[a-z_][a-z0-9_]*$/.test(name) ? name : identifier(name);
+}

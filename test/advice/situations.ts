@@ -165,6 +165,20 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
       localBackups: {failed: {name: '2026-01-15T031247Z', reason: 'base.tar has changed since the backup was taken'}},
     }),
   },
+  'undo-ends': {
+    steps: [],
+    seen: snapshot => {
+      const {systemIdentifier = ''} = current(snapshot.hosts[0]?.postgres) ?? {};
+      const localBackups = {starts: [{at: 0, position: 1, systemIdentifier}]};
+      const hosts = snapshot.hosts.map(host => {
+        const setup = current(host.nodeSetup);
+        if (host.nodeSetup === undefined || setup?.server === undefined) return host;
+        const server = {...setup.server, wal: {oldestPosition: 2, keptBytes: 2 ** 33}};
+        return {...host, nodeSetup: {...host.nodeSetup, value: {...setup, server}}};
+      });
+      return {...snapshot, hosts, newestBackup: 0, localBackups};
+    },
+  },
   'postgres-down': {steps: ['5 poweroff vm1']},
   'not-fenced': {steps: ['5 poweroff vm1']},
   configuration: {

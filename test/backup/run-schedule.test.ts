@@ -25,8 +25,8 @@ function start(stored: StoredBackup[], change: (usual: ScheduleWork) => Partial<
   const usual: ScheduleWork = {
     ...{nextBackup: cronTimes('30 2 * * *', 'UTC'), nextTrial: undefined, signal: closing.signal},
     list: async () => stored,
-    async take() {
-      done.push(`${clock()} take`);
+    async take(isExtra) {
+      done.push(`${clock()} ${isExtra ? 'extra' : 'take'}`);
       const taken = backupAt(Date.now());
       stored.unshift(taken);
       return good(taken);
@@ -76,6 +76,15 @@ test('a cluster without a backup gets one at once, and its trial comes before an
   expect(told).toEqual([]);
 });
 
+test('a backup is taken early when undo is about to end, but only once an hour', async () => {
+  const {done, told} = start([lastNight()], () => ({isUndoEnding: () => true}));
+  await vi.advanceTimersByTimeAsync(2.5 * hour);
+  expect([done.filter(each => each !== 'delete').map(each => each.replace(/:\d\d/, '')), told]).toEqual([
+    ['15T12 extra', '15T13 extra', '15T14 extra'],
+    [],
+  ]);
+});
+
 test('three nights without pgaf give one message and one backup', async () => {
   const {done, told} = start([backupAt(Date.parse('2026-01-12T02:30Z'))]);
   await vi.advanceTimersByTimeAsync(hour);
@@ -95,7 +104,7 @@ test('a backup from the future does not put off the next one', async () => {
 test('a backup that fails is told once a day, is repeated less and less often, and deletes nothing', async () => {
   const attempts: string[] = [];
   const {done, told} = start([lastNight()], ({take}) => ({
-    take: async () => (attempts.push(clock()) < 10 ? bad('internal', 'the disk is full') : take()),
+    take: async isExtra => (attempts.push(clock()) < 10 ? bad('internal', 'the disk is full') : take(isExtra)),
   }));
   await vi.advanceTimersByTimeAsync(48 * hour);
   expect(attempts.join(' ')).toBe(
@@ -115,7 +124,8 @@ test.each([
 ])('a backup that switchovers interrupt %d times is taken again, with %d messages', async (failures, messages) => {
   let attempts = 0;
   const {done, told} = start([], ({take}) => ({
-    take: async () => (++attempts <= failures ? {...bad('closed', 'the primary changed'), isChanging: true} : take()),
+    take: async isExtra =>
+      ++attempts <= failures ? {...bad('closed', 'the primary changed'), isChanging: true} : take(isExtra),
   }));
   await vi.advanceTimersByTimeAsync(hour);
   expect([done.length, told.length]).toEqual([2, messages]);

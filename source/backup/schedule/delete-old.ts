@@ -13,7 +13,7 @@ type Machine = {writer: Writer; runs(process: number): boolean; now(): number};
 /**
  * The backups that are no longer needed now that `taken` is stored. `backups` has the newest first. Only scheduled backups of the same cluster count,
  * and only if their folders were not renamed. A backup is outdated when `keep` newer ones are checked. The newest backup that has passed a trial always
- * stays.
+ * stays. Extra backups do not count for `keep`, or a busy day would push out a whole week. Two of them stay.
  */
 export function outdatedBackups(
   backups: readonly StoredBackup[],
@@ -31,10 +31,16 @@ export function outdatedBackups(
       // A backup with a future date was taken while a clock was wrong. It must not cause the deletion of the backup that was just taken.
       description.startedAt <= startedAt,
   );
-  const oldestKept = own.filter(isChecked)[Math.max(1, keep) - 1];
-  if (oldestKept === undefined) return [];
+  const isExtra = ({description}: StoredBackup) => description.isExtra === true;
+  const after = (list: readonly StoredBackup[], oldestKept: StoredBackup | undefined) =>
+    oldestKept === undefined ? [] : list.slice(list.indexOf(oldestKept) + 1);
+  const extras = own.filter(isExtra);
+  const outdated = new Set([
+    ...after(own, own.filter(each => isChecked(each) && !isExtra(each))[Math.max(1, keep) - 1]),
+    ...after(extras, extras.filter(isChecked)[1]),
+  ]);
   const lastTried = own.find(({trial}) => trial?.result === 'passed');
-  return own.slice(own.indexOf(oldestKept) + 1).filter(each => each !== lastTried);
+  return own.filter(each => outdated.has(each) && each !== lastTried);
 }
 
 /** Deletes the outdated backups in `parent`, after the one called `taken` was stored there. Resolves with one message for each of them. */

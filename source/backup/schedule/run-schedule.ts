@@ -16,7 +16,9 @@ export type ScheduleWork = {
   nextTrial: NextTime | undefined;
   /** The stored backups of the cluster, the newest first. */
   list(): Promise<readonly StoredBackup[]>;
-  take(): Promise<Attempt<StoredBackup>>;
+  take(isExtra: boolean): Promise<Attempt<StoredBackup>>;
+  /** Whether the WAL since the newest backup is about to go. */
+  isUndoEnding?(): boolean;
   /** Tries a backup, and records the result beside it, whether it has passed or failed. */
   tryOut(backup: StoredBackup): Promise<Attempt<unknown>>;
   deleteOld(taken: StoredBackup): Promise<void>;
@@ -80,7 +82,9 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
     // A backup with a future date was taken while a clock was wrong. It must not delay the next backup.
     const backups = stored.filter(backup => !isInFuture(backup, now));
     const [newest] = backups;
-    const backupDue = backupDueAt(newest, work.nextBackup);
+    const scheduled = backupDueAt(newest, work.nextBackup);
+    const isExtra = scheduled > now && needsExtra(newest, work, now);
+    const backupDue = isExtra ? now : scheduled;
     const trialDue = trialDueAt(backups, work.nextTrial, now);
     if (backupDue > now) settle('backup');
     if (trialDue > now) settle('trial', failedTrial(backups));
@@ -92,7 +96,7 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
           'backup',
           missed(`the backup that was due at ${minuteOf(backupDue)} was missed`, 'pgaf takes it now'),
         );
-      const taken = await attempt('backup', work.take);
+      const taken = await attempt('backup', () => work.take(isExtra));
       if (taken.ok) fresh = taken.value.name;
     } else if (trialAt <= now && newest !== undefined) {
       if ((await attempt('trial', () => work.tryOut(newest))).ok) fresh = newest.name;
@@ -105,6 +109,12 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
       await work.sleep(Math.min(backupAt, trialAt, now + minute) - now, signal);
     }
   }
+}
+
+/** A cluster that writes very much gets at most one extra backup an hour. */
+function needsExtra(newest: StoredBackup | undefined, {nextBackup, isUndoEnding}: ScheduleWork, now: number): boolean {
+  const isOld = newest !== undefined && now - Date.parse(newest.description.endedAt) > longMs;
+  return nextBackup !== undefined && isOld && isUndoEnding?.() === true;
 }
 
 /** The time at which the next backup is due. A scheduled time that passes during a backup is skipped. */

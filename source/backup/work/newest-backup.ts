@@ -1,4 +1,5 @@
 import {resolve} from 'node:path';
+import {parseLsn} from '../../cluster/lsn.ts';
 import type {LocalBackups} from '../../cluster/readings/backup-readings.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
@@ -39,7 +40,15 @@ function localBackups(backups: readonly StoredBackup[]): LocalBackups {
     return {takenAt: takenAt(backup), at: Date.parse(trial.triedAt), seconds: trial.seconds};
   });
   const lastTried = backups.find(({trial}) => trial !== undefined);
+  const starts = backups
+    .filter(({trial}) => trial?.result !== 'failed')
+    .map(({description: {endedAt, wal, systemIdentifier}}) => ({
+      at: Date.parse(endedAt),
+      position: Number(parseLsn(wal.start) ?? 0),
+      systemIdentifier,
+    }));
   return {
+    starts,
     ...(checked && {checkedAt: takenAt(checked)}),
     ...(tried && {tried}),
     ...(lastTried?.trial?.result === 'failed' && {failed: {name: lastTried.name, reason: lastTried.trial.reason}}),

@@ -84,8 +84,3 @@ export function partyWords({role, database}: Party): string {
 export function sqlOn(node: NodeEvidence, statements: string | readonly string[], database?: string): Move {
   return onHost(node.host?.name, psqlCommand(node, statements, database));
 }
-
-/** Quotes an SQL identifier. Even a plain word is quoted, because it may be a key word. */
-export function identifier(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
-}

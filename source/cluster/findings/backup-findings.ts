@@ -1,9 +1,11 @@
 import {duration} from '../../text/duration.ts';
 import {quoteWord, typedWord} from '../../text/quoting.ts';
+import {size} from '../../text/size.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {archivingPrimary} from '../readings/archiving-primary.ts';
+import {undoReach} from '../readings/undo-reach.ts';
 import {latest, problemOf} from '../sample.ts';
 
 /** A backup that is older than this many seconds gets a finding, because few users can afford to lose that much data. */
@@ -15,7 +17,28 @@ const oldInArchiveSeconds = 8 * 86_400;
 export function backupFindings(evidence: Evidence): readonly Found[] {
   const {snapshot, nodes} = evidence;
   if (snapshot.newestBackup === undefined || nodes.every(({row}) => row === undefined)) return [];
-  return [...failedTrial(evidence), ...missingBackup(evidence)];
+  return [...failedTrial(evidence), ...missingBackup(evidence), ...endingUndo(evidence)];
+}
+
+function endingUndo({snapshot}: Evidence): readonly Found[] {
+  const reach = undoReach(snapshot);
+  if (reach?.isEnding !== true) return [];
+  return [
+    {
+      code: 'undo-ends',
+      severity: 'info',
+      node: null,
+      title:
+        reach.since === null
+          ? 'a dropped table cannot be brought back: the WAL since the newest backup is gone'
+          : 'the WAL since the newest backup is about to go, and `pgaf undo` needs it',
+      evidence:
+        reach.since === null
+          ? ['every node has removed WAL that was written after that backup began']
+          : [`the nodes may remove it after ${size(reach.leftBytes)} more of WAL`],
+      remedy: 'Take a backup: `pgaf backup`',
+    },
+  ];
 }
 
 function failedTrial({snapshot}: Evidence): readonly Found[] {
@@ -130,6 +153,19 @@ export const backupCodes = [
     whatToDo: [
       'Take another one, and try it: `pgaf backup`, then `pgaf backup try`',
       'If a file has changed since the backup was taken, check the disk that holds the backups',
+    ],
+  },
+  {
+    code: 'undo-ends',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'the WAL since the newest backup is nearly gone, or gone',
+    meaning:
+      '`pgaf undo` starts from a backup, and replays the WAL that the nodes keep (`wal_keep_size`). The cluster has written more than three quarters of that since its newest backup.',
+    effect: 'Writes work. Once that WAL is gone, undo cannot bring back what a `DROP` or a `DELETE` destroys.',
+    whatToDo: [
+      'Take a backup: `pgaf backup`',
+      'With `backup.schedule` in the configuration, `pgaf serve` takes one now, at most once an hour',
     ],
   },
 ] as const satisfies readonly ExplainedCode[];

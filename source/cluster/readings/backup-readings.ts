@@ -4,6 +4,8 @@ export type LocalBackups = {
   checkedAt?: number;
   /** The newest backup that has passed a trial: when it was taken, when it was tried, and how long its restore took. */
   tried?: {takenAt: number; at: number; seconds: number};
+  /** The backups that have not failed, the newest first: when each ended, and where its WAL begins, in bytes. */
+  starts?: readonly {at: number; position: number; systemIdentifier: string}[];
   /** Present if the newest backup that was tried has failed. */
   failed?: {name: string; reason: string};
 };

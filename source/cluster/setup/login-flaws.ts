@@ -1,5 +1,6 @@
+import {identifier} from '../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
-import {identifier, sqlOn} from '../application/served.ts';
+import {sqlOn} from '../application/served.ts';
 import {routerRole} from '../readings/router-reading.ts';
 import {advice, inCase, type Move} from '../remedies/remedy.ts';
 import {current} from '../sample.ts';

@@ -28,10 +28,10 @@ export type ActOptions = {
   readOnly: boolean;
 };
 
-/** The action that the user has typed, or a function that chooses one once the cluster has been read. */
+/** The action that the user has typed, or a function that chooses one once the cluster has been read. `end` cleans up after it. */
 type Asked =
   | {kind: ActionKind; request: Request}
-  | {choose(situation: () => Situation, collector: Collector): Promise<Chosen>};
+  | {choose(situation: () => Situation, collector: Collector): Promise<Chosen>; end?(): Promise<void>};
 
 /** An action, or what to say and how to end where there is none. */
 export type Chosen = {action: Action} | {lines: readonly string[]; status: number};
@@ -120,6 +120,7 @@ export async function act(
     if (io.signal.aborted) return refuse('it was interrupted');
     return end(await followAction(opened, identity, situation, collector, {operator, record}, io));
   } finally {
+    if ('choose' in asked) await asked.end?.();
     await collector.close();
   }
 }

@@ -238,6 +238,24 @@ export const commands = {
     ],
     exits: exitMeanings.backup,
   },
+  undo: {
+    usage: 'undo [ID] [--list] [--at TIME] [--database NAME] [--table NAME] [--new-name]',
+    help: 'bring back what a DROP, a TRUNCATE, a DELETE or an UPDATE destroyed',
+    options: {
+      list: toggle('only list what destroyed data'),
+      at: text('TIME', 'take a table from this time, such as 20m or "2026-12-20 03:00" (UTC)'),
+      database: text('NAME', 'the database of that table'),
+      table: text('NAME', 'the table, as in SQL; with an ID: only this one'),
+      newName: toggle('bring it back under a new name, also if its own is free or only rows are missing'),
+      ...actionOptions,
+    },
+    examples: [
+      ['pgaf undo', 'choose from the list'],
+      ['pgaf undo 7412 --dry-run', 'count the rows then and now, and change nothing'],
+      ['pgaf undo --at 20m --database shop --table orders'],
+    ],
+    exits: exitMeanings.undo,
+  },
   bootstrap: {
     usage: 'bootstrap [--plan]',
     help: 'create the cluster that the configuration describes',
@@ -332,6 +350,7 @@ export const overridableWords: readonly string[] = [
   'replay',
   'serve',
   'sessions',
+  'undo',
   ...Object.keys(changeVerbs),
   ...laterActionWords,
 ];

@@ -108,6 +108,15 @@ export const exitMeanings = {
     unreachable,
     badConfiguration,
   ],
+  undo: [
+    [0, 'listed, or brought back'],
+    [1, 'failed'],
+    [3, 'unknown: it was interrupted'],
+    [refusedStatus, 'refused, not confirmed, or no backup reaches that moment: nothing was changed'],
+    [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],
+    unreachable,
+    badConfiguration,
+  ],
   action: [
     [0, 'done and verified on the monitor'],
     [1, 'failed'],

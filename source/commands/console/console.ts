@@ -145,6 +145,9 @@ export async function openConsole(
   const ofHosts: Partial<ConsoleEnvironment> = {
     prepared: preparedCommands({readAgain: options.readAgain, isSimulated: options.time !== undefined}),
     ...(recordings !== undefined && {lastLogin: lastLoginIn(recordings)}),
+    ...(options.time === undefined && {
+      undo: async ask => (await import('../../undo/open-undo.ts')).connectUndo(cluster, ask),
+    }),
     probe: probeWrites,
     page: pieces => openPager(pieces, terminal, process.env),
     handover: {lend: use => terminal.lend(use), type: terminalType(process.env.TERM), newMark: randomUUID},

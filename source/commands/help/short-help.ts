@@ -9,7 +9,7 @@ export const commandGroups: readonly (readonly [purpose: string, commands: reado
   ['Look inside', ['psql', 'shell', 'autoctl', 'exec']],
   ['Change the cluster', ['apply', 'add-node', 'replace-node', 'drop', 'move-monitor']],
   ['Secure it', ['change-passwords', 'change-application-password', 'enable-tls']],
-  ['Keep the data', ['backup', 'backup list', 'backup try', 'restore']],
+  ['Keep the data', ['backup', 'backup list', 'backup try', 'undo', 'restore']],
   ['Get messages', ['serve', 'install-on']],
   ['Stop or delete it', ['cold', 'teardown']],
 ];

@@ -19,6 +19,8 @@ import type {TerminalHandover} from './terminal-handover.ts';
 export type ContainerExecs = {
   /** Opens a program in the container of the selected node. */
   open(program: ExecProgram): void;
+  /** Opens a program in a container that is not part of the cluster. */
+  openIn(place: ExecContainer, program: ExecProgram): void;
   commands: readonly PromptCommand[];
 };
 
@@ -134,6 +136,10 @@ export function containerExecs(context: ConsoleContext): ContainerExecs {
       const started = start(program, undefined);
       if (started.ok) return;
       notify(problemLine(started.problem), 'warning');
+    },
+    openIn(place, program) {
+      const connection = host(place.host);
+      if (connection !== undefined && handover !== undefined) void run(handover, connection, place, program);
     },
     commands: [
       {

@@ -23,6 +23,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     isCustom === true ||
     [comparedParameters, targetParameters, wanted].some(list => list.includes(name));
   const walSenderMs = number(row.wal_sender_timeout);
+  const [oldestPosition, keptBytes = 0] = [number(row.wal_oldest), number(row.wal_kept)];
   const usualErrors = Object.entries(record(row.usual_errors)).map(
     ([shape, count]) => [shape, number(count) ?? 0] as const,
   );
@@ -32,6 +33,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     ...(closedLogins.length > 0 && {closedLogins}),
     ...(usualErrors.length > 0 && {usualErrors: Object.fromEntries(usualErrors)}),
     ...(walSenderMs !== undefined && {walSenderSeconds: walSenderMs / 1000}),
+    ...(oldestPosition !== undefined && {wal: {oldestPosition, keptBytes}}),
     owner: text(row.owner) ?? '',
     parameters: Object.fromEntries([...all].filter(isKept)),
     // PostgreSQL also reports a correct value that needs a restart as an error.

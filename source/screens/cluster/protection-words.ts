@@ -1,4 +1,5 @@
 import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
+import {undoReach} from '../../cluster/readings/undo-reach.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Span} from '../../terminal/span.ts';
@@ -21,8 +22,7 @@ export function backupProtector(
   {newestBackup, localBackups, archiveBackups}: Snapshot,
   now: number,
 ): Protector | undefined {
-  // Show no seconds in a backup's age, because they would cause a redraw every second.
-  const ago = (at: number) => `${now - at < 120_000 ? '<2 min' : duration((now - at) / 1000)} ago`;
+  const ago = (at: number) => `${age(at, now)} ago`;
   const {checkedAt, tried} = localBackups ?? {};
   const archived = latest(archiveBackups)?.value.newestAt;
   if (typeof archived === 'number' && archived > (checkedAt ?? 0))
@@ -35,6 +35,20 @@ export function backupProtector(
   if (typeof newestBackup === 'number')
     return {name: 'backup', state: {text: `${ago(newestBackup)}, not checked`, tone: 'warning'}, brief: 'not checked'};
   return newestBackup === null ? {name: 'backup', state: {text: 'none here', tone: 'warning'}} : undefined;
+}
+
+/** How far back an undo reaches. */
+export function undoProtector(snapshot: Snapshot, now: number): Protector | undefined {
+  const reach = undoReach(snapshot);
+  if (reach === undefined) return undefined;
+  const tone = reach.isEnding && 'warning';
+  if (reach.since === null) return {name: 'undo', state: {text: 'none', tone}};
+  return {name: 'undo', state: {text: `${age(reach.since, now)} back`, tone}, brief: age(reach.since, now)};
+}
+
+/** An age without seconds, which would cause a redraw every second. */
+function age(at: number, now: number): string {
+  return now - at < 120_000 ? '<2 min' : duration((now - at) / 1000);
 }
 
 /** Who gets the messages of `pgaf serve`. pgaf knows only of a `pgaf serve` on this machine. */

@@ -7,7 +7,7 @@ import {useColumns} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
 import {useConsole} from '../hooks.tsx';
 import {listedFindings} from './listed-findings.ts';
-import {alertProtector, backupProtector, type Protector, routerProtector} from './protection-words.ts';
+import {alertProtector, backupProtector, type Protector, routerProtector, undoProtector} from './protection-words.ts';
 
 type View = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'chosenFinding' | 'bindings'>;
 
@@ -46,6 +46,7 @@ function protectorsOf(view: View): readonly Protector[] {
   return [
     routerProtector(assessment.routers ?? []),
     backupProtector(snapshot, now),
+    undoProtector(snapshot, now),
     alertProtector(snapshot),
     notes === 0
       ? undefined

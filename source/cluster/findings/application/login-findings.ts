@@ -1,8 +1,7 @@
-import {singleQuoteWord} from '../../../text/quoting.ts';
+import {identifier, singleQuoteWord} from '../../../text/quoting.ts';
 import type {Barrier, LoggedMessage, Party} from '../../application/clients-reading.ts';
 import {
   harmTo,
-  identifier,
   isApplication,
   logged,
   overlaps,

@@ -1,7 +1,7 @@
+import {identifier} from '../../../text/quoting.ts';
 import type {Barrier, Party} from '../../application/clients-reading.ts';
 import {
   harmTo,
-  identifier,
   isApplication,
   logged,
   overlaps,

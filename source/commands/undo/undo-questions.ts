@@ -1,0 +1,25 @@
+import {openControllingTerminal} from '../../terminal/line-dialog.ts';
+import type {Choice} from '../../undo/bring-back/return-plan.ts';
+
+export function hasTerminal(): boolean {
+  return process.stdin.isTTY && process.stdout.isTTY;
+}
+
+/** Returns undefined after ctrl-C. */
+export async function askLine(prompt: string): Promise<string | undefined> {
+  const dialog = openControllingTerminal();
+  try {
+    return (await dialog?.question(prompt))?.trim().toLowerCase();
+  } finally {
+    dialog?.close();
+  }
+}
+
+/** Lets the user look with psql until they choose how the tables come back. Undefined if they leave. */
+export async function chooseWay(given: Choice, psql: () => Promise<unknown>): Promise<Choice | undefined> {
+  const answer = await askLine('enter: bring it back   n: under a new name   p: psql on the copy   q: leave  > ');
+  if (answer === undefined || answer === 'q') return undefined;
+  if (answer === '' || answer === 'n') return answer === '' ? given : 'new name';
+  if (answer === 'p') await psql();
+  return chooseWay(given, psql);
+}

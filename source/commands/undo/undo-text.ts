@@ -1,0 +1,46 @@
+import {formatLsn} from '../../cluster/lsn.ts';
+import {aligned} from '../../text/words.ts';
+import type {Choice} from '../../undo/bring-back/return-plan.ts';
+import {lookLines} from '../../undo/bring-back/return-words.ts';
+import type {Copy} from '../../undo/copy/open-copy.ts';
+import {type Losses, lossCells, utcText} from '../../undo/loss.ts';
+
+/** The newest loss comes last, beside the prompt. */
+export function lossLines({since, losses, doubt}: Losses): readonly string[] {
+  const rows = losses.toReversed().map(loss => {
+    const {what, rows, names} = lossCells(loss);
+    return [`${loss.transaction}`, utcText(loss.at).slice(5, 19), loss.database, what, rows, names];
+  });
+  const header = ['ID', 'TIME (UTC)', 'DATABASE', 'WHAT', 'ROWS', 'TABLE'];
+  return [
+    ...(rows.length === 0
+      ? ['The WAL shows no DROP, no TRUNCATE, and no unusual DELETE or UPDATE.']
+      : aligned([header, ...rows], [true, false, false, false, true])),
+    ...(doubt === undefined ? [] : [`warning: ${doubt}`]),
+    `Undo reaches back to ${utcText(since)}.`,
+  ];
+}
+
+export function lossesDocument({since, losses, doubt}: Losses): object {
+  return {
+    since: new Date(since).toISOString(),
+    doubt: doubt ?? null,
+    losses: losses.map(({transaction, at, lsn, database, changes, alike}) => ({
+      id: transaction,
+      at: new Date(at).toISOString(),
+      lsn: formatLsn(lsn),
+      database,
+      changes: changes.map(({kind, name, rows = null}) => ({kind, name, rows})),
+      alike,
+    })),
+  };
+}
+
+export function copyLines({moment, look, plan}: Copy, choice: Choice): readonly string[] {
+  return [
+    '',
+    `A copy of ${moment.database} from just before ${utcText(moment.at)}:`,
+    ...lookLines(look, plan(choice)).map(line => `  ${line}`),
+    '',
+  ];
+}

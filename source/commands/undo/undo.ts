@@ -1,0 +1,134 @@
+import type {StepTools} from '../../actions/action.ts';
+import {followTransfer} from '../../actions/run/transfer.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import type {RecordExec} from '../../exec/exec-record.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {jsonText} from '../../text/json.ts';
+import {momentOf} from '../../text/moment.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import type {Moment} from '../../undo/copy/open-copy.ts';
+import {openUndo, type Undo} from '../../undo/open-undo.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {type ActOptions, act, actionStatus, type Chosen} from '../act/act.ts';
+import type {ActRecord} from '../act/follow-action.ts';
+import {usageStatus} from '../command-line/exit-status.ts';
+import {wrongUsage} from '../command-line/options.ts';
+import {onTerminal} from '../exec.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {complain} from '../io/endings.ts';
+import {problemLines} from '../io/problem-lines.ts';
+import {askLine, chooseWay, hasTerminal} from './undo-questions.ts';
+import {copyLines, lossesDocument, lossLines} from './undo-text.ts';
+
+export type UndoOptions = ActOptions & {
+  list: boolean;
+  newName: boolean;
+  at: string | undefined;
+  database: string | undefined;
+  table: string | undefined;
+};
+
+/** What the user has asked for: a line of the list, or a table at a time. */
+type Asked = {transaction: string | undefined} | {time: number; database: string; table: string};
+
+/** `pgaf undo [ID]`: lists what destroyed data, shows a copy from before it, and brings the tables back. */
+export async function undoCommand(
+  cluster: ClusterConfiguration,
+  transaction: string | undefined,
+  options: UndoOptions,
+  io: CommandIo,
+  record: ActRecord & {recordExec: RecordExec},
+): Promise<number> {
+  const asked = askedFor(transaction, options);
+  if (!asked.ok) return complain(asked.problem, usageStatus, io);
+  const tools = printingTools(io);
+  const isAsking = !options.yes && !options.dryRun && hasTerminal();
+  let undo: Undo | undefined;
+
+  const choose = async (_situation: unknown, collector: Collector): Promise<Chosen> => {
+    undo = openUndo(cluster, collector);
+    const moment = await findMoment(undo, asked.value, {...options, isAsking}, tools, io);
+    if (!moment.ok) return refusal(moment.problem);
+    if (moment.value === undefined) return {lines: [], status: 0};
+    const copy = await undo.copy(moment.value, tools);
+    if (!copy.ok) return refusal(copy.problem);
+    const given = options.newName ? 'new name' : 'usual';
+    for (const line of copyLines(copy.value, given)) tools.note(line);
+    const {place, program} = copy.value.psql;
+    const host = collector.host(place.host);
+    const psql = async () => host && onTerminal(cluster, host, place, program, record.recordExec);
+    const choice = isAsking ? await chooseWay(given, psql) : given;
+    if (choice === undefined) return {lines: ['nothing was changed'], status: actionStatus.refused};
+    return {action: copy.value.action(choice)};
+  };
+  return act(cluster, {choose, end: async () => undo?.close()}, options, io, record);
+}
+
+function askedFor(transaction: string | undefined, {at, database, table, list}: UndoOptions): Outcome<Asked> {
+  if (list && (transaction ?? at) !== undefined) return wrongUsage('--list takes neither an ID nor a time');
+  if (at === undefined) {
+    const isId = transaction === undefined || /^\d+$/.test(transaction);
+    return isId ? good({transaction}) : wrongUsage(`${transaction} is no ID`, '`pgaf undo --list` shows the IDs');
+  }
+  const example = 'for example: pgaf undo --at 03:12 --database shop --table orders';
+  if (transaction !== undefined) return wrongUsage('give an ID or a time, not both', example);
+  if (database === undefined || table === undefined) return wrongUsage('--at needs --database and --table', example);
+  const time = momentOf(at, Date.now());
+  return time === undefined ? wrongUsage(`${at} is no time`, example) : good({time, database, table});
+}
+
+/** Undefined if the user has only looked at the list. */
+async function findMoment(
+  undo: Undo,
+  asked: Asked,
+  {list, json, table, database, isAsking}: UndoOptions & {isAsking: boolean},
+  tools: StepTools,
+  io: CommandIo,
+): Promise<Outcome<Moment | undefined>> {
+  if ('time' in asked) {
+    const lsn = await undo.after(asked.time, tools);
+    return lsn.ok
+      ? good({lsn: lsn.value, at: asked.time, database: asked.database, changes: [], names: [asked.table]})
+      : lsn;
+  }
+  const listed = await undo.list(tools);
+  if (!listed.ok) return listed;
+  const losses = listed.value.losses.filter(loss => loss.database === (database ?? loss.database));
+  if (asked.transaction === undefined) {
+    const shown = {...listed.value, losses};
+    io.stdout(`${json ? jsonText(lossesDocument(shown), 2) : lossLines(shown).map(safeLine).join('\n')}\n`);
+  }
+  const asks = isAsking && !list && !json && losses.length > 0;
+  const id = asked.transaction ?? (asks ? await askLine('Type an ID to look at the data from before it: ') : '');
+  if (id === undefined || id === '') return good(undefined);
+  const loss = losses.find(({transaction}) => `${transaction}` === id);
+  if (loss === undefined)
+    return bad('configuration', `the list has no ID ${id}`, {remedy: '`pgaf undo --list` shows the IDs'});
+  return good({...loss, names: table === undefined ? [] : [table]});
+}
+
+function refusal(problem: Problem): Chosen {
+  return {
+    lines: problemLines(problem),
+    status: problem.kind === 'configuration' ? actionStatus.refused : actionStatus.failed,
+  };
+}
+
+const progressMs = 3000;
+
+function printingTools({stderr, signal}: CommandIo): StepTools {
+  const noteOf = followTransfer(Date.now);
+  let printedAt = Date.now();
+  const note = (line: string) => {
+    printedAt = Date.now();
+    stderr(`${safeLine(line)}\n`);
+  };
+  return {
+    signal,
+    note,
+    transferred(transfer) {
+      const text = noteOf(transfer)?.text;
+      if (text !== undefined && Date.now() - printedAt > progressMs) note(text);
+    },
+  };
+}

@@ -1,0 +1,123 @@
+import {sentence} from '../../text/words.ts';
+import type {Choice} from '../../undo/bring-back/return-plan.ts';
+import {leftLines, lookLines} from '../../undo/bring-back/return-words.ts';
+import type {Copy} from '../../undo/copy/open-copy.ts';
+import type {Loss, Losses} from '../../undo/loss.ts';
+import {weights} from '../keys/hint.ts';
+import {dayAndTime} from '../local-time.ts';
+import {type ScreenNamed, topScreen, withNode} from '../screen.ts';
+import {type Controls, type OwnKey, type ScreenRecord, within} from '../screen-record.ts';
+import type {ConsoleState} from '../store.ts';
+import {type Coming, resultOf, statusOf} from './coming.ts';
+
+declare module '../screen.ts' {
+  interface ScreenStates {
+    undo: {list: Coming<Losses>; row: number};
+    'undo-copy': {loss: Loss; copy: Coming<Copy>} & Scrolled;
+  }
+}
+
+function lossesOn({list}: ScreenNamed<'undo'>): readonly Loss[] {
+  return resultOf(list)?.losses ?? [];
+}
+
+/** The footer shows a key of these screens as disabled until there is something to choose. */
+function offer(label: string): NonNullable<OwnKey<'undo'>['offer']> {
+  return (state: ConsoleState) => {
+    const top = topScreen(state);
+    const isReady = top.name === 'undo' ? lossesOn(top).length > 0 : top.name === 'undo-copy' && 'value' in top.copy;
+    return {label, disabled: !isReady, weight: weights.selection};
+  };
+}
+
+const laterKey = {isOverridable: true, isWordless: true} as const;
+
+/** What has destroyed data since the oldest backup that the WAL reaches. */
+export const undoScreen: ScreenRecord<'undo'> = {
+  name: 'undo',
+  openedBy: [
+    {
+      id: 'undo',
+      keys: ['U'],
+      title: 'Undo: bring back what a DROP or a DELETE destroyed; shows a list first',
+      short: '',
+      screens: withNode,
+      group: 'change',
+      isOverridable: true,
+      yieldsToActions: true,
+      run: ({undo}) => undo.open(),
+    },
+  ],
+  keys: [
+    {
+      ...laterKey,
+      id: 'undo:look',
+      keys: ['enter'],
+      title: 'start a copy of the data from just before this line; changes nothing',
+      short: 'look at the data before it',
+      offer: offer('look at the data before it'),
+      run({undo}, screen) {
+        const loss = lossesOn(screen)[screen.row];
+        if (loss !== undefined) undo.look(loss);
+      },
+    },
+  ],
+  move: ({replace}, screen, by) => replace({...screen, row: within(lossesOn(screen).length, screen.row + by)}),
+  select({replace}, screen, key) {
+    const row = lossesOn(screen).findIndex(({transaction}) => `${transaction}` === key);
+    if (row !== -1) replace({...screen, row});
+  },
+};
+
+function copyKey(
+  id: string,
+  key: string,
+  short: string,
+  title: string,
+  use: (controls: Controls, copy: Copy) => void,
+): OwnKey<'undo-copy'> {
+  const run: OwnKey<'undo-copy'>['run'] = (controls, {copy}) =>
+    'value' in copy ? use(controls, copy.value) : undefined;
+  return {...laterKey, id: `undo:${id}`, keys: [key], title, short, offer: offer(short), run};
+}
+
+const bringBack = (choice: Choice) => (controls: Controls, copy: Copy) => controls.actions.start(copy.action(choice));
+
+/** The copy beside the cluster, before anything changes. */
+export const undoCopyScreen: ScreenRecord<'undo-copy'> = {
+  name: 'undo-copy',
+  keys: [
+    {
+      ...copyKey(
+        'bring-back',
+        'U',
+        'bring it back',
+        'bring the tables back as shown; a dialog asks first',
+        bringBack('usual'),
+      ),
+      group: 'change',
+    },
+    {
+      ...copyKey(
+        'new-name',
+        'N',
+        'under a new name',
+        'bring them back under new names; a dialog asks first',
+        bringBack('new name'),
+      ),
+      group: 'change',
+    },
+    copyKey('psql', 'p', 'psql', 'open psql on the copy', ({execs}, {psql}) => execs.openIn(psql.place, psql.program)),
+  ],
+  page(_state, {loss, copy: coming}) {
+    const title = `Undo: ${loss.database} just before ${dayAndTime(loss.at)}`;
+    const copy = resultOf(coming);
+    if (copy === undefined) return {title, lines: [statusOf(coming), '', 'Nothing in the cluster changes.']};
+    const plan = copy.plan('usual');
+    const place = `This is a copy in a temporary container on ${copy.psql.place.host}. Nothing has changed yet.`;
+    return {
+      title,
+      lines: [...lookLines(copy.look, plan), '', ...leftLines(plan).flatMap(line => [`${sentence(line)}.`, '']), place],
+    };
+  },
+};

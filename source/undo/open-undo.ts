@@ -1,0 +1,60 @@
+import type {StepTools} from '../actions/action.ts';
+import {folderOf} from '../backup/work/newest-backup.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import {bad, type Outcome} from '../outcome/outcome.ts';
+import {untilAborted} from '../scheduling/timer.ts';
+import type {Ask} from '../ssh/ask.ts';
+import {collect} from '../watch/collect.ts';
+import type {Collector} from '../watch/collector.ts';
+import {answerMs} from '../watch/settled.ts';
+import {type Copy, type Moment, openCopy} from './copy/open-copy.ts';
+import {findWays, reachOf, type Ways} from './find-ways.ts';
+import {firstCommitAfter, listLosses} from './list-losses.ts';
+import {type Losses, utcText} from './loss.ts';
+import {interrupted, type UndoWork} from './undo-work.ts';
+
+/** The steps of an undo, for the command and for the console. Each of them asks the nodes again for their WAL. */
+export type Undo = {
+  list(tools: StepTools): Promise<Outcome<Losses>>;
+  /** The first commit after a time. */
+  after(time: number, tools: StepTools): Promise<Outcome<Moment['lsn']>>;
+  /** The copy lives until its signal aborts, its action has run, or `close`. */
+  copy(moment: Moment, tools: StepTools): Promise<Outcome<Copy>>;
+  close(): Promise<void>;
+};
+
+export function openUndo(cluster: ClusterConfiguration, collector: Collector): Undo {
+  const copies: Promise<Outcome<Copy>>[] = [];
+
+  async function withWays<T>(tools: StepTools, use: (work: UndoWork, ways: Ways) => Promise<Outcome<T>>) {
+    await untilAborted(collector.settled(answerMs), tools.signal);
+    const work = {...tools, cluster, collector, folder: folderOf(cluster)};
+    const ways = tools.signal.aborted ? interrupted : await findWays(work);
+    return ways.ok ? use(work, ways.value) : ways;
+  }
+
+  return {
+    list: tools => withWays(tools, listLosses),
+    after: (time, tools) =>
+      withWays(tools, async (work, ways) =>
+        time < reachOf(ways)
+          ? bad('configuration', `undo reaches back to ${utcText(reachOf(ways))}, and not to ${utcText(time)}`)
+          : firstCommitAfter(work, ways, time),
+      ),
+    copy(moment, tools) {
+      const copy = withWays(tools, (work, ways) => openCopy(work, ways, moment));
+      copies.push(copy);
+      return copy;
+    },
+    async close() {
+      for (const copy of await Promise.all(copies.splice(0))) if (copy.ok) await copy.value.remove();
+    },
+  };
+}
+
+/** An undo with its own connections, because a transfer would delay the readings of a console. */
+export function connectUndo(cluster: ClusterConfiguration, ask: Ask): Undo {
+  const collector = collect(cluster, {now: Date.now, random: Math.random, ask, readOnly: true});
+  const undo = openUndo(cluster, collector);
+  return {...undo, close: () => undo.close().finally(() => collector.close())};
+}

@@ -1,0 +1,92 @@
+import type {BackupNode} from '../backup/choose-source.ts';
+import type {StoredBackup} from '../backup/stored-backup.ts';
+import {segmentName} from '../backup/wal-range.ts';
+import {type Lsn, parseLsn} from '../cluster/lsn.ts';
+import {number, parseJsonObject, text, texts} from '../text/json.ts';
+
+/** The WAL that a node has. */
+export type NodeWal = {
+  node: BackupNode;
+  role: string;
+  systemIdentifier: string;
+  major: number;
+  segmentBytes: number;
+  files: ReadonlySet<string>;
+  /** The timelines that lead to the present one, the oldest first, each with its end. */
+  timelines: readonly {timeline: number; end: Lsn}[];
+};
+
+/** A standby knows its timeline from its receiver, and otherwise from its control file. */
+export const walQuery = `
+with place as (
+  select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end as lsn,
+         case when pg_is_in_recovery()
+           then greatest((select received_tli from pg_stat_wal_receiver), (pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline)
+           else ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int end as timeline)
+select jsonb_build_object('lsn', lsn, 'timeline', timeline, 'role', current_user,
+  'history', pg_read_file('pg_wal/' || upper(lpad(to_hex(timeline), 8, '0')) || '.history', 0, 1000000, true),
+  'system', (select system_identifier::text from pg_control_system()),
+  'major', current_setting('server_version_num')::int / 10000,
+  'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
+  'files', (select json_agg(name) from pg_ls_dir('pg_wal') as name)) from place;`;
+
+export function parseNodeWal(node: BackupNode, line: string): NodeWal | undefined {
+  const row = parseJsonObject(line);
+  const end = parseLsn(text(row?.lsn));
+  if (row === undefined || end === undefined) return undefined;
+  const earlier = [...(text(row.history) ?? '').matchAll(/^(\d+)\t(\S+)/gm)].flatMap(([, timeline, position]) => {
+    const end = parseLsn(position);
+    return end === undefined ? [] : {timeline: Number(timeline), end};
+  });
+  return {
+    node,
+    role: text(row.role) ?? '',
+    systemIdentifier: text(row.system) ?? '',
+    major: number(row.major) ?? 0,
+    segmentBytes: number(row.segmentBytes) ?? 1,
+    files: new Set(texts(row.files)),
+    timelines: [...earlier, {timeline: number(row.timeline) ?? 1, end}],
+  };
+}
+
+/** A backup, and a node that has all WAL since its start. */
+export type Way = {
+  backup: StoredBackup;
+  start: Lsn;
+  /** From here on, the backup and the WAL give every moment. */
+  consistent: Lsn;
+  end: Lsn;
+  wal: NodeWal;
+  /** The WAL files from `start` to `end`. Where a timeline has ended inside a file, the file of the next one has both parts. */
+  segments: readonly {number: bigint; file: string}[];
+};
+
+/** Every pair of a backup and a node that fit. The oldest backup comes first, and the nodes keep their order. */
+export function waysBack(backups: readonly StoredBackup[], nodes: readonly NodeWal[]): readonly Way[] {
+  const usable = backups.filter(({trial}) => trial?.result !== 'failed');
+  const ways = usable.flatMap(backup => nodes.flatMap(wal => wayOf(backup, wal) ?? []));
+  return ways.sort((one, other) => Number(one.start - other.start));
+}
+
+function wayOf(backup: StoredBackup, wal: NodeWal): Way | undefined {
+  const {systemIdentifier, wal: range} = backup.description;
+  const [start, consistent, end] = [parseLsn(range.start), parseLsn(range.end), wal.timelines.at(-1)?.end];
+  const own = wal.timelines.find(({timeline}) => timeline === range.timeline);
+  if (systemIdentifier !== wal.systemIdentifier || !start || !consistent || !end || !own) return undefined;
+  // The backup has commits of a primary that was replaced without them.
+  if (own !== wal.timelines.at(-1) && consistent > own.end) return undefined;
+  const bytes = BigInt(wal.segmentBytes);
+  const segments: {number: bigint; file: string}[] = [];
+  for (let number = start / bytes; number * bytes < end; number++) {
+    const timeline = wal.timelines.find(each => each.end >= (number + 1n) * bytes) ?? wal.timelines.at(-1);
+    const file = walFileName(timeline?.timeline ?? 1, number, wal.segmentBytes);
+    if (!wal.files.has(file)) return undefined;
+    segments.push({number, file});
+  }
+  return {backup, start, consistent, end, wal, segments};
+}
+
+export function walFileName(timeline: number, number: bigint, segmentBytes: number): string {
+  const prefix = timeline.toString(16).toUpperCase().padStart(8, '0');
+  return `${prefix}${segmentName(number * BigInt(segmentBytes), segmentBytes)}`;
+}

@@ -1,0 +1,59 @@
+/** The catalogs that give names to the numbers in the WAL, by their OIDs. Until a `VACUUM FULL`, the file of each has the same number. */
+export const catalogOids = new Map<number, Catalog>([
+  [1259, 'relation'],
+  [2615, 'schema'],
+  [2611, 'parent'],
+  [1262, 'database'],
+]);
+
+export type Catalog = CatalogRow['of'];
+
+export type Relation = {
+  of: 'relation';
+  oid: number;
+  name: string;
+  schema: number;
+  file: number;
+  tablespace: number;
+  /** An application's table, plain or partitioned, that is not temporary. */
+  isTable: boolean;
+  isPartition: boolean;
+  /** The table that `VACUUM FULL`, `CLUSTER` or `ALTER TABLE` copies into this one; 0 otherwise. */
+  rewrites: number;
+};
+
+export type CatalogRow =
+  | Relation
+  | {of: 'schema' | 'database'; oid: number; name: string}
+  | {of: 'parent'; oid: number; parent: number};
+
+export const firstUserOid = 16_384;
+
+/** Reads the first columns of a row of `pg_class`, `pg_namespace`, `pg_inherits` or `pg_database`. They have a fixed width. */
+export function catalogRow(of: Catalog, columns: Buffer, major: number): CatalogRow {
+  const oid = columns.readUInt32LE(0);
+  if (of === 'parent') return {of, oid, parent: columns.readUInt32LE(4)};
+  const name = columns.toString('utf8', 4, columns.indexOf(0, 4));
+  if (of !== 'relation') return {of, oid, name};
+  // PostgreSQL 18 has one more column before these.
+  const flags = columns.subarray(major < 18 ? 114 : 118);
+  return {
+    of,
+    oid,
+    name,
+    schema: columns.readUInt32LE(68),
+    file: columns.readUInt32LE(88),
+    tablespace: columns.readUInt32LE(92),
+    isTable: oid >= firstUserOid && /^[pu][rp]$/.test(flags.toString('latin1', 0, 2)),
+    isPartition: flags.readUInt8(13) === 1,
+    rewrites: flags.readUInt32LE(14),
+  };
+}
+
+/** The OIDs and file numbers in a `pg_filenode.map`. It has the catalogs whose files `pg_class` cannot name. */
+export function mappedFiles(map: Buffer): readonly {oid: number; file: number}[] {
+  return Array.from({length: Math.min(64, map.readUInt32LE(4))}, (_, index) => ({
+    oid: map.readUInt32LE(8 + 8 * index),
+    file: map.readUInt32LE(12 + 8 * index),
+  }));
+}

@@ -1,0 +1,127 @@
+import {type Catalog, type CatalogRow, catalogOids, catalogRow, mappedFiles, type Relation} from './catalog-rows.ts';
+import {heapChange, type TuplePlace, tuplesIn} from './heap.ts';
+import type {Block, WalRecord} from './record.ts';
+
+/** A change of a catalog row. An insert has no `before`, and a delete has no `after`. */
+export type RowChange = {database: number; before: CatalogRow | undefined; after: CatalogRow | undefined};
+
+const mapManager = 7;
+const publicSchema = 2200;
+
+/**
+ * The names of all databases, schemas and tables at one position of the WAL. It begins with the pages of a backup, and follows the records that change
+ * them. The running cluster cannot give these names: it has forgotten a dropped table, and the old file of a rewritten one.
+ */
+export class Catalogs {
+  /** The numbers of the catalogs' files. The set grows when a record gives a catalog a new file. */
+  readonly files: Map<number, Catalog>;
+  readonly #major: number;
+  readonly #pages = new Map<string, Map<number, Buffer>>();
+  readonly #rows = new Map<string, CatalogRow>();
+  readonly #tableOfFile = new Map<string, number>();
+
+  constructor(major: number, files: ReadonlyMap<number, Catalog> = catalogOids) {
+    this.#major = major;
+    this.files = new Map(files);
+  }
+
+  readMap(map: Buffer): void {
+    for (const each of mappedFiles(map)) this.#noteFile(each);
+  }
+
+  /** A page of a backup may have a row whose delete was rolled back, so its dead rows count where there is no other. */
+  readPage(place: Pick<Block, 'database' | 'file' | 'number'>, page: Buffer, from: 'backup' | 'wal'): void {
+    const catalog = this.files.get(place.file);
+    if (catalog === undefined) return;
+    const tuples = tuplesIn(page);
+    this.#pages.set(pageKey(place), new Map(tuples.map(({offset, columns}) => [offset, columns])));
+    for (const {columns, isDead} of tuples) {
+      const row = catalogRow(catalog, columns, this.#major);
+      const isNew = !this.#rows.has(rowKey(place.database, row));
+      if (from === 'backup' ? isNew || !isDead : isNew && !isDead) this.#set(place.database, row);
+      else this.#noteRow(place.database, row);
+    }
+  }
+
+  /** Follows a record, and returns the change that counts once its transaction commits. Throws if the row is not known. */
+  readRecord(record: WalRecord): RowChange | undefined {
+    if (record.manager === mapManager) this.readMap(record.data.subarray(12));
+    for (const block of record.blocks) if (block.isMain && block.page) this.readPage(block, block.page, 'wal');
+    const {from, to} = heapChange(record) ?? {};
+    const block = (to ?? from)?.block;
+    const catalog = block && this.files.get(block.file);
+    if (block === undefined || catalog === undefined) return undefined;
+    const columns = to?.columns(from && this.#columnsAt(from));
+    if (to !== undefined && columns !== undefined) {
+      const page = this.#pages.get(pageKey(block)) ?? new Map<number, Buffer>();
+      this.#pages.set(pageKey(block), page.set(to.offset, columns));
+    }
+    const [before, after] = [from, to].map(place => place && catalogRow(catalog, this.#columnsAt(place), this.#major));
+    return {database: block.database, before, after};
+  }
+
+  commit({database, before, after}: RowChange): void {
+    if (before !== undefined) this.#rows.delete(rowKey(database, before));
+    if (before?.of === 'relation' && this.#tableOfFile.get(`${database}/${before.file}`) === before.oid)
+      this.#tableOfFile.delete(`${database}/${before.file}`);
+    if (after !== undefined) this.#set(database, after);
+  }
+
+  relation(database: number, oid: number | undefined): Relation | undefined {
+    const row = oid === undefined ? undefined : this.#rows.get(rowKey(database, {of: 'relation', oid}));
+    return row?.of === 'relation' ? row : undefined;
+  }
+
+  tableIn(database: number, file: number): Relation | undefined {
+    return this.relation(database, this.#tableOfFile.get(`${database}/${file}`));
+  }
+
+  /** The partitioned table that a partition belongs to. */
+  parentOf(database: number, {oid, isPartition}: Relation): Relation | undefined {
+    const row = isPartition ? this.#rows.get(rowKey(database, {of: 'parent', oid})) : undefined;
+    return row?.of === 'parent' ? this.relation(database, row.parent) : undefined;
+  }
+
+  schemaName(database: number, oid: number): string {
+    return this.#nameOf(database, 'schema', oid) ?? (oid === publicSchema ? 'public' : `${oid}`);
+  }
+
+  databaseName(oid: number): string {
+    return this.#nameOf(0, 'database', oid) ?? `${oid}`;
+  }
+
+  #nameOf(database: number, of: Catalog, oid: number): string | undefined {
+    const row = this.#rows.get(rowKey(database, {of, oid}));
+    return row?.of === 'parent' ? undefined : row?.name;
+  }
+
+  #columnsAt({block, offset}: TuplePlace): Buffer {
+    const columns = this.#pages.get(pageKey(block))?.get(offset);
+    if (columns === undefined) throw new RangeError(`the row ${offset} of page ${pageKey(block)} is not known`);
+    return columns;
+  }
+
+  #set(database: number, row: CatalogRow): void {
+    this.#rows.set(rowKey(database, row), row);
+    this.#noteRow(database, row);
+  }
+
+  #noteRow(database: number, row: CatalogRow): void {
+    if (row.of !== 'relation' || row.file === 0) return;
+    if (row.isTable && row.rewrites === 0) this.#tableOfFile.set(`${database}/${row.file}`, row.oid);
+    this.#noteFile(row);
+  }
+
+  #noteFile({oid, file}: {oid: number; file: number}): void {
+    const catalog = catalogOids.get(oid);
+    if (catalog !== undefined) this.files.set(file, catalog);
+  }
+}
+
+function pageKey({database, file, number}: Pick<Block, 'database' | 'file' | 'number'>): string {
+  return `${database}/${file}/${number}`;
+}
+
+function rowKey(database: number, {of, oid}: {of: Catalog; oid: number}): string {
+  return `${database}/${of}/${oid}`;
+}

@@ -1,0 +1,160 @@
+import {expect, test} from 'vitest';
+import {killed} from '../bootstrap/bare-lab.ts';
+import {primaryOf, witness} from '../lab/clients/witness.ts';
+import {movePrimary} from '../lab/faults/move-primary.ts';
+import type {Lab} from '../lab/lab.ts';
+import {waitUntil} from '../lab/wait.ts';
+import {filled, patience, undoStory} from './undo-story.ts';
+
+const odd = `"Odd ""one"" 'x' $$ \\q"`;
+
+const tables = `
+${['customers', 'emptied', 'changed', 'timed', 'late', odd].map(name => filled(name)).join('')}
+${filled('orders', ', customer int references customers default 1')} create index on orders (note); grant select on orders to undo_reader;
+create view big_orders as select * from orders;
+${filled('parents')} ${filled('children', ', parent int references parents on delete cascade default 1, twice int generated always as (id * 2) stored')}
+create function stamp() returns trigger language plpgsql as 'begin new.at = now(); return new; end';
+create trigger stamp before insert on children for each row execute function stamp();
+create schema sales; create type sales.mood as enum ('good'); ${filled('sales.sums', ", mood sales.mood default 'good'")}
+create view sales.all_sums as select * from sales.sums;
+create table events (id int generated always as identity primary key, note text) partition by range (id);
+create table events_1 partition of events for values from (0) to (500); create table events_2 partition of events default;
+insert into events (note) select generate_series(1, 1000);`;
+
+/** Every kind of accident, on the PostgreSQL of a lab. */
+export function undoesAccidents(lab: () => Lab): void {
+  const {pgaf, start, sql, checksum, undo, newest, copies, untilNoCopy} = undoStory(lab, tables);
+  const it = (title: string, run: () => Promise<void>) => test(title, run, patience);
+  const newName = (printed: string) => /(\S+) is back with/.exec(printed)?.[1] ?? printed;
+
+  it('a dropped table comes back with its rows, indexes, owner, grants and sequence, and no later row is lost', async () => {
+    await sql("insert into orders (note) values ('after the backup')");
+    const shape = `select relowner::regrole, relacl, (select string_agg(indexdef, ';' order by 1) from pg_indexes where tablename = 'orders') from pg_class where relname = 'orders'`;
+    const before = [await checksum('orders'), await sql(shape)];
+    await sql("drop table orders cascade; insert into customers (note) values ('after the accident')");
+    const later = await checksum('customers');
+    const testimony = await witness(lab(), async () => {
+      const printed = await undo([{kind: 'DROP', name: 'orders'}]);
+      expect(printed).toMatch(/orders +1,001 +gone +under its own name/);
+      expect(printed).toMatch(/does not come back: the foreign key orders_customer_fkey .*the view public.big_orders/);
+      await sql(
+        printed
+          .split('\n')
+          .filter(line => /^\s*(alter table|create view) /.test(line))
+          .join('\n'),
+      );
+    });
+    expect(testimony).toMatchObject({touched: [], lostRows: 0});
+    expect([await checksum('big_orders'), await sql(shape), await checksum('customers')]).toEqual([...before, later]);
+    await sql('set role undo_owner; insert into orders default values');
+    expect((await pgaf('audit')).stdout).toMatch(/undo/i);
+  });
+
+  it('a dropped schema comes back whole, and under a new name once its own is in use', async () => {
+    const before = await checksum('sales.all_sums');
+    await sql('drop schema sales cascade; create schema sales');
+    const changes = [
+      {kind: 'DROP SCHEMA', name: 'sales'},
+      {kind: 'DROP', name: 'sales.sums'},
+    ];
+    await undo(changes);
+    expect(await checksum('sales.all_sums')).toBe(before);
+    expect(await checksum(newName(await undo(changes)))).toBe(before);
+  });
+
+  it('after a TRUNCATE the missing rows come back, a new row stays, and the sequence does not repeat a key', async () => {
+    const before = await checksum('(select * from emptied where id > 1)');
+    await sql("truncate emptied restart identity; insert into emptied (note) values ('new')");
+    expect(await undo([{kind: 'TRUNCATE', name: 'emptied'}])).toContain('999 rows are back in emptied');
+    expect(await checksum('(select * from emptied where id > 1)')).toBe(before);
+    expect(await sql('select note from emptied where id = 1; insert into emptied default values returning id')).toBe(
+      'new\n1001',
+    );
+  });
+
+  it('a DELETE comes back with what it has cascaded to, and never without the rows that it refers to', async () => {
+    const before = [await checksum('parents'), await checksum('children')];
+    await sql('delete from parents');
+    const alone = await pgaf('undo', `${(await newest()).id}`, '--table', 'children', '--yes');
+    expect(alone).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringMatching(/public.parents no longer has; nothing was changed/),
+    });
+    expect(await sql('select count(*) from children')).toBe('0');
+    await undo([
+      {kind: 'DELETE', rows: 1000},
+      {kind: 'DELETE', rows: 1000},
+    ]);
+    expect([await checksum('parents'), await checksum('children')]).toEqual(before);
+  });
+
+  it('the rows before an UPDATE come back under a new name, and only once', async () => {
+    const before = await checksum('changed');
+    await sql("update changed set note = 'oops'");
+    const after = await checksum('changed');
+    const printed = await undo([{kind: 'UPDATE', name: 'changed', rows: 1000}]);
+    expect([await checksum(newName(printed)), await checksum('changed')]).toEqual([before, after]);
+    const again = await pgaf('undo', `${(await newest()).id}`, '--yes');
+    expect(again).toMatchObject({exitCode: 4, stderr: expect.stringContaining('exists already')});
+  });
+
+  it('a partitioned table comes back after a DELETE, beside itself, and after a DROP', async () => {
+    const before = await checksum('events');
+    await sql('delete from events');
+    const deleted = [{kind: 'DELETE', name: 'events', rows: 1000}];
+    expect(await checksum(newName(await undo(deleted, '--new-name')))).toBe(before);
+    await undo(deleted);
+    await sql('drop table events');
+    await undo([{kind: 'DROP', name: 'events'}]);
+    expect([await checksum('events'), await sql('select count(*) from events_1')]).toEqual([before, '499']);
+  });
+
+  it('a name with quotes and blanks comes back', async () => {
+    const before = await checksum(odd);
+    await sql(`delete from ${odd}`);
+    await undo([{kind: 'DELETE', name: odd}]);
+    await sql(`drop table ${odd}`);
+    await undo([{kind: 'DROP', name: odd}]);
+    expect(await checksum(odd)).toBe(before);
+  });
+
+  it('a time gives a table as it was then, and a time before the backup is refused', async () => {
+    const before = await checksum('timed');
+    const time = await sql(`select to_char(now() at time zone 'UTC', 'YYYY-MM-DD HH24:MI:SS.MS'), pg_sleep(0.01)`);
+    await sql('alter table timed drop column note');
+    const at = (time: string) => pgaf('undo', '--at', time, '--database', 'undone', '--table', 'timed', '--yes');
+    const {stderr} = await at(time.replace('|', ''));
+    expect(await checksum(newName(stderr))).toBe(before);
+    expect(await at('2d')).toMatchObject({exitCode: 4, stderr: expect.stringContaining('undo reaches back to')});
+  });
+
+  it('an accident before a failover comes back, and an undo that is killed leaves nothing', async () => {
+    await sql(filled('younger'));
+    const before = [await checksum('late'), await checksum('younger')];
+    await sql('drop table late');
+    const old = await primaryOf(lab());
+    await lab().fault('poweroff', old.host);
+    await lab().waitFor(
+      nodes =>
+        nodes.some(node => lab().nodeOf(node)?.name !== old.name && /^(wait_)?primary$/.test(node.current_group_state)),
+      patience,
+    );
+    await undoWithoutOne(`${(await newest()).id}`);
+    await lab().restore();
+    await movePrimary(lab(), old.name);
+    await sql('drop table younger');
+
+    const program = start('undo', `${(await newest()).id}`, '--yes');
+    await waitUntil('the copy exists', patience, async () => (await copies()) !== '');
+    await killed(program);
+    await untilNoCopy();
+    await undo([{kind: 'DROP', name: 'younger'}]);
+    expect([await checksum('late'), await checksum('younger')]).toEqual(before);
+  });
+
+  /** The lab cannot list the containers of a VM that is off. */
+  async function undoWithoutOne(id: string): Promise<void> {
+    const {exitCode, stderr} = await pgaf('undo', id, '--yes');
+    expect(exitCode, stderr).toBe(0);
+  }
+}

@@ -1,0 +1,116 @@
+import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {serverPrograms} from '../connect/postgres-pair.ts';
+import {listedServer} from './listed-server.ts';
+
+const programs = serverPrograms();
+const filled = (name: string, rows = 100) =>
+  `create table ${name} (id int primary key, note text); insert into ${name} select generate_series(1, ${rows});`;
+const partitioned = (name: string) =>
+  `create table ${name} (id int) partition by range (id); create table ${name}_1 partition of ${name} for values from (0) to (50);
+   create table ${name}_2 partition of ${name} default; insert into ${name} select generate_series(1, 100);`;
+
+describe.skipIf(programs === undefined)('the list of losses, from the WAL of a real PostgreSQL', () => {
+  let server: Awaited<ReturnType<typeof listedServer>>;
+  beforeAll(async () => {
+    const old = ['orders', 'emptied', 'changed', 'kept', 'renamed', '"Old ""One"" $$"', 'sales.sums'];
+    server = await listedServer(programs ?? '', `create schema sales; ${old.map(name => filled(name)).join('')}`);
+  }, 300_000);
+  afterAll(() => server.close());
+
+  test.each<[string, string, string[]]>([
+    ['a table of the backup', 'drop table orders', ['DROP orders']],
+    ['a table that is younger than the backup', `${filled('young')} drop table young`, ['DROP young']],
+    ['a name with quotes and blanks', 'drop table "Old ""One"" $$"', ['DROP "Old ""One"" $$"']],
+    [
+      'the last name of a table',
+      'grant all on renamed to public; alter table renamed rename to renamed_old; drop table renamed_old',
+      ['DROP renamed_old'],
+    ],
+    ['a schema', 'drop schema sales cascade', ['DROP SCHEMA sales, DROP sales.sums']],
+    ['a table without its rows', 'truncate emptied', ['TRUNCATE emptied']],
+    [
+      'rows',
+      "update changed set note = 'x'; delete from changed where id > 10",
+      ['UPDATE 100 changed', 'DELETE 90 changed'],
+    ],
+    [
+      'rows of a file that is gone',
+      `${filled('moved')} delete from moved; vacuum full moved; drop table moved`,
+      ['DELETE 100 moved', 'DROP moved'],
+    ],
+    [
+      'a partitioned table',
+      `${partitioned('events')} update events set id = id; truncate events_1; delete from events; truncate events; drop table events_1; drop table events`,
+      ['UPDATE 100 events', 'TRUNCATE events_1', 'DELETE 51 events', 'TRUNCATE events', 'DROP events_1', 'DROP events'],
+    ],
+    [
+      'only the subtransactions that have committed',
+      `${filled('saved')} begin; savepoint a; delete from saved where id <= 10; release a; savepoint b; delete from saved; drop table saved; rollback to b; commit`,
+      ['DELETE 10 saved'],
+    ],
+    [
+      'no rewrite',
+      'vacuum full kept; cluster kept using kept_pkey; reindex table kept; alter table kept alter id type bigint',
+      [],
+    ],
+    [
+      'no work that was rolled back',
+      'begin; delete from kept; truncate kept; alter table kept rename to other; drop table other; rollback',
+      [],
+    ],
+    ['no temporary table', 'create temp table scratch as select 1; truncate scratch; drop table scratch', []],
+    [
+      'no table that one transaction creates and drops',
+      `begin; ${filled('brief')} delete from brief; drop table brief; commit`,
+      [],
+    ],
+    [
+      'no view',
+      'create materialized view sums as select 1; refresh materialized view sums; drop materialized view sums',
+      [],
+    ],
+    [
+      'tables after their catalogs have moved twice',
+      `vacuum full pg_class, pg_namespace; create schema late; ${filled('late.one')} vacuum full pg_class; drop table late.one, kept`,
+      ['DROP late.one, kept'],
+    ],
+    ...['pglz', 'lz4', 'zstd'].map((method): [string, string, string[]] => [
+      `a page in ${method}`,
+      `set wal_compression = ${method}; checkpoint; ${filled(method)} checkpoint; drop table ${method}`,
+      [`DROP ${method}`],
+    ]),
+    [
+      'an accident among the usual work of an application',
+      `${filled('busy', 1000)} select 'update busy set note = 1 where id = 1', 'delete from busy where id in (' || n || ', 500 + ' || n || ')' from generate_series(1, 30) n \\gexec
+       update busy set note = null`,
+      ['DELETE 2 busy (and 29 earlier like it)', 'UPDATE 940 busy'],
+    ],
+  ])('shows %s', async (_, statements, expected) => {
+    const {shown, unread} = await server.list(statements);
+    expect([shown.map(line => line.split(', ').sort()), unread]).toEqual([
+      expected.map(line => line.split(', ').sort()),
+      0,
+    ]);
+  });
+
+  test('names the database and the time, also of a database that is younger than the backup', async () => {
+    const began = Date.now();
+    const {losses} = await server.list(
+      `create database other; \\c other\n${filled('t')} drop table t; \\c shop\ndrop database other`,
+    );
+    expect(losses).toMatchObject([
+      {database: 'other', changes: [{kind: 'DROP', name: 't'}]},
+      {database: 'other', changes: [{kind: 'DROP DATABASE'}]},
+    ]);
+    expect(losses[0]?.at).toSatisfy(at => at >= began && at <= Date.now());
+  });
+
+  test('finds the first commit after a time', async () => {
+    const {losses} = await server.list(`${filled('timed')} select pg_sleep(0.01); drop table timed`);
+    const {lines} = await server
+      .list('select', (losses[0]?.at ?? 0) - 1)
+      .catch(({stdout}) => ({lines: stdout.split('\n')}));
+    const found = lines.find((line: string) => line.startsWith('first ')).split(/[ /]/);
+    expect((BigInt(`0x${found[1]}`) << 32n) + BigInt(`0x${found[2]}`)).toBe(losses[0]?.lsn);
+  });
+});
