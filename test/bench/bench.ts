@@ -144,7 +144,7 @@ async function measureOnCluster(): Promise<Measure[]> {
       if (wanted.includes('sessions') && lab !== undefined)
         found.push(...(await begin('sessions', () => measureSessions(lab, consoleProgram))));
       if (wanted.some(name => switchoverParts.includes(name)) && lab !== undefined)
-        found.push(...(await begin('switchover', () => measureSwitchover(lab, wanted))));
+        found.push(...(await begin('switchover', () => measureSwitchover(lab, wanted, begin))));
       return found;
     } finally {
       await closeRobots();

@@ -14,12 +14,16 @@ const parts = {waits, throughput, 'dirty-buffers': dirtyBuffers, faults};
 export const switchoverParts: readonly string[] = Object.keys(parts);
 
 /** Adds routers with pools to the lab, and measures what their clients notice. */
-export async function measureSwitchover(lab: Lab, wanted: readonly string[]): Promise<Measure[]> {
+export async function measureSwitchover(
+  lab: Lab,
+  wanted: readonly string[],
+  begin: (name: string, part: () => Promise<Measure[]>) => Promise<Measure[]>,
+): Promise<Measure[]> {
   const pooled = pooledLab(lab);
   await pooled.add();
   const measures: Measure[] = [];
   for (const [name, part] of Object.entries(parts))
-    if (wanted.includes(name)) measures.push(...(await part(pooled, lab)));
+    if (wanted.includes(name)) measures.push(...(await begin(name, () => part(pooled, lab))));
   return measures;
 }
 
