@@ -28,7 +28,8 @@ ${checksScript}
 } | sed -n p
 true`;
 
-const idleMs = 30_000;
+/** A reading needs a `docker exec`, which costs more than all queries of 20 s. psql reports the free space in between. */
+const idleMs = 60_000;
 /** The time until the next reading while the disk fills, and after the first failed reading. */
 const soonMs = 10_000;
 /** The longest pause between failed readings. The pause grows, because on a hanging disk each reading leaves processes in the container. */
@@ -42,7 +43,7 @@ export type DiskWatch = {
   see(space: Space): void;
 };
 
-/** Reads the disk of a container's PGDATA at once, then every 30 s, and more often while it is low or filling. Readings never overlap. */
+/** Reads the disk of a container's PGDATA at once, then every minute, and more often while it is low or filling. Readings never overlap. */
 export function watchDisk(
   {
     host,

@@ -112,6 +112,7 @@ export function watchPostgres(
   let asked: number | undefined;
   let askedAt = 0;
   let firstRequest = 0;
+  let isSeldomPrepared = false;
   const alarm = new Alarm();
   let silent: Problem | undefined;
   let owner: ContainerOwner | undefined;
@@ -140,7 +141,7 @@ export function watchPostgres(
     // `askAside` is a psql meta-command, so it runs only after psql has printed the answer.
     const space = request % answersPerSpace === 0 ? `${askAside}\n` : '';
     const every = options.schedule?.round?.() === undefined ? answersPerSeldom : roundsPerSeldom;
-    const seldom = (request - firstRequest) % every === 0 ? askSeldom : '';
+    const seldom = (request - firstRequest) % every === 0 ? askSeldom(isSeldomPrepared) : '';
     const isDue = request % answersPerSession[newSession.failures === 0 ? 'working' : 'failing'] === 0;
     const session = isDue && current(sample)?.inRecovery === false ? askNewSession : '';
     process?.write(executeStatement(request) + seldom + space + session);
@@ -187,6 +188,7 @@ export function watchPostgres(
     const tried = parseNewSession(line, newSession);
     if (tried !== undefined) seeNewSession(tried);
     const seldom = parseSeldom(line);
+    isSeldomPrepared ||= seldom !== undefined;
     if (seldom !== undefined && !closed) aside.seldom?.({value: seldom, at: clock.now(), source});
   };
 
@@ -231,6 +233,7 @@ export function watchPostgres(
       started.stdout.on('data', (chunk: Buffer) => splitter.push(chunk));
       started.write(prepareStatement);
       firstRequest = request + 1;
+      isSeldomPrepared = false;
       ask(firstAnswerMs);
     },
     ended: end => {

@@ -141,7 +141,7 @@ async function run(
     isLate = true;
     close();
   });
-  write(`${setupInput}${prepareStatement}${executeStatement(1)}${askSeldom}\\q\n`);
+  write(`${setupInput}${prepareStatement}${executeStatement(1)}${askSeldom(false)}\\q\n`);
   const end = await ended;
   cancel();
   splitter.end();

@@ -22,8 +22,13 @@ const activity = 'with pg_stat_activity as (select * from pg_catalog.pg_stat_act
 export const seldomStatement =
   `${activity} select '${seldomMark} ' || jsonb_build_object(${fields.join(', ')})::text;`.replaceAll(/\s*\n\s*/g, ' ');
 
-/** The input that runs `seldomStatement` in the long-lived psql. An error, as from a locked catalog, must not end that psql. */
-export const askSeldom = `\\set ON_ERROR_STOP off\n${seldomStatement}\n\\set ON_ERROR_STOP on\n`;
+/** Planning the statement costs more than running it. */
+export const prepareSeldom = `prepare ${seldomMark} as ${seldomStatement}`;
+
+/** The input that runs `seldomStatement` in the long-lived psql, until it is known to be prepared. An error, as from a locked catalog, must not end that psql. */
+export function askSeldom(isPrepared: boolean): string {
+  return `\\set ON_ERROR_STOP off\n${isPrepared ? '' : `${prepareSeldom}\n`}execute ${seldomMark};\n\\set ON_ERROR_STOP on\n`;
+}
 
 /** Parses the catalog reading from a line of psql's output. Returns undefined for any other line. */
 export function parseSeldom(line: string): SeldomReading | undefined {

@@ -21,9 +21,9 @@ exec "$@"
 /** A fake psql that answers each query until it is asked to quit. */
 const psql = `#!/bin/sh
 while read -r word rest; do
-  case "$word" in
-    execute) cat "$PGDATA/../answer" ;;
-    '\\q') exit 0 ;;
+  case "$word $rest" in
+    'execute pgaf_reading'*) cat "$PGDATA/../answer" ;;
+    '\\q ') exit 0 ;;
   esac
 done
 `;

@@ -6,7 +6,7 @@ import type {Evidence} from './evidence.ts';
 
 /** Older readings count as unknown. pgaf reads the load every 4 to 12 s, and the disks twice a minute. */
 const loadMs = 25_000;
-const diskMs = 90_000;
+const diskMs = 150_000;
 
 /** The figures of a host's VM. Returns nothing if none is known. */
 export function assessMachine(host: HostSnapshot, {now, nodeOn}: Evidence): readonly MachineAssessment[] {

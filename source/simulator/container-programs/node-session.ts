@@ -1,6 +1,6 @@
 import {answerMark, prepareStatement, statementName} from '../../postgres/reading-query.ts';
 import {announcement} from '../../postgres/router-signals.ts';
-import {seldomMark, seldomStatement} from '../../postgres/seldom-reading.ts';
+import {prepareSeldom, seldomMark} from '../../postgres/seldom-reading.ts';
 import type {ContainerPlace} from '../model/machines/program.ts';
 import {seldomReading} from '../model/postgres/seldom-row.ts';
 import type {PostgresView} from '../model/world.ts';
@@ -87,7 +87,8 @@ export function openNodeSession(
   });
 
   const run = (text: string, view: PostgresView): StatementResult => {
-    if (`${text};` === seldomStatement) return oneValue(`${seldomMark} ${JSON.stringify(seldomReading(view))}`);
+    if (`${text};` === prepareSeldom) return {ok: true, tag: 'PREPARE', notices: []};
+    if (text === `execute ${seldomMark}`) return oneValue(`${seldomMark} ${JSON.stringify(seldomReading(view))}`);
     // The simulated cluster has no routers that could hear it.
     if (text === announcement(false) || text === announcement(true)) return {ok: true, tag: 'DO', notices: []};
     const lines = answerOnSessions(text, view, pid => world.faults.endSession(container, pid));

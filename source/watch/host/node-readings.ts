@@ -90,8 +90,12 @@ export const nodeDisk = ofNode(afterPsql, (node, {report}) => {
   const disk = watchDisk(node, sample => report({nodeDisk: sample}));
   return {
     ...disk,
-    // When PostgreSQL is back, the container's memory counters show whether the kernel had killed it.
-    see: (more, before) => (isDown(before) && current(more.postgres) !== undefined ? disk.refresh() : undefined),
+    see(more, before) {
+      // When PostgreSQL is back, the container's memory counters show whether the kernel had killed it.
+      const isBack = isDown(before) && current(more.postgres) !== undefined;
+      // A limit may be why a session cannot start.
+      if (isBack || current(more.newSession)?.failures === 1) disk.refresh();
+    },
     hear(hint) {
       if (hint.kind === 'space') disk.see(hint.space);
       if (hint.kind === 'killed') disk.refresh();
