@@ -41,12 +41,15 @@ jobs:
           - rebuild
           - released
           - routers
+          - s3-15
+          - s3-17
           - scenarios
           - serve
           - truth
           - two-nodes
           - undo
           - undo-17
+          - update
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The same container as in test.yml.

@@ -2,7 +2,7 @@ import {readdir} from 'node:fs/promises';
 import {join} from 'node:path';
 import {errorText, isMissing} from '../outcome/outcome.ts';
 import {partialSuffix} from './backups-folder.ts';
-import type {StoredBackup} from './stored-backup.ts';
+import type {Scheduled, StoredBackup} from './stored-backup.ts';
 
 /** The backups in a folder, the newest first. `unread`: folders that cannot be read or understood, each with the reason. */
 export async function listBackups(
@@ -32,7 +32,7 @@ function newestFirst(backups: readonly StoredBackup[]): readonly StoredBackup[] 
 }
 
 /** Whether a backup has a date in the future. A clock was wrong then, or is wrong now, so the age of its data is not known. */
-export function isInFuture({description}: StoredBackup, now: number): boolean {
+export function isInFuture({description}: Scheduled, now: number): boolean {
   const {startedAt, endedAt, verifiedAt} = description;
   return [startedAt, endedAt, verifiedAt].some(time => time !== null && Date.parse(time) > now);
 }
@@ -57,7 +57,7 @@ export function doubtsAbout(
 }
 
 /** Whether a backup counts as good: it has passed its last trial, or pg_verifybackup if it was never tried. */
-export function isChecked({description, trial, unreadTrial}: StoredBackup): boolean {
+export function isChecked({description, trial, unreadTrial}: Scheduled): boolean {
   if (unreadTrial !== undefined) return false;
   return trial === undefined ? description.verifiedAt !== null : trial.result === 'passed';
 }

@@ -13,6 +13,11 @@ export type StoredBackup = {
   unreadTrial?: string;
 };
 
+/** What a schedule needs to know of a backup, wherever it is stored. */
+export type Scheduled = Omit<StoredBackup, 'folder' | 'description'> & {
+  description: Pick<BackupDescription, 'startedAt' | 'endedAt' | 'verifiedAt'>;
+};
+
 /** Reads the backup in a folder. Returns undefined if the folder does not exist or has no `backup.json`. */
 export async function readBackup(folder: string): Promise<Outcome<StoredBackup> | undefined> {
   const file = join(folder, descriptionFile);

@@ -8,7 +8,12 @@ export function parseLsn(text: string | null | undefined): Lsn | undefined {
   const match = /^([0-9A-F]{1,8})\/([0-9A-F]{1,8})$/i.exec(text ?? '');
   if (match === null) return undefined;
   const value = (BigInt(`0x${match[1]}`) << 32n) + BigInt(`0x${match[2]}`);
-  return isLsn(value) ? value : undefined;
+  return lsnAt(value);
+}
+
+/** The position after so many bytes of WAL. */
+export function lsnAt(bytes: bigint): Lsn | undefined {
+  return isLsn(bytes) ? bytes : undefined;
 }
 
 export function formatLsn(lsn: Lsn): string {

@@ -152,6 +152,18 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     withCluster(flags, 'act', async cluster =>
       (await import('./backup/backup.ts')).backup(cluster, {directory, rate}, processIo()),
     ),
+  'archive list': ({json, ...flags}) =>
+    withCluster(flags, 'act', async cluster =>
+      (await import('./backup/archive.ts')).archiveList(cluster, json, processIo()),
+    ),
+  'archive backup': flags =>
+    withCluster(flags, 'act', async cluster =>
+      (await import('./backup/archive.ts')).archiveBackup(cluster, processIo()),
+    ),
+  'archive try': ({json, ...flags}) =>
+    withCluster(flags, 'act', async cluster =>
+      (await import('./backup/archive.ts')).archiveTrial(cluster, json, processIo()),
+    ),
   undo: (flags, [transaction]) =>
     withCluster(flags, 'act', async cluster =>
       (await import('./undo/undo.ts')).undoCommand(cluster, transaction, flags, processIo(), await auditOf(cluster)),
@@ -161,6 +173,7 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
       (await import('./bootstrap/bootstrap.ts')).bootstrap(cluster, flags, processIo(), await auditOf(cluster)),
     ),
   apply: change('apply'),
+  update: change('update'),
   restore: change('restore'),
   'change-passwords': change('change-passwords'),
   'change-application-password': change('change-application-password'),

@@ -2,6 +2,7 @@ import type {Problem} from '../outcome/outcome.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import type {Address, Receiver} from './receivers.ts';
 import type {RouterPorts, RouterSettings} from './router-settings.ts';
+import type {ArchivePlace} from './schema/archive-schema.ts';
 import type {FailoverChoice} from './schema/failover-schema.ts';
 
 /** The content of the configuration file, with the SSH settings of every host resolved through ssh_config. */
@@ -59,7 +60,7 @@ export type ClusterConfiguration = {
 };
 
 /** Where the backups of a cluster are, and when `pgaf serve` takes, tries and deletes them. `schedule` and `try` are lines of cron. */
-type BackupSettings = {keep?: number | undefined} & {
+type BackupSettings = {keep?: number | undefined; archive?: ArchivePlace | undefined} & {
   [Key in 'schedule' | 'try' | 'timeZone' | 'folder' | 'rate']?: string | undefined;
 };
 
@@ -92,6 +93,8 @@ export type BootstrapSettings = {
   locale?: string;
   /** Absolute paths of host folders that are mounted into the data nodes at the same path. */
   mounts?: readonly string[];
+  /** The data nodes see the settings of pgBackRest. */
+  hasArchive?: true;
   /** The memory limit of each container, in Docker's notation: `2g`. */
   memory?: string;
   /** The size of /dev/shm, in Docker's notation: `512m`. */

@@ -16,7 +16,7 @@ import {
 import {type ConfigurationPlaces, findConfiguration} from './find-configuration.ts';
 import {type ParsedConfiguration, parseConfiguration} from './parsing/parse-configuration.ts';
 import {readTextFile} from './read-text-file.ts';
-import {receiversOf, resolveAddress, resolveCommand} from './receivers.ts';
+import {type Folders, receiversOf, resolveAddress, resolveCommand, secretOf} from './receivers.ts';
 import {routerContainer} from './router-settings.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type Selection, selectCluster} from './select-cluster.ts';
@@ -100,6 +100,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
     const receivers = entry.notify ?? content.notify;
     const configuration = {
       ...clusterOf(entry),
+      ...(entry.backup && {backup: withKeyPaths(entry.backup, folders)}),
       ...(receivers && {notify: receiversOf(receivers, folders)}),
       ...(Array.isArray(entry.onChange) && {onChange: resolveCommand(entry.onChange, folders)}),
     };
@@ -188,6 +189,12 @@ async function resolveHosts(
   return good(hosts.map(host => ((host.node ?? host.monitor) ? {...host, router} : host)));
 }
 
+function withKeyPaths(backup: NonNullable<ClusterEntry['backup']>, folders: Folders): typeof backup {
+  const s3 = backup.archive?.s3;
+  if (s3 === undefined) return backup;
+  return {...backup, archive: {s3: {...s3, key: secretOf(s3.key, folders), secret: secretOf(s3.secret, folders)}}};
+}
+
 function clusterOf(entry: ClusterEntry): ClusterConfiguration {
   const {name, environment, formation, image = defaultImage, readOnly, onChange, bell, windowTitle} = entry;
   const omits = (['image', 'bootstrap'] as const).filter(key => entry[key] === undefined);
@@ -205,7 +212,6 @@ function clusterOf(entry: ClusterEntry): ClusterConfiguration {
     ...(omits.length === 0 ? {} : {omits}),
     ...(environment === undefined ? {} : {environment}),
     ...(onChange === undefined ? {} : {onChange}),
-    ...(entry.backup === undefined ? {} : {backup: entry.backup}),
     ...(entry.application === undefined ? {} : {application: entry.application}),
   };
 }

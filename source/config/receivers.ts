@@ -48,7 +48,7 @@ export function resolveCommand(argv: readonly string[], folders: Folders): reado
   });
 }
 
-function secretOf(secret: Secret, folders: Folders): Secret {
+export function secretOf(secret: Secret, folders: Folders): Secret {
   return 'file' in secret ? {file: resolvePath(secret.file, folders)} : secret;
 }
 

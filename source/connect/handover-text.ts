@@ -38,7 +38,7 @@ export function handoverLines(
           ] as const,
         ]),
     ['Data', data.map(({host, container, storage}) => `${container} on ${host}: ${storageText(storage)}`)],
-    ['Last backup', [lastBackupText(now, newest)]],
+    ['Last backup', [lastBackupText(now, newest, configuration.backup?.archive !== undefined)]],
     ['Failover', ['connections break: the application reconnects and tries again (docs/application.md)']],
   ];
   const width = Math.max(...rows.map(([name]) => name.length));

@@ -11,16 +11,10 @@ import {findServingServer} from './serving-server.ts';
 /** The exit status of the script if archive_command does not call pgBackRest. */
 const withoutStatus = 20;
 
-/**
- * Prints the system identifier, and then what `pgbackrest info` says about the stanza and the repositories that archive_command names. The words of
- * that command are only read, never run. `info` takes no lock, and writes neither to the repository nor to a log.
- */
-export const archiveScript = `
-${dataScript}
-${findServingServer}
-command=$(psql -XAtc "select setting from pg_settings where name = 'archive_command'") || exit 1
-case $command in *pgbackrest*archive-push*) ;; *) exit ${withoutStatus} ;; esac
-psql -XAtc 'select system_identifier from pg_control_system()' || exit 1
+/** Lines that set "$@" to the stanza and the repositories that archive_command names. The words of that command are only read, never run. */
+export function archiveOptionLines(withoutPgBackRest: string): string {
+  return `command=$(psql -XAtc "select setting from pg_settings where name = 'archive_command'") || exit 1
+case $command in *pgbackrest*archive-push*) ;; *) ${withoutPgBackRest} ;; esac
 set -f
 set --
 option=
@@ -32,7 +26,15 @@ for word in $(printf %s "$command" | tr -d "\\"'"); do
     --repo*-verify-tls | --repo*-requester-pays) set -- "$@" "$word" ;;
     --stanza | --config* | --cmd-ssh | --repo*) option=$word ;;
   esac
-done
+done`;
+}
+
+/** Prints the system identifier, and then what `pgbackrest info` says. `info` takes no lock, and writes neither to the repository nor to a log. */
+export const archiveScript = `
+${dataScript}
+${findServingServer}
+${archiveOptionLines(`exit ${withoutStatus}`)}
+psql -XAtc 'select system_identifier from pg_control_system()' || exit 1
 exec timeout -s KILL 25 pgbackrest "$@" --log-level-file=off --output=json info`.trim();
 
 const deadlineMs = 30_000;
@@ -107,6 +109,7 @@ export function parseArchiveBackups(output: string, now: number): Outcome<Archiv
     tool: 'pgbackrest',
     stanza: name,
     newestAt: ends.length === 0 ? null : Math.max(...ends) * 1000,
+    ...(ends.length > 0 && {oldestAt: Math.min(...ends) * 1000}),
     status: isForeign ? 'it holds the data of another cluster' : (text(status.message) ?? '?'),
     ...(own.length > ends.length && {
       leftOut: `pgaf does not count ${counted(own.length - ends.length, 'backup')} with ${flaw}`,

@@ -3,7 +3,7 @@ import {thisWriter} from '../backup/backups-folder.ts';
 import {listBackups} from '../backup/list-backups.ts';
 import {processRuns} from '../backup/partial-backup.ts';
 import {deleteOld} from '../backup/schedule/delete-old.ts';
-import {type Attempt, runSchedule} from '../backup/schedule/run-schedule.ts';
+import {type Attempt, runSchedule, type ScheduleWork} from '../backup/schedule/run-schedule.ts';
 import {outcomeLines, trialLine} from '../backup/work/backup-text.ts';
 import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from '../backup/work/backup-work.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
@@ -12,6 +12,7 @@ import {cronTimes} from '../config/cron.ts';
 import {parseRate} from '../config/rate.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {askNobody} from '../ssh/ask.ts';
+import {archiveStore} from './archive-schedule.ts';
 import type {ServedCluster} from './service.ts';
 
 /** The longest delay that Node's timers accept. */
@@ -24,7 +25,15 @@ export function scheduleBackups({
   log,
   present,
 }: Pick<ServedCluster, 'configuration' | 'alarm' | 'log' | 'present'>): {close(): Promise<void>} | undefined {
-  const {schedule, try: trials, keep, timeZone, rate: rateText} = cluster.backup ?? {};
+  // Without backups, an archive would keep its WAL for ever.
+  const {
+    archive,
+    schedule = archive && '30 2 * * *',
+    try: trials,
+    keep,
+    timeZone,
+    rate: rateText,
+  } = cluster.backup ?? {};
   if (schedule === undefined && trials === undefined) return undefined;
   const closing = new AbortController();
   const {signal} = closing;
@@ -39,9 +48,7 @@ export function scheduleBackups({
       return ended.ok ? ended : {...ended, isChanging: verdict().level === 'changing' || verdict().primary !== primary};
     }).catch(error => bad('internal', errorText(error)));
 
-  const running = runSchedule({
-    nextBackup: schedule === undefined ? undefined : cronTimes(schedule, timeZone),
-    nextTrial: trials === undefined ? undefined : cronTimes(trials, timeZone),
+  const local: Pick<ScheduleWork, 'list' | 'isUndoEnding' | 'take' | 'tryOut' | 'deleteOld'> = {
     list: async () =>
       (await listBackups(folder)).backups.filter(
         ({description}) => description.cluster === cluster.name && description.formation === cluster.formation,
@@ -66,6 +73,10 @@ export function scheduleBackups({
       const machine = {writer: thisWriter(), runs: processRuns, now: Date.now};
       for (const line of await deleteOld(folder, name, keep, machine)) log(line);
     },
+  };
+  const times: Omit<ScheduleWork, keyof typeof local> = {
+    nextBackup: schedule === undefined ? undefined : cronTimes(schedule, timeZone),
+    nextTrial: trials === undefined ? undefined : cronTimes(trials, timeZone),
     now: Date.now,
     // The delay rejects only when it is aborted, and the caller checks its signal.
     sleep: (milliseconds, until) =>
@@ -73,7 +84,12 @@ export function scheduleBackups({
     alarm,
     log,
     signal,
-  }).catch(error => {
+  };
+  const scheduled =
+    archive === undefined
+      ? runSchedule({...times, ...local})
+      : runSchedule({...times, ...archiveStore(cluster, attempt, times)});
+  const running = scheduled.catch(error => {
     const message = `the schedule of backups has stopped: ${errorText(error)}`;
     alarm('backup', {kind: 'internal', message, remedy: 'restart `pgaf serve`'});
   });

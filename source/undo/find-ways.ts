@@ -1,17 +1,23 @@
+import {archiveOf, type NodeArchive} from '../backup/archive/node-archive.ts';
+import {readStanzas, type Stanza} from '../backup/archive/stanza.ts';
 import type {BackupNode} from '../backup/choose-source.ts';
 import {listBackups} from '../backup/list-backups.ts';
-import {bad, good, type Outcome} from '../outcome/outcome.ts';
+import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {type NodeWal, parseNodeWal, type Way, walQuery, waysBack} from './reach.ts';
 import {ask, nodesOf, placeOf, type UndoWork} from './undo-work.ts';
 
-export type Ways = readonly [Way, ...Way[]];
+/** The archive of the cluster, as a node sees it. */
+export type ArchiveWay = {archive: NodeArchive; stanza: Stanza; wal: NodeWal};
+
+/** What undo can start from: backups on this machine, the oldest first, and the archive. It has at least one of them. */
+export type Ways = {local: readonly Way[]; archived: ArchiveWay | undefined; wals: readonly NodeWal[]};
 
 /** Older servers write other WAL records, and their pg_waldump has no filter for several kinds. */
 const leastMajor = 15;
 
 const forNextTime = 'For the next time, type `pgaf backup`, or set `backup.schedule` and keep `pgaf serve` running';
 
-/** Asks the nodes for their WAL, and compares it with the backups on this machine. Standbys come before the primary. */
+/** Asks the nodes for their WAL and their archive, and compares them with the backups on this machine. Standbys come before the primary. */
 export async function findWays(work: UndoWork): Promise<Outcome<Ways>> {
   const source = nodesOf(work);
   if (!source.ok) return source;
@@ -22,22 +28,34 @@ export async function findWays(work: UndoWork): Promise<Outcome<Ways>> {
   const [first] = wals;
   if (first === undefined) return answers.find(answer => !answer.ok) ?? bad('postgres-down', 'no node answers');
   if (first.major < leastMajor) return bad('configuration', `undo needs PostgreSQL ${leastMajor} or newer`);
-  const {backups, unread} = await listBackups(work.folder);
-  const [way, ...more] = waysBack(backups, wals);
-  if (way !== undefined) return good([way, ...more]);
-  const newest = backups.find(({description}) => description.systemIdentifier === first.systemIdentifier);
-  if (newest === undefined)
-    return bad(
-      'configuration',
-      `undo needs a backup from before the mistake, and ${work.folder} has none of this cluster`,
-      {
-        remedy: `${unread[0] === undefined ? 'if another machine takes the backups, run `pgaf undo` there' : `pgaf cannot read ${unread[0]}`}. ${forNextTime}`,
-      },
-    );
+  const [stored, archived] = await Promise.all([listBackups(work.folder), archiveWay(work, first)]);
+  const local = waysBack(stored.backups, wals);
+  if (!archived.ok && local.length === 0) return archived;
+  if (!archived.ok) work.note(`pgaf does without the archive: ${archived.problem.message}`);
+  const ways = {local, archived: archived.ok ? archived.value : undefined, wals};
+  return local.length > 0 || ways.archived !== undefined
+    ? good(ways)
+    : {ok: false, problem: whyNone(work, first, stored)};
+}
+
+function whyNone(
+  {folder}: UndoWork,
+  wal: NodeWal,
+  {backups, unread}: Awaited<ReturnType<typeof listBackups>>,
+): Problem {
+  const kind = 'configuration';
+  const newest = backups.find(({description}) => description.systemIdentifier === wal.systemIdentifier);
+  if (newest === undefined) {
+    const first =
+      unread[0] === undefined
+        ? 'if another machine takes the backups, run `pgaf undo` there'
+        : `pgaf cannot read ${unread[0]}`;
+    const message = `undo needs a backup from before the mistake, and ${folder} has none of this cluster`;
+    return {kind, message, remedy: `${first}. ${forNextTime}`};
+  }
   const why = newest.trial?.result === 'failed' ? 'it has failed its trial' : 'no node has all WAL since then';
-  return bad('configuration', `undo cannot start from the newest backup, ${newest.name}: ${why}`, {
-    remedy: `\`pgaf restore\` can create another cluster from a backup. ${forNextTime}`,
-  });
+  const remedy = `\`pgaf restore\` can create another cluster from a backup. ${forNextTime}`;
+  return {kind, message: `undo cannot start from the newest backup, ${newest.name}: ${why}`, remedy};
 }
 
 async function readWal(work: UndoWork, node: BackupNode): Promise<Outcome<NodeWal>> {
@@ -48,6 +66,24 @@ async function readWal(work: UndoWork, node: BackupNode): Promise<Outcome<NodeWa
   return wal === undefined ? bad('query', `${node.node} did not describe its WAL`) : good(wal);
 }
 
-export function reachOf([{backup}]: Ways): number {
+async function archiveWay(work: UndoWork, wal: NodeWal): Promise<Outcome<ArchiveWay | undefined>> {
+  if (!wal.isArchiving) return good(undefined);
+  const place = await placeOf(work, wal.node);
+  const found = place.ok ? await archiveOf(place.value, work.signal) : place;
+  if (!found.ok) return found;
+  const archive = found.value;
+  if (archive === undefined) return good(undefined);
+  const stanzas = await readStanzas(archive.ask);
+  if (!stanzas.ok) return stanzas;
+  const [stanza] = stanzas.value;
+  return good(stanza && {archive, stanza, wal});
+}
+
+/** The first moment of a backup on this machine. */
+export function endOf({backup}: Way): number {
   return Date.parse(backup.description.completeUntil ?? backup.description.endedAt);
+}
+
+export function reachOf({local, archived}: Ways): number {
+  return Math.min(...local.map(endOf), archived?.stanza.backups[0].at ?? Number.POSITIVE_INFINITY);
 }

@@ -1,45 +1,86 @@
 import {join} from 'node:path';
 import {dataFile} from '../backup/description.ts';
+import {interrupted, readLines} from '../backup/program.ts';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {counted} from '../text/words.ts';
-import {reachOf, type Ways} from './find-ways.ts';
+import {type ArchiveWay, endOf, reachOf, type Ways} from './find-ways.ts';
 import type {Losses} from './loss.ts';
-import {type Way, walFileName} from './reach.ts';
-import {interrupted, placeOf, readLines, startProgram, type UndoWork} from './undo-work.ts';
+import {keptStretch, type Stretch, type Way, walFileName} from './reach.ts';
+import {ask, placeOf, startProgram, type UndoWork} from './undo-work.ts';
 import {readBackupCatalogs} from './wal/backup-catalogs.ts';
 import {type Catalog, catalogOids} from './wal/catalog-rows.ts';
 import {Catalogs} from './wal/catalogs.ts';
-import {lossReader} from './wal/losses.ts';
+import {type LossReader, lossReader} from './wal/losses.ts';
+import {readNodeCatalogs} from './wal/node-catalogs.ts';
 import {type ScanRange, scanArgv} from './wal/scan-script.ts';
 
-/** Reads the WAL since the oldest backup that undo reaches. It reads again if a `VACUUM FULL` has moved a catalog to a file that it did not follow. */
-export async function listLosses(
+/** Reads the WAL that the nodes have, as far back as undo reaches. */
+export async function listLosses(work: UndoWork, ways: Ways): Promise<Outcome<Losses>> {
+  const [way] = ways.local;
+  const kept = ways.archived && longestStretch(ways, ways.archived);
+  const isLocal = way !== undefined && (kept === undefined || way.start <= kept.start);
+  const read = isLocal ? await sinceBackup(work, way) : kept && (await sinceOldestWal(work, kept));
+  if (read === undefined) return bad('command-failed', 'no node has WAL that pgaf can read');
+  if (!read.ok) return read;
+  const unread = read.value.unread();
+  const isCut = !isLocal && kept?.start !== ways.archived?.stanza.backups[0].start;
+  const cut = isCut
+    ? 'the list has only the WAL that the nodes keep; for an older mistake: pgaf undo --at TIME'
+    : undefined;
+  const doubt =
+    unread === 0 ? cut : `pgaf could not read ${counted(unread, 'change')} of the catalogs, so a line may be missing`;
+  return good({since: reachOf(ways), losses: read.value.losses(), doubt});
+}
+
+function longestStretch({wals}: Ways, {stanza}: ArchiveWay): Stretch | undefined {
+  const all = wals.flatMap(wal => keptStretch(wal, stanza.backups[0]) ?? []);
+  return all.toSorted((one, other) => Number(one.start - other.start))[0];
+}
+
+/** It reads again if a `VACUUM FULL` has moved a catalog to a file that it did not follow. */
+async function sinceBackup(
   work: UndoWork,
-  ways: Ways,
+  way: Way,
   files: ReadonlyMap<number, Catalog> = catalogOids,
-): Promise<Outcome<Losses>> {
-  const [way] = ways;
+): Promise<Outcome<LossReader>> {
   const catalogs = new Catalogs(way.wal.major, files);
   const archive = join(way.backup.folder, dataFile);
   const failure = await readBackupCatalogs(archive, catalogs, work.signal).catch(errorText);
   if (failure !== undefined) return bad('internal', `${archive} cannot be read: ${failure}`);
-  const followed = [...catalogs.files.keys()];
-  const reader = lossReader(catalogs, way.wal.segmentBytes, way.consistent);
-  const scanned = await scan(work, way, {files: followed}, reader.read);
-  if (!scanned.ok) return scanned;
-  if (catalogs.files.size > followed.length) return listLosses(work, ways, catalogs.files);
-  const unread = counted(reader.unread(), 'change');
-  const doubt =
-    reader.unread() === 0 ? undefined : `pgaf could not read ${unread} of the catalogs, so a line may be missing`;
-  return good({since: reachOf(ways), losses: reader.losses(), doubt});
+  const followed = catalogs.files.size;
+  const read = await follow(work, way, catalogs);
+  return read.ok && catalogs.files.size > followed ? sinceBackup(work, way, catalogs.files) : read;
 }
 
-/** The position of the first commit after a time. */
-export async function firstCommitAfter(work: UndoWork, ways: Ways, time: number): Promise<Outcome<Lsn>> {
-  const [oldest] = ways;
-  const newest = ways.findLast(way => reachOf([way]) <= time);
-  const way = ways.find(({backup}) => backup === newest?.backup) ?? oldest;
+/**
+ * Without a backup on this machine, the catalogs of a node stand in for it. A first reading finds the earlier versions of their rows, and the first
+ * checkpoint. After a checkpoint, the WAL has each page whole before it changes.
+ */
+async function sinceOldestWal(work: UndoWork, stretch: Stretch): Promise<Outcome<LossReader>> {
+  const place = await placeOf(work, stretch.wal.node);
+  if (!place.ok) return place;
+  const catalogs = new Catalogs(stretch.wal.major);
+  const failure = await readNodeCatalogs(catalogs, query => ask(place.value, 'postgres', query, work.signal));
+  if (failure !== undefined) return failure;
+  const first = await follow(work, stretch, catalogs);
+  if (!first.ok) return first;
+  catalogs.rewind();
+  const start = stretch.isAtCheckpoint ? stretch.start : (first.value.checkpointFrom(stretch.start) ?? stretch.start);
+  return follow(work, {...stretch, start}, catalogs);
+}
+
+async function follow(work: UndoWork, stretch: Stretch, catalogs: Catalogs): Promise<Outcome<LossReader>> {
+  const reader = lossReader(catalogs, stretch.wal.segmentBytes, stretch.consistent);
+  const scanned = await scan(work, stretch, {files: [...catalogs.files.keys()]}, reader.read);
+  return scanned.ok ? good(reader) : scanned;
+}
+
+/** The position of the first commit after a time. Undefined if only the archive has that time. */
+export async function firstCommitAfter(work: UndoWork, {local}: Ways, time: number): Promise<Outcome<Lsn | undefined>> {
+  const newest = local.findLast(way => endOf(way) <= time);
+  const way = local.find(({backup}) => backup === newest?.backup);
+  if (way === undefined) return good(undefined);
   const found: Lsn[] = [];
   const scanned = await scan(work, way, {files: [0], until: time}, line => {
     const lsn = parseLsn(/^first (.*)/.exec(line)?.[1]);
@@ -51,7 +92,7 @@ export async function firstCommitAfter(work: UndoWork, ways: Ways, time: number)
 
 async function scan(
   work: UndoWork,
-  {wal, start, end, segments}: Way,
+  {wal, start, end, segments}: Stretch,
   wanted: Pick<ScanRange, 'files' | 'until'>,
   read: (line: string) => void,
 ): Promise<Outcome<void>> {
@@ -64,7 +105,7 @@ async function scan(
   if (!program.ok) return program;
   const links = segments.map(({file, number}) => `${file} ${walFileName(1, number, segmentBytes)} ${number}\n`);
   program.value.stdin.end(links.join(''));
-  const what = `of WAL read on ${node.node}`;
+  const what = `reading the WAL of ${node.node}`;
   return readLines(program.value, line => {
     const position = parseLsn(/^position (.*)/.exec(line)?.[1]);
     if (position === undefined) read(line);

@@ -41,7 +41,3 @@ export function lossCells({changes, alike}: Loss): {what: string; rows: string; 
     names: alike === 0 ? names : `${names} (and ${alike.toLocaleString('en')} earlier like it)`,
   };
 }
-
-export function utcText(time: number): string {
-  return `${new Date(time).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
-}

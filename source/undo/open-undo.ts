@@ -1,17 +1,19 @@
 import type {StepTools} from '../actions/action.ts';
+import {interrupted} from '../backup/program.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {bad, type Outcome} from '../outcome/outcome.ts';
 import {untilAborted} from '../scheduling/timer.ts';
 import type {Ask} from '../ssh/ask.ts';
+import {utcText} from '../text/utc-text.ts';
 import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
 import {type Copy, type Moment, openCopy} from './copy/open-copy.ts';
 import {findWays, reachOf, type Ways} from './find-ways.ts';
 import {firstCommitAfter, listLosses} from './list-losses.ts';
-import {type Losses, utcText} from './loss.ts';
-import {interrupted, type UndoWork} from './undo-work.ts';
+import type {Losses} from './loss.ts';
+import type {UndoWork} from './undo-work.ts';
 
 /** The steps of an undo, for the command and for the console. Each of them asks the nodes again for their WAL. */
 export type Undo = {

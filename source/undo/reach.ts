@@ -1,7 +1,7 @@
 import type {BackupNode} from '../backup/choose-source.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
 import {segmentName} from '../backup/wal-range.ts';
-import {type Lsn, parseLsn} from '../cluster/lsn.ts';
+import {type Lsn, lsnAt, parseLsn} from '../cluster/lsn.ts';
 import {number, parseJsonObject, text, texts} from '../text/json.ts';
 
 /** The WAL that a node has. */
@@ -12,6 +12,7 @@ export type NodeWal = {
   major: number;
   segmentBytes: number;
   files: ReadonlySet<string>;
+  isArchiving: boolean;
   /** The timelines that lead to the present one, the oldest first, each with its end. */
   timelines: readonly {timeline: number; end: Lsn}[];
 };
@@ -28,6 +29,7 @@ select jsonb_build_object('lsn', lsn, 'timeline', timeline, 'role', current_user
   'system', (select system_identifier::text from pg_control_system()),
   'major', current_setting('server_version_num')::int / 10000,
   'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
+  'isArchiving', current_setting('archive_mode') <> 'off',
   'files', (select json_agg(name) from pg_ls_dir('pg_wal') as name)) from place;`;
 
 export function parseNodeWal(node: BackupNode, line: string): NodeWal | undefined {
@@ -45,21 +47,29 @@ export function parseNodeWal(node: BackupNode, line: string): NodeWal | undefine
     major: number(row.major) ?? 0,
     segmentBytes: number(row.segmentBytes) ?? 1,
     files: new Set(texts(row.files)),
+    isArchiving: row.isArchiving === true,
     timelines: [...earlier, {timeline: number(row.timeline) ?? 1, end}],
   };
 }
 
-/** A backup, and a node that has all WAL since its start. */
-export type Way = {
-  backup: StoredBackup;
+export function presentTimeline({timelines}: NodeWal): number {
+  return timelines.at(-1)?.timeline ?? 1;
+}
+
+/** WAL that a node has without a gap. */
+export type Stretch = {
   start: Lsn;
-  /** From here on, the backup and the WAL give every moment. */
+  isAtCheckpoint: boolean;
+  /** From here on, a backup and the WAL give every moment. */
   consistent: Lsn;
   end: Lsn;
   wal: NodeWal;
   /** The WAL files from `start` to `end`. Where a timeline has ended inside a file, the file of the next one has both parts. */
   segments: readonly {number: bigint; file: string}[];
 };
+
+/** A backup, and a node that has all WAL since its start. */
+export type Way = Stretch & {backup: StoredBackup};
 
 /** Every pair of a backup and a node that fit. The oldest backup comes first, and the nodes keep their order. */
 export function waysBack(backups: readonly StoredBackup[], nodes: readonly NodeWal[]): readonly Way[] {
@@ -70,20 +80,29 @@ export function waysBack(backups: readonly StoredBackup[], nodes: readonly NodeW
 
 function wayOf(backup: StoredBackup, wal: NodeWal): Way | undefined {
   const {systemIdentifier, wal: range} = backup.description;
-  const [start, consistent, end] = [parseLsn(range.start), parseLsn(range.end), wal.timelines.at(-1)?.end];
+  const [start, consistent] = [parseLsn(range.start), parseLsn(range.end)];
   const own = wal.timelines.find(({timeline}) => timeline === range.timeline);
-  if (systemIdentifier !== wal.systemIdentifier || !start || !consistent || !end || !own) return undefined;
+  if (systemIdentifier !== wal.systemIdentifier || !start || !consistent || !own) return undefined;
   // The backup has commits of a primary that was replaced without them.
   if (own !== wal.timelines.at(-1) && consistent > own.end) return undefined;
+  const stretch = keptStretch(wal, {start, end: consistent});
+  return stretch?.start === start ? {...stretch, backup} : undefined;
+}
+
+/** The WAL that a node has since the start of a backup, or as much of its end as the node has. */
+export function keptStretch(wal: NodeWal, backup: {start: Lsn; end: Lsn}): Stretch | undefined {
+  const end = wal.timelines.at(-1)?.end ?? backup.start;
   const bytes = BigInt(wal.segmentBytes);
-  const segments: {number: bigint; file: string}[] = [];
+  let segments: {number: bigint; file: string}[] = [];
+  let {start} = backup;
   for (let number = start / bytes; number * bytes < end; number++) {
-    const timeline = wal.timelines.find(each => each.end >= (number + 1n) * bytes) ?? wal.timelines.at(-1);
-    const file = walFileName(timeline?.timeline ?? 1, number, wal.segmentBytes);
-    if (!wal.files.has(file)) return undefined;
-    segments.push({number, file});
+    const timeline = wal.timelines.find(each => each.end >= (number + 1n) * bytes)?.timeline ?? presentTimeline(wal);
+    const file = walFileName(timeline, number, wal.segmentBytes);
+    if (wal.files.has(file)) segments.push({number, file});
+    else [segments, start] = [[], lsnAt((number + 1n) * bytes) ?? end];
   }
-  return {backup, start, consistent, end, wal, segments};
+  if (start !== backup.start && segments.length === 0) return undefined;
+  return {start, isAtCheckpoint: start === backup.start, consistent: backup.end, end, wal, segments};
 }
 
 export function walFileName(timeline: number, number: bigint, segmentBytes: number): string {

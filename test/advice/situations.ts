@@ -179,6 +179,9 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
       return {...snapshot, hosts, newestBackup: 0, localBackups};
     },
   },
+  'versions-differ': {steps: [], seen: withSoftware(index => ({version: 150_018 + index}))},
+  'old-image': {steps: [], seen: withSoftware(() => ({version: 170_002, installedAt: Date.parse('2025-01-01')}))},
+  'support-ends': {steps: [], seen: withSoftware(() => ({version: 140_010}))},
   'postgres-down': {steps: ['5 poweroff vm1']},
   'not-fenced': {steps: ['5 poweroff vm1']},
   configuration: {
@@ -440,4 +443,18 @@ function failing(at = 0, error: Problem): {error: Problem; at: number; source: s
 
 function everyRow(world: World, act: (nodeId: number) => void): void {
   for (const {nodeid} of [...world.monitor.nodes()]) act(nodeid);
+}
+
+function withSoftware(of: (index: number) => {version: number; installedAt?: number}): NonNullable<Staged['seen']> {
+  return snapshot => ({
+    ...snapshot,
+    hosts: snapshot.hosts.map((host, index) => {
+      const setup = current(host.nodeSetup);
+      if (host.nodeSetup === undefined || setup?.server === undefined) return host;
+      return {
+        ...host,
+        nodeSetup: {...host.nodeSetup, value: {...setup, server: {...setup.server, software: of(index)}}},
+      };
+    }),
+  });
 }

@@ -1,152 +1,153 @@
-import {chmodSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
+import {mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {fileURLToPath} from 'node:url';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {parse, stringify} from 'yaml';
-import {plainEnvironment, run, searchPath} from '../lab/command.ts';
+import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
+import {waitUntil} from '../lab/wait.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
-import {consoleProgram, openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
+import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
 
-// Follows docs/archiving.md on three machines of its own. Every command, the image and the settings are those of the page.
+// A cluster first archives with settings that its operator has written, and then with `backup.archive`. Each test continues the one before it.
 const name = `archive-${process.pid}`;
-const minutes = 60_000;
-const page = readFileSync(fileURLToPath(new URL('../../docs/archiving.md', import.meta.url)), 'utf8');
+const patience = 1_200_000;
 let lab: Lab;
-/** The user's working folder, with the configuration and the commands `pgaf` and `ssh`. */
-let place = '';
+const inLab = (path: string) => join(lab.directory, path);
+const application = {database: {name: 'orders', user: 'orders'}};
 
 closeRobotsAfterEach();
 beforeAll(async () => {
   lab = await raiseLab({name, bare: true, owner: process.pid});
-  place = join(lab.directory, 'person');
-  mkdirSync(join(place, 'bin'), {recursive: true});
-  const shared = join(lab.directory, 'archive');
-  mkdirSync(shared);
-  const key = {identityFile: join(lab.directory, 'id_ed25519'), knownHostsFile: join(lab.directory, 'known_hosts')};
-  const hosts = lab.hosts().map(({address}, index) => ({
-    ...{name: `db-${index + 1}`, address, user: 'oncall', ...key},
-    node: {container: `pg_node${index + 1}`, port: 5432},
-    ...(index === 2 ? {monitor: {container: 'pg_monitor', port: 6000}} : {}),
-  }));
-  writeCluster({
-    name: 'orders',
-    environment: 'lab',
-    image: lab.image,
-    hosts,
-    bootstrap: {database: {name: 'orders', user: 'orders'}},
-  });
-  const entries = hosts.map(
-    host =>
-      `Host ${host.name}\n  HostName ${host.address}\n  User oncall\n  IdentityFile ${key.identityFile}\n  UserKnownHostsFile ${key.knownHostsFile}\n`,
-  );
-  writeFileSync(join(place, 'ssh_config'), entries.join(''));
-  command('ssh', `exec /usr/bin/ssh -F '${place}/ssh_config' "$@"`);
-  // The test cannot answer confirmations.
-  const confirmed = 'case $1 in bootstrap | switchover) set -- --yes "$@" ;; esac';
-  command('pgaf', `${confirmed}\nexec '${consoleProgram.node}' '${consoleProgram.bundle}' "$@"`);
-  // Instead of the NFS server of the page: a folder that all machines of the lab see. Nothing is written into /mnt of this machine.
-  const mount = 'mount -t tmpfs tmpfs /mnt && mkdir /mnt/archive && mount --bind "$1" /mnt/archive';
-  for (const host of lab.hosts()) {
-    const {exitCode, stderr} = await lab.exec(host.name, ['sh', '-c', mount, 'mount', shared]);
-    expect([exitCode, stderr]).toEqual([0, '']);
-  }
+  for (const folder of ['archive', 'person']) mkdirSync(inLab(folder));
+  // In place of an NFS server: a folder that all machines see. Nothing is written into /mnt of this machine.
+  const mount = 'mount -t tmpfs tmpfs /mnt && mkdir /mnt/archive /mnt/unshared && mount --bind "$1" /mnt/archive';
+  for (const host of lab.hosts()) await onHost(host.name, mount, inLab('archive'));
 });
 afterAll(() => removeLab(name));
 
-function command(called: string, script: string): void {
-  const file = join(place, 'bin', called);
-  writeFileSync(file, `#!/bin/sh\n${script}\n`);
-  chmodSync(file, 0o755);
-}
-
-function writeCluster(cluster: object): void {
-  writeFileSync(join(place, 'pgaf.yaml'), stringify({clusters: [cluster]}));
-}
-
-/** The examples of a section of the page, in their order. */
-function examples(section: string, language: string): readonly string[] {
-  const [, text = ''] = new RegExp(`^## ${section}\\n(.*?)(?=^## |$(?![\\s\\S]))`, 'ms').exec(page) ?? [];
-  const found = [...text.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'))];
-  if (found.length === 0) throw new Error(`the page has no example in ${language} under "${section}"`);
-  return found.map(([, example = '']) => example);
-}
-
-/** Runs the commands in the user's folder, and returns their output. */
-async function type(commands: string): Promise<string> {
-  const findPrimary = examples('Turn archiving on', 'sh').find(each => each.startsWith('primary()')) ?? '';
-  const env = {...plainEnvironment, HOME: place, PATH: `${place}/bin:${searchPath}`};
-  const script = `cd "$HOME"\n${findPrimary}\n${commands}`;
-  const {exitCode, stdout, stderr} = await run(['sh', '-eu', '-c', script], {env, timeout: 10 * minutes});
-  if (exitCode !== 0) throw new Error(`${commands}\nended with ${exitCode}: ${stdout}\n${stderr}`);
+async function onHost(host: string, script: string, ...words: string[]): Promise<string> {
+  const {exitCode, stdout, stderr} = await lab.exec(host, ['sh', '-c', script, 'sh', ...words], {timeout: patience});
+  expect(exitCode, stderr).toBe(0);
   return stdout.trim();
 }
 
-function query(sql: string): Promise<string> {
-  return type(`pgaf exec "$(primary)" -- psql -d orders -XqAtc "${sql}"`);
+function configure(keys: object): void {
+  const {clusters} = parse(readFileSync(lab.configFile, 'utf8'));
+  writeFileSync(inLab('person/pgaf.yaml'), stringify({clusters: [{...clusters[0], name: 'orders', ...keys}]}));
+}
+
+async function pgaf(expected: number, ...argv: string[]): Promise<string> {
+  const {exitCode, stdout, stderr} = await ended(spawnPgaf(inLab('person'), ...argv));
+  expect(exitCode, stderr).toBe(expected);
+  return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+}
+
+async function sql(statements: string): Promise<string> {
+  const {host, container} = await primaryOf(lab);
+  return onHost(host, 'docker exec "$1" psql -XqAt -v ON_ERROR_STOP=1 -d orders -c "$2"', container, statements);
+}
+
+async function sell(what: string): Promise<void> {
+  await sql(`insert into sold values ('${what}')`);
+  const file = await sql('select pg_walfile_name(pg_switch_wal())');
+  await waitUntil(
+    'it is archived',
+    patience,
+    async () => (await sql('select last_archived_wal from pg_stat_archiver')) >= file,
+  );
 }
 
 test(
-  'the data of a moment after a failover comes back in a new cluster, and the application keeps its password',
+  'pgaf shows, takes and tries the backups of an archive that an operator has set up by hand',
   async () => {
-    await type('pgaf bootstrap');
-    const [dockerfile = ''] = examples('An image with pgBackRest', 'dockerfile');
-    writeFileSync(join(place, 'Dockerfile'), dockerfile);
-    await type(examples('An image with pgBackRest', 'sh').join('\n'));
-    const [settings = ''] = examples('Turn archiving on', 'yaml');
-    const {bootstrap, ...others} = parse(settings);
-    const {clusters} = parse(readFileSync(join(place, 'pgaf.yaml'), 'utf8'));
-    writeCluster({...clusters[0], ...others, bootstrap: {...clusters[0].bootstrap, ...bootstrap}});
-    const turnOn = examples('Turn archiving on', 'sh');
-    await type(turnOn.slice(0, -1).join('\n'));
+    const dockerfile = `FROM ${lab.image}
+ENV PGBACKREST_PG1_PATH=/var/lib/postgres/pgaf PGBACKREST_REPO1_PATH=/mnt/archive PGBACKREST_REPO1_RETENTION_FULL=2 \\
+    PGBACKREST_START_FAST=y PGBACKREST_LOG_LEVEL_FILE=off`;
+    await onHost('vm1', 'echo "$1" | docker build --tag orders-postgres:15 - && chown 1000 /mnt/archive', dockerfile);
+    const parameters = {
+      archive_mode: 'on',
+      archive_command: 'pgbackrest --stanza=orders archive-push %p',
+      archive_timeout: 60,
+    };
+    configure({image: 'orders-postgres:15', bootstrap: {...application, mounts: ['/mnt/archive'], parameters}});
+    await pgaf(0, 'bootstrap', '--yes');
     const robot = openConsole({
-      configuration: join(place, 'pgaf.yaml'),
+      configuration: inLab('person/pgaf.yaml'),
       home: temporaryFolder(),
       columns: 200,
       rows: 50,
     });
-    await robot.waitFor(/the archive has no backup[\s\S]*--stanza=orders\S* stanza-create/, 2 * minutes);
-    expect(await type('ssh db-1 ls -A /mnt/archive')).toBe('');
-    await type(turnOn.slice(-1).join('\n'));
-    await robot.waitFor('ago by pgBackRest', 3 * minutes);
-    expect(robot.screen()).not.toContain('has no backup');
+    await robot.waitFor(/the archive has no backup[\s\S]*pgaf archive backup/, patience);
+    expect(readdirSync(inLab('archive'))).toEqual([]);
+    await sql('create table sold (what text)');
+    await pgaf(0, 'archive', 'backup');
+    await robot.waitFor('ago by pgBackRest', patience);
     await robot.close();
+    await sell('by-hand');
+    expect(await pgaf(0, 'archive', 'try')).toContain('has passed its trial');
+  },
+  patience,
+);
 
-    await query("create table sold (what text); insert into sold values ('before')");
-    await type('pgaf switchover');
-    await query("insert into sold values ('after')");
-    const moment = await query('select now()');
-    await query('drop table sold');
-    const check = await type(examples('See whether archiving works', 'sh').join('\n'));
-    expect(check).toMatch(/full backup: /);
-    expect(check).toMatch(/last_archived_wal +\| 0000000[2-9]/);
+test(
+  'a folder that the VMs do not share is refused, and a shared one takes over',
+  async () => {
+    const keys = (folder: string) => ({image: lab.image, bootstrap: application, backup: {archive: {folder}}});
+    configure(keys('/mnt/unshared'));
+    expect(await pgaf(1, 'apply', '--rolling', '--yes')).toContain(
+      'does not see the file that the first one has written',
+    );
+    expect(await sql('show archive_command')).toContain('--stanza=orders ');
+    configure(keys('/mnt/archive'));
+    await pgaf(0, 'apply', '--rolling', '--yes');
+    expect(await pgaf(0, 'archive', 'list')).toMatch(/The archive orders-\d{8}-\d{6} has every moment/);
+    await pgaf(0, 'switchover', '--yes');
+    await sell('configured');
+    // A configuration without these sections leaves the archive as it is.
+    configure({image: lab.image, bootstrap: undefined});
+    expect(await pgaf(0, 'apply', '--rolling', '--plan')).toContain('is as the configuration describes it');
+    configure(keys('/mnt/archive'));
+  },
+  patience,
+);
 
-    // An ordinary account has the files in its home folder.
-    const password = 'ssh db-1 grep PGPASSWORD pgaf/orders/application.env';
-    const before = await type(password);
-    const restore = examples('Restore the data of a moment', 'sh').join('\n');
-    expect(restore).toContain("--target='2026-12-20 10:41:00+00'");
-    expect(await type(restore.replace('2026-12-20 10:41:00+00', moment))).toMatch(/ sold +\| table /);
-    expect(await query("select to_regclass('sold') is null")).toBe('t');
-    const teardown = await type('pgaf teardown orders --plan 2>&1');
-    expect(teardown).toContain('the last backup stays');
-    expect(teardown).toContain('the archive orders of pgBackRest stays');
-    await type(`{ ${examples('Replace the cluster with the restored data', 'sh').join('} || exit\n{ ')}} || exit`);
-    expect(await query('select what from sold')).toBe('before\nafter');
-    expect(await type(password)).toBe(before);
-    expect(await type(password.replace('db-1', 'db-3'))).toBe(before);
-    const login = 'ssh db-2 docker exec --env-file pgaf/orders/application.env pg_node2 psql -XAtc "\'select user\'"';
-    expect(await type(login)).toBe('orders');
+test(
+  'after a teardown everything comes back, and the application keeps its password',
+  async () => {
+    const {path} = JSON.parse((await ended(spawnPgaf(inLab('person'), 'connect', '--json'))).stdout).variables;
+    const login = await onHost('vm1', 'cat "$1"', path);
+    expect(await pgaf(0, 'teardown', 'orders', '--yes')).toMatch(/the archive orders-\S+ of pgBackRest stays/);
+    expect(await onHost('vm1', 'ls -A "$(dirname "$1")" 2>/dev/null || :', path)).toBe('');
+    await pgaf(0, 'restore', 'latest', '--keep-password', '--yes');
+    expect(await sql("select string_agg(what, ' ') from sold")).toBe('by-hand configured');
+    const psql = 'echo "$1" | docker exec --env-file /dev/stdin pg_node2 psql -XAtc "select user"';
+    expect(await onHost('vm2', psql, login)).toBe('orders');
 
     // The password changes alone, to one that the user brings, and stays when the others change.
-    const changed = await type("echo 'Sup3r:secret@1' | pgaf change-application-password - 2>&1");
-    expect(changed.replaceAll(/\s+/g, ' ')).toContain('Give the application the new one now');
+    writeFileSync(inLab('person/password'), 'Sup3r:secret@1\n');
+    const changed = await pgaf(0, 'change-application-password', 'password', '--yes');
+    expect(changed).toContain('Give the application the new one now');
     expect(changed).not.toContain('Sup3r');
-    await type('pgaf change-passwords --keep-password');
-    expect(await type(password)).toBe('PGPASSWORD=Sup3r:secret@1');
-    expect(await type(login)).toBe('orders');
-    expect(await type('pgaf bootstrap --plan')).toContain('is as the configuration describes it');
+    await pgaf(0, 'change-passwords', '--keep-password', '--yes');
+    const kept = await onHost('vm1', 'cat "$1"', path);
+    expect(kept).toContain('PGPASSWORD=Sup3r:secret@1');
+    expect(await onHost('vm2', psql, kept)).toBe('orders');
+    expect(await pgaf(0, 'bootstrap', '--plan')).toContain('is as the configuration describes it');
   },
-  30 * minutes,
+  patience,
+);
+
+test(
+  'a WAL file that is missing in the archive fails the trial',
+  async () => {
+    await sell('first');
+    const lost = await sql('select last_archived_wal from pg_stat_archiver');
+    await sell('second');
+    for (const file of readdirSync(inLab('archive'), {recursive: true, withFileTypes: true}))
+      if (file.name.startsWith(lost)) rmSync(join(file.parentPath, file.name));
+    expect(await pgaf(1, 'archive', 'try')).toContain('recovery ended before configured recovery target was reached');
+  },
+  patience,
 );

@@ -27,7 +27,13 @@ test.each([
 ])('the newest backup of the cluster is found in the archive (%#)', (own, printed, newestAt, status) => {
   expect(parseArchiveBackups(`${own}\nWARN: something\n${printed}\n`, now)).toEqual({
     ok: true,
-    value: {tool: 'pgbackrest', stanza: 'orders', newestAt, status},
+    value: {
+      tool: 'pgbackrest',
+      stanza: 'orders',
+      newestAt,
+      status,
+      ...(newestAt !== null && {oldestAt: expect.any(Number)}),
+    },
   });
 });
 

@@ -140,10 +140,7 @@ function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
   const {name, command, isRestarted} = restart;
   const node = (now: Situation) => nodeNamed(now, name);
   const resting = (now: Situation) => node(now)?.reportedState === 'maintenance';
-  const serving = (now: Situation) => {
-    const seen = node(now);
-    return seen !== undefined && isSecondary(seen) && seen.health === 'good' && seen.postgresRunning;
-  };
+  const serving = (now: Situation) => isServing(node(now));
   return [
     ...stepsOf(situation, maintenanceOn.of({node: name}), now => isRestarted(now) || resting(now)),
     {
@@ -165,6 +162,26 @@ function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
           nothingMoves(now),
         ),
     ),
+  ];
+}
+
+function isServing(node: MonitorNode | undefined): boolean {
+  return node !== undefined && isSecondary(node) && node.health === 'good' && node.postgresRunning;
+}
+
+/** Restarts a standby that has not come back from its restart. Its maintenance may have ended already. */
+export function repeatedRestartSteps(situation: Situation, restart: Restart): readonly Step[] {
+  const {name, command} = restart;
+  const node = (now: Situation) => nodeNamed(now, name);
+  return [
+    {...command, until: (_before, now) => isBack(now, restart)},
+    ...stepsOf(situation, maintenanceOff.of({node: name}), now => node(now)?.assignedState !== 'maintenance'),
+    {
+      host: command.host,
+      argv: [],
+      title: `wait until ${name} follows the primary`,
+      until: (_before, now) => (isServing(node(now)) ? done : {state: 'pending', waitingFor: wordsOf(node(now))}),
+    },
   ];
 }
 

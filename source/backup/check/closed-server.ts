@@ -1,6 +1,7 @@
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {size} from '../../text/size.ts';
+import {copyFolder} from './temporary-container.ts';
 
 const deadlineMs = 30_000;
 const megabyte = 1024 ** 2;
@@ -37,6 +38,27 @@ END
 echo 'local all all trust' >pg_hba.conf
 : >pg_ident.conf
 : >recovery.signal`;
+
+export const copyVariables = `export LC_ALL=C PGDATA=${copyFolder} PGHOST=/tmp PGPORT=5432 PGDATABASE=postgres
+unset PGOPTIONS PGSERVICE PGHOSTADDR`;
+
+/** Shell lines that start the server, and wait until its recovery has ended. They print the WAL file at which it is. */
+export const startServerLines = `: >/tmp/server.log
+nice postgres </dev/null >>/tmp/server.log 2>&1 &
+server=$!
+until grep -q 'ready to accept connections' /tmp/server.log; do
+  kill -0 $server 2>/dev/null || { grep -E 'PANIC:|FATAL:|ERROR: \\[|by signal' /tmp/server.log >&2 || tail -n 1 /tmp/server.log >&2; exit 1; }
+  grep -ahos 'recovering [0-9A-F][0-9A-F]*' /proc/[0-9]*/cmdline
+  sleep 0.3
+done`;
+
+/** Shell lines that ask every database for its tables, and print `answered DATABASES TABLES`. Errors go to the file `$log`. */
+export function countTablesLines(onFailure: string): string {
+  return `psql -XAt0 -c 'select datname from pg_database where datallowconn and not datistemplate and datconnlimit <> -2' >/tmp/databases 2>>$log &&
+  xargs -0 -n 1 sh -c 'PGDATABASE=$1 psql -XAtc "select count(*) from pg_catalog.pg_stat_user_tables"' sh </tmp/databases >/tmp/tables 2>>$log ||
+  ${onFailure}
+awk '{ tables += $1 } END { print "answered", NR, tables }' /tmp/tables`;
+}
 
 /** The options of `docker run` for a copy. If the host runs short of memory or CPU time, the real node has priority. */
 export function limitedOptions(memoryBytes: number, user: string | undefined): readonly string[] {

@@ -5,7 +5,7 @@ import type {BackupNode} from '../choose-source.ts';
 import {connectedArgv, nodePlaceOf} from '../node-session.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import type {Trial} from '../trial.ts';
-import {closeServerLines, limitedOptions, memoryLimit} from './closed-server.ts';
+import {closeServerLines, countTablesLines, limitedOptions, memoryLimit} from './closed-server.ts';
 import {
   type CheckAdapters,
   checkInContainer,
@@ -51,10 +51,7 @@ done
 identifier=$(psql -XAtc 'select system_identifier from pg_control_system()' 2>>$log) || fault 'PostgreSQL did not answer'
 echo "it has the system identifier $identifier, not $2" >/tmp/identifier.log
 [ "$identifier" = "$2" ] || log=/tmp/identifier.log fault 'the data is of another cluster'
-psql -XAt0 -c 'select datname from pg_database where datallowconn and not datistemplate and datconnlimit <> -2' >/tmp/databases 2>>$log &&
-  xargs -0 -n 1 sh -c 'PGDATABASE=$1 psql -XAtc "select count(*) from pg_catalog.pg_stat_user_tables"' sh </tmp/databases >/tmp/tables 2>>$log ||
-  fault 'a database did not answer'
-awk '{ tables += $1 } END { print "answered", NR, tables }' /tmp/tables >&2`.trim();
+${countTablesLines("fault 'a database did not answer'")} >&2`.trim();
 
 /**
  * Starts PostgreSQL on a copy of a backup in a temporary container without a network, and queries it. A problem means that the trial could not be

@@ -1,7 +1,7 @@
 import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import {isChecked, isInFuture} from '../list-backups.ts';
-import type {StoredBackup} from '../stored-backup.ts';
+import type {Scheduled, StoredBackup} from '../stored-backup.ts';
 
 type Topic = 'backup' | 'trial';
 
@@ -11,17 +11,17 @@ type NextTime = (after: number) => number;
 /** The result of a backup or a trial. `isChanging` means that a switchover or failover has interrupted it, or keeps it from starting. */
 export type Attempt<T> = {ok: true; value: T} | {ok: false; problem: Problem; isChanging?: boolean};
 
-export type ScheduleWork = {
+export type ScheduleWork<Backup extends Scheduled = StoredBackup> = {
   nextBackup: NextTime | undefined;
   nextTrial: NextTime | undefined;
   /** The stored backups of the cluster, the newest first. */
-  list(): Promise<readonly StoredBackup[]>;
-  take(isExtra: boolean): Promise<Attempt<StoredBackup>>;
+  list(): Promise<readonly Backup[]>;
+  take(isExtra: boolean): Promise<Attempt<Backup>>;
   /** Whether the WAL since the newest backup is about to go. */
   isUndoEnding?(): boolean;
   /** Tries a backup, and records the result beside it, whether it has passed or failed. */
-  tryOut(backup: StoredBackup): Promise<Attempt<unknown>>;
-  deleteOld(taken: StoredBackup): Promise<void>;
+  tryOut(backup: Backup): Promise<Attempt<unknown>>;
+  deleteOld(taken: Backup): Promise<void>;
   /** Receives the present problem of a topic, or undefined if there is none. It is called repeatedly with the same value. */
   alarm(topic: Topic, problem: Problem | undefined): void;
   log(line: string): void;
@@ -44,7 +44,7 @@ const longMs = 60 * minute;
  * Takes and tries backups until the signal is aborted. Only the stored backups determine what is due. So a time that passed while pgaf did not run is
  * caught up once, a cluster without a backup gets one at once, and manual backups and trials count too.
  */
-export async function runSchedule(work: ScheduleWork): Promise<void> {
+export async function runSchedule<Backup extends Scheduled>(work: ScheduleWork<Backup>): Promise<void> {
   const {signal, nextBackup = () => never} = work;
   const noPause = {failures: 0, until: 0};
   const pauses = {backup: noPause, trial: noPause};
@@ -112,13 +112,17 @@ export async function runSchedule(work: ScheduleWork): Promise<void> {
 }
 
 /** A cluster that writes very much gets at most one extra backup an hour. */
-function needsExtra(newest: StoredBackup | undefined, {nextBackup, isUndoEnding}: ScheduleWork, now: number): boolean {
+function needsExtra(
+  newest: Scheduled | undefined,
+  {nextBackup, isUndoEnding}: ScheduleWork<Scheduled>,
+  now: number,
+): boolean {
   const isOld = newest !== undefined && now - Date.parse(newest.description.endedAt) > longMs;
   return nextBackup !== undefined && isOld && isUndoEnding?.() === true;
 }
 
 /** The time at which the next backup is due. A scheduled time that passes during a backup is skipped. */
-function backupDueAt(newest: StoredBackup | undefined, nextBackup: NextTime | undefined): number {
+function backupDueAt(newest: Scheduled | undefined, nextBackup: NextTime | undefined): number {
   if (nextBackup === undefined) return never;
   return newest === undefined ? 0 : nextBackup(Date.parse(newest.description.verifiedAt ?? newest.description.endedAt));
 }
@@ -127,7 +131,7 @@ function backupDueAt(newest: StoredBackup | undefined, nextBackup: NextTime | un
  * The time at which the newest backup should be tried. A trial is due at once if the backup could not be checked, if the last trial has failed, or if
  * the schedule has never tried a backup. A backup that has failed is not tried again.
  */
-function trialDueAt(backups: readonly StoredBackup[], nextTrial: NextTime | undefined, now: number): number {
+function trialDueAt(backups: readonly Scheduled[], nextTrial: NextTime | undefined, now: number): number {
   const [newest] = backups;
   if (newest === undefined || newest.trial?.result === 'failed') return never;
   const last = backups.find(({trial}) => trial !== undefined)?.trial;
@@ -137,14 +141,14 @@ function trialDueAt(backups: readonly StoredBackup[], nextTrial: NextTime | unde
   return last === undefined || Date.parse(last.triedAt) > now ? 0 : nextTrial(Date.parse(last.triedAt));
 }
 
-function failedTrial([newest]: readonly StoredBackup[]): Problem | undefined {
+function failedTrial([newest]: readonly Scheduled[]): Problem | undefined {
   if (newest?.trial?.result !== 'failed') return undefined;
   const message = `the backup ${newest.name} has failed its trial: ${newest.trial.reason}`;
   return {kind: 'command-failed', message, remedy: 'take another one, and try it: `pgaf backup`, `pgaf backup try`'};
 }
 
 /** Runs a backup or a trial, and reports it if it seems to hang. It is not aborted, because a large backup can really take that long. */
-async function reportingDelay<T>(topic: Topic, run: () => Promise<T>, work: ScheduleWork): Promise<T> {
+async function reportingDelay<T>(topic: Topic, run: () => Promise<T>, work: ScheduleWork<Scheduled>): Promise<T> {
   const began = work.now();
   const over = new AbortController();
   void work.sleep(Math.max(longMs, (work.nextBackup?.(began) ?? never) + lateMs - began), over.signal).then(() => {

@@ -44,7 +44,7 @@ export function backupLines(backups: readonly StoredBackup[], now: number): read
   return aligned([['name', 'age', 'size', 'pg_verifybackup', 'of', 'trial'], ...rows]).map(safeLine);
 }
 
-function trialCell({trial, unreadTrial}: StoredBackup, now: number): string {
+export function trialCell({trial, unreadTrial}: Pick<StoredBackup, 'trial' | 'unreadTrial'>, now: number): string {
   if (trial === undefined) return unreadTrial === undefined ? 'not tried' : `${trialFile} cannot be read`;
   const when = Date.parse(trial.triedAt) > now ? 'at a date in the future' : `${ageOf(trial.triedAt, now)} ago`;
   return trial.result === 'passed' ? `passed ${when}, in ${exactDuration(trial.seconds)}` : `FAILED ${when}`;

@@ -43,12 +43,12 @@ export async function whileConnected<T>(
   }
 }
 
-function sourceOf({collector, signal}: BackupWork): Outcome<BackupSource> {
+export function sourceOf({collector, signal}: BackupWork): Outcome<BackupSource> {
   const snapshot = collector.snapshot();
   return signal.aborted ? bad('cancelled', 'it was interrupted') : chooseSource(snapshot, assess(snapshot, Date.now()));
 }
 
-function adaptersOf({cluster, collector, signal, rate}: BackupWork) {
+export function adaptersOf({cluster, collector, signal, rate}: BackupWork) {
   return {
     host: collector.host,
     docker: (host: string) => cluster.hosts.find(({name}) => name === host)?.docker ?? ['docker'],
@@ -117,15 +117,24 @@ export async function storeBackup(
   }
 }
 
-/** Tests a backup on the host of a standby. The host of the primary is used only if the cluster has no other node. */
-export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<Outcome<Trial>> {
+/** A trial runs on the host of a standby. The host of the primary is used only if the cluster has no other node. */
+export function trialSourceOf(work: BackupWork): Outcome<BackupSource> {
   const source = sourceOf(work);
-  if (!source.ok) return source;
-  const {from, others} = source.value;
-  if (from.role === 'primary' && work.cluster.hosts.filter(({node}) => node !== undefined).length > 1)
+  if (
+    source.ok &&
+    source.value.from.role === 'primary' &&
+    work.cluster.hosts.filter(({node}) => node !== undefined).length > 1
+  )
     return bad('postgres-down', 'no standby is healthy, and pgaf does not burden the host of the primary', {
       remedy: '`pgaf status` shows what is wrong',
     });
+  return source;
+}
+
+export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<Outcome<Trial>> {
+  const source = trialSourceOf(work);
+  if (!source.ok) return source;
+  const {from, others} = source.value;
   work.note(`Trial of ${backup.folder}`);
   const release = await markInUse(backup.folder, thisWriter(), work.note);
   try {
@@ -136,7 +145,7 @@ export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<
 }
 
 /** Writes the result of a backup's trial (a test restore) beside the backup. */
-export function recordTrial({folder}: StoredBackup, trial: Trial): Outcome<Trial> {
+export function recordTrial({folder}: Pick<StoredBackup, 'folder'>, trial: Trial): Outcome<Trial> {
   const reason = replaceFile(join(folder, trialFile), `${JSON.stringify(trial, null, 2)}\n`);
   if (reason === undefined) return good(trial);
   return bad('internal', `the trial has ${trial.result}, but that cannot be recorded: ${reason}`);

@@ -18,6 +18,7 @@ import {containerTroubles} from './container-trouble.ts';
 import {handImageOn, imageHere, imageOn} from './hand-image-on.ts';
 import type {BootstrapWork} from './inspect-hosts.ts';
 import {pullImage} from './pull-image.ts';
+import {restoreFromArchive} from './restore-archive.ts';
 import {restoreBackup} from './restore-backup.ts';
 import {monitorAnswers, nodeComes, nodesSettle, type Waits} from './wait-steps.ts';
 
@@ -75,7 +76,12 @@ export function actionSteps(
       case 'check-image':
         return onHost(step.host, (host, {signal}) => checkImage(step, host, signal));
       case 'restore':
-        return onHost(step.host, (host, tools) => restoreBackup(step, host, adapters.random, tools));
+        return onHost(step.host, (host, tools) => {
+          const {backup} = step;
+          return 'folder' in backup
+            ? restoreBackup({...step, backup}, host, adapters.random, tools)
+            : restoreFromArchive({...step, backup}, cluster, {host, random: adapters.random}, tools);
+        });
       default:
         return undefined;
     }
@@ -129,6 +135,7 @@ function inputOf(
     case 'server':
       return step.input;
     case 'router':
+    case 'archive':
       return step.secret;
     default:
       return undefined;

@@ -7,14 +7,18 @@ import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';
+import {type DesiredArchive, stanzaIn} from '../files/archive-files.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
+import {type ArchiveMoment, chooseMoment} from '../plan/archive-restore.ts';
+import {withArchive} from '../plan/archive-steps.ts';
 import {type CheckedPlan, checksAndPlan} from '../plan/checks-and-plan.ts';
 import {withRestore} from '../plan/restore.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {readRestoredFrom} from './restore-backup.ts';
+import {archiveHasBackup, lastInArchive, windowsOnFirstHost} from './survey-archive.ts';
 import {followSurvey} from './survey-progress.ts';
 
 /** The inputs and dependencies of a bootstrap. They are the same whether a command or the console started it. */
@@ -26,7 +30,8 @@ export type BootstrapWork = {
   /** The options that apply to every survey of the hosts, also to those after the first plan. */
   choices: Pick<BootstrapChoices, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
   /** The backup that `pgaf restore` names. */
-  backup?: StoredBackup | undefined;
+  backup?: StoredBackup | ArchiveMoment | undefined;
+  archive?: DesiredArchive | undefined;
   adapters: WorkAdapters;
 };
 
@@ -44,26 +49,40 @@ export type WorkAdapters = {
   random(bytes: number): Buffer;
 };
 
-export type Inspection = CheckedPlan & {surveys: readonly HostSurvey[]};
+export type Inspection = CheckedPlan & {
+  surveys: readonly HostSurvey[];
+  /** The cluster archives its WAL once the plan is done, and the archive has no backup of it. */
+  lacksBackup?: boolean;
+};
 
 /** Surveys the hosts, and plans the bootstrap from the results. */
 export async function inspectHosts(
-  {cluster: configured, configuration, fresh, choices: lasting, backup: restored, adapters}: BootstrapWork,
+  {cluster: configured, configuration, fresh, choices: lasting, backup: restored, archive, adapters}: BootstrapWork,
   options: BootstrapChoices = noChoices,
 ): Promise<Inspection> {
   const choices = {...options, ...lasting};
   const before = current(adapters.snapshot().monitor);
-  const {cluster, surveys} = await surveyAll(configured, configuration, before, choices, adapters);
+  const {cluster: surveyed, surveys} = await surveyAll(configured, configuration, before, choices, adapters);
+  const cluster = withArchive(surveyed, archive, {surveys, rolling: choices.rolling, now: adapters.now()});
   const {monitor, hosts} = adapters.snapshot();
   const facts = {surveys, monitor: current(monitor), hosts};
   const docker = dockerByHost(configuration);
-  const found = {surveys, ...checksAndPlan(cluster, facts, choices, docker, fresh)};
+  const reach = {host: adapters.host, docker, surveys};
+  const archives = archive !== undefined && stanzaIn(cluster.settings.parameters.archive_command) !== undefined;
+  const lacksBackup = archives && !(await archiveHasBackup(cluster, reach));
+  const found = {surveys, lacksBackup, ...checksAndPlan(cluster, facts, choices, docker, fresh)};
   if (options.restore !== undefined && restored !== undefined && found.misfit === undefined) {
     const restoredFrom = await readRestoredFrom(found.cluster, adapters.host, docker);
     const {keepPassword} = options;
-    return withRestore(found, found.cluster, restored, {...facts, docker, restoredFrom, keepPassword});
+    const windows = 'id' in restored ? await windowsOnFirstHost(cluster, reach, restored.stanza) : undefined;
+    const chosen =
+      windows?.ok === false ? windows : windows && 'id' in restored ? chooseMoment(windows.value, restored) : undefined;
+    return withRestore(found, found.cluster, restored, {...facts, docker, restoredFrom, keepPassword, chosen});
   }
-  const backup = options.restore === undefined && hasNoData(surveys) ? await adapters.lastBackup?.() : undefined;
+  const backup =
+    options.restore === undefined && hasNoData(surveys)
+      ? ((await lastInArchive(cluster, reach)) ?? (await adapters.lastBackup?.()))
+      : undefined;
   return backup === undefined
     ? found
     : {...found, checks: [backupCheck(cluster, backup, adapters.now()), ...found.checks]};

@@ -1,6 +1,7 @@
 import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
 import {sendBackup} from '../../backup/send-backup.ts';
+import type {StoredBackup} from '../../backup/stored-backup.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
@@ -8,7 +9,7 @@ import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
 import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '../plan/restore.ts';
 import {restoredFromFile} from '../plan/restore-script.ts';
-import type {BootstrapStep} from '../plan/step.ts';
+import type {RestoreStep} from '../plan/step.ts';
 import {runWithVolume} from '../survey/host/storage.ts';
 
 const deadlineMs = 60_000;
@@ -33,16 +34,21 @@ export async function readRestoredFrom(
   return answer.ok && answer.value.exitCode === 0 ? answer.value.stdout.trim() : undefined;
 }
 
+export function passwordStatements({applications}: RestoreStep, random: (bytes: number) => Buffer): string {
+  return applications
+    .map(({user, password}) => applicationPasswordStatement(user, scramVerifier(password, random(16))))
+    .join('');
+}
+
 /** Sends a backup to the host of the first node, and creates PGDATA from it there. */
 export async function restoreBackup(
-  {container, backup, docker, argv, applications}: BootstrapStep & {kind: 'restore'},
+  step: RestoreStep & {backup: StoredBackup},
   host: HostConnection,
   random: (bytes: number) => Buffer,
   {note, transferred, signal}: StepTools,
 ): Promise<Outcome<undefined>> {
-  const statements = applications
-    .map(({user, password}) => applicationPasswordStatement(user, scramVerifier(password, random(16))))
-    .join('');
+  const {container, backup, docker, argv} = step;
+  const statements = passwordStatements(step, random);
   const remove = [...docker, 'rm', '--force', restoringContainer(container)];
   // The container of an interrupted restore may still exist.
   await host.run(remove, {deadlineMs});

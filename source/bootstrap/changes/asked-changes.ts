@@ -9,6 +9,8 @@ import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {lostNodes} from '../survey/membership.ts';
 import {applicationPasswordChange, type NewPassword} from './application-password.ts';
 import {encryptionChange, leftToEncrypt} from './encryption-change.ts';
+import {firstBackup} from './first-backup.ts';
+import {imageUpdate} from './image-update.ts';
 import {lowering} from './lowering.ts';
 import {rollingChange} from './rolling-change.ts';
 import {isFinishing, rotation} from './rotation.ts';
@@ -17,10 +19,18 @@ import {isFinishing, rotation} from './rotation.ts';
 export type ChangingWork = BootstrapWork & {applicationPassword: 'rotated' | 'kept' | NewPassword};
 
 /** Changes of a running cluster. Each is an action, with its checks and its entry in the audit log. */
-export type BootstrapChange = 'rotation' | 'password' | 'lowering' | 'rolling' | 'encryption';
+export type BootstrapChange =
+  | 'rotation'
+  | 'password'
+  | 'lowering'
+  | 'rolling'
+  | 'encryption'
+  | 'update'
+  | 'first backup';
 
 /** The changes that the options ask for. Encryption comes after new containers, because it needs the certificates that they mount. */
 export function askedChanges({
+  update,
   rolling,
   rotatePasswords,
   applicationPassword,
@@ -29,17 +39,18 @@ export function askedChanges({
   return [
     ...(rotatePasswords ? (['rotation'] as const) : []),
     ...(applicationPassword === undefined ? [] : (['password'] as const)),
+    ...(update ? (['update'] as const) : []),
     ...(rolling ? (['lowering', 'rolling'] as const) : []),
     ...(ssl ? (['encryption'] as const) : []),
+    'first backup',
   ];
 }
 
 /** The action for a change; undefined when there is nothing to change. */
-export function changeAction(
-  {adapters: {snapshot, random}, fresh, applicationPassword}: ChangingWork,
-  {cluster, surveys, plan}: Inspection,
-  change: BootstrapChange,
-): Action | undefined {
+export function changeAction(work: ChangingWork, found: Inspection, change: BootstrapChange): Action | undefined {
+  const {adapters, fresh, applicationPassword} = work;
+  const {cluster, surveys, plan, lacksBackup} = found;
+  const {snapshot, random} = adapters;
   const now = asEncryptedNow(cluster, surveys);
   switch (change) {
     case 'rolling':
@@ -56,6 +67,10 @@ export function changeAction(
       return typeof applicationPassword === 'string'
         ? undefined
         : applicationPasswordChange(now, applicationPassword, random);
+    case 'update':
+      return imageUpdate(work, found);
+    case 'first backup':
+      return lacksBackup === true ? firstBackup(cluster, adapters) : undefined;
     case 'encryption':
       return leftToEncrypt(cluster, surveys).length === 0 ? undefined : encryptionChange(cluster, surveys);
   }

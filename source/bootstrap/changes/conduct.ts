@@ -11,6 +11,7 @@ import {titleOf} from '../plan/step.ts';
 import {hasNoContainers, withOwnImage} from '../survey/image/chosen-image.ts';
 import {notServing} from '../survey/membership.ts';
 import {type BootstrapChange, type ChangingWork, changeAction, leftAfter} from './asked-changes.ts';
+import {imageReturn} from './image-return.ts';
 import {type Agrees, planAction} from './plan-action.ts';
 
 /** A bootstrap as the user has confirmed it. */
@@ -65,11 +66,21 @@ export async function conductBootstrap(
     if (!now.ok) return failure(problemLine(now.problem));
     const action = changeAction(work, now.value, which);
     const stop = action && (await run(action));
+    if (stop !== undefined && which === 'rolling' && options.update === true && !signal.aborted) return goBack(stop);
     if (action === undefined || stop !== undefined || (which !== 'rolling' && which !== 'encryption')) return stop;
     const after = await inspect();
     if (!after.ok) return failure(problemLine(after.problem));
     const left = leftAfter(which, after.value);
     return left.length === 0 ? undefined : failure(`still different from the configuration: ${left.join(', ')}`);
+  }
+
+  async function goBack(stop: ActionOutcome): Promise<Stop> {
+    const now = await inspect();
+    const action = now.ok ? imageReturn(work, found, now.value) : undefined;
+    if (action === undefined) return stop;
+    done.push(stop.message);
+    const {kind, message} = await perform(action, forced);
+    return {kind: 'failed', message: kind === 'done' ? message : `the old image did not come back: ${message}`};
   }
 
   async function apply(inspected: Outcome<Inspection>, of = work): Promise<Stop> {

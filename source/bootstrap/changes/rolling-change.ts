@@ -1,7 +1,7 @@
 import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
 import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
 import {worstChecksFirst} from '../../actions/checks/check.ts';
-import {monitorOf, placeOf, primaryOf, settingsOf} from '../../actions/checks/cluster-facts.ts';
+import {monitorOf, nodeNamed, placeOf, primaryOf, reportsNow, settingsOf} from '../../actions/checks/cluster-facts.ts';
 import {containerProof} from '../../actions/checks/container-proof.ts';
 import {withMonitor} from '../../actions/checks/guards.ts';
 import {formationIdentity} from '../../actions/checks/identity.ts';
@@ -20,7 +20,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /**
- * Recreates containers one after the other, each with its checks: the monitor, then the nodes as in a rolling restart. It gets only the containers
+ * Recreates containers one after the other, each with its checks: the monitor, then the nodes as in a rolling restart. With another image, the standbys come first. It gets only the containers
  * that still differ, so that an interrupted change can be started again.
  */
 export function rollingChange(
@@ -46,7 +46,7 @@ export function rollingChange(
   );
 }
 
-type Parts = {monitor: Restart | undefined; nodes: readonly Restart[]};
+type Parts = {monitor: Restart | undefined; nodes: readonly Restart[]; isForImage: boolean};
 
 function partsOf(
   situation: Situation,
@@ -54,25 +54,34 @@ function partsOf(
   renewals: readonly Renewal[],
   surveys: readonly HostSurvey[],
 ): Parts {
-  const restartOf = ({host, container, id, reason}: Renewal): readonly Restart[] => {
-    const place = placeOf(situation, container);
-    // The node with this name may run in another container, and this container may belong to another cluster.
-    if (place === undefined || place.host.name !== host || place.container !== container) return [];
-    const compose = surveys.find(survey => survey.host === host)?.compose ?? ['docker', 'compose'];
-    const argv = [...composeCommand(cluster, host, compose), 'up', '-d', '--no-deps', '--force-recreate', container];
-    const isRestarted = (now: Situation) => {
-      const is = containerOfPlace(now, place);
-      return is !== undefined && is.id !== id && is.state === 'running';
-    };
-    const title = `recreate ${container}: ${reason}`;
-    const proof = (now: Situation) => containerProof(situation, now, place);
-    return [{name: container, place, command: {host, argv, title, proof}, isRestarted}];
-  };
+  const restart = (renewal: Renewal) => restartOf(situation, cluster, surveys, renewal);
   const isMonitor = ({container}: Renewal) => container === cluster.monitor.container;
   return {
-    monitor: renewals.filter(isMonitor).flatMap(restartOf)[0],
-    nodes: renewals.filter(each => !isMonitor(each)).flatMap(restartOf),
+    monitor: renewals.filter(isMonitor).flatMap(restart)[0],
+    nodes: renewals.filter(each => !isMonitor(each)).flatMap(restart),
+    isForImage: renewals.some(({isForImage}) => isForImage),
   };
+}
+
+/** Empty if the container is not where the configuration has it. */
+export function restartOf(
+  situation: Situation,
+  cluster: DesiredCluster,
+  surveys: readonly HostSurvey[],
+  {host, container, id, reason}: Renewal,
+): readonly Restart[] {
+  const place = placeOf(situation, container);
+  // The node with this name may run in another container, and this container may belong to another cluster.
+  if (place === undefined || place.host.name !== host || place.container !== container) return [];
+  const compose = surveys.find(survey => survey.host === host)?.compose ?? ['docker', 'compose'];
+  const argv = [...composeCommand(cluster, host, compose), 'up', '-d', '--no-deps', '--force-recreate', container];
+  const isRestarted = (now: Situation) => {
+    const is = containerOfPlace(now, place);
+    return is !== undefined && is.id !== id && is.state === 'running';
+  };
+  const title = `recreate ${container}: ${reason}`;
+  const proof = (now: Situation) => containerProof(situation, now, place);
+  return [{name: container, place, command: {host, argv, title, proof}, isRestarted}];
 }
 
 function guards(situation: Situation, cluster: DesiredCluster, renewals: readonly Renewal[]): readonly Check[] {
@@ -92,18 +101,23 @@ function guards(situation: Situation, cluster: DesiredCluster, renewals: readonl
   ]);
 }
 
-function plan(situation: Situation, {monitor, nodes}: Parts): Plan {
+function plan(situation: Situation, {monitor, nodes, isForImage}: Parts): Plan {
   const reading = monitorOf(situation);
   const primary = reading === undefined ? undefined : primaryOf(reading)?.name;
   const switches = nodes.some(({name}) => name === primary);
+  const stepsFor = (restarts: readonly Restart[]) =>
+    reading === undefined ? [] : rollingSteps(situation, reading, restarts);
+  // If an image does not start, a standby is the container that the cluster misses least.
+  const early = isForImage ? nodes.filter(({name}) => name !== primary) : [];
   return {
     meaning: [
+      ...(early.length === 0 ? [] : ['first each standby is recreated while it is in maintenance']),
       ...(monitor === undefined
         ? []
         : [
             `the monitor is down for ${monitorRestartWords(settingsOf(situation))}: writes continue, but there is no failover during that time`,
           ]),
-      ...(nodes.length === 0 ? [] : ['each standby is recreated while it is in maintenance']),
+      ...(nodes.length === 0 || isForImage ? [] : ['each standby is recreated while it is in maintenance']),
       ...(switches
         ? [
             'then another node becomes the primary, and the old one follows it',
@@ -113,12 +127,32 @@ function plan(situation: Situation, {monitor, nodes}: Parts): Plan {
       'to resume after an interruption: the same command',
     ],
     steps: [
+      ...early.flatMap(restart => stepsFor([restart]).map(step => givingUp(step, restart))),
       ...(monitor === undefined ? [] : [monitorStep(monitor)]),
-      ...(reading === undefined ? [] : rollingSteps(situation, reading, nodes)),
+      ...stepsFor(nodes.filter(each => !early.includes(each))),
     ],
     confirmation: situation.snapshot.cluster.name,
     usualSeconds: 25 * (nodes.length + 1),
     budgetSeconds: 300 * (nodes.length + 1),
+  };
+}
+
+const startMs = 90_000;
+
+/** The step fails if a standby has not started in its new container in time. One that runs may take as long as it needs to catch up. */
+function givingUp(step: Step, {name, isRestarted}: Restart): Step {
+  const {until} = step;
+  if (until === undefined) return step;
+  return {
+    ...step,
+    until(before, now) {
+      const progress = until(before, now);
+      const node = nodeNamed(now, name);
+      const isDown = node !== undefined && !(node.postgresRunning && reportsNow(now, node));
+      const isLate = progress.state === 'pending' && isDown && now.now - before.now > startMs;
+      const what = isRestarted(now) ? `PostgreSQL of ${name}` : `the container of ${name}`;
+      return isLate ? {state: 'lost', message: `${what} has not started in ${startMs / 1000} s`} : progress;
+    },
   };
 }
 

@@ -139,7 +139,7 @@ function stepsOn(
 ): readonly Step[] {
   const remove = (what: readonly string[], words: readonly string[]): readonly Step[] =>
     what.length === 0 ? [] : [{host, argv: [...docker, ...words, ...what]}];
-  const script = 'folder=$1 && shift && rm -f "$@" && { rmdir "$folder" 2>/dev/null || :; }';
+  const script = 'folder=$1 && shift && rm -rf "$@" && { rmdir "$folder" 2>/dev/null || :; }';
   return [
     ...remove(containers, ['rm', '--force', '--volumes']),
     ...remove(volumes, ['volume', 'rm']),

@@ -86,7 +86,8 @@ export function wholeBootstrap(proposed: Proposed, {title, warn, ...start}: Star
       identity: () => '',
       async conduct(tools) {
         // The schedule of backups must not delete the backup while it is restored.
-        const release = work.backup && (await markInUse(work.backup.folder, thisWriter(), warn));
+        const {backup} = work;
+        const release = backup && 'folder' in backup ? await markInUse(backup.folder, thisWriter(), warn) : undefined;
         return conductBootstrap({...proposed, ...start}, tools).finally(release);
       },
     },

@@ -2,6 +2,8 @@
 export type BootstrapChoices = {
   /** Allows the bootstrap to recreate running containers if needed. */
   rolling: boolean;
+  /** The image is built or pulled afresh. */
+  update?: boolean;
   /** The name of a node that has lost its data. The node is removed from the monitor, and joins again. */
   replace: string | undefined;
   /** Create a new monitor, and register the running nodes with it. */
@@ -14,6 +16,8 @@ export type BootstrapChoices = {
   changeAddresses: boolean;
   /** The backup that is restored into a new cluster. */
   restore?: string | undefined;
+  /** The moment of the archive that is restored, as the user has typed it. */
+  at?: string | undefined;
   /** The users of the applications keep their passwords: those in the restored backup, or those from before a change of the passwords. */
   keepPassword?: boolean;
   /** Where the new password of one application comes from: `new`, `ask`, or a file. It is never shown, because it might be the password. */
@@ -33,6 +37,7 @@ export const noChoices: BootstrapChoices = {
 
 /** The chosen options, with their command-line names. */
 export function givenOptions({
+  update,
   replace,
   rolling,
   rebuildMonitor,
@@ -40,11 +45,13 @@ export function givenOptions({
   ssl,
   changeAddresses,
   restore,
+  at,
   keepPassword,
   applicationPassword,
   removeAccess,
 }: BootstrapChoices): readonly string[] {
   const flags = {
+    update,
     rolling,
     'rebuild-monitor': rebuildMonitor,
     'rotate-passwords': rotatePasswords,
@@ -55,7 +62,7 @@ export function givenOptions({
     'remove-access': removeAccess,
   };
   const given = Object.entries(flags).flatMap(([name, isGiven]) => (isGiven ? [name] : []));
-  const named = {replace, restore};
+  const named = {replace, restore, at};
   const values = Object.entries(named).flatMap(([name, value]) => (value === undefined ? [] : [`${name} ${value}`]));
   return [...values, ...given];
 }

@@ -2,6 +2,7 @@ import {createHash} from 'node:crypto';
 import {parse, Scalar, stringify} from 'yaml';
 import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
 import {gatePath} from '../../docker/container-inspection.ts';
+import {archiveMount} from './archive-files.ts';
 import {certificateMounts, sslOptions} from './certificates.ts';
 import {configurationLabel, projectName, signature} from './compose-project.ts';
 import {shmSizeOn} from './container-memory.ts';
@@ -172,6 +173,7 @@ function nodeService(cluster: DesiredCluster, node: DesiredNode): Service {
     PGAF_PRIORITY: String(node.candidatePriority),
     PGAF_QUORUM: String(node.replicationQuorum),
     PGAF_PATIENCE: String(cluster.settings.patienceSeconds),
+    ...(cluster.settings.hasArchive && {PGBACKREST_PG1_PATH: `${home}/pgaf`, PGBACKREST_PG1_PORT: String(node.port)}),
   });
 }
 
@@ -231,6 +233,7 @@ function contentOf(
       ...certificateMounts(cluster.certificates.get(container.host)),
       ...(asks && by === 'file' ? [passwordMount] : []),
       ...(container === cluster.monitor ? [] : (settings.mounts ?? []).map(folder => `${folder}:${folder}`)),
+      ...(container !== cluster.monitor && settings.hasArchive ? [archiveMount] : []),
     ],
     entrypoint: ['/bin/sh', gatePath],
     healthcheck: {

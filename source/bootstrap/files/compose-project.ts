@@ -1,5 +1,3 @@
-import type {DesiredCluster} from './desired-cluster.ts';
-
 /** The text that marks a file as written by pgaf. A later bootstrap overwrites only files that contain it. */
 export const signature = 'written by `pgaf bootstrap`';
 
@@ -19,7 +17,7 @@ export function projectName(name: string, compose: readonly string[] = []): stri
 }
 
 /** The names that the project of a cluster may have on a host, whichever version of Compose created it. */
-export function projectNames({name}: Pick<DesiredCluster, 'name'>): readonly string[] {
+export function projectNames({name}: {name: string}): readonly string[] {
   return [...new Set([projectName(name), projectName(name, ['docker-compose'])])].filter(each => each !== '');
 }
 
@@ -28,7 +26,7 @@ export function projectNames({name}: Pick<DesiredCluster, 'name'>): readonly str
  * alone is no proof, because somebody else's project may have the same name.
  */
 export function isOwn(
-  cluster: Pick<DesiredCluster, 'name'>,
+  cluster: {name: string},
   found: {project: string | undefined; isCurrent: boolean | undefined} | undefined,
 ): boolean {
   return found?.isCurrent !== undefined && found.project !== undefined && projectNames(cluster).includes(found.project);

@@ -7,6 +7,7 @@ import type {
   Storage,
 } from '../../config/configuration.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {type DesiredArchive, withArchiveMounts} from './archive-files.ts';
 import {carriedValues} from './carried-values.ts';
 
 /** The cluster that a bootstrap creates: one monitor and the data nodes in the order in which they join; the first becomes the primary. */
@@ -29,6 +30,8 @@ export type DesiredCluster = {
   monitorNumber?: string;
   /** The additions to pg_hba.conf that follow from the running cluster. Absent until the servers were surveyed. */
   access?: FoundAccess;
+  /** Absent until the servers were surveyed. */
+  archive?: DesiredArchive;
 };
 
 /** The entries that pg_hba.conf needs in addition to the configured lines. */
@@ -125,12 +128,17 @@ export function desiredCluster(cluster: ClusterConfiguration): Outcome<DesiredCl
     return bad('configuration', 'with bridge networking pgaf cannot tell the network of the application', {
       remedy: 'write where it connects from: `bootstrap.database.from: [10.0.0.0/8]`',
     });
+  const own = ['archive_mode', 'archive_command'].find(each => each in bootstrap.parameters);
+  if (cluster.backup?.archive !== undefined && own !== undefined && cluster.omits?.includes('bootstrap') !== true)
+    return bad('configuration', `\`backup.archive\` sets ${own} too`, {
+      remedy: 'remove it from `bootstrap.parameters`',
+    });
   const misfit = misfitOf(cluster, monitor, nodes);
   return carriedValues({
     name,
     formation,
     image,
-    settings: bootstrap,
+    settings: withArchiveMounts(bootstrap, cluster.backup?.archive),
     monitor,
     nodes,
     certificates: certificates.value,

@@ -39,18 +39,29 @@ export function mountedPasswordsCommand(
   docker: readonly string[],
   home: string,
 ): readonly string[] {
-  const folder = folderOn(cluster, host);
-  const bytes = String(Buffer.byteLength(passwordFile(passwords)));
+  const path = `${folderOn(cluster, host)}/${passwordFileName}`;
+  return mountedFileCommand(cluster.image, path, passwordFile(passwords), docker, home);
+}
+
+/** The same for any file. The input must be `content`. */
+export function mountedFileCommand(
+  image: string,
+  path: string,
+  content: string,
+  docker: readonly string[],
+  home: string,
+): readonly string[] {
+  const folder = path.slice(0, path.lastIndexOf('/'));
   return [
     'sh',
     '-c',
     writeOnHost,
     'passwords',
     folder,
-    `${folder}/${passwordFileName}`,
-    cluster.image,
+    path,
+    image,
     home,
-    bytes,
+    String(Buffer.byteLength(content)),
     ...docker,
   ];
 }

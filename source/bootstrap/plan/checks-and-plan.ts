@@ -15,6 +15,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {withMonitorNumber} from '../survey/monitor-number.ts';
 import {neverStarted} from '../survey/never-started.ts';
 import {asRegistered, type OtherAddress, otherAddressLine} from '../survey/registered-addresses.ts';
+import {archiveChecks} from './archive-steps.ts';
 import {foreignCheck, foreignContainers, foreignPlan} from './foreign-cluster.ts';
 import {nodesWithoutMonitor} from './monitor-rebuild.ts';
 import {type BootstrapPlan, planBootstrap} from './plan.ts';
@@ -86,6 +87,7 @@ export function checksAndPlan(
           ),
           ...newAddresses(survey).flatMap(address => ownAddressChecks(address, survey, surveys)),
         ]),
+      ...archiveChecks(cluster, surveys),
       ...memberChecks(cluster, hosts, monitor),
       ...rotationChecks(cluster, surveys, choices, withoutMonitor.length + down.length > 0),
       ...lostNodeChecks(cluster, surveys, monitor, replace),

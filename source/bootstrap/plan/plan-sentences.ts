@@ -1,7 +1,7 @@
 import {posix} from 'node:path';
 import {fewNames} from '../../text/words.ts';
 import type {BootstrapPlan} from './plan.ts';
-import type {BootstrapStep} from './step.ts';
+import {type BootstrapStep, restoredWords} from './step.ts';
 
 /** Summarizes a plan in about ten sentences, for the user who has to confirm it. `bootstrapPlanLines` lists the files and commands. */
 export function planSentences(
@@ -73,6 +73,7 @@ function groupOf(step: BootstrapStep): string {
     case 'setting':
       return step.timeouts === undefined ? step.kind : 'timeouts';
     case 'router':
+    case 'archive':
       return step.summary;
     default:
       return step.kind;
@@ -113,7 +114,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'folder':
       return `Give ${paths()} on ${hosts} to the user of the image.`;
     case 'restore':
-      return `Restore the backup ${first.backup.name} into ${first.container} on ${first.host}.`;
+      return `Restore ${restoredWords(first)} into ${first.container} on ${first.host}.`;
     case 'server': {
       const {what} = partOf(first.what);
       const of = each(step => (step.kind === 'server' ? [partOf(step.what).container] : [])).filter(
@@ -128,6 +129,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'command':
       return `On ${first.host}: ${first.title}.`;
     case 'router':
+    case 'archive':
       return first.summary.replace('HOSTS', hosts);
     case 'setting':
       if (first.timeouts !== undefined) return `${timeoutsSentence(steps)} ${first.timeouts.effect}`;

@@ -21,6 +21,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {isMember, nodeOf} from '../survey/membership.ts';
 import {neverStarted} from '../survey/never-started.ts';
 import {databaseSteps} from './application-steps.ts';
+import {archiveSteps} from './archive-steps.ts';
 import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in-place.ts';
 import {driftOf, strayRemovals} from './drift.ts';
 import {failoverSteps} from './failover-steps.ts';
@@ -68,6 +69,9 @@ export function planBootstrap(
   const routers = routerSteps(cluster, primary, found, fresh);
   // The image comes first, so that no Compose file names an image that is missing or unfit.
   steps.push(...imageSteps(cluster, surveys, dockerAt), ...(routers.first ?? []));
+  const archive = archiveSteps(cluster, found);
+  steps.push(...archive.steps);
+  exists.push(...archive.exists);
   for (const host of hostsOf(cluster)) {
     for (const [name, content] of filesOf(wanted, host)) {
       const before = surveyOf(host)?.files.get(name);

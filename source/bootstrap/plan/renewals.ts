@@ -9,9 +9,11 @@ import type {ContainerSurvey, HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 
 /** A container that has to be recreated to match the configuration, with the reason. `id` is the id of the present container. */
-export type Renewal = {host: string; container: string; id: string; reason: string};
+export type Renewal = {host: string; container: string; id: string; reason: string; isForImage?: true};
 
-/** The containers that have to be recreated, in a safe order: the monitor, the standbys, the primary. */
+const otherImage = 'it runs';
+
+/** The containers that have to be recreated: the monitor, the standbys, the primary. */
 export function renewalsOf(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
@@ -30,7 +32,15 @@ export function renewalsOf(
         : reasonOf(cluster, wanted, survey, found, monitor, lowered);
     return reason === undefined || found === undefined
       ? []
-      : [{host: wanted.host, container: wanted.container, id: found.id, reason}];
+      : [
+          {
+            host: wanted.host,
+            container: wanted.container,
+            id: found.id,
+            reason,
+            ...(reason.startsWith(otherImage) && {isForImage: true}),
+          },
+        ];
   });
 }
 
@@ -42,9 +52,9 @@ function reasonOf(
   monitor: MonitorReading | undefined,
   lowered: readonly string[],
 ): string | undefined {
-  if (found.image !== cluster.image) return `it runs ${found.image}, not ${cluster.image}`;
+  if (found.image !== cluster.image) return `${otherImage} ${found.image}, not ${cluster.image}`;
   if (survey.image !== undefined && found.imageId !== undefined && found.imageId !== survey.image.id)
-    return `it runs an older ${cluster.image} than the one on the host`;
+    return `${otherImage} an older ${cluster.image} than the one on the host`;
   const file = survey.files.get('docker-compose.yml');
   const wanted = composeFile(cluster, host);
   if (file !== undefined && file !== wanted) {

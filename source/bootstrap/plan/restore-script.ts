@@ -1,3 +1,4 @@
+import {fetchFunction} from '../../backup/archive/recovery.ts';
 import {unpackFunction} from '../../backup/send-backup.ts';
 
 /** A file beside PGDATA that names the backup from which the data was restored. */
@@ -22,8 +23,6 @@ const firstHbaLines = ['all', 'replication'].flatMap(database => [
 const recoverySettings = [
   "listen_addresses=''",
   'unix_socket_directories=/tmp',
-  "restore_command='false'",
-  'recovery_target_timeline=current',
   'hot_standby=off',
   'archive_mode=off',
   'ssl=off',
@@ -33,15 +32,15 @@ const recoverySettings = [
 ];
 
 /**
- * Creates PGDATA from standard input, which carries SQL statements and then the backup. Arguments: the backup's id, its PostgreSQL major version, and
- * the sizes of the statements and of the first file. The folder is renamed to PGDATA last, so an interrupted restore leaves no PGDATA. PostgreSQL
+ * Creates PGDATA from a backup. Standard input carries SQL statements. Arguments: the backup's id, its PostgreSQL major version, and
+ * the size of the statements. The folder is renamed to PGDATA last, so an interrupted restore leaves no PGDATA. PostgreSQL
  * ends the recovery on a new timeline, which separates the new cluster's WAL from the old one's.
  */
-export const restoreScript = `
+function scriptWith({fetch, recovery}: {fetch: string; recovery: string}): string {
+  return `
 set -eu
 umask 077
 unset PGUSER PGHOST PGPORT PGDATABASE
-${unpackFunction}
 fail() { echo "$1" >&2; exit 1; }
 [ ! -e "$PGDATA/PG_VERSION" ] || fail "there is data in $PGDATA already"
 image=$(postgres --version | sed 's/[^0-9]*\\([0-9]*\\).*/\\1/')
@@ -50,8 +49,7 @@ echo "$1" >"$HOME/${restoredFromFile}"
 new="$PGDATA.restoring"
 rm -rf "$new"
 sql=$(head -c "$3")
-unpack "$new" "$4" || fail 'the backup could not be unpacked'
-pg_verifybackup --quiet "$new" || fail 'pg_verifybackup found a fault in the backup'
+${fetch}
 cd "$new"
 sed -i -E '/^(${foreignSettings}) *=/d' postgresql.auto.conf
 [ ! -f postgresql-auto-failover-standby.conf ] || : >postgresql-auto-failover-standby.conf
@@ -60,7 +58,7 @@ printf '%s\\n' ${firstHbaLines.map(line => `'${line}'`).join(' ')} >pg_hba.conf
 rm -f standby.signal backup_manifest
 [ "$(postgres -D "$new" -C archive_mode)" = off ] || echo "archive_mode = 'off'" >>postgresql.auto.conf
 : >recovery.signal
-postgres -D "$new" -p 5432 ${recoverySettings.map(each => `-c ${each}`).join(' ')} >&2 &
+postgres -D "$new" -p 5432 ${recoverySettings.map(each => `-c ${each}`).join(' ')} ${recovery} >&2 &
 server=$!
 until pg_isready --quiet -h /tmp -p 5432; do
   kill -0 $server 2>/dev/null || fail 'PostgreSQL did not start with the backup'
@@ -71,3 +69,24 @@ kill -INT $server
 wait $server
 mv "$new" "$PGDATA"
 `.trim();
+}
+
+/** Standard input has the backup after the statements. The fourth argument is the size of its first file. */
+export const restoreScript = scriptWith({
+  fetch: `${unpackFunction}
+unpack "$new" "$4" || fail 'the backup could not be unpacked'
+pg_verifybackup --quiet "$new" || fail 'pg_verifybackup found a fault in the backup'`,
+  recovery: "-c restore_command='false' -c recovery_target_timeline=current",
+});
+
+/** The further arguments are the stanza, the label of the backup, and the lines of the target. PostgreSQL refuses a target beside another one, even an empty one. */
+export const archiveRestoreScript = scriptWith({
+  fetch: `backrest() { pgbackrest --stanza="$stanza" --log-level-stderr=error "$@"; }
+${fetchFunction}
+export stanza="$4" new
+mkdir "$new" && fetch "$new" "$5"
+sed -i '/^recovery_target[a-z_]* *=/d' "$new/postgresql.conf"
+target=$(echo "$6" | sed "s/^/-c /; s/ = /=/" | tr '\\n' ' ')
+eval "set -- $target"`,
+  recovery: `-c restore_command='pgbackrest --stanza="$stanza" --pg1-path="$new" archive-get %f %p' "$@"`,
+});

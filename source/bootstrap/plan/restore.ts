@@ -1,21 +1,26 @@
+import {windowText} from '../../backup/archive/stanza.ts';
 import {dataFile, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {dockerOn} from '../../docker/container-command.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
-import {failedCheck, type HostCheck, passed} from '../checks/host-check.ts';
+import {failedCheck, type HostCheck, passed, warned} from '../checks/host-check.ts';
 import {expectedVersions} from '../checks/software-check.ts';
+import {archiveMount} from '../files/archive-files.ts';
 import {home} from '../files/compose-file.ts';
 import {projectName} from '../files/compose-project.ts';
-import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
 import {ownImages} from '../files/own-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {isMember} from '../survey/membership.ts';
 import {keptPassword} from './application-steps.ts';
+import type {ArchiveMoment, ChosenMoment} from './archive-restore.ts';
+import {archiveRun} from './archive-steps.ts';
 import type {BootstrapPlan} from './plan.ts';
-import {restoreScript} from './restore-script.ts';
+import {archiveRestoreScript, restoreScript} from './restore-script.ts';
 import type {BootstrapStep} from './step.ts';
 
 /** The facts that are needed to plan the restore of a backup. */
@@ -27,11 +32,15 @@ type RestoreFacts = {
   restoredFrom: string | undefined;
   /** The users of the applications keep the passwords that they have in the backup. */
   keepPassword?: boolean | undefined;
+  /** What the archive has for the moment. Undefined while the host lacks the image that reads it. */
+  chosen?: Outcome<ChosenMoment> | undefined;
 };
 
+type Restored = StoredBackup | ArchiveMoment;
+
 /** A unique id of a backup, which stays the same when the backup is copied. */
-export function backupId({description}: StoredBackup): string {
-  return `${description.systemIdentifier} ${description.startedAt}`;
+export function backupId(backup: Restored): string {
+  return 'id' in backup ? backup.id : `${backup.description.systemIdentifier} ${backup.description.startedAt}`;
 }
 
 /**
@@ -41,7 +50,7 @@ export function backupId({description}: StoredBackup): string {
 export function withRestore<Found extends {checks: readonly HostCheck[]; plan: BootstrapPlan}>(
   found: Found,
   cluster: DesiredCluster,
-  backup: StoredBackup,
+  backup: Restored,
   facts: RestoreFacts,
 ): Found {
   const [first] = cluster.nodes;
@@ -52,9 +61,7 @@ export function withRestore<Found extends {checks: readonly HostCheck[]; plan: B
   const checks = [
     ...others,
     emptyCheck(cluster, first, facts, isOurs, hasData),
-    ...(hasData
-      ? []
-      : [...versionChecks(cluster, first, backup, facts.surveys), ...roomChecks(cluster, backup, facts.surveys)]),
+    ...(hasData ? [] : fitChecks(cluster, first, backup, facts)),
   ];
   return {...found, checks, plan: hasData ? found.plan : planWithRestore(found.plan, cluster, first, backup, facts)};
 }
@@ -101,13 +108,46 @@ function emptyCheck(
   );
 }
 
+function fitChecks(
+  cluster: DesiredCluster,
+  first: DesiredNode,
+  backup: Restored,
+  {surveys, chosen}: RestoreFacts,
+): readonly HostCheck[] {
+  const fits = (major: number, bytes: number) => [
+    ...versionChecks(cluster, first, major, surveys),
+    ...roomChecks(cluster, bytes, surveys),
+  ];
+  if ('description' in backup)
+    return fits(Number.parseInt(backup.description.version, 10), storedBytes(backup.description));
+  const [id, title] = ['restore-moment', 'the archive has that moment'];
+  if (chosen === undefined)
+    return [
+      warned(
+        first.host,
+        id,
+        title,
+        'pgaf can read the archive only once the image is there',
+        'it checks the moment then, before it copies any data',
+      ),
+    ];
+  if (!chosen.ok)
+    return [
+      failedCheck(first.host, id, title, chosen.problem.message, chosen.problem.remedy ?? 'check `backup.archive`'),
+    ];
+  const {window, recovery} = chosen.value;
+  return [
+    passed(first.host, id, title, `${window.name} ${windowText(window)}`),
+    ...fits(window.major, recovery.backup.bytes),
+  ];
+}
+
 function versionChecks(
   cluster: DesiredCluster,
   {host}: DesiredNode,
-  {description}: StoredBackup,
+  wanted: number,
   surveys: readonly HostSurvey[],
 ): readonly HostCheck[] {
-  const wanted = Number.parseInt(description.version, 10);
   const {postgres = wanted} = expectedVersions(cluster, surveys) ?? {};
   if (postgres === wanted) return [];
   const own = ownImages.find(each => each.postgres === wanted);
@@ -116,12 +156,8 @@ function versionChecks(
   return [failedCheck(host, 'restore-version', 'the image can read the backup', fault, remedy)];
 }
 
-function roomChecks(
-  {nodes}: DesiredCluster,
-  backup: StoredBackup,
-  surveys: readonly HostSurvey[],
-): readonly HostCheck[] {
-  const needed = storedBytes(backup.description) * 1.1;
+function roomChecks({nodes}: DesiredCluster, bytes: number, surveys: readonly HostSurvey[]): readonly HostCheck[] {
+  const needed = bytes * 1.1;
   return surveys.flatMap(({host, freeBytes}) => {
     if (freeBytes === undefined || !nodes.some(node => node.host === host)) return [];
     const title = 'there is room for the data of the backup';
@@ -137,7 +173,7 @@ function planWithRestore(
   whole: BootstrapPlan,
   cluster: DesiredCluster,
   first: DesiredNode,
-  backup: StoredBackup,
+  backup: Restored,
   {surveys, docker, keepPassword}: RestoreFacts,
 ): BootstrapPlan {
   // A user that the backup lacks is created once the cluster runs.
@@ -191,18 +227,33 @@ export function restoringContainer(container: string): string {
 }
 
 function restoreArgv(
-  {image}: DesiredCluster,
-  {container, storage}: DesiredNode,
-  backup: StoredBackup,
+  cluster: DesiredCluster,
+  {host, container, storage}: DesiredNode,
+  backup: Restored,
   docker: readonly string[],
 ): readonly string[] {
-  const {description} = backup;
   const source = 'volume' in storage ? storage.volume : storage.path;
+  const options = [
+    ...['--name', restoringContainer(container), '--volume', `${source}:${home}`],
+    ...['--env', `HOME=${home}`, '--env', `PGDATA=${home}/pgaf`, '--entrypoint', 'sh', cluster.image, '-c'],
+  ];
+  if ('id' in backup) {
+    const settings = ['--volume', `${folderOn(cluster, host)}${archiveMount.slice(1)}`];
+    return [...archiveRun(cluster, docker), ...settings, ...options, archiveRestoreScript, 'restore', backup.id];
+  }
+  const major = backup.description.version.split('.')[0] ?? '';
   return [
-    ...[...docker, 'run', '--rm', '-i', '--network', 'none', '--name', restoringContainer(container)],
-    ...['--volume', `${source}:${home}`, '--env', `HOME=${home}`, '--env', `PGDATA=${home}/pgaf`],
-    ...['--entrypoint', 'sh', image, '-c', restoreScript, 'restore', backupId(backup)],
-    description.version.split('.')[0] ?? '',
+    ...docker,
+    'run',
+    '--rm',
+    '-i',
+    '--network',
+    'none',
+    ...options,
+    restoreScript,
+    'restore',
+    backupId(backup),
+    major,
   ];
 }
 

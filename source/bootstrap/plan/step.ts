@@ -3,6 +3,7 @@ import type {ApplicationDatabase} from '../../config/configuration.ts';
 import type {Proof} from '../../docker/proven-command.ts';
 import type {ImageNeeds} from '../checks/software-check.ts';
 import type {Passwords, Secrets} from '../files/secrets.ts';
+import {type ArchiveMoment, momentWords} from './archive-restore.ts';
 
 /** One step of a bootstrap plan. */
 export type BootstrapStep =
@@ -25,16 +26,9 @@ export type BootstrapStep =
   | {kind: 'container'; host: string; container: string; argv: readonly string[]; waitsFor: WaitsFor}
   /** Gives a data folder to the image's user. */
   | {kind: 'folder'; host: string; path: string; argv: readonly string[]}
-  /** Restores a backup into a node without data, and gives the applications' users these passwords. */
-  | {
-      kind: 'restore';
-      host: string;
-      container: string;
-      backup: StoredBackup;
-      docker: readonly string[];
-      argv: readonly string[];
-      applications: readonly {user: string; password: string}[];
-    }
+  | RestoreStep
+  /** A command for the archive. `summary` and `secret` are as for a router. */
+  | {kind: 'archive'; host: string; summary: string; title: string; argv: readonly string[]; secret?: string}
   /** Changes the PostgreSQL of a container. `input` is shown to the user. `losses`: what the step removes or replaces, with the old value. */
   | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string; losses?: readonly string[]}
   /** Creates an application's database and user. `later` is true if the cluster already runs. */
@@ -80,6 +74,21 @@ export type BootstrapStep =
       timeouts?: {container: string; effect: string};
     };
 
+/** Restores a backup into a node without data, and gives the applications' users these passwords. */
+export type RestoreStep = {
+  kind: 'restore';
+  host: string;
+  container: string;
+  backup: StoredBackup | ArchiveMoment;
+  docker: readonly string[];
+  argv: readonly string[];
+  applications: readonly {user: string; password: string}[];
+};
+
+export function restoredWords({backup}: RestoreStep): string {
+  return 'folder' in backup ? `the backup ${backup.name}` : momentWords(backup);
+}
+
 export type WaitsFor = 'monitor' | 'primary' | 'node' | 'nothing';
 
 /** The title of a step, in one line. */
@@ -110,7 +119,7 @@ export function titleOf(step: BootstrapStep): string {
     case 'folder':
       return `${step.host}: give ${step.path} to the user of the image`;
     case 'restore':
-      return `${step.host}: restore the backup ${step.backup.name} into ${step.container}`;
+      return `${step.host}: restore ${restoredWords(step)} into ${step.container}`;
     case 'server':
       return `${step.host}: ${step.what}`;
     case 'database':
@@ -121,6 +130,7 @@ export function titleOf(step: BootstrapStep): string {
         : `${step.host}: write the connection settings of the application to ${step.path}, readable only by its owner`;
     case 'command':
     case 'router':
+    case 'archive':
       return `${step.host}: ${step.title}`;
     case 'setting':
       return `${step.what}: ${step.from} -> ${step.to}`;
@@ -135,7 +145,8 @@ export function withoutSecrets(step: BootstrapStep): object {
   if (step.kind === 'password') return {kind: step.kind, host: step.host, role: step.role, argv: step.argv};
   if (step.kind === 'pgpass') return {kind: step.kind, host: step.host, container: step.container, argv: step.argv};
   if (step.kind === 'restore') return {kind: step.kind, host: step.host, container: step.container, argv: step.argv};
-  if (step.kind === 'router') return {kind: step.kind, host: step.host, title: step.title, argv: step.argv};
+  if (step.kind === 'router' || step.kind === 'archive')
+    return {kind: step.kind, host: step.host, title: step.title, argv: step.argv};
   if (step.kind === 'command') {
     const {proof: _proof, ...shown} = step;
     return shown;

@@ -9,6 +9,7 @@ import {
 } from '../../config/configuration.ts';
 import {routerContainer, routerSchema} from '../../config/router-settings.ts';
 import {applicationFileName, applicationValue} from '../files/application.ts';
+import {archiveMount} from '../files/archive-files.ts';
 import {certificatesIn} from '../files/certificates.ts';
 import {home, isFileOf} from '../files/compose-file.ts';
 import {type ComposeService, recordOf, serviceIn} from '../files/compose-services.ts';
@@ -99,6 +100,7 @@ function containerSettings(service: ComposeService, {host, memoryBytes}: HostSur
     ...(typeof locale === 'string' && {locale}),
     ...(typeof memory === 'string' && {memory}),
     ...(mounts.length > 0 && {mounts}),
+    ...(volumesOf(service).includes(archiveMount) && {hasArchive: true}),
   };
   const usual = shmSizeOn({settings, places: new Map([[host, {folder: '', memoryBytes}]])}, host);
   return typeof shmSize === 'string' && shmSize !== usual ? {...settings, shmSize} : settings;

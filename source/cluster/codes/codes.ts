@@ -48,6 +48,7 @@ import {timelineCodes} from '../findings/setup/timeline-findings.ts';
 import {timeoutCodes} from '../findings/setup/timeout-findings.ts';
 import {standingCodes} from '../findings/standing-findings.ts';
 import {unexplainedCodes} from '../findings/unexplained-findings.ts';
+import {versionCodes} from '../findings/version-findings.ts';
 import {checkCodes} from './check-codes.ts';
 import type {ExplainedCode} from './explained-code.ts';
 import type {FindingCode} from './finding-code.ts';
@@ -104,6 +105,7 @@ const ofRules = [
   ...silentPostgresCodes,
   ...slotCodes,
   ...standingCodes,
+  ...versionCodes,
   ...unexplainedCodes,
 ];
 

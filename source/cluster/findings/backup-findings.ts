@@ -1,5 +1,4 @@
 import {duration} from '../../text/duration.ts';
-import {quoteWord, typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
@@ -66,9 +65,7 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
   if (archive?.tool === 'pgbackrest') {
     const {stanza, newestAt, status} = archive;
     const leftOut = archive.leftOut === undefined ? [] : [archive.leftOut];
-    const run = (words: string) =>
-      `\`pgaf exec ${typedWord(primary?.node?.container ?? 'PRIMARY')} -- pgbackrest ${quoteWord(`--stanza=${stanza}`)} ${words}\``;
-    const backup = run('--type=full backup');
+    const remedy = 'Take one: `pgaf archive backup`';
     if (newestAt === null)
       return [
         {
@@ -77,15 +74,13 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
           node: null,
           title: `the archive has no ${leftOut.length > 0 ? 'good ' : ''}backup: its WAL alone restores nothing`,
           evidence: [`pgbackrest info, stanza ${stanza}: ${status}`, ...leftOut],
-          remedy: status.startsWith('missing stanza')
-            ? `Create the archive, and take a backup: ${run('stanza-create')}, then ${backup}`
-            : `Take one: ${backup}`,
+          remedy,
         },
       ];
     const seconds = (now - newestAt) / 1000;
     if (hasLocal || seconds < oldInArchiveSeconds) return [];
     const evidence = ['a restore has to replay all WAL since then', ...leftOut];
-    return [noBackup(`the newest backup of pgBackRest is ${duration(seconds)} old`, evidence, `Take one: ${backup}`)];
+    return [noBackup(`the newest backup of pgBackRest is ${duration(seconds)} old`, evidence, remedy)];
   }
   if (hasLocal) return [];
   const unknown = problemOf(archiveBackups)?.message ?? (archive && 'archive_command does not call pgBackRest');

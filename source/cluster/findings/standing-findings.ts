@@ -5,6 +5,7 @@ import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {latest} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
+import {versionFindings} from './version-findings.ts';
 
 /** At this size, pgaf advises deleting old rows from the monitor's event table. */
 const large = {rows: 1_000_000, bytes: 1024 ** 3};
@@ -22,7 +23,9 @@ export function standingFindings(evidence: Evidence, hasNoIncident: boolean): re
   return [
     ...all.flatMap(each => certificate(evidence, each)),
     ...all.flatMap(lostState),
-    ...(hasNoIncident ? [...all.flatMap(keptPidfile), ...sharedMachine(evidence), ...eventTable(evidence)] : []),
+    ...(hasNoIncident
+      ? [...all.flatMap(keptPidfile), ...sharedMachine(evidence), ...eventTable(evidence), ...versionFindings(evidence)]
+      : []),
   ];
 }
 

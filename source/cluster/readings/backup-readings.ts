@@ -12,12 +12,13 @@ export type LocalBackups = {
 
 /** What is known about the backups in the primary's archive. pgBackRest is the only backup tool that pgaf can query. */
 export type ArchiveBackups =
-  | {tool: 'other'; newestAt?: undefined}
+  | {tool: 'other'; newestAt?: undefined; oldestAt?: undefined}
   | {
       tool: 'pgbackrest';
       stanza: string;
       /** When pgBackRest's newest backup of this cluster ended, in milliseconds since 1970. null if there is no backup. */
       newestAt: number | null;
+      oldestAt?: number;
       /** The status of the stanza, such as `no valid backups`. */
       status: string;
       /** A sentence about the backups that do not count, if there are any. */

@@ -7,8 +7,10 @@ import type {Snapshot} from '../snapshot.ts';
  */
 export type UndoReach = {since: number | null; leftBytes: number; isEnding: boolean};
 
-/** Undefined without a backup of this cluster on this machine, and while no node has described its WAL. */
-export function undoReach({hosts, localBackups}: Snapshot): UndoReach | undefined {
+/** Undefined without a backup of this cluster on this machine or in an archive, and while no node has described its WAL. */
+export function undoReach({hosts, localBackups, archiveBackups}: Snapshot): UndoReach | undefined {
+  const archived = latest(archiveBackups)?.value.oldestAt;
+  if (archived !== undefined) return {since: archived, leftBytes: Number.POSITIVE_INFINITY, isEnding: false};
   const primary = hosts.map(({postgres}) => current(postgres)).find(reading => reading?.inRecovery === false);
   const backups = localBackups?.starts?.filter(({systemIdentifier}) => systemIdentifier === primary?.systemIdentifier);
   const wals = hosts.flatMap(({nodeSetup}) => latest(nodeSetup)?.value.server?.wal ?? []);

@@ -82,6 +82,8 @@ export type ServerSetup = {
   databases: readonly {name: string; encoding: string}[];
   /** The value of wal_sender_timeout that is in effect. */
   walSenderSeconds?: number;
+  /** server_version_num, and when the last package of an image that is based on Debian was installed. */
+  software?: {version: number; installedAt?: number};
   /** Where the oldest WAL file begins, in bytes, and the value of wal_keep_size. */
   wal?: {oldestPosition: number; keptBytes: number};
   /** The shapes of the errors that the server logged more than an hour ago, each with its highest count in a minute. */

@@ -1,28 +1,19 @@
-import {openAction} from '../../actions/run/action-run.ts';
-import {thisOperator} from '../../audit/operator.ts';
 import {bytesOf} from '../../backup/description.ts';
 import {findBackup} from '../../backup/find-backup.ts';
 import {doubtsAbout, isInFuture, listBackups} from '../../backup/list-backups.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import {backupAction, copyTitle, rateOf} from '../../backup/work/backup-action.ts';
+import {copyTitle} from '../../backup/work/backup-action.ts';
 import {backupLines, outcomeLines, trialLine} from '../../backup/work/backup-text.ts';
-import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from '../../backup/work/backup-work.ts';
+import {recordTrial, runTrial, storeBackup} from '../../backup/work/backup-work.ts';
 import {folderOf} from '../../backup/work/newest-backup.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import type {Outcome} from '../../outcome/outcome.ts';
-import {bad, errorText, good} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
-import {safeLine} from '../../text/safe-line.ts';
-import {currentSituation} from '../../watch/situation.ts';
-import {followAction} from '../act/follow-action.ts';
-import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
+import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {complain} from '../io/endings.ts';
+import {backupStatus, onHosts, say} from './on-hosts.ts';
 
-const done = 0;
-const failed = 1;
-/** The exit status for a backup that could not be checked or tried. */
-const notChecked = 3;
+const {done, failed, notChecked} = backupStatus;
 
 /**
  * `pgaf backup [DIR]`: takes a base backup with its WAL from a standby, stores it on this machine, and checks it. Exit statuses: 0 stored and checked,
@@ -76,32 +67,6 @@ export async function tryCommand(
   );
 }
 
-/** Connects to the hosts, calls `run`, and returns its exit status. After a problem the status is `problemStatus`, or 69 if no host answered. */
-async function onHosts(
-  cluster: ClusterConfiguration,
-  {title, rate: givenRate, problemStatus}: {title: string; rate: string | undefined; problemStatus: number},
-  io: CommandIo,
-  run: (work: BackupWork) => Promise<Outcome<number>>,
-): Promise<number> {
-  const rate = rateOf(cluster, givenRate);
-  if (!rate.ok) return complain(rate.problem, usageStatus, io);
-  return whileConnected(cluster, io, async collector => {
-    const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
-    const outcomes: Outcome<number>[] = [];
-    const action = backupAction(cluster, {title, meaning: []}, async tools => {
-      const work = run({...tools, cluster, collector, rate: rate.value});
-      outcomes.push(await work.catch((error: unknown) => bad('internal', `an error in pgaf: ${errorText(error)}`)));
-      return good('');
-    });
-    const situation = currentSituation(cluster, collector);
-    const unrecorded = {operator: thisOperator(process.env), record: () => good(undefined)};
-    if (!io.signal.aborted)
-      await followAction(openAction(action, situation()), '', situation, collector, unrecorded, io);
-    const [ended = bad('cancelled', 'it was interrupted')] = outcomes;
-    return ended.ok ? ended.value : complain(ended.problem, isReached ? problemStatus : unreachableStatus, io);
-  });
-}
-
 /** `pgaf backup list [DIR]`: the backups in a folder, the newest first. */
 export async function listCommand(
   cluster: ClusterConfiguration,
@@ -139,8 +104,4 @@ function backupDocument(backup: StoredBackup, now: number): object {
     trial: trial ?? null,
     ...(trial === undefined && {unreadTrial}),
   };
-}
-
-function say(line: string, io: CommandIo): void {
-  io.stderr(`${safeLine(line)}\n`);
 }

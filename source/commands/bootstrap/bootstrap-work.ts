@@ -3,12 +3,14 @@ import {findBackup} from '../../backup/find-backup.ts';
 import {folderOf, newestKnown} from '../../backup/work/newest-backup.ts';
 import type {WorkAdapters} from '../../bootstrap/apply/inspect-hosts.ts';
 import type {ChangingWork} from '../../bootstrap/changes/asked-changes.ts';
+import {desiredArchive, isStanzaOf} from '../../bootstrap/files/archive-files.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {ownDocker} from '../../docker/own-docker.ts';
-import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {momentOf} from '../../text/moment.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
 import {readNewPassword} from './new-password.ts';
@@ -61,9 +63,7 @@ export async function workFor(
       : await readNewPassword(cluster.settings, {source, database}, makeSecrets(randomBytes).applicationPassword);
   if (!password.ok) return unfit(password.problem, usageStatus);
   const backup =
-    restore === undefined
-      ? good(undefined)
-      : await findBackup(restore, folderOf(configuration), cluster.name, {now: Date.now(), warn});
+    restore === undefined ? good(undefined) : await backupToRestore(configuration, restore, order.at, warn);
   if (!backup.ok) return unfit(backup.problem, configurationStatus);
   const {changeAddresses, rolling, removeAccess = false} = order;
   const value: UnconnectedWork = {
@@ -72,18 +72,44 @@ export async function workFor(
     fresh: makeSecrets(randomBytes),
     applicationPassword: password.value,
     backup: backup.value,
+    archive: await desiredArchive(configuration, process.env),
     choices: {changeAddresses, rolling, removeAccess},
   };
   return {ok: true, value};
 }
 
+/** With an archive, `latest` means the archive, because it has later commits than any backup. */
+async function backupToRestore(
+  configuration: ClusterConfiguration,
+  word: string,
+  at: string | undefined,
+  warn: (line: string) => void,
+): Promise<Outcome<UnconnectedWork['backup']>> {
+  const {name, backup} = configuration;
+  if (backup?.archive === undefined || (word !== 'latest' && !isStanzaOf(name, word))) {
+    if (at === undefined) return findBackup(word, folderOf(configuration), name, {now: Date.now(), warn});
+    return bad('configuration', 'only an archive has the data of any moment', {
+      remedy: backup?.archive ? 'write latest in place of the backup' : 'the configuration needs its `backup.archive`',
+    });
+  }
+  const time = at === undefined ? undefined : momentOf(at, Date.now());
+  if (at !== undefined && time === undefined)
+    return bad('configuration', `${at} is no time`, {remedy: 'write it as "2026-12-20 03:00", which is UTC'});
+  return good({id: `archive ${word} ${at ?? 'whole'}`, stanza: word === 'latest' ? undefined : word, time});
+}
+
 function orderMistake({
+  update = false,
+  rolling,
+  at,
   keepPassword = false,
   restore,
   rotatePasswords,
   applicationPassword,
   database,
 }: BootstrapOrder): string | undefined {
+  if (update && !rolling) return '--update needs --rolling';
+  if (at !== undefined && restore === undefined) return '--at needs --restore latest';
   if (keepPassword && applicationPassword !== undefined)
     return '--keep-password and --application-password contradict each other';
   if (keepPassword && restore === undefined && !rotatePasswords)

@@ -120,6 +120,8 @@ async function readCopies(
   const connection = primary && collector.host(primary.name);
   if (primary?.node !== undefined && connection !== undefined)
     return {backup, archive: await readArchiveBackups(connection, primary.docker, primary.node, signal)};
-  const isConfigured = 'archive_mode' in settings.parameters && settings.parameters.archive_mode !== 'off';
+  const isConfigured =
+    settings.hasArchive === true ||
+    ('archive_mode' in settings.parameters && settings.parameters.archive_mode !== 'off');
   return {backup, archive: isConfigured ? bad('not-connected', 'no primary that archives answers') : undefined};
 }

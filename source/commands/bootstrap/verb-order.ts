@@ -6,11 +6,12 @@ import type {BootstrapOrder} from './bootstrap-work.ts';
 
 /** The options that only some verbs take. */
 export type VerbFlags = Partial<
-  Pick<BootstrapOrder, 'rolling' | 'changeAddresses' | 'removeAccess' | 'keepPassword' | 'database'>
+  Pick<BootstrapOrder, 'rolling' | 'changeAddresses' | 'removeAccess' | 'keepPassword' | 'database' | 'at'>
 >;
 
 const orders: Readonly<Record<ChangeVerb, (operand: string) => Partial<BootstrapOrder>>> = {
   apply: () => ({title: 'Apply the configuration'}),
+  update: () => ({title: 'Update', update: true, rolling: true}),
   restore: backup => ({restore: backup}),
   'change-passwords': () => ({title: 'New passwords', rotatePasswords: true}),
   'change-application-password': source => ({title: 'New password of the application', applicationPassword: source}),
@@ -33,7 +34,7 @@ export function verbOrder(
   const [placeholder] = / [A-Z]+/.exec(usage.split(' [')[0] ?? '') ?? [];
   if (placeholder !== undefined && (operand ?? '') === '')
     return wrongUsage(`${before}${verb} needs${placeholder}`, `usage: ${before}${usage}`);
-  const {rolling = false, changeAddresses = false, removeAccess = false, keepPassword = false, database} = flags;
+  const {rolling = false, changeAddresses = false, removeAccess = false, keepPassword = false, database, at} = flags;
   return good({
     ...noChoices,
     rolling,
@@ -41,6 +42,7 @@ export function verbOrder(
     removeAccess,
     keepPassword,
     database,
+    at,
     ...orders[verb](operand ?? ''),
   });
 }

@@ -1,7 +1,7 @@
 import {exitMeanings} from './exit-status.ts';
 import {actionOptions, bootstrapOptions, type Options} from './options.ts';
 
-const {plan, rolling, changeAddresses, removeAccess, keepPassword, database} = bootstrapOptions;
+const {plan, rolling, changeAddresses, removeAccess, keepPassword, database, at} = bootstrapOptions;
 
 /** The options of every verb. `--plan` is the same as `--dry-run`. */
 export const verbOptions = {...actionOptions, force: bootstrapOptions.force, plan};
@@ -26,12 +26,16 @@ export const changeVerbs = {
     ['pgaf apply --dry-run', 'see what differs, and change nothing'],
     ['pgaf apply --rolling', 'also what needs new containers, such as another image'],
   ),
+  update: verb('update', 'build or pull the image afresh, and give it to one container after the other', {}, [
+    'pgaf update',
+  ]),
   restore: verb(
-    'restore BACKUP [--keep-password]',
+    'restore BACKUP [--at TIME] [--keep-password]',
     'create the cluster again with the data of a backup',
-    keeps,
+    {...keeps, at: {...at, help: 'restore this moment from the archive, such as "2026-12-20 03:00" (UTC)'}},
     ['pgaf restore latest'],
     ['pgaf restore 2026-12-20T104120Z', 'a name of `pgaf backup list`, or a folder'],
+    ['pgaf restore latest --at 2026-12-20T03:00', 'a moment in the archive'],
   ),
   'change-passwords': verb(
     'change-passwords [--keep-password]',

@@ -238,6 +238,27 @@ export const commands = {
     ],
     exits: exitMeanings.backup,
   },
+  'archive list': {
+    usage: 'archive list [--json]',
+    help: 'list the backups in the archive, and the moments that it can restore',
+    options: {json},
+    examples: [['pgaf archive list']],
+    exits: exitMeanings.archive,
+  },
+  'archive backup': {
+    usage: 'archive backup',
+    help: 'let pgBackRest copy the data of the primary into the archive',
+    options: {},
+    examples: [['pgaf archive backup']],
+    exits: exitMeanings.archive,
+  },
+  'archive try': {
+    usage: 'archive try [--json]',
+    help: 'restore the newest backup and all WAL of the archive in a temporary container, and query it',
+    options: {json},
+    examples: [['pgaf archive try']],
+    exits: exitMeanings.backupTry,
+  },
   undo: {
     usage: 'undo [ID] [--list] [--at TIME] [--database NAME] [--table NAME] [--new-name]',
     help: 'bring back what a DROP, a TRUNCATE, a DELETE or an UPDATE destroyed',
@@ -351,6 +372,7 @@ export const overridableWords: readonly string[] = [
   'serve',
   'sessions',
   'undo',
+  'archive',
   ...Object.keys(changeVerbs),
   ...laterActionWords,
 ];

@@ -81,6 +81,7 @@ export const exitMeanings = {
     [3, 'stored, but not checked: no host has room for it, or the check was interrupted'],
     ...commonExits,
   ],
+  archive: [[0, 'done'], [1, 'failed, or the cluster has no archive'], ...commonExits],
   backupTry: [
     [0, 'the backup has passed'],
     [1, 'the backup has failed, and no longer counts'],

@@ -95,6 +95,7 @@ export const bootstrapOptions = {
   details,
   resume: toggle('has no effect: a bootstrap always resumes'),
   rolling: toggle('recreate running containers one after the other, where a change needs it'),
+  update: toggle('with --rolling: build or pull the image afresh first'),
   rotatePasswords: toggle('change all passwords; the application then needs its new one'),
   applicationPassword: {
     ...text('SOURCE', 'change only the password of the application: new, ask, or a file that has it'),
@@ -110,6 +111,7 @@ export const bootstrapOptions = {
     'BACKUP',
     'create the cluster with the data of a backup: latest, a name that `pgaf backup list` shows, or a folder',
   ),
+  at: text('TIME', 'with --restore and an archive: the moment to restore, such as "2026-12-20 03:00" (UTC)'),
   keepPassword: toggle('with --restore or --rotate-passwords: the application keeps its password'),
   teardown: text('CLUSTER', 'delete that cluster with its data, passwords and files'),
   yes,

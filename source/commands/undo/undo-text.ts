@@ -1,9 +1,10 @@
 import {formatLsn} from '../../cluster/lsn.ts';
+import {utcText} from '../../text/utc-text.ts';
 import {aligned} from '../../text/words.ts';
 import type {Choice} from '../../undo/bring-back/return-plan.ts';
 import {lookLines} from '../../undo/bring-back/return-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
-import {type Losses, lossCells, utcText} from '../../undo/loss.ts';
+import {type Losses, lossCells} from '../../undo/loss.ts';
 
 /** The newest loss comes last, beside the prompt. */
 export function lossLines({since, losses, doubt}: Losses): readonly string[] {

@@ -1,11 +1,17 @@
 import * as z from 'zod';
 import {cronMistake, isTimeZone} from '../cron.ts';
 import {parseRate} from '../rate.ts';
-import {hostPath} from './bootstrap-schema.ts';
+import {archiveSchema} from './archive-schema.ts';
+import {hostPath} from './host-path.ts';
 
 /** The schema of the `backup` section of a cluster. */
 export function backupSchema() {
   return z.strictObject({
+    archive: archiveSchema()
+      .optional()
+      .describe(
+        'Archives all WAL with pgBackRest. The backups of the schedule then go there, by default at 02:30, and 7 stay.',
+      ),
     schedule: cron()
       .optional()
       .describe("When `pgaf serve` takes a backup, as in cron: '30 2 * * *' is every night at 02:30."),

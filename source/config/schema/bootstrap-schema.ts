@@ -5,6 +5,7 @@ import {routerSchema} from '../router-settings.ts';
 import {addressText} from './address-schema.ts';
 import {failoverSchema} from './failover-schema.ts';
 import {parseHbaLine} from './hba-line.ts';
+import {hostPath} from './host-path.ts';
 import {parameterMistake, parameterText} from './server-parameters.ts';
 
 /** The schema of the `bootstrap` section of a cluster. */
@@ -115,13 +116,6 @@ function dockerSize() {
 
 /** The `bootstrap` section after validation. */
 export type BootstrapEntry = z.output<ReturnType<typeof bootstrapSchema>>;
-
-/** The schema of an absolute path on a host. It allows no characters that are special to a shell or to Compose. */
-export function hostPath(example: string) {
-  return z.string().regex(/^\/[A-Za-z0-9_./-]+$/, {
-    error: `expected an absolute path of plain characters, such as ${example}`,
-  });
-}
 
 /** The schema of the certificate paths on a host. */
 export function certificatesSchema() {

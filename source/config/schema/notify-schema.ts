@@ -12,7 +12,7 @@ function secretForms() {
   ] as const;
 }
 
-function secret() {
+export function secret() {
   return z.union(secretForms(), {error: `expected ${places}: a secret does not belong in this file`});
 }
 

@@ -1,10 +1,12 @@
 import {ownImages} from '../../bootstrap/files/own-image.ts';
 import {failoverPresets, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
+import {endOfSupport} from '../../cluster/end-of-support.ts';
 import {addressForRule} from '../../config/address.ts';
 import type {BootstrapSettings} from '../../config/configuration.ts';
 import {routerAddressMistake} from '../../config/router-settings.ts';
-import {hostPath, isPlainName} from '../../config/schema/bootstrap-schema.ts';
+import {isPlainName} from '../../config/schema/bootstrap-schema.ts';
 import {hostAddressMistake} from '../../config/schema/configuration-schema.ts';
+import {hostPath} from '../../config/schema/host-path.ts';
 import {whatTheMonitorIs} from '../ask-monitor.ts';
 import type {Questions} from '../questions.ts';
 import {
@@ -130,11 +132,17 @@ export const topics: readonly Topic[] = [
     label: 'PostgreSQL',
     shown({image}) {
       const own = ownImages.find(({name}) => name === image);
-      return own === undefined ? `of the image ${image}` : `${own.postgres}, in an image that pgaf builds`;
+      return own === undefined
+        ? `of the image ${image}`
+        : `${own.postgres}, with fixes until ${endOfSupport(own.postgres).words}; pgaf builds the image`;
     },
     async ask(ask, {image}) {
       const versions = new Map(ownImages.map(({postgres, name}) => [String(postgres), name]));
       const now = [...versions].find(([, name]) => name === image)?.[0] ?? image;
+      const ends = ownImages.map(
+        ({postgres}) => `PostgreSQL ${postgres} gets fixes until ${endOfSupport(postgres).words}.`,
+      );
+      ask.say(`\n${ends.join('\n')}\n`);
       const answer = await ask.text(
         `Version of PostgreSQL (${[...versions.keys()].join(', ')}), or an image of your own`,
         now,

@@ -24,6 +24,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     [comparedParameters, targetParameters, wanted].some(list => list.includes(name));
   const walSenderMs = number(row.wal_sender_timeout);
   const [oldestPosition, keptBytes = 0] = [number(row.wal_oldest), number(row.wal_kept)];
+  const [version, installedAt] = [number(row.version), number(row.installed_at)];
   const usualErrors = Object.entries(record(row.usual_errors)).map(
     ([shape, count]) => [shape, number(count) ?? 0] as const,
   );
@@ -33,6 +34,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     ...(closedLogins.length > 0 && {closedLogins}),
     ...(usualErrors.length > 0 && {usualErrors: Object.fromEntries(usualErrors)}),
     ...(walSenderMs !== undefined && {walSenderSeconds: walSenderMs / 1000}),
+    ...(version !== undefined && {software: {version, ...(installedAt !== undefined && {installedAt})}}),
     ...(oldestPosition !== undefined && {wal: {oldestPosition, keptBytes}}),
     owner: text(row.owner) ?? '',
     parameters: Object.fromEntries([...all].filter(isKept)),

@@ -11,8 +11,10 @@ const lasting: readonly FindingCode[] = [
   'loopback-trust',
   'no-alerts',
   'no-backup',
+  'old-image',
   'small-shared-memory',
   'sql-ascii',
+  'support-ends',
 ];
 
 /**

@@ -1,8 +1,9 @@
 import {pipeline} from 'node:stream/promises';
 import type {NodePlace} from '../../backup/node-session.ts';
+import {readLines} from '../../backup/program.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {Present} from '../copy/look.ts';
-import {ask, inDatabase, primaryPlace, readLines, startProgram, type UndoWork} from '../undo-work.ts';
+import {ask, inDatabase, primaryPlace, startProgram, type UndoWork} from '../undo-work.ts';
 import type {ReturnPlan} from './return-plan.ts';
 import {type Part, partsForPrimary, statementsForCopy} from './statements.ts';
 

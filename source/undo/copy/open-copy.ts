@@ -15,7 +15,8 @@ import {replayBefore} from './replay.ts';
 
 /** A commit to go back before. `names` are tables that the user has typed. They count in place of those of the changes. */
 export type Moment = {
-  lsn: Lsn;
+  /** Undefined for a time that only the archive has. */
+  lsn: Lsn | undefined;
   at: number;
   database: string;
   changes: readonly Change[];
@@ -39,7 +40,7 @@ export async function openCopy(work: UndoWork, ways: Ways, moment: Moment): Prom
     return bad('configuration', 'undo brings back tables and schemas, but no whole database', {
       remedy: '`pgaf restore` creates another cluster from a backup, and pg_dump copies the database from there',
     });
-  const replayed = await replayBefore(work, ways, moment.lsn);
+  const replayed = await replayBefore(work, ways, moment);
   if (!replayed.ok) return replayed;
   const {place, remove} = replayed.value;
   const oids = (isSchema: boolean) =>

@@ -25,14 +25,14 @@ export async function readBackupCatalogs(archive: string, catalogs: Catalogs, si
         const file = Number(name);
         if (!catalogs.files.has(file) || isFirst !== (catalogs.files.get(file) === 'relation')) continue;
         for (let number = 0; number < Math.floor(size / pageBytes); number++)
-          readPage(catalogs, {database, file, number}, await read(at + number * pageBytes, pageBytes));
+          readDataPage(catalogs, {database, file, number}, await read(at + number * pageBytes, pageBytes));
       }
   } finally {
     await handle.close();
   }
 }
 
-function readPage(catalogs: Catalogs, place: Parameters<Catalogs['readPage']>[0], page: Buffer): void {
+export function readDataPage(catalogs: Catalogs, place: Parameters<Catalogs['readPage']>[0], page: Buffer): void {
   try {
     catalogs.readPage(place, page, 'backup');
   } catch (error) {

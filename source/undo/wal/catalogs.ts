@@ -19,6 +19,8 @@ export class Catalogs {
   readonly #pages = new Map<string, Map<number, Buffer>>();
   readonly #rows = new Map<string, CatalogRow>();
   readonly #tableOfFile = new Map<string, number>();
+  /** The earliest version of each row that a page in the WAL has shown. */
+  readonly #earliest = new Map<string, {database: number; row: CatalogRow}>();
 
   constructor(major: number, files: ReadonlyMap<number, Catalog> = catalogOids) {
     this.#major = major;
@@ -35,8 +37,11 @@ export class Catalogs {
     if (catalog === undefined) return;
     const tuples = tuplesIn(page);
     this.#pages.set(pageKey(place), new Map(tuples.map(({offset, columns}) => [offset, columns])));
-    for (const {columns, isDead} of tuples) {
-      const row = catalogRow(catalog, columns, this.#major);
+    const rows = tuples.map(({columns, isDead}) => ({row: catalogRow(catalog, columns, this.#major), isDead}));
+    if (from === 'wal')
+      for (const {row} of rows.toSorted((one, other) => Number(one.isDead) - Number(other.isDead)))
+        this.#noteEarliest(place.database, row);
+    for (const {row, isDead} of rows) {
       const isNew = !this.#rows.has(rowKey(place.database, row));
       if (from === 'backup' ? isNew || !isDead : isNew && !isDead) this.#set(place.database, row);
       else this.#noteRow(place.database, row);
@@ -57,7 +62,13 @@ export class Catalogs {
       this.#pages.set(pageKey(block), page.set(to.offset, columns));
     }
     const [before, after] = [from, to].map(place => place && catalogRow(catalog, this.#columnsAt(place), this.#major));
+    for (const row of [before, after]) if (row !== undefined) this.#noteEarliest(block.database, row);
     return {database: block.database, before, after};
+  }
+
+  /** Goes back to the position at which it began to follow the WAL. Rows that were created later stay, and do no harm. */
+  rewind(): void {
+    for (const {database, row} of this.#earliest.values()) this.#set(database, row);
   }
 
   commit({database, before, after}: RowChange): void {
@@ -104,6 +115,11 @@ export class Catalogs {
   #set(database: number, row: CatalogRow): void {
     this.#rows.set(rowKey(database, row), row);
     this.#noteRow(database, row);
+  }
+
+  #noteEarliest(database: number, row: CatalogRow): void {
+    const key = rowKey(database, row);
+    if (!this.#earliest.has(key) && (row.of !== 'relation' || row.isTable)) this.#earliest.set(key, {database, row});
   }
 
   #noteRow(database: number, row: CatalogRow): void {

@@ -11,6 +11,8 @@ export type LossReader = {
   losses(): readonly Loss[];
   /** How many records of the catalogs it could not follow. */
   unread(): number;
+  /** The position of the first checkpoint that has begun there or later. */
+  checkpointFrom(start: Lsn): Lsn | undefined;
 };
 
 type Kind = {count: number; newest: readonly Loss[]; isSingleRow: boolean};
@@ -20,6 +22,7 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
   const open = new Map<string, {lsn: Lsn; change: RowChange}[]>();
   const kinds = new Map<string, Kind>();
   let unread = 0;
+  const checkpoints: Lsn[] = [];
 
   function readRecord(lsn: Lsn, hex: string): void {
     try {
@@ -69,6 +72,7 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
       const [word, first = '', ...rest] = line.split(' ');
       const lsn = parseLsn(first);
       if (word === 'abort') finish(first);
+      else if (word === 'checkpoint' && lsn !== undefined && checkpoints.length < 8) checkpoints.push(lsn);
       else if (word === 'record' && lsn !== undefined) readRecord(lsn, rest[0] ?? '');
       else if (word === 'commit' && lsn !== undefined) commit(lsn, rest);
     },
@@ -80,6 +84,7 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
       return [...listed].map(([loss, alike]) => ({...loss, alike})).sort((one, other) => Number(other.lsn - one.lsn));
     },
     unread: () => unread,
+    checkpointFrom: start => checkpoints.find(lsn => lsn >= start),
   };
 }
 

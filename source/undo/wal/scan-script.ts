@@ -7,7 +7,7 @@ export const usualCount = 10;
  * - `record LSN BYTES` for each record that changes a catalog
  * - `commit LSN DATE TIME XID,XID… KIND/DATABASE/FILE/ROWS…` for each transaction that has changed a catalog or rows. The IDs are its own, and those
  *   of its subtransactions that have changed a catalog. Changes of one row are left out once they are usual
- * - `abort XID,XID…`, `position LSN`, and `first LSN` for the first commit after the time `until`
+ * - `abort XID,XID…`, `position LSN`, `checkpoint LSN`, and `first LSN` for the first commit after the time `until`
  */
 const reduction = String.raw`
 function say(text) { print "\\echo " text }
@@ -47,6 +47,7 @@ operation == "COMM" || operation == "ABOR" {
   next
 }
 until != "" { next }
+operation == "CHEC" { split($5, words, /[ ;]/); say("checkpoint " words[4]); next }
 {
   split(substr($0, index($0, ": rel ") + 6), place, /[\/ ]/)
   if (place[3] in catalogs || substr($1, 7, 6) == "RelMap") {
@@ -82,7 +83,7 @@ managers='-r Transaction'
 {
   echo "$6"
   { TZ=UTC nice -n 19 pg_waldump --path "$wal" --start "$2" --end "$3" $managers; echo $? >"$wal/status"; } |
-    nice -n 19 grep -E "desc: (COMMIT|ABORT|DELETE|UPDATE|HOT_UPDATE)|/($(echo $4 | tr ' ' '|')) blk" |
+    nice -n 19 grep -E "desc: (CHECKPOINT_[OS]|COMMIT|ABORT|DELETE|UPDATE|HOT_UPDATE)|/($(echo $4 | tr ' ' '|')) blk" |
     nice -n 19 awk -v files="$4" -v until="$5" "$7"
 } | PGOPTIONS='-c statement_timeout=0 -c search_path=pg_catalog' psql -XAtq -v ON_ERROR_STOP=1 -v wal="$wal" -v size="$1" || exit
 exit "$(cat "$wal/status")"`.trim();

@@ -26,9 +26,13 @@ test.each<[string, Partial<Snapshot>, RegExp]>([
   [
     'pgBackRest has none',
     {archiveBackups: inArchive(null), newestBackup: now},
-    /^no-base-backup .*--stanza=orders.* --type=full/,
+    /^no-base-backup .*stanza orders.*`pgaf archive backup`/,
   ],
-  ['the archive was never created', {archiveBackups: inArchive(null, 'missing stanza path')}, /stanza-create/],
+  [
+    'the archive was never created',
+    {archiveBackups: inArchive(null, 'missing stanza path')},
+    /missing stanza path.*`pgaf archive backup`/,
+  ],
   ['another program archives', {archiveBackups: sample({tool: 'other'})}, /^no-backup .*does not call pgBackRest/],
   ['pgBackRest fails', {archiveBackups: failedSample('timeout', 'it hangs')}, /^no-backup .*cannot tell.*it hangs/],
   [

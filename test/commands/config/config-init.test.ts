@@ -92,7 +92,7 @@ describe('a cluster that does not exist yet', () => {
       '  7  Database     orders, with the user orders',
       '  8  Application  connects from the network of the VMs',
       '  9  Routers      none on the VMs',
-      ' 10  PostgreSQL   15, in an image that pgaf builds',
+      ' 10  PostgreSQL   15, with fixes until November 2027; pgaf builds the image',
       ' 11  Passwords    scram-sha-256',
       ' 12  TLS          self-signed',
       ' 13  Backups      every night at 02:30 to this machine; the newest 7 stay',

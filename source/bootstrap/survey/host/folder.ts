@@ -1,3 +1,4 @@
+import {archiveFolderName, archiveKeysName} from '../../files/archive-files.ts';
 import {configurationLabel, projectName} from '../../files/compose-project.ts';
 import {type DesiredCluster, systemFolder} from '../../files/desired-cluster.ts';
 import type {Run} from './run-on-host.ts';
@@ -38,6 +39,7 @@ export const folderScript = [
   'echo "file-system $(stat -f -c %T "$at")"',
   // Skip subfolders: Docker creates a folder in place of a missing file that it should mount.
   'ls -p "$folder" | sed -n "/\\/$/!s/^/name /p"',
+  `if [ -e "$folder/${archiveKeysName}" ]; then echo 'name ${archiveFolderName}'; fi`,
   'echo "user $(id -un)"; echo "home $HOME"; echo "snap $snap"',
   'echo "distribution $(. /etc/os-release; echo "$ID")"',
   'echo "folder $folder"',

@@ -7,6 +7,7 @@ import {parseIdentity} from '../../../docker/node-identity.ts';
 import {bad, type Outcome, type Problem} from '../../../outcome/outcome.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
 import {isApplicationFile} from '../../files/application.ts';
+import {archiveFolderName, archiveScriptName, archiveSettingsName} from '../../files/archive-files.ts';
 import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';
 import {passwordFileName} from '../../files/password-file.ts';
 import {routerFileNames} from '../../files/router/router-service.ts';
@@ -280,7 +281,11 @@ async function filesOf(
   };
   const names = folder?.names ?? [];
   const [files, secrets, applications] = await Promise.all([
-    read([...fileNames, ...routerFileNames.filter(name => names.includes(name))]),
+    read([
+      ...fileNames,
+      ...routerFileNames.filter(name => names.includes(name)),
+      ...(names.includes(archiveFolderName) ? [archiveSettingsName, archiveScriptName] : []),
+    ]),
     read([secretsFileName]),
     read(names.filter(isApplicationFile)),
   ]);

@@ -4,6 +4,7 @@ import {routerContainer} from '../../../config/router-settings.ts';
 import {bad, type Problem} from '../../../outcome/outcome.ts';
 import type {HostConnection} from '../../../ssh/host-connection.ts';
 import {isApplicationFile} from '../../files/application.ts';
+import {archiveFolderName} from '../../files/archive-files.ts';
 import {isFileOf} from '../../files/compose-file.ts';
 import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import {passwordFileName} from '../../files/password-file.ts';
@@ -33,7 +34,7 @@ export type Remains = {
 function isOwnFile(file: string): boolean {
   const name = file.replace(/\.new$/, '');
   const names = ['gate.sh', secretsFileName, passwordFileName, composeFileName, routerLoginFile, ...routerFileNames];
-  return names.includes(name) || isApplicationFile(name);
+  return names.includes(name) || name === archiveFolderName || isApplicationFile(name);
 }
 
 const composeFileName = 'docker-compose.yml';

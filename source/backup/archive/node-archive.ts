@@ -1,0 +1,68 @@
+import {randomBytes} from 'node:crypto';
+import type {StepTools} from '../../actions/action.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {archiveOptionLines} from '../../postgres/archive-backups.ts';
+import {type NodePlace, openConnected} from '../node-session.ts';
+import {programOf, readLines} from '../program.ts';
+import {progressReader} from './recovery.ts';
+import {type AskArchive, backrestLines} from './stanza.ts';
+
+/** The archive that the `archive_command` of a node names. `options` are those of pgBackRest, with the stanza. */
+export type NodeArchive = {place: NodePlace; options: string; ask: AskArchive};
+
+async function inNode(
+  place: NodePlace,
+  argv: readonly string[],
+  signal: AbortSignal,
+  read?: (line: string) => void,
+): Promise<Outcome<string>> {
+  const opened = await openConnected(place, argv, `archive${randomBytes(6).toString('hex')}`, signal);
+  if (!opened.ok) return opened;
+  opened.value.stdin.end();
+  const lines: string[] = [];
+  const ended = await readLines(programOf(opened.value, place.node, signal), read ?? (line => lines.push(line)));
+  return ended.ok ? good(lines.join('\n')) : ended;
+}
+
+/** Undefined if the node does not archive with pgBackRest. */
+export async function archiveOf(place: NodePlace, signal: AbortSignal): Promise<Outcome<NodeArchive | undefined>> {
+  const read = await inNode(place, ['sh', '-c', `${archiveOptionLines('exit 0')}\necho "options $*"`], signal);
+  if (!read.ok) return read;
+  const options = /^options (.*)$/m.exec(read.value)?.[1];
+  if (options === undefined) return good(undefined);
+  const ask: AskArchive = (script, ...words) => inNode(place, backrestArgv(options, script, words), signal);
+  return good({place, options, ask});
+}
+
+export async function requireArchive(place: NodePlace, signal: AbortSignal): Promise<Outcome<NodeArchive>> {
+  const archive = await archiveOf(place, signal);
+  if (!archive.ok) return archive;
+  if (archive.value !== undefined) return good(archive.value);
+  return bad('configuration', `${place.node.node} does not archive its WAL with pgBackRest`, {
+    remedy: 'add `backup.archive` to the configuration, and type `pgaf apply --rolling`',
+  });
+}
+
+export function backrestArgv(options: string, script: string, words: readonly string[]): readonly string[] {
+  return ['sh', '-c', `${backrestLines}\n${script}`, 'archive', options, ...words];
+}
+
+const backupScript = `
+echo "bytes $(psql -XAtc 'select sum(pg_database_size(oid)) from pg_database')"
+backrest stanza-create && backrest --type=full --log-level-console=detail backup`;
+
+/** Takes a full backup on the primary, and returns its label. pgBackRest then deletes the backups that it no longer has to keep. */
+export async function backUpToArchive(primary: NodePlace, tools: StepTools): Promise<Outcome<string>> {
+  const archive = await requireArchive(primary, tools.signal);
+  if (!archive.ok) return archive;
+  const copied = {label: 'copied to the archive', bytes: 0};
+  let progress = progressReader(copied, tools);
+  let label = '';
+  const ended = await inNode(primary, backrestArgv(archive.value.options, backupScript, []), tools.signal, line => {
+    const bytes = /^bytes (\d+)$/.exec(line)?.[1];
+    if (bytes !== undefined) progress = progressReader({...copied, bytes: Number(bytes)}, tools);
+    label = /new backup label = (\S+)/.exec(line)?.[1] ?? label;
+    progress(line);
+  });
+  return ended.ok ? good(label) : ended;
+}

@@ -1,0 +1,112 @@
+import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {type JsonObject, number, parseJson, record, records, text} from '../../text/json.ts';
+import {utcText} from '../../text/utc-text.ts';
+
+/** A backup of pgBackRest. `at` is its end, in milliseconds since 1970. */
+export type ArchivedBackup = {label: string; at: number; bytes: number; start: Lsn; end: Lsn};
+
+/** The part of an archive that one cluster has written. `walFolder` is below the repository. The oldest backup comes first. */
+export type Stanza = {
+  name: string;
+  major: number;
+  walFolder: string;
+  backups: readonly [ArchivedBackup, ...ArchivedBackup[]];
+};
+
+/** A stanza with the end of its WAL. `until` is its last commit, or the end of its last backup if that is later. */
+export type Window = Stanza & {timeline: number; end: Lsn; until: number};
+
+/** Where a recovery starts, and where it stops: at a time, or before or after a WAL record. */
+export type Recovery = {
+  backup: ArchivedBackup;
+  timeline: number;
+  target: {time: number} | {before: Lsn} | {after: Lsn};
+};
+
+/** Runs a script in a container that can reach the archive, and returns what it prints. The script has the function `backrest`. */
+export type AskArchive = (script: string, ...words: readonly string[]) => Promise<Outcome<string>>;
+
+/** Takes the options of pgBackRest from the first argument of a script. pgBackRest prints its errors to standard error. */
+export const backrestLines = `set -f; options=$1; shift
+backrest() { nice pgbackrest $options --log-level-file=off --log-level-stderr=error "$@"; }`;
+
+/** The stanzas that have a good backup of their present cluster. */
+export async function readStanzas(ask: AskArchive): Promise<Outcome<readonly Stanza[]>> {
+  const info = await ask('backrest --output=json info');
+  return info.ok ? parseStanzas(info.value) : info;
+}
+
+/** The status of a stanza that pgBackRest could not read. It exits with 0 nevertheless. */
+const unreadStatus = 99;
+
+export function parseStanzas(output: string): Outcome<readonly Stanza[]> {
+  const all = records(parseJson(output.split('\n').find(line => line.startsWith('[')) ?? ''));
+  const statuses = all.flatMap(({repo}) => records(repo).map(({status}) => record(status)));
+  const unread = statuses.find(({code}) => code === unreadStatus);
+  if (unread === undefined) return good(all.flatMap(stanzaOf));
+  return bad('command-failed', `pgBackRest cannot read the archive: ${text(unread.message)?.split('\n')[0] ?? '?'}`);
+}
+
+function stanzaOf({name, db, backup}: JsonObject): readonly Stanza[] {
+  const {id, version} = records(db).findLast(each => each['repo-key'] === 1) ?? {};
+  const [first, ...others] = records(backup).flatMap(({label, database, error, timestamp, info, lsn}) => {
+    const [start, end] = [record(lsn).start, record(lsn).stop].map(each => parseLsn(text(each)));
+    const stop = number(record(timestamp).stop);
+    const isOwn = record(database).id === id && record(database)['repo-key'] === 1;
+    if (!isOwn || error === true || stop === undefined || start === undefined || end === undefined) return [];
+    // pgBackRest leaves out the fraction of the second.
+    return {label: String(label), at: (stop + 1) * 1000, bytes: number(record(info).size) ?? 0, start, end};
+  });
+  if (first === undefined) return [];
+  const walFolder = `archive/${name}/${version}-${id}`;
+  return [{name: String(name), major: Number(version), walFolder, backups: [first, ...others]}];
+}
+
+/**
+ * Reads the WAL files that were archived last, until one has a commit. It goes by their times, because a standby that somebody has promoted by mistake
+ * leaves a higher timeline. Its argument is the folder.
+ */
+const walEndScript = String.raw`
+work=$(mktemp -d) || exit
+trap 'rm -r "$work"' EXIT
+cd "$work"
+backrest repo-ls "$1" >folders || exit
+for folder in $(grep -E '^[0-9A-F]{16}$' folders | sort -k 1.9 | tail -n 4); do
+  backrest --output=json repo-ls "$1/$folder" >>files || exit
+done
+for stored in $(grep -oE '"[0-9A-F]{24}-[^}]*"time":[0-9]+' files | sed -E 's/^"([^"]*).*:([0-9]+)$/\2 \1/' | sort -r | head -n 30 | cut -d ' ' -f 2); do
+  file=$(echo "$stored" | cut -c 1-24)
+  case $stored in *.gz) unpack='gzip -d' ;; *.zst) unpack='zstd -d' ;; *.lz4) unpack='lz4 -d' ;; *.bz2) unpack='bzip2 -d' ;; *) unpack=cat ;; esac
+  backrest repo-get "$1/$(echo "$file" | cut -c 1-16)/$stored" >packed && $unpack <packed >"$file" || exit
+  TZ=UTC pg_waldump "$file" 2>/dev/null | awk -v file="$file" '
+    match($0, /lsn: [^,]*/) { last = substr($0, RSTART + 5, RLENGTH - 5) }
+    match($0, /desc: COMMIT[^;]* UTC/) { time = substr($0, RSTART + RLENGTH - 30, 26) }
+    END { if (last != "") print file, last, time; exit (time == "") }' && break
+  rm "$file"
+done
+true`;
+
+export async function readWindow(ask: AskArchive, stanza: Stanza): Promise<Outcome<Window>> {
+  const read = await ask(walEndScript, stanza.walFolder);
+  if (!read.ok) return read;
+  const [, timeline = '', position] = /^([0-9A-F]{8})[0-9A-F]{16} (\S+)/m.exec(read.value) ?? [];
+  const end = parseLsn(position);
+  if (end === undefined) return bad('command-failed', `the archive ${stanza.name} has no WAL that can be read`);
+  const [, day, time] = /(\d{4}-\d\d-\d\d) (\S+)$/m.exec(read.value) ?? [];
+  const lastCommit = day === undefined ? 0 : Date.parse(`${day}T${time}Z`);
+  const until = Math.max(lastCommit, ...stanza.backups.map(({at}) => at));
+  return good({...stanza, timeline: Number.parseInt(timeline, 16), end, until});
+}
+
+export function windowText({backups: [first], until}: Window): string {
+  return `from ${utcText(first.at)} to ${utcText(until)}`;
+}
+
+/** The way to a time, or to the end of the archive. A missing WAL file then fails the recovery, and does not end it early. */
+export function recoveryTo(window: Window, time?: number): Recovery | undefined {
+  const {backups, timeline, end, until} = window;
+  const backup = backups.findLast(({at}) => at <= (time ?? until));
+  if (backup === undefined || (time ?? until) > until) return undefined;
+  return {backup, timeline, target: time === undefined || time === until ? {after: end} : {time}};
+}

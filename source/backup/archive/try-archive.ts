@@ -1,0 +1,62 @@
+import type {StepTools} from '../../actions/action.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {copyVariables, countTablesLines, startServerLines} from '../check/closed-server.ts';
+import {holdContainer} from '../check/held-container.ts';
+import type {NodePlace} from '../node-session.ts';
+import type {Trial} from '../trial.ts';
+import {recoverInto} from './archive-copy.ts';
+import {requireArchive} from './node-archive.ts';
+import {readStanzas, readWindow, recoveryTo, type Window} from './stanza.ts';
+
+export const noArchivedBackup = bad('configuration', 'the archive has no backup of this cluster', {
+  remedy: 'take one: `pgaf archive backup`',
+});
+
+/** The backups and the WAL in the archive of a node. */
+export async function windowOf(place: NodePlace, signal: AbortSignal): Promise<Outcome<Window>> {
+  const archive = await requireArchive(place, signal);
+  if (!archive.ok) return archive;
+  const stanzas = await readStanzas(archive.value.ask);
+  if (!stanzas.ok) return stanzas;
+  const [stanza] = stanzas.value;
+  return stanza === undefined ? noArchivedBackup : readWindow(archive.value.ask, stanza);
+}
+
+const queryScript = `
+${copyVariables}
+log=/tmp/server.log
+${startServerLines}
+${countTablesLines('{ tail -n 1 $log >&2; exit 1; }')}`;
+
+/** Restores the newest backup beside a node, replays all archived WAL, and queries every database. A problem does not mean damage. */
+export async function tryArchive(place: NodePlace, tools: StepTools, now: () => Date): Promise<Outcome<Trial>> {
+  const [archive, window] = await Promise.all([requireArchive(place, tools.signal), windowOf(place, tools.signal)]);
+  if (!archive.ok) return archive;
+  if (!window.ok) return window;
+  const recovery = recoveryTo(window.value);
+  if (recovery === undefined) return noArchivedBackup;
+  const beganAt = now();
+  const held = await holdContainer(place, {name: 'trial', bytes: recovery.backup.bytes}, tools.signal);
+  if (!held.ok) return held;
+  // The WAL of the node must not stand in for a file that the archive lacks.
+  const recovered = await recoverInto(held.value, archive.value, recovery, tools, 'archive only');
+  let answer = '';
+  const ended = recovered.ok ? await held.value.run(queryScript, [], line => (answer = line)) : recovered;
+  const triedAt = now();
+  if (!ended.ok) {
+    const {problem} = await held.value.giveUp(ended);
+    if (!isDamage(problem)) return {ok: false, problem};
+    return good({result: 'failed', triedAt: triedAt.toISOString(), reason: problem.message.replace(/^[^:]*: /, '')});
+  }
+  await held.value.remove();
+  const [, databases = 0, tables = 0] = answer.split(' ').map(Number);
+  const seconds = (triedAt.getTime() - beganAt.getTime()) / 1000;
+  return good({result: 'passed', triedAt: triedAt.toISOString(), host: place.node.host, seconds, databases, tables});
+}
+
+/** pgBackRest's errors 26, 29 and 55 are a wrong checksum, a wrong format and a missing file. Its others come from the way to the archive. */
+export function isDamage({message, detail = message}: Problem): boolean {
+  const codes = [...detail.matchAll(/ERROR: \[(\d+)\]/g)].map(([, code]) => Number(code));
+  if (/No space left|out of memory|Cannot allocate|by signal 9/.test(detail)) return false;
+  return codes.length > 0 ? codes.every(code => [26, 29, 55].includes(code)) : /PANIC:|FATAL:/.test(detail);
+}

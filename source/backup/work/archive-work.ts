@@ -1,0 +1,44 @@
+import {join} from 'node:path';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {bad, type Outcome} from '../../outcome/outcome.ts';
+import {backUpToArchive} from '../archive/node-archive.ts';
+import type {Window} from '../archive/stanza.ts';
+import {tryArchive, windowOf} from '../archive/try-archive.ts';
+import type {BackupNode} from '../choose-source.ts';
+import {type NodePlace, nodePlaceOf} from '../node-session.ts';
+import type {Trial} from '../trial.ts';
+import {adaptersOf, type BackupWork, sourceOf, trialSourceOf} from './backup-work.ts';
+import {folderOf} from './newest-backup.ts';
+
+/** The folder on this machine with the record of the archive's last trial. */
+export function archiveTrialFolder(cluster: ClusterConfiguration): string {
+  return join(folderOf(cluster), 'archive');
+}
+
+async function on<T>(work: BackupWork, node: BackupNode, use: (place: NodePlace) => Promise<Outcome<T>>) {
+  const place = await nodePlaceOf(node, adaptersOf(work));
+  return place.ok ? use(place.value) : place;
+}
+
+/** Returns the label of the new backup. */
+export async function storeInArchive(work: BackupWork): Promise<Outcome<string>> {
+  const source = sourceOf(work);
+  if (!source.ok) return source;
+  const {primary} = source.value;
+  if (primary === undefined)
+    return bad('postgres-down', 'pgBackRest needs the primary, and no node accepts writes', {
+      remedy: '`pgaf status` shows what is wrong',
+    });
+  work.note(`Backup of ${work.cluster.name} from ${primary.node} into the archive`);
+  return on(work, primary, place => backUpToArchive(place, work));
+}
+
+export async function readArchive(work: BackupWork): Promise<Outcome<Window>> {
+  const source = sourceOf(work);
+  return source.ok ? on(work, source.value.from, place => windowOf(place, work.signal)) : source;
+}
+
+export async function runArchiveTrial(work: BackupWork): Promise<Outcome<Trial>> {
+  const source = trialSourceOf(work);
+  return source.ok ? on(work, source.value.from, place => tryArchive(place, work, () => new Date())) : source;
+}

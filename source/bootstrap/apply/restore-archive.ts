@@ -1,0 +1,90 @@
+import type {StepTools} from '../../actions/action.ts';
+import {resumes} from '../../actions/run/why-ended.ts';
+import {progressReader, targetLines} from '../../backup/archive/recovery.ts';
+import {type AskArchive, backrestLines, readStanzas, readWindow, type Window} from '../../backup/archive/stanza.ts';
+import {runProgram} from '../../backup/program.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {isStanzaOf} from '../files/archive-files.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import {type ArchiveMoment, chooseMoment} from '../plan/archive-restore.ts';
+import {archiveRun, readSettingsLines, settingsInput} from '../plan/archive-steps.ts';
+import {restoringContainer} from '../plan/restore.ts';
+import type {RestoreStep} from '../plan/step.ts';
+import {passwordStatements} from './restore-backup.ts';
+
+const deadlineMs = 180_000;
+
+/** Reads the stanzas of a cluster, or the one that is named, in temporary containers. The host needs only the image. */
+export async function readWindows(
+  cluster: DesiredCluster,
+  {host, docker}: {host: HostConnection; docker: readonly string[]},
+  named?: string,
+): Promise<Outcome<readonly Window[]>> {
+  const {archive, image} = cluster;
+  if (archive === undefined) return good([]);
+  if (!archive.keys.ok) return archive.keys;
+  const ask: AskArchive = async (script, ...words) => {
+    const whole = [readSettingsLines, backrestLines, script].join('\n');
+    const argv = [
+      ...archiveRun(cluster, docker),
+      '--entrypoint',
+      'sh',
+      image,
+      '-c',
+      whole,
+      'archive',
+      '--io-timeout=15',
+    ];
+    const ran = await host.run([...argv, ...words], {deadlineMs, stdin: settingsInput(archive)});
+    if (!ran.ok) return ran;
+    const {exitCode, stdout, stderr} = ran.value;
+    const reason = stderr.trim().split('\n')[0];
+    return exitCode === 0 ? good(stdout) : bad('command-failed', `the archive cannot be read: ${reason}`);
+  };
+  const stanzas = await readStanzas(ask);
+  if (!stanzas.ok) return stanzas;
+  const windows: Window[] = [];
+  for (const stanza of stanzas.value) {
+    if (named === undefined ? !isStanzaOf(cluster.name, stanza.name) : stanza.name !== named) continue;
+    const window = await readWindow(ask, stanza);
+    if (!window.ok) return window;
+    windows.push(window.value);
+  }
+  return good(windows);
+}
+
+/** Creates PGDATA from the archive. It reads the archive first, because the host may have had no image when the plan was checked. */
+export async function restoreFromArchive(
+  step: RestoreStep & {backup: ArchiveMoment},
+  cluster: DesiredCluster,
+  {host, random}: {host: HostConnection; random(bytes: number): Buffer},
+  tools: StepTools,
+): Promise<Outcome<undefined>> {
+  const {backup: moment, docker, argv} = step;
+  const windows = await readWindows(cluster, {host, docker}, moment.stanza);
+  const chosen = windows.ok ? chooseMoment(windows.value, moment) : windows;
+  if (!chosen.ok) return chosen;
+  const {window, recovery} = chosen.value;
+  const container = restoringContainer(step.container);
+  const afterLoss = [...docker, 'rm', '--force', container];
+  // The container of an interrupted restore may still exist.
+  await host.run(afterLoss, {deadlineMs});
+  const input = passwordStatements(step, random);
+  const words = [
+    `${window.major}`,
+    `${Buffer.byteLength(input)}`,
+    window.name,
+    recovery.backup.label,
+    targetLines(recovery),
+  ];
+  const start = {container, argv: [...argv, ...words], afterLoss, input};
+  const ended = await runProgram(host, start, tools.signal, progressReader(recovery.backup, tools));
+  if (ended.ok) return good(undefined);
+  await host.run(afterLoss, {deadlineMs});
+  const {problem} = ended;
+  const reached = /last completed transaction was at log time (.*)/.exec(problem.detail ?? '')?.[1];
+  const remedy =
+    reached === undefined ? resumes : `the WAL of the archive breaks off after ${reached}: give an earlier time`;
+  return {ok: false, problem: {...problem, remedy}};
+}

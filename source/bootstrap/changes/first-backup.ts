@@ -1,0 +1,43 @@
+import type {Action, Situation, StepTools} from '../../actions/action.ts';
+import {mayChange} from '../../actions/checks/availability.ts';
+import {monitorOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
+import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import {backUpToArchive} from '../../backup/archive/node-archive.ts';
+import {nodePlaceOf} from '../../backup/node-session.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {WorkAdapters} from '../apply/inspect-hosts.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import {bootstrapAction} from './bootstrap-action.ts';
+import {stepwisePlan} from './plan-action.ts';
+
+/** Takes the backup without which the WAL in an archive restores nothing. */
+export function firstBackup(cluster: DesiredCluster, {host}: WorkAdapters): Action {
+  async function take(situation: Situation, tools: StepTools): Promise<Outcome<undefined>> {
+    const monitor = monitorOf(situation);
+    const primary = cluster.nodes.find(({container}) => container === (monitor && primaryOf(monitor))?.name);
+    if (primary === undefined) return bad('postgres-down', 'the cluster has no primary');
+    const node = {...primary, node: primary.container, role: 'primary'} as const;
+    const place = await nodePlaceOf(node, {host, docker: name => dockerOn(situation.docker, name)});
+    const taken = place.ok ? await backUpToArchive(place.value, tools) : place;
+    return taken.ok ? good(undefined) : taken;
+  }
+  const title = 'take the first backup into the archive';
+  return bootstrapAction(
+    {id: 'bootstrap-archive', usage: 'apply', title: 'First backup', help: title, tier: 'reversible'},
+    {
+      available: mayChange,
+      preflight: () => [],
+      plan: situation => ({
+        ...stepwisePlan(situation, cluster.name, [{host: '', argv: [], title, work: tools => take(situation, tools)}]),
+        meaning: ['pgBackRest copies the data of the primary into the archive; writes continue'],
+      }),
+      verify(_before, _now, steps) {
+        const progress = byExitStatus(steps);
+        const message = 'the archive has its first backup; `pgaf serve` takes the next ones';
+        return progress.state === 'done' ? {...progress, message} : progress;
+      },
+      identity: () => '',
+    },
+  );
+}

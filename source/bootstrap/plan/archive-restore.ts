@@ -1,0 +1,33 @@
+import {type Recovery, recoveryTo, type Window, windowText} from '../../backup/archive/stanza.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {utcText} from '../../text/utc-text.ts';
+import {fewNames} from '../../text/words.ts';
+
+/** A moment of the archive, as the user has asked for it. Without `time`, it is the end of the archive. `id` stays the same if the command is repeated. */
+export type ArchiveMoment = {id: string; stanza: string | undefined; time: number | undefined};
+
+export type ChosenMoment = {window: Window; recovery: Recovery};
+
+export function momentWords({time}: ArchiveMoment): string {
+  return time === undefined ? 'everything in the archive' : `the data of ${utcText(time)} from the archive`;
+}
+
+/** Chooses among the stanzas of a cluster. pgaf does not guess between two that have the same moment: one of them may be a rehearsal. */
+export function chooseMoment(windows: readonly Window[], {time}: ArchiveMoment): Outcome<ChosenMoment> {
+  if (windows.length === 0) return bad('configuration', 'the archive has no backup of this cluster');
+  const listed = (all: readonly Window[]) => all.map(each => `${each.name} ${windowText(each)}`).join('; ');
+  const newest = windows.toSorted((one, other) => one.until - other.until).at(-1);
+  const fitting = windows.filter(each =>
+    time === undefined ? each.until >= (newest?.backups[0].at ?? 0) : recoveryTo(each, time) !== undefined,
+  );
+  const [window, second] = fitting;
+  const recovery = window && recoveryTo(window, time);
+  if (window === undefined || recovery === undefined)
+    return bad('configuration', `the archive does not have ${utcText(time ?? 0)}: it has ${listed(windows)}`, {
+      remedy: 'give a time in between, or leave out --at to restore everything',
+    });
+  if (second === undefined) return good({window, recovery});
+  return bad('configuration', `several clusters have written to the archive at that time: ${listed(fitting)}`, {
+    remedy: `name the right one in place of latest: ${fewNames(fitting.map(({name}) => name))}`,
+  });
+}

@@ -1,0 +1,115 @@
+import {fewNames} from '../../text/words.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
+import {endOfSupport} from '../end-of-support.ts';
+import {latest} from '../sample.ts';
+
+const dayMs = 86_400_000;
+/** PostgreSQL has new fixes every three months. */
+const oldImageMs = 122 * dayMs;
+
+type NodeSoftware = {name: string; version: number; installedAt?: number; isOwn: boolean};
+
+/** Reports software that lacks fixes. It changes slowly, so none of these lowers the verdict. */
+export function versionFindings({nodes, now}: Evidence): readonly Found[] {
+  const all = nodes.flatMap(({name, host, container}): readonly NodeSoftware[] => {
+    const software = latest(host?.nodeSetup)?.value.server?.software;
+    return software === undefined
+      ? []
+      : [{name, ...software, isOwn: container?.mounts?.includes('/pgaf/gate.sh') === true}];
+  });
+  const remedy = all.every(({isOwn}) => isOwn)
+    ? 'Type `pgaf update`'
+    : 'Give every node the newest image of its major version, the standbys first';
+  return [...differentVersions(all, remedy), ...oldImage(all, now, remedy), ...lastYear(all, now)];
+}
+
+function versionText({version}: NodeSoftware): string {
+  return `${Math.floor(version / 10_000)}.${version % 100}`;
+}
+
+function differentVersions(all: readonly NodeSoftware[], remedy: string): readonly Found[] {
+  const groups = [...Map.groupBy(all, versionText)];
+  if (groups.length < 2) return [];
+  const evidence = groups.map(([version, nodes]) => `${version}: ${fewNames(nodes.map(({name}) => name))}`);
+  const title = 'the nodes run different versions of PostgreSQL';
+  return [{code: 'versions-differ', severity: 'info', node: null, title, evidence, remedy}];
+}
+
+function oldImage(all: readonly NodeSoftware[], now: number, remedy: string): readonly Found[] {
+  const old = all.filter(({installedAt = now}) => now - installedAt > oldImageMs);
+  if (old.length === 0) return [];
+  const oldest = Math.min(...old.map(({installedAt = now}) => installedAt));
+  return [
+    {
+      code: 'old-image',
+      severity: 'info',
+      node: null,
+      title: `the image of ${fewNames(old.map(({name}) => name))} is ${Math.floor((now - oldest) / (30.5 * dayMs))} months old`,
+      evidence: [`its packages were installed on ${new Date(oldest).toISOString().slice(0, 10)}`],
+      remedy,
+    },
+  ];
+}
+
+function lastYear(all: readonly NodeSoftware[], now: number): readonly Found[] {
+  if (all.length === 0) return [];
+  const major = Math.floor(Math.min(...all.map(({version}) => version)) / 10_000);
+  const {at, words} = endOfSupport(major);
+  if (at - now > 365 * dayMs) return [];
+  return [
+    {
+      code: 'support-ends',
+      severity: 'info',
+      node: null,
+      title:
+        at > now
+          ? `PostgreSQL ${major} gets its last fix in ${words}`
+          : `PostgreSQL ${major} has had no fix since ${words}`,
+      evidence: ['a major version is supported for five years'],
+      remedy: 'Plan the move to a newer major version: `pgaf explain support-ends`',
+    },
+  ];
+}
+
+export const versionCodes = [
+  {
+    code: 'versions-differ',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'the nodes run different minor versions of PostgreSQL',
+    meaning: 'An update runs now or was interrupted, or one host has another image.',
+    effect: 'Writes and replication work. After a failover, the primary may lack fixes that the old one had.',
+    whatToDo: ['Give all nodes the same image: `pgaf update`'],
+  },
+  {
+    code: 'old-image',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'the image is older than four months',
+    meaning:
+      'PostgreSQL has new fixes every three months, and so have the libraries that it uses. A container never gets them while it runs.',
+    effect: 'Writes work. Known faults, also those of security, stay open.',
+    whatToDo: ['Build or pull the image afresh, and recreate one container after the other: `pgaf update`'],
+  },
+  {
+    code: 'support-ends',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'the major version of PostgreSQL is in its last year, or past it',
+    meaning: 'A major version gets fixes for five years.',
+    effect: 'Writes work. After that date, new faults stay open, also those of security.',
+    whatToDo: [
+      'Create a second cluster with a newer image, such as `image: pgaf-postgres:17`',
+      'Stop the application, and copy its databases there with `pg_dump` and `pg_restore`',
+    ],
+    avoid: ['Do not change the image of this cluster to another major version: it cannot read the data'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    version: typeof versionCodes;
+  }
+}

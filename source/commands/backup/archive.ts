@@ -1,0 +1,70 @@
+import {type Window, windowText} from '../../backup/archive/stanza.ts';
+import {readTrial} from '../../backup/trial.ts';
+import {archiveTrialFolder, readArchive, runArchiveTrial, storeInArchive} from '../../backup/work/archive-work.ts';
+import {trialCell, trialLine} from '../../backup/work/backup-text.ts';
+import {recordTrial} from '../../backup/work/backup-work.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {good} from '../../outcome/outcome.ts';
+import {jsonText} from '../../text/json.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {size} from '../../text/size.ts';
+import {utcText} from '../../text/utc-text.ts';
+import {aligned} from '../../text/words.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {backupStatus, onHosts, say} from './on-hosts.ts';
+
+const {done, failed, notChecked} = backupStatus;
+
+/** `pgaf archive backup`: lets pgBackRest take a backup on the primary. */
+export function archiveBackup(cluster: ClusterConfiguration, io: CommandIo): Promise<number> {
+  return onHosts(cluster, {title: 'copy the data into the archive', problemStatus: failed}, io, async work => {
+    const label = await storeInArchive(work);
+    if (!label.ok) return label;
+    io.stdout(`${safeLine(label.value)}\n`);
+    return good(done);
+  });
+}
+
+/** `pgaf archive try`: restores the newest backup and all WAL of the archive in a temporary container. */
+export function archiveTrial(cluster: ClusterConfiguration, json: boolean, io: CommandIo): Promise<number> {
+  const title = 'start PostgreSQL on a copy from the archive';
+  return onHosts(cluster, {title, problemStatus: notChecked}, io, async work => {
+    const tried = await runArchiveTrial(work);
+    if (!tried.ok) return tried;
+    say(trialLine(tried.value), io);
+    const recorded = recordTrial({folder: archiveTrialFolder(cluster)}, tried.value);
+    if (!recorded.ok) say(`pgaf: ${recorded.problem.message}`, io);
+    if (json) io.stdout(`${jsonText({trial: tried.value}, 2)}\n`);
+    return good(tried.value.result === 'passed' ? done : failed);
+  });
+}
+
+/** `pgaf archive list`: its backups, and the moments that it can restore. */
+export function archiveList(cluster: ClusterConfiguration, json: boolean, io: CommandIo): Promise<number> {
+  return onHosts(cluster, {title: 'read the archive', problemStatus: failed}, io, async work => {
+    const window = await readArchive(work);
+    if (!window.ok) return window;
+    const read = await readTrial(archiveTrialFolder(cluster));
+    const trial = read.ok ? read.value : undefined;
+    const {name, backups} = window.value;
+    const rows = backups.toReversed().map(({label, at, bytes}) => [label, utcText(at), size(bytes)]);
+    const lines = [
+      ...aligned([['name', 'ended', 'size'], ...rows]),
+      `The archive ${name} has every moment ${windowText(window.value)}.`,
+      `Its last trial: ${trialCell({...(trial && {trial})}, Date.now())}`,
+    ];
+    const document = {...windowDocument(window.value), trial: trial ?? null};
+    io.stdout(`${json ? jsonText(document, 2) : lines.map(safeLine).join('\n')}\n`);
+    return good(done);
+  });
+}
+
+function windowDocument({name, backups, until}: Window): object {
+  const iso = (time: number) => new Date(time).toISOString();
+  return {
+    stanza: name,
+    since: iso(backups[0].at),
+    until: iso(until),
+    backups: backups.toReversed().map(({label, at, bytes}) => ({name: label, endedAt: iso(at), bytes})),
+  };
+}

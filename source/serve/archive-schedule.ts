@@ -1,0 +1,60 @@
+import type {Attempt, ScheduleWork} from '../backup/schedule/run-schedule.ts';
+import type {Scheduled} from '../backup/stored-backup.ts';
+import {readTrial} from '../backup/trial.ts';
+import {archiveTrialFolder, readArchive, runArchiveTrial, storeInArchive} from '../backup/work/archive-work.ts';
+import {trialLine} from '../backup/work/backup-text.ts';
+import {type BackupWork, recordTrial} from '../backup/work/backup-work.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
+
+/** Runs a piece of work over its own connections. */
+export type Connected = <T>(run: (work: BackupWork) => Promise<Outcome<T>>) => Promise<Attempt<T>>;
+
+/** Each look into a bucket costs money, so a backup by hand counts only after this time. */
+const lookMs = 3_600_000;
+
+/** The backups of a schedule, in an archive. pgBackRest checks each file while it copies it, and deletes the old backups itself. */
+export function archiveStore(
+  cluster: ClusterConfiguration,
+  connected: Connected,
+  {log, now}: Pick<ScheduleWork, 'log' | 'now'>,
+): Pick<ScheduleWork<Scheduled>, 'list' | 'take' | 'tryOut' | 'deleteOld'> {
+  const folder = archiveTrialFolder(cluster);
+  let known: readonly Scheduled[] = [];
+  let lookedAt = Number.NEGATIVE_INFINITY;
+  /** The clock of the primary may be ahead, and a backup with a date in the future would not count. */
+  const backupOf = (name: string, at: number): Scheduled => {
+    const time = new Date(Math.min(at, now())).toISOString();
+    return {name, description: {startedAt: time, endedAt: time, verifiedAt: time}};
+  };
+  return {
+    async list() {
+      if (now() - lookedAt > lookMs) {
+        const window = await connected(readArchive);
+        lookedAt = now();
+        if (window.ok) known = window.value.backups.map(({label, at}) => backupOf(label, at)).toReversed();
+      }
+      const read = await readTrial(folder);
+      const trial = read.ok ? read.value : undefined;
+      const tried = trial && known.find(({description}) => description.endedAt <= trial.triedAt);
+      return known.map(backup => (backup === tried && trial !== undefined ? {...backup, trial} : backup));
+    },
+    take: () =>
+      connected(async work => {
+        const label = await storeInArchive(work);
+        if (!label.ok) return label;
+        log(`Stored ${label.value} in the archive`);
+        const backup = backupOf(label.value, now());
+        known = [backup, ...known];
+        return good(backup);
+      }),
+    tryOut: () =>
+      connected(async work => {
+        const tried = await runArchiveTrial(work);
+        if (!tried.ok) return tried;
+        log(trialLine(tried.value));
+        return recordTrial({folder}, tried.value);
+      }),
+    deleteOld: async () => undefined,
+  };
+}

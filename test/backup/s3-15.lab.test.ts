@@ -1,0 +1,3 @@
+import {archivesInS3} from './s3-story.ts';
+
+archivesInS3('bookworm');

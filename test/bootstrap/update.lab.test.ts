@@ -1,0 +1,92 @@
+import {dirname, join} from 'node:path';
+import {afterAll, beforeAll, expect, onTestFinished, test} from 'vitest';
+import {witness} from '../lab/clients/witness.ts';
+import {must} from '../lab/command.ts';
+import {type Lab, planOf, raiseLab} from '../lab/lab.ts';
+import {removeLab} from '../lab/machines/remove.ts';
+import {repositoryDirectory} from '../lab/places.ts';
+import {pooledLab} from '../router/pooled-lab.ts';
+
+const name = `update-${process.pid}`;
+const patience = 2_400_000;
+let lab: Lab;
+let pooled: ReturnType<typeof pooledLab>;
+const mirror = () => join(lab.directory, 'mirror');
+
+/** The host of the monitor builds. It gets a stand-in for Docker Hub and Debian, whose packages the tests can change. */
+beforeAll(async () => {
+  lab = await raiseLab({name, owner: process.pid});
+  await must(['cp', '-r', join(dirname(planOf(name).image.data), 'mirror'), mirror()]);
+  const script = `bash "$1/test/lab/machines/mirror.sh" "$2" && mkdir -p /etc/docker &&
+    echo '{"registry-mirrors": ["http://127.0.0.1:5000"]}' >/etc/docker/daemon.json && pkill -HUP -x dockerd`;
+  const started = await lab.exec(lab.monitor.host, ['sh', '-c', script, 'sh', repositoryDirectory, mirror()]);
+  expect(started.exitCode, started.stderr).toBe(0);
+  pooled = pooledLab(lab);
+  await pooled.add();
+}, patience);
+afterAll(() => removeLab(name));
+
+/** Debian publishes another version of the package `less`, which runs this script when it is installed. */
+async function publish(version: string, script: string): Promise<void> {
+  const repack = `cd "$1/packages" && dpkg-deb -R less_*.deb ../less && rm less_*.deb && sed -i "s/^Version: .*/Version: $2/" ../less/DEBIAN/control &&
+    printf '#!/bin/sh\\n%s\\n' "$3" >../less/DEBIAN/postinst && dpkg-deb -b ../less "less_$2.deb" && rm -r ../less && apt-ftparchive packages . >Packages`;
+  await must(['sh', '-c', repack, 'sh', mirror(), version, script]);
+}
+
+/** The version of `less` in each container of the cluster, and in the image of each host. */
+async function versions(): Promise<readonly string[]> {
+  const query = ['dpkg-query', '--showformat', '$' + '{Version}', '--show', 'less'];
+  const answers = await Promise.all([
+    ...[lab.monitor, ...lab.nodes].map(({host, container}) => lab.dockerExec(host, container, query)),
+    ...lab.hosts().map(({name}) => lab.exec(name, ['docker', 'run', '--rm', '--network', 'none', lab.image, ...query])),
+  ]);
+  return [...new Set(answers.map(({stdout}) => stdout))];
+}
+
+test(
+  'if no package is new, it says so, and no container stops',
+  async () => {
+    const {touched} = await witness(lab, async () => {
+      expect(await pooled.act('update')).toMatch(/nothing is new in pgaf-postgres:15: PostgreSQL 15\.\d+/);
+    });
+    expect(touched.filter(each => /pg_|router/.test(each))).toEqual([]);
+  },
+  patience,
+);
+
+test(
+  'an image that does not start stops it at the first standby, which gets its old image back',
+  async () => {
+    const before = await versions();
+    await publish('998', ': >/usr/lib/postgresql/15/lib/pg_stat_statements.so');
+    const {touched, lostRows} = await witness(lab, async () => {
+      const {exitCode, stderr} = await pooled.pgaf('update', '--yes');
+      expect([exitCode, stderr]).toEqual([1, expect.stringContaining('It has its old one back, and is secondary')]);
+    });
+    expect([touched.filter(each => /pg_|router/.test(each)).length, lostRows, await versions()]).toEqual([
+      1,
+      0,
+      before,
+    ]);
+  },
+  patience,
+);
+
+test(
+  'every container gets the new build, and four drivers see no error through the pool',
+  async () => {
+    await publish('999', ':');
+    const writers = await pooled.load();
+    onTestFinished(writers.stop);
+    expect((await pooled.act('update')).replaceAll(/\s+/g, ' ')).toMatch(
+      /is new: PostgreSQL 15\.\d+; 1 changed package: less \S+ -> 999/,
+    );
+    await writers.untilAllWrite();
+    await writers.stop();
+    const stored = Number(await pooled.asSuperuser('select count(*) from writes', pooled.login.database));
+    expect([writers.errors, await versions()]).toEqual([[], ['999']]);
+    expect(stored).toBeGreaterThanOrEqual(writers.committed.length);
+    expect((await pooled.pgaf('apply', '--plan')).stdout).toContain('is as the configuration describes it');
+  },
+  patience,
+);

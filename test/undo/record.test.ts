@@ -1,0 +1,22 @@
+import fc from 'fast-check';
+import {expect, test} from 'vitest';
+import {parseLsn} from '../../source/cluster/lsn.ts';
+import {Catalogs} from '../../source/undo/wal/catalogs.ts';
+import {lossReader} from '../../source/undo/wal/losses.ts';
+
+test('bytes that are no WAL record list no loss, and stop nothing', () => {
+  const from = parseLsn('0/1');
+  if (from === undefined) throw new Error('it is an LSN');
+  fc.assert(
+    fc.property(fc.uint8Array({minLength: 24, maxLength: 400}), fc.nat(2 ** 24), (random, position) => {
+      const bytes = Buffer.from(random);
+      // With its own length and the manager of tables, the record gets past the first checks.
+      bytes.writeUInt32LE(bytes.length);
+      bytes.writeUInt8(10, 17);
+      const reader = lossReader(new Catalogs(15), 2 ** 24, from);
+      reader.read(`record 1/${position.toString(16)} ${bytes.toString('hex')}`);
+      reader.read(`commit 2/0 2026-12-20 03:00:00.000000 ${bytes.readUInt32LE(4)}`);
+      expect(reader.losses()).toEqual([]);
+    }),
+  );
+});
