@@ -81,7 +81,7 @@ describe.skipIf(programs === undefined)('the list of losses, from the WAL of a r
     ]),
     [
       'an accident among the usual work of an application',
-      `${filled('busy', 1000)} select 'update busy set note = 1 where id = 1', 'delete from busy where id in (' || n || ', 500 + ' || n || ')' from generate_series(1, 30) n \\gexec
+      `${filled('busy', 1000)} select 'update busy set note = 1 where id = 100', 'delete from busy where id in (' || n || ', 500 + ' || n || ')' from generate_series(1, 30) n \\gexec
        update busy set note = null`,
       ['DELETE 2 busy (and 29 earlier like it)', 'UPDATE 940 busy'],
     ],

@@ -15,7 +15,7 @@ const nobody = {monitorPassword: '', replicationPassword: ''};
 const passwordsScript = mountedPasswordsCommand({settings: defaultBootstrap, image: ''}, '', nobody, [], '')[2];
 
 /** The start of the script with which `pgaf teardown` removes files, and then their folder if it is empty. */
-const removeBegin = 'folder=$1 && shift && rm -f "$@"';
+const removeBegin = 'folder=$1 && shift && rm -rf "$@"';
 
 /** Simulates the scripts with which `pgaf bootstrap` reads and writes files on a host. Returns undefined for any other command. */
 export async function runHostScript(process: SimulatedProcess, {world, host}: HostPlace): Promise<number | undefined> {
