@@ -15,6 +15,7 @@ import {measureFastLog} from './measure/fast-log.ts';
 import {fastestRate, measureFlow} from './measure/flow.ts';
 import {type IdleCost, measureIdle, measureIdleCpu} from './measure/idle.ts';
 import {measureKeys} from './measure/keys.ts';
+import {measureNodeCost} from './measure/node-cost.ts';
 import {measureNotification} from './measure/notification.ts';
 import {measureSavedLog} from './measure/saved-log.ts';
 import {measureScale} from './measure/scale.ts';
@@ -23,6 +24,7 @@ import {measureSessions} from './measure/sessions.ts';
 import {measureStall} from './measure/stall.ts';
 import {measureStarts} from './measure/start.ts';
 import {measureSwitchover, switchoverParts} from './measure/switchover.ts';
+import {measureUndo} from './measure/undo.ts';
 import {type Measure, markdown, withKeyBudgets} from './report.ts';
 import {logTitleWords, newestFloodLine, selectionMark, showsWholeTable} from './screen-marks.ts';
 import {consoleSubject, type Subject, watchSubject, whileOpen} from './subject.ts';
@@ -46,6 +48,8 @@ These run only when --only names them:
   backfill      a million old lines, beside ssh
   waits, throughput, dirty-buffers, faults
                 what the clients of a pool notice in a switchover, 5 to 10 minutes each. Only on the bench's own lab
+  node-cost     the processor time of the readings on the primary, 5 minutes. Only on the bench's own lab
+  undo          an undo in a database of 1 GB, and the list for 1 GB of WAL. Only on the bench's own lab
   clusters *    the list of 50 simulated clusters
   serve *       pgaf serve with 50 simulated clusters, or --clusters N: at rest, and over a week of incidents
   saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav. Needs 5 GB in the temporary folder
@@ -59,6 +63,8 @@ const idleSeconds = 10;
 const idleCpuSeconds = 60;
 const stallSeconds = 10;
 const onCluster = {start, notification, idle, keys, logs, flow, backfill};
+
+const onOwnLab = {'node-cost': measureNodeCost, undo: measureUndo};
 
 const {values} = parseArgs({
   options: {
@@ -89,7 +95,11 @@ const wanted = values.only?.split(',') ?? [
 const measures: Measure[] = [];
 const loadBefore = loadAverage();
 try {
-  if (wanted.some(name => Object.hasOwn(onCluster, name) || name === 'sessions' || switchoverParts.includes(name)))
+  if (
+    wanted.some(
+      name => Object.hasOwn({...onCluster, ...onOwnLab}, name) || name === 'sessions' || switchoverParts.includes(name),
+    )
+  )
     measures.push(...(await measureOnCluster()));
   if (wanted.includes('fast'))
     measures.push(
@@ -143,6 +153,8 @@ async function measureOnCluster(): Promise<Measure[]> {
       }
       if (wanted.includes('sessions') && lab !== undefined)
         found.push(...(await begin('sessions', () => measureSessions(lab, consoleProgram))));
+      for (const [name, section] of Object.entries(onOwnLab))
+        if (wanted.includes(name) && lab !== undefined) found.push(...(await begin(name, () => section(lab))));
       if (wanted.some(name => switchoverParts.includes(name)) && lab !== undefined)
         found.push(...(await begin('switchover', () => measureSwitchover(lab, wanted, begin))));
       return found;

@@ -7,15 +7,18 @@ import {nodePlaceOf} from '../../backup/node-session.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {WorkAdapters} from '../apply/inspect-hosts.ts';
-import type {DesiredCluster} from '../files/desired-cluster.ts';
+import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 import {stepwisePlan} from './plan-action.ts';
 
 /** Takes the backup without which the WAL in an archive restores nothing. */
 export function firstBackup(cluster: DesiredCluster, {host}: WorkAdapters): Action {
-  async function take(situation: Situation, tools: StepTools): Promise<Outcome<undefined>> {
+  function primaryIn(situation: Situation): DesiredNode | undefined {
     const monitor = monitorOf(situation);
-    const primary = cluster.nodes.find(({container}) => container === (monitor && primaryOf(monitor))?.name);
+    return cluster.nodes.find(({container}) => container === (monitor && primaryOf(monitor))?.name);
+  }
+  async function take(situation: Situation, tools: StepTools): Promise<Outcome<undefined>> {
+    const primary = primaryIn(situation);
     if (primary === undefined) return bad('postgres-down', 'the cluster has no primary');
     const node = {...primary, node: primary.container, role: 'primary'} as const;
     const place = await nodePlaceOf(node, {host, docker: name => dockerOn(situation.docker, name)});
@@ -29,7 +32,14 @@ export function firstBackup(cluster: DesiredCluster, {host}: WorkAdapters): Acti
       available: mayChange,
       preflight: () => [],
       plan: situation => ({
-        ...stepwisePlan(situation, cluster.name, [{host: '', argv: [], title, work: tools => take(situation, tools)}]),
+        ...stepwisePlan(situation, cluster.name, [
+          {
+            host: (primaryIn(situation) ?? cluster.nodes[0])?.host ?? '',
+            argv: [],
+            title,
+            work: tools => take(situation, tools),
+          },
+        ]),
         meaning: ['pgBackRest copies the data of the primary into the archive; writes continue'],
       }),
       verify(_before, _now, steps) {

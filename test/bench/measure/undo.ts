@@ -1,0 +1,108 @@
+import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {ended, spawnPgaf} from '../../commands/run-pgaf.ts';
+import {primaryOf} from '../../lab/clients/witness.ts';
+import type {Lab} from '../../lab/lab.ts';
+import {openConsole} from '../../robot/driver/console-program.ts';
+import {confirm} from '../../robot/driver/open-demo.ts';
+import type {Measure} from '../report.ts';
+
+const patience = 900_000;
+
+async function timed(work: () => Promise<unknown>): Promise<number> {
+  const began = performance.now();
+  await work();
+  return performance.now() - began;
+}
+
+/** Drops one of ten tables of a database of 1 GB, and brings it back with the keys of the console. Then lists 1 GB of WAL. */
+export async function measureUndo(lab: Lab): Promise<Measure[]> {
+  const home = mkdtempSync(join(tmpdir(), 'pgaf-bench-'));
+  const {host, container} = await primaryOf(lab);
+  async function inNode(...argv: string[]): Promise<string> {
+    const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, argv, {timeout: patience});
+    if (exitCode !== 0) throw new Error(stderr);
+    return stdout.trim();
+  }
+  const sql = (statements: string) => inNode('psql', '-XAtq', '-d', 'postgres', '-c', statements);
+  /** Runs pgaf, and returns its highest resident memory in MB. */
+  async function pgaf(...argv: string[]): Promise<number> {
+    const program = spawnPgaf(home, '--config', lab.configFile, ...argv);
+    let megabytes = 0;
+    const look = setInterval(() => {
+      const kilobytes = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${program.pid}/status`, 'utf8'))?.[1];
+      megabytes = Math.max(megabytes, Number(kilobytes ?? 0) / 1024);
+    }, 200);
+    program.once('exit', () => clearInterval(look));
+    const {exitCode, stderr} = await ended(program);
+    if (exitCode !== 0) throw new Error(stderr);
+    return megabytes;
+  }
+  const fill = (name: string) =>
+    sql(
+      `create table ${name} (id int primary key, note text); insert into ${name} select n, repeat(md5(n::text), 6) from generate_series(1, 440000) n`,
+    );
+  try {
+    for (let table = 0; table < 10; table++) await fill(`sold_${table}`);
+    const size = await sql("select pg_size_pretty(pg_database_size('postgres'))");
+    await lab.fault('load', 20);
+    await pgaf('backup');
+    const start = await sql('select pg_current_wal_lsn()');
+    await sql('drop table sold_0');
+    const robot = openConsole({configuration: lab.configFile, home, columns: 80, rows: 24});
+    await robot.waitFor(/can write/, patience);
+    const back = await timed(async () => {
+      for (const [key, awaited] of [
+        ['U', /DROP +sold_0/],
+        ['enter', /440,000 +gone/],
+        ['U', /creates sold_0[\s\S]*and press enter/],
+      ] as const) {
+        robot.press(key);
+        await robot.waitFor(awaited, patience);
+      }
+      await confirm(robot, /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '');
+      await robot.waitFor(/sold_0 is back with 440,000/, patience);
+    });
+    await robot.close();
+    const littleMemory = await pgaf('undo', '--list');
+    const written = async () => Number(await sql(`select pg_current_wal_lsn() - '${start}'`));
+    for (let table = 10; (await written()) < 2 ** 30; table++) await fill(`sold_${table}`);
+    await sql('delete from sold_1; checkpoint');
+    const end = await sql('select pg_current_wal_flush_lsn()');
+    const alone = await timed(() =>
+      inNode('sh', '-c', `pg_waldump --path "$PGDATA/pg_wal" --start ${start} --end ${end} >/dev/null`),
+    );
+    let memory = 0;
+    const listed = await timed(async () => {
+      memory = await pgaf('undo', '--list');
+    });
+    return [
+      {
+        what: 'undo: from the key to the table',
+        unit: 'ms',
+        budget: 120_000,
+        console: back,
+        note: `a database of ${size}`,
+      },
+      {
+        what: 'undo: the list for 1 GB of WAL',
+        unit: 'ms',
+        budget: 2 * alone,
+        console: listed,
+        watch: alone,
+        note: 'beside pg_waldump',
+      },
+      {
+        what: 'undo: memory for that list',
+        unit: 'MB',
+        budget: 1.1 * littleMemory,
+        console: memory,
+        note: 'budget: that for 0.1 GB and a tenth',
+      },
+    ];
+  } finally {
+    await lab.fault('load', 0);
+    rmSync(home, {recursive: true});
+  }
+}
