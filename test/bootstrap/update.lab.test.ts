@@ -13,12 +13,12 @@ let lab: Lab;
 let pooled: ReturnType<typeof pooledLab>;
 const mirror = () => join(lab.directory, 'mirror');
 
-/** The host of the monitor builds. It gets a stand-in for Docker Hub and Debian, whose packages the tests can change. */
+/** The host of the monitor builds. It gets a stand-in for Docker Hub and Debian, whose packages the tests can change. The routers need its usual port. */
 beforeAll(async () => {
   lab = await raiseLab({name, owner: process.pid});
   await must(['cp', '-r', join(dirname(planOf(name).image.data), 'mirror'), mirror()]);
-  const script = `bash "$1/test/lab/machines/mirror.sh" "$2" && mkdir -p /etc/docker &&
-    echo '{"registry-mirrors": ["http://127.0.0.1:5000"]}' >/etc/docker/daemon.json && pkill -HUP -x dockerd`;
+  const script = `sed 's/5000/5050/; s/1388/13BA/' "$1/test/lab/machines/mirror.sh" | bash -s "$2" && mkdir -p /etc/docker &&
+    echo '{"registry-mirrors": ["http://127.0.0.1:5050"]}' >/etc/docker/daemon.json && pkill -HUP -x dockerd`;
   const started = await lab.exec(lab.monitor.host, ['sh', '-c', script, 'sh', repositoryDirectory, mirror()]);
   expect(started.exitCode, started.stderr).toBe(0);
   pooled = pooledLab(lab);
@@ -31,6 +31,11 @@ async function publish(version: string, script: string): Promise<void> {
   const repack = `cd "$1/packages" && dpkg-deb -R less_*.deb ../less && rm less_*.deb && sed -i "s/^Version: .*/Version: $2/" ../less/DEBIAN/control &&
     printf '#!/bin/sh\\n%s\\n' "$3" >../less/DEBIAN/postinst && dpkg-deb -b ../less "less_$2.deb" && rm -r ../less && apt-ftparchive packages . >Packages`;
   await must(['sh', '-c', repack, 'sh', mirror(), version, script]);
+}
+
+/** Compose 1 gives a container another name before it replaces it. */
+function namesIn(touched: readonly string[]): readonly string[] {
+  return [...new Set(touched.flatMap(each => /pg_(?:node\d|monitor)$|router$/.exec(each) ?? []))];
 }
 
 /** The version of `less` in each container of the cluster, and in the image of each host. */
@@ -49,7 +54,7 @@ test(
     const {touched} = await witness(lab, async () => {
       expect(await pooled.act('update')).toMatch(/nothing is new in pgaf-postgres:15: PostgreSQL 15\.\d+/);
     });
-    expect(touched.filter(each => /pg_|router/.test(each))).toEqual([]);
+    expect(namesIn(touched)).toEqual([]);
   },
   patience,
 );
@@ -63,11 +68,7 @@ test(
       const {exitCode, stderr} = await pooled.pgaf('update', '--yes');
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('It has its old one back, and is secondary')]);
     });
-    expect([touched.filter(each => /pg_|router/.test(each)).length, lostRows, await versions()]).toEqual([
-      1,
-      0,
-      before,
-    ]);
+    expect([namesIn(touched), lostRows, await versions()]).toEqual([['pg_node2'], 0, before]);
   },
   patience,
 );
