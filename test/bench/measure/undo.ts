@@ -46,6 +46,8 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
   try {
     for (let table = 0; table < 10; table++) await fill(`sold_${table}`);
     const size = await sql("select pg_size_pretty(pg_database_size('postgres'))");
+    // Otherwise the backup begins at an old checkpoint, and has the WAL of all tables in it too.
+    await sql('checkpoint');
     await lab.fault('load', 20);
     await pgaf('backup');
     const start = await sql('select pg_current_wal_lsn()');
