@@ -9,13 +9,16 @@ backrest() {
   pgbackrest "$stanza" "$@" &
   work=$!
   (
-    until sleep 1; grep -q '^stopping' postmaster.pid; do :; done
+    # pg_autoctl logs an error for each process that outlives its parent.
+    trap 'kill $nap; wait; exit' TERM
+    until sleep 1 & nap=$!; wait $nap; grep -q '^stopping' postmaster.pid; do :; done
     kill -KILL $work
   ) >/dev/null 2>&1 &
   watch=$!
   wait $work
   status=$?
   kill $watch 2>/dev/null
+  wait $watch 2>/dev/null
   return $status
 }
 
