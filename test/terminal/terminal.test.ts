@@ -17,7 +17,8 @@ beforeEach(() => {
 
 afterEach(() => {
   for (const pty of running.splice(0)) pty.kill('SIGKILL');
-  rmSync(folder, {recursive: true, force: true});
+  // The killed program may write its last beat while the folder is removed.
+  rmSync(folder, {recursive: true, force: true, maxRetries: 10});
 });
 
 /** The program in a PTY of 60x20, its bytes in an emulator. */

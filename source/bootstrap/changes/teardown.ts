@@ -1,4 +1,4 @@
-import type {Action, Check, Plan, Situation, Step} from '../../actions/action.ts';
+import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
 import {check, warning} from '../../actions/checks/check.ts';
 import {containersIdentity} from '../../actions/checks/identity.ts';
@@ -126,11 +126,20 @@ function plan(
       backupLine(backup, now),
       ...(archive === undefined ? [] : [archiveLine(archive, now)]),
     ],
-    steps: monitorLast.flatMap(each => stepsOn(each, dockerOn(docker, each.host))),
+    steps: monitorLast
+      .flatMap(each => stepsOn(each, dockerOn(docker, each.host)))
+      .map((step, index) => (index === 0 && step.host !== monitor.host ? {...step, until: lockWasSeen} : step)),
     confirmation: name,
     usualSeconds: 10,
     budgetSeconds: 600,
   };
+}
+
+/** `pgaf serve` has to read the lock of the teardown while the monitor still runs. Otherwise it reports an outage. */
+function lockWasSeen(before: Situation, now: Situation): Progress {
+  return now.now - before.now >= 3000
+    ? {state: 'done', message: 'the teardown is announced'}
+    : {state: 'pending', waitingFor: 'pgaf serve to notice the teardown'};
 }
 
 function stepsOn(
