@@ -47,11 +47,9 @@ test('a new primary first archives what the earlier ones have left, and nothing 
   const earlier = [wal(1, 1), wal(1, 2), wal(1, 3), wal(1, 4), wal(2, 4), wal(2, 5)];
   const local = [...histories, ...earlier, `${wal(2, 6)}.partial`, wal(3, 6), wal(3, 7)];
   const {status, pushed} = archive('00000003.history', {local, archived: [wal(1, 2)]});
-  expect([status, pushed.toSorted(), pushed.at(-1)]).toEqual([
-    0,
-    [wal(1, 3), wal(2, 4), wal(2, 5), ...histories].toSorted(),
-    '00000003.history',
-  ]);
+  expect([status, pushed.at(-1)]).toEqual([0, '00000003.history']);
+  expect(pushed).toHaveLength(5);
+  expect(pushed).toEqual(expect.arrayContaining([wal(1, 3), wal(2, 4), wal(2, 5), ...histories]));
 });
 
 test('an archive that hangs does not keep PostgreSQL from stopping', () => {
