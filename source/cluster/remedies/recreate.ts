@@ -12,8 +12,10 @@ export function recreateRemedy(hosts: readonly HostSnapshot[], host: HostSnapsho
     .flatMap(({node, containers}) => current(containers)?.filter(({name}) => name === node?.container) ?? [])
     .find(({compose}) => compose !== undefined);
   const known = [host.node, host.monitor, host.router].map(each => each?.container);
-  // A second container on the same volume would destroy the data.
-  const other = current(host.containers)?.find(({name, image}) => image === sibling?.image && !known.includes(name));
+  // A second container on the same volume would destroy the data. One without a network is no server.
+  const other = current(host.containers)?.find(
+    ({name, image, making}) => image === sibling?.image && !known.includes(name) && making?.network !== 'none',
+  );
   if (other !== undefined)
     return `If it is called ${other.name} now, correct the configuration. Do not create a second container`;
   const {command = '', directory = ''} = sibling?.compose ?? {};

@@ -96,6 +96,7 @@ export function progressEntries(now: () => number): (before: ActionRun, after: A
       waiting = after.waitingFor === undefined ? undefined : {for: after.waitingFor, since: now(), isPrinted: false};
     }
     const isInStep = isStepwise && after.steps.some(({state}) => state === 'running' || state === 'watching');
+    if (waiting !== undefined && isInStep) waiting.since = now();
     const late = waiting !== undefined && !waiting.isPrinted && !isInStep && now() - waiting.since >= patienceMs;
     if (waiting !== undefined && late) waiting.isPrinted = true;
     const unknown = after.outcome?.kind === 'unknown' && before.outcome === undefined ? [after.outcome.message] : [];
