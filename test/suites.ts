@@ -52,6 +52,8 @@ const rows: readonly Row[] = [
   ['bootstrap/bootstrap.lab', 'own-lab', 'bootstrap'],
   ['bootstrap/interrupted.lab', 'own-lab', 'interrupted'],
   ['bootstrap/update.lab', 'own-lab', 'update'],
+  ['upgrade/upgrade.lab', 'own-lab', 'upgrade'],
+  ['upgrade/killed.lab', 'own-lab', 'upgrade-killed'],
   ['bootstrap/rebuild.lab', 'own-lab', 'rebuild'],
   ['bootstrap/released.lab', 'own-lab', 'released'],
   ['bootstrap/quick/losses.lab', 'own-lab', 'quick-losses'],

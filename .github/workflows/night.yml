@@ -50,6 +50,8 @@ jobs:
           - undo
           - undo-17
           - update
+          - upgrade
+          - upgrade-killed
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The same container as in test.yml.
@@ -59,7 +61,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The suite released builds the released commits.
+          # The suites released and upgrade build released commits.
           fetch-depth: 0
       - run: npm run test:all -- ${{ matrix.suite }}
       - if: failure()

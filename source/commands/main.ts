@@ -174,6 +174,10 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     ),
   apply: change('apply'),
   update: change('update'),
+  upgrade: flags =>
+    withCluster(flags, 'act', async cluster =>
+      (await import('./upgrade/upgrade.ts')).upgrade(cluster, flags, processIo(), await auditOf(cluster)),
+    ),
   restore: change('restore'),
   'change-passwords': change('change-passwords'),
   'change-application-password': change('change-application-password'),

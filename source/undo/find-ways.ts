@@ -1,7 +1,9 @@
 import {archiveOf, type NodeArchive} from '../backup/archive/node-archive.ts';
 import {readStanzas, type Stanza} from '../backup/archive/stanza.ts';
 import type {BackupNode} from '../backup/choose-source.ts';
+import {majorOf} from '../backup/kept-version.ts';
 import {listBackups} from '../backup/list-backups.ts';
+import type {StoredBackup} from '../backup/stored-backup.ts';
 import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {type NodeWal, parseNodeWal, type Way, walQuery, waysBack} from './reach.ts';
 import {ask, nodesOf, placeOf, type UndoWork} from './undo-work.ts';
@@ -9,8 +11,13 @@ import {ask, nodesOf, placeOf, type UndoWork} from './undo-work.ts';
 /** The archive of the cluster, as a node sees it. */
 export type ArchiveWay = {archive: NodeArchive; stanza: Stanza; wal: NodeWal};
 
-/** What undo can start from: backups on this machine, the oldest first, and the archive. It has at least one of them. */
-export type Ways = {local: readonly Way[]; archived: ArchiveWay | undefined; wals: readonly NodeWal[]};
+/** What undo can start from: backups on this machine, the oldest first, and the archive. `former` are the backups of a major version that the cluster has left, the newest first. */
+export type Ways = {
+  local: readonly Way[];
+  archived: ArchiveWay | undefined;
+  former: readonly StoredBackup[];
+  wals: readonly NodeWal[];
+};
 
 /** Older servers write other WAL records, and their pg_waldump has no filter for several kinds. */
 const leastMajor = 15;
@@ -32,8 +39,12 @@ export async function findWays(work: UndoWork): Promise<Outcome<Ways>> {
   const local = waysBack(stored.backups, wals);
   if (!archived.ok && local.length === 0) return archived;
   if (!archived.ok) work.note(`pgaf does without the archive: ${archived.problem.message}`);
-  const ways = {local, archived: archived.ok ? archived.value : undefined, wals};
-  return local.length > 0 || ways.archived !== undefined
+  const former = stored.backups.filter(
+    ({description, trial}) =>
+      description.cluster === work.cluster.name && majorOf(description) !== first.major && trial?.result !== 'failed',
+  );
+  const ways = {local, archived: archived.ok ? archived.value : undefined, former, wals};
+  return local.length + former.length > 0 || ways.archived !== undefined
     ? good(ways)
     : {ok: false, problem: whyNone(work, first, stored)};
 }
@@ -80,10 +91,15 @@ async function archiveWay(work: UndoWork, wal: NodeWal): Promise<Outcome<Archive
 }
 
 /** The first moment of a backup on this machine. */
-export function endOf({backup}: Way): number {
+export function endOf({backup}: Pick<Way, 'backup'>): number {
   return Date.parse(backup.description.completeUntil ?? backup.description.endedAt);
 }
 
 export function reachOf({local, archived}: Ways): number {
   return Math.min(...local.map(endOf), archived?.stanza.backups[0].at ?? Number.POSITIVE_INFINITY);
+}
+
+/** The newest backup before a time that only a former version has. */
+export function formerBackupAt(ways: Ways, time: number): StoredBackup | undefined {
+  return time < reachOf(ways) ? ways.former.find(backup => endOf({backup}) <= time) : undefined;
 }

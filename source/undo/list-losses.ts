@@ -21,13 +21,19 @@ export async function listLosses(work: UndoWork, ways: Ways): Promise<Outcome<Lo
   const kept = ways.archived && longestStretch(ways, ways.archived);
   const isLocal = way !== undefined && (kept === undefined || way.start <= kept.start);
   const read = isLocal ? await sinceBackup(work, way) : kept && (await sinceOldestWal(work, kept));
+  const upgraded =
+    ways.former.length === 0
+      ? undefined
+      : 'the list has nothing from before the upgrade; for that time: pgaf undo --at TIME';
+  if (read === undefined && upgraded !== undefined)
+    return bad('configuration', `this version has no backup yet, and ${upgraded}`);
   if (read === undefined) return bad('command-failed', 'no node has WAL that pgaf can read');
   if (!read.ok) return read;
   const unread = read.value.unread();
   const isCut = !isLocal && kept?.start !== ways.archived?.stanza.backups[0].start;
   const cut = isCut
     ? 'the list has only the WAL that the nodes keep; for an older mistake: pgaf undo --at TIME'
-    : undefined;
+    : upgraded;
   const doubt =
     unread === 0 ? cut : `pgaf could not read ${counted(unread, 'change')} of the catalogs, so a line may be missing`;
   return good({since: reachOf(ways), losses: read.value.losses(), doubt});

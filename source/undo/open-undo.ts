@@ -2,7 +2,7 @@ import type {StepTools} from '../actions/action.ts';
 import {interrupted} from '../backup/program.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {bad, type Outcome} from '../outcome/outcome.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {untilAborted} from '../scheduling/timer.ts';
 import type {Ask} from '../ssh/ask.ts';
 import {utcText} from '../text/utc-text.ts';
@@ -10,7 +10,7 @@ import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
 import {type Copy, type Moment, openCopy} from './copy/open-copy.ts';
-import {findWays, reachOf, type Ways} from './find-ways.ts';
+import {endOf, findWays, formerBackupAt, reachOf, type Ways} from './find-ways.ts';
 import {firstCommitAfter, listLosses} from './list-losses.ts';
 import type {Losses} from './loss.ts';
 import type {UndoWork} from './undo-work.ts';
@@ -38,11 +38,13 @@ export function openUndo(cluster: ClusterConfiguration, collector: Collector): U
   return {
     list: tools => withWays(tools, listLosses),
     after: (time, tools) =>
-      withWays(tools, async (work, ways) =>
-        time < reachOf(ways)
-          ? bad('configuration', `undo reaches back to ${utcText(reachOf(ways))}, and not to ${utcText(time)}`)
-          : firstCommitAfter(work, ways, time),
-      ),
+      withWays(tools, async (work, ways) => {
+        if (formerBackupAt(ways, time) !== undefined) return good(undefined);
+        const reach = Math.min(reachOf(ways), ...ways.former.map(backup => endOf({backup})));
+        return time < reach
+          ? bad('configuration', `undo reaches back to ${utcText(reach)}, and not to ${utcText(time)}`)
+          : firstCommitAfter(work, ways, time);
+      }),
     copy(moment, tools) {
       const copy = withWays(tools, (work, ways) => openCopy(work, ways, moment));
       copies.push(copy);

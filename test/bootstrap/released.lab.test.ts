@@ -1,10 +1,10 @@
-import {mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {defaultImage} from '../../source/config/configuration.ts';
 import {must, plainEnvironment} from '../lab/command.ts';
-import {repositoryDirectory} from '../lab/places.ts';
+import {released} from '../lab/program/released.ts';
 import {type BareLab, bareLab} from './bare-lab.ts';
 
 const minutes = 60_000;
@@ -21,30 +21,9 @@ afterAll(async () => {
   await bare.down();
 });
 
-/** Builds pgaf as it was at a commit. */
-async function released(commit: string): Promise<string> {
-  const source = join(folder, commit);
-  await must([
-    'sh',
-    '-c',
-    'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3"',
-    'unpack',
-    repositoryDirectory,
-    commit,
-    source,
-  ]);
-  symlinkSync(join(repositoryDirectory, 'node_modules'), join(source, 'node_modules'));
-  // For speed, one release patches its libraries and one swaps a library. Neither fits what is installed now.
-  const build = join(source, 'scripts/build.ts');
-  const plain = readFileSync(build, 'utf8').replace(/patchLibraries\(\[.*?\]\), /, '');
-  writeFileSync(build, plain.replace("'fast-string-width'", "'string-width'"));
-  await must([process.execPath, build], {timeout: 10 * minutes});
-  return join(source, 'dist/cli.js');
-}
-
 async function createWith(commit: string): Promise<void> {
   await bare.strip();
-  await must([process.execPath, await released(commit), 'bootstrap', '--yes', '--config', bare.configFile], {
+  await must([process.execPath, await released(commit, folder), 'bootstrap', '--yes', '--config', bare.configFile], {
     env: {...plainEnvironment, HOME: folder},
     timeout: 20 * minutes,
   });

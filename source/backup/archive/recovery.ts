@@ -8,7 +8,7 @@ export const fetchFunction = `fetch() { folder=$1 label=$2; shift 2
 }`;
 
 /** The lines of postgresql.conf that end a recovery at its target. */
-export function targetLines({timeline, target}: Pick<Recovery, 'timeline' | 'target'>): string {
+export function targetLines({timeline, target}: Pick<Recovery, 'target'> & {timeline: number | 'latest'}): string {
   const stop =
     'time' in target
       ? `recovery_target_time = '${new Date(target.time).toISOString().replace('T', ' ').replace('Z', '+00')}'`

@@ -35,19 +35,20 @@ while read -r _; do : >/tmp/heard; done`.trim();
 
 const deadlineMs = 30_000;
 
-/** Starts the container if the host has room for `bytes`. Its /tmp is a volume, which a second container can fill. */
+/** Starts the container if the host has room for `bytes`. Its /tmp is a volume, which a second container can fill. `image` replaces that of the node. */
 export async function holdContainer(
   source: NodePlace,
-  {name, bytes}: {name: string; bytes: number},
+  {name, bytes, image: other}: {name: string; bytes: number; image?: string},
   signal: AbortSignal,
 ): Promise<Outcome<HeldContainer>> {
   const {host, docker, owner} = source;
-  const image = await imageWithRoom(host, docker, source.node, bytes, signal);
+  const image = await imageWithRoom(host, docker, source.node, {bytes, image: other}, signal);
   if (!image.ok) return image;
   const memory = await memoryLimit(host, signal);
   if (!memory.ok) return memory;
   const container = `pgaf-${name}-${randomBytes(6).toString('hex')}`;
-  const limits = limitedOptions(memory.value, owner.user);
+  const user = other === undefined ? owner.user : undefined;
+  const limits = limitedOptions(memory.value, user);
   const options = ['--rm', '-i', '--network', 'none', '--volume', '/tmp', '--name', container, ...limits];
   const removal = [...docker, 'rm', '--force', '--volumes', container];
   const opened = await host.session(
@@ -56,7 +57,7 @@ export async function holdContainer(
   );
   if (!opened.ok) return opened;
   const node = {...source.node, container, port: 5432};
-  const place: NodePlace = {node, host, docker, owner: {user: owner.user, pgdata: copyFolder}};
+  const place: NodePlace = {node, host, docker, owner: {user, pgdata: copyFolder}};
   const holder = programOf(opened.value, node, signal);
   const beat = setInterval(() => holder.stdin.write('\n'), deadlineMs).unref();
   const remove = async () => {

@@ -4,6 +4,7 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import {size} from '../../text/size.ts';
 import type {BackupNode} from '../choose-source.ts';
 import {type BackupDescription, bytesOf, dataFile} from '../description.ts';
+import {keptImageFor} from '../kept-version.ts';
 import {sendBackup, unpackFunction} from '../send-backup.ts';
 
 export type CheckAdapters = {
@@ -82,7 +83,8 @@ export async function checkInContainer(
     const host = adapters.host(node.host);
     if (host === undefined) continue;
     const docker = adapters.docker(node.host);
-    const image = await imageWithRoom(host, docker, node, bytesOf(description), adapters.signal);
+    const wanted = {bytes: bytesOf(description), image: await keptImageFor(host, docker, node, description)};
+    const image = await imageWithRoom(host, docker, node, wanted, adapters.signal);
     const prepared = image.ok ? ((await check.prepare?.(node, host)) ?? good({options: [], argv: []})) : image;
     if (!prepared.ok) missing.push(prepared.problem.message);
     if (!prepared.ok && adapters.signal.aborted) break;
@@ -111,12 +113,12 @@ export async function checkInContainer(
 
 const removeDeadlineMs = 5000;
 
-/** Returns the image of a node's container, if the node's host has room to unpack a backup. */
+/** Returns the given image or that of a node's container, if the node's host has room to unpack a backup. */
 export async function imageWithRoom(
   host: HostConnection,
   docker: readonly string[],
   {container}: BackupNode,
-  bytes: number,
+  {bytes, image: other}: {bytes: number; image?: string | undefined},
   signal: AbortSignal,
 ): Promise<Outcome<string>> {
   const run = async (argv: readonly string[]): Promise<Outcome<string>> => {
@@ -126,7 +128,7 @@ export async function imageWithRoom(
     if (exitCode === 0) return good(stdout.trim());
     return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
   };
-  const image = await run(['inspect', '--format', '{{.Image}}', container]);
+  const image = other === undefined ? await run(['inspect', '--format', '{{.Image}}', container]) : good(other);
   if (!image.ok) return image;
   const disk = await run(['run', '--rm', '--network', 'none', '--entrypoint', 'df', image.value, '-Pk', '/']);
   if (!disk.ok) return disk;

@@ -28,7 +28,9 @@ export type BootstrapWork = {
   /** Passwords for a cluster that has none yet, or that gets new ones. */
   fresh: FreshSecrets;
   /** The options that apply to every survey of the hosts, also to those after the first plan. */
-  choices: Pick<BootstrapChoices, 'changeAddresses' | 'rolling' | 'removeAccess'> & {isPullRefused?: boolean};
+  choices: Pick<BootstrapChoices, 'changeAddresses' | 'rolling' | 'removeAccess' | 'isUpgrading'> & {
+    isPullRefused?: boolean;
+  };
   /** The backup that `pgaf restore` names. */
   backup?: StoredBackup | ArchiveMoment | undefined;
   archive?: DesiredArchive | undefined;

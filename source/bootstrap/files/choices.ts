@@ -24,6 +24,8 @@ export type BootstrapChoices = {
   applicationPassword?: string | undefined;
   /** Applications that the configuration does not describe any more lose their lines in pg_hba.conf. */
   removeAccess?: boolean;
+  /** The bootstrap is a part of `pgaf upgrade`. */
+  isUpgrading?: boolean;
 };
 
 export const noChoices: BootstrapChoices = {

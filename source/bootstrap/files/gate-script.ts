@@ -42,6 +42,13 @@ fi
 
 trap 'exit 0' TERM INT
 
+# An upgrade works on the data, or exchanges it.
+[ ! -e "$HOME/upgrade/hold" ] || say 'ERROR: an upgrade runs now, or was interrupted: pgaf upgrade continues it'
+while [ -e "$HOME/upgrade/hold" ]; do
+  sleep 1 &
+  wait $!
+done
+
 # How it encrypts it says as well: \`pgaf bootstrap --ssl\` changes that while the container runs.
 ssl() { sed -n "/^\\[ssl\\]/,/^\\[/s/^$1 *= *//p" "$configuration" 2>/dev/null; }
 if [ "$(ssl active)" = 1 ]; then

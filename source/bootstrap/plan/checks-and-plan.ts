@@ -7,6 +7,7 @@ import {memberChecks} from '../checks/member-checks.ts';
 import {ownAddressChecks} from '../checks/peers-check.ts';
 import {hostChecks} from '../checks/preflight.ts';
 import {rotationChecks} from '../checks/rotation-checks.ts';
+import {upgradeChecks} from '../checks/upgrade-checks.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
@@ -77,6 +78,7 @@ export function checksAndPlan(
     others,
     misfit: cluster.misfit,
     checks: [
+      ...upgradeChecks(cluster, surveys, choices),
       ...hostChecks(cluster, surveys, monitor, choices),
       ...surveys
         .filter(({docker}) => docker !== undefined && 'version' in docker)

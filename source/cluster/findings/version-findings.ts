@@ -101,8 +101,8 @@ export const versionCodes = [
     meaning: 'A major version gets fixes for five years.',
     effect: 'Writes work. After that date, new faults stay open, also those of security.',
     whatToDo: [
-      'Create a second cluster with a newer image, such as `image: pgaf-postgres:17`',
-      'Stop the application, and copy its databases there with `pg_dump` and `pg_restore`',
+      'See what is in the way, and change nothing: `pgaf upgrade --to 17 --rehearse`',
+      'If pgaf has created the cluster: `pgaf upgrade --to 17`',
     ],
     avoid: ['Do not change the image of this cluster to another major version: it cannot read the data'],
   },

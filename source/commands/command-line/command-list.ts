@@ -19,6 +19,7 @@ import {
   timeout,
   toggle,
 } from './options.ts';
+import {upgradeCommand} from './upgrade-command.ts';
 
 /** One command as help, completion and docs/commands.md list it. */
 export type CommandEntry = {
@@ -285,6 +286,7 @@ export const commands = {
     exits: exitMeanings.bootstrap,
   },
   ...changeVerbs,
+  upgrade: upgradeCommand,
   shell: {
     usage: 'shell NAME',
     help: 'open a shell in a container: NAME is a node, a host or `monitor`',
@@ -373,6 +375,7 @@ export const overridableWords: readonly string[] = [
   'sessions',
   'undo',
   'archive',
+  'upgrade',
   ...Object.keys(changeVerbs),
   ...laterActionWords,
 ];

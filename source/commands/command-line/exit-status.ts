@@ -109,6 +109,15 @@ export const exitMeanings = {
     unreachable,
     badConfiguration,
   ],
+  upgrade: [
+    [0, 'done, or the rehearsal has passed'],
+    [1, 'failed, or something is in the way: the message says what runs now'],
+    [3, 'unknown: it was interrupted'],
+    [refusedStatus, 'refused or not confirmed: nothing was changed'],
+    [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],
+    unreachable,
+    badConfiguration,
+  ],
   undo: [
     [0, 'listed, or brought back'],
     [1, 'failed'],

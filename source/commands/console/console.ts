@@ -45,6 +45,8 @@ export type ConsoleOptions = {
   recordExec: RecordExec;
   /** Reloads the cluster from its configuration file; absent when there is no file. */
   readAgain?: () => Promise<Outcome<ClusterConfiguration>>;
+  /** The configuration file that the user has named. */
+  file?: string | undefined;
   alerting?: ConsoleEnvironment['alerting'];
   /** Reads the audit log from a given time, by this machine's clock. */
   audit?: ReadAudit;
@@ -143,7 +145,11 @@ export async function openConsole(
     ],
   };
   const ofHosts: Partial<ConsoleEnvironment> = {
-    prepared: preparedCommands({readAgain: options.readAgain, isSimulated: options.time !== undefined}),
+    prepared: preparedCommands({
+      readAgain: options.readAgain,
+      file: options.file,
+      isSimulated: options.time !== undefined,
+    }),
     ...(recordings !== undefined && {lastLogin: lastLoginIn(recordings)}),
     ...(options.time === undefined && {
       undo: async ask => (await import('../../undo/open-undo.ts')).connectUndo(cluster, ask),

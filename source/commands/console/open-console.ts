@@ -70,6 +70,7 @@ function optionsOf(
     recordings: recordingFolder(stateFolder(process.env), cluster.name),
     commands: [configPromptCommand(cluster, config)],
     alerting: presentAlerting(cluster, ownPlaces(config)),
+    file: config,
     readAgain: () => loadConfiguredCluster({config, formation, cluster: cluster.name}),
     readOnly,
     color,

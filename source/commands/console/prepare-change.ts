@@ -17,6 +17,8 @@ import {proposeTeardown} from '../bootstrap/teardown.ts';
 export type ChangeProgram = {
   /** Reads the cluster from its configuration file again. */
   readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
+  /** The configuration file that the user has named. */
+  file?: string | undefined;
   adaptersOn?: typeof adaptersOn;
 };
 
@@ -57,7 +59,7 @@ export async function prepareChange(
   return good({...action, preflight: now => [...refusalsOf(proposed, now), ...action.preflight(now)]});
 }
 
-async function presentConfiguration(
+export async function presentConfiguration(
   opened: ClusterConfiguration,
   {readAgain}: ChangeProgram,
 ): Promise<Outcome<ClusterConfiguration>> {

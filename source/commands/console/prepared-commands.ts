@@ -7,6 +7,7 @@ import {flagsOf, readCommandLine} from '../command-line/arguments.ts';
 import {changeVerbs, isChangeVerb, verbOptions} from '../command-line/change-verbs.ts';
 import {commands} from '../command-line/command-list.ts';
 import {commonOptions, type Options} from '../command-line/options.ts';
+import {upgradeCommand} from '../command-line/upgrade-command.ts';
 import type {ChangeProgram} from './prepare-change.ts';
 
 /** The commands of the console that look at the hosts before they ask: the bootstrap, its changes, and the backup. Their code is loaded on first use. */
@@ -36,6 +37,20 @@ export function preparedCommands(program: ChangeProgram & {isSimulated: boolean}
       prepare: change(() => good(noChoices)),
     },
     ...verbs,
+    {
+      usage: upgradeCommand.usage,
+      help: 'move the cluster to a newer major version of PostgreSQL',
+      async prepare(words, preparing) {
+        if (program.isSimulated) return bad('configuration', 'a simulated cluster has no data to upgrade');
+        const read = readWords(['upgrade', ...words], upgradeCommand, upgradeCommand.options);
+        const order = read.ok ? (await import('../upgrade/upgrade-order.ts')).upgradeOrder(read.value.flags) : read;
+        if (!order.ok) return order;
+        const cluster = await (await import('./prepare-change.ts')).presentConfiguration(preparing.cluster, program);
+        if (!cluster.ok) return cluster;
+        const {prepareUpgrade} = await import('../upgrade/upgrade.ts');
+        return prepareUpgrade(order.value, {...preparing, cluster: cluster.value}, program.file);
+      },
+    },
     {
       usage: commands.backup.usage,
       help: commands.backup.help,

@@ -15,7 +15,7 @@ import {replayBefore} from './replay.ts';
 
 /** A commit to go back before. `names` are tables that the user has typed. They count in place of those of the changes. */
 export type Moment = {
-  /** Undefined for a time that only the archive has. */
+  /** Undefined for a time that only the archive or a former version has. */
   lsn: Lsn | undefined;
   at: number;
   database: string;

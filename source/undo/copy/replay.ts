@@ -14,11 +14,13 @@ import type {Lsn} from '../../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {quoteWord} from '../../text/quoting.ts';
 import type {ArchiveWay, Ways} from '../find-ways.ts';
+import {formerBackupAt} from '../find-ways.ts';
 import {presentTimeline, type Way} from '../reach.ts';
 import {placeOf, type UndoWork} from '../undo-work.ts';
+import {type BackupCopy, formerCopy} from './backup-copy.ts';
 
 /** The status 1 of tar means that a file has changed while it was read, as the newest one does. */
-const sendWalScript = 'cd "$PGDATA/pg_wal" && nice tar -cf - "$@" $(ls | grep "[.]history$")';
+const sendWalScript = 'cd "$PGDATA/$1" && shift && nice tar -cf - "$@" $(ls | grep "[.]history$")';
 const saveWalScript = 'mkdir /tmp/wal && cd /tmp/wal && tar -xf - && ls "$@" >/dev/null';
 
 /** Starts the server on the loopback of a container without a network. Its argument is a superuser. */
@@ -35,7 +37,7 @@ echo "select format('create role %I', :'own') where to_regrole(quote_ident(:'own
 /** Replays the WAL up to the target in its second argument, and promotes the server: a paused replay would keep the locks of the open transaction. */
 const replayScript = `
 ${copyVariables}
-cd $PGDATA && mv /tmp/wal/* pg_wal/ || exit
+cd $PGDATA && { [ ! -d /tmp/wal ] || mv /tmp/wal/* pg_wal/; } || exit
 ${closeServerLines}
 echo "$2" >>postgresql.conf
 ${openScript}`.trim();
@@ -43,16 +45,22 @@ ${openScript}`.trim();
 /** Starts PostgreSQL in a temporary container, with the data from just before a commit, or of a time. It starts from the newest backup before that. */
 export async function replayBefore(
   work: UndoWork,
-  {local, archived}: Ways,
+  ways: Ways,
   {lsn, at}: {lsn: Lsn | undefined; at: number},
 ): Promise<Outcome<HeldContainer>> {
+  const {local, archived, wals} = ways;
+  const former = lsn === undefined ? formerBackupAt(ways, at) : undefined;
+  if (former !== undefined) {
+    const copy = await formerCopy(work, wals, former, at);
+    return copy.ok ? fromBackup(work, copy.value) : copy;
+  }
   const fitting = local.filter(({consistent, end}) => lsn !== undefined && consistent <= lsn && lsn < end);
   const newest = fitting.at(-1);
   const backup = archived?.stanza.backups.findLast(each => (lsn === undefined ? each.at <= at : each.end <= lsn));
   const sources = [
     ...fitting
       .filter(way => way.backup === newest?.backup)
-      .map(way => ({start: way.start, replay: () => fromBackup(work, way, lsn ?? way.end)})),
+      .map(way => ({start: way.start, replay: () => fromBackup(work, copyBefore(way, lsn ?? way.end))})),
     ...(archived && backup
       ? [{start: backup.start, replay: () => fromArchive(work, archived, backup, {lsn, at})}]
       : []),
@@ -81,22 +89,31 @@ async function fromArchive(
   return opened.ok ? held : held.value.giveUp(opened);
 }
 
-async function fromBackup(work: UndoWork, whole: Way, target: Lsn): Promise<Outcome<HeldContainer>> {
-  const {backup, wal} = whole;
+function copyBefore({backup, wal, segments}: Way, target: Lsn): BackupCopy {
   // The commit itself may reach into the next file.
-  const way = {
-    ...whole,
-    segments: whole.segments.filter(({number}) => number <= target / BigInt(wal.segmentBytes) + 1n),
+  const files = segments.filter(({number}) => number <= target / BigInt(wal.segmentBytes) + 1n).map(({file}) => file);
+  return {
+    backup,
+    wal,
+    folder: 'pg_wal',
+    files,
+    target: targetLines({timeline: presentTimeline(wal), target: {before: target}}),
   };
+}
+
+async function fromBackup(work: UndoWork, copy: BackupCopy): Promise<Outcome<HeldContainer>> {
+  const {backup, wal, files, image} = copy;
   // The WAL counts twice: as files, and as what its replay adds to the tables.
-  const bytes = bytesOf(backup.description) + 2 * way.segments.length * wal.segmentBytes;
+  const bytes = bytesOf(backup.description) + 2 * files.length * wal.segmentBytes;
   const source = await placeOf(work, wal.node);
-  const held = source.ok ? await holdContainer(source.value, {name: 'undo', bytes}, work.signal) : source;
+  const held = source.ok
+    ? await holdContainer(source.value, {name: 'undo', bytes, ...(image && {image})}, work.signal)
+    : source;
   if (!held.ok) return held;
   const release = await markInUse(backup.folder, thisWriter(), work.note);
   try {
     for (const step of [saveWal, unpack, replay]) {
-      const done = await step(work, way, held.value, target);
+      const done = await step(work, copy, held.value);
       if (!done.ok) return await held.value.giveUp(done);
     }
     return held;
@@ -106,15 +123,24 @@ async function fromBackup(work: UndoWork, whole: Way, target: Lsn): Promise<Outc
 }
 
 /** The node removes its oldest WAL at each checkpoint, so this comes first. The files do not leave their host. */
-function saveWal({note, signal}: UndoWork, {segments}: Way, {source, place}: HeldContainer): Promise<Outcome<void>> {
+async function saveWal(
+  {note, signal}: UndoWork,
+  {folder, files}: BackupCopy,
+  {source, place}: HeldContainer,
+): Promise<Outcome<void>> {
+  if (files.length === 0) return good(undefined);
   note(`saving the WAL of ${source.node.node} in a temporary container on ${source.node.host}`);
-  const send = connectedArgv(source, ['sh', '-c', sendWalScript, 'send']);
+  const send = connectedArgv(source, ['sh', '-c', sendWalScript, 'send', folder]);
   const script = [send, inHeld(place, saveWalScript)].map(argv => `${argv.map(quoteWord).join(' ')} "$@"`).join(' | ');
-  const argv = ['sh', '-c', script, 'save', ...segments.map(({file}) => file)];
+  const argv = ['sh', '-c', script, 'save', ...files];
   return runProgram(place.host, {container: place.node.container, argv, afterLoss: ['true']}, signal);
 }
 
-async function unpack({transferred, signal}: UndoWork, {backup}: Way, {place}: HeldContainer): Promise<Outcome<void>> {
+async function unpack(
+  {transferred, signal}: UndoWork,
+  {backup}: BackupCopy,
+  {place}: HeldContainer,
+): Promise<Outcome<void>> {
   const bytes = backup.description.files.find(({name}) => name === dataFile)?.bytes ?? 0;
   const argv = inHeld(place, `${unpackFunction}; unpack ${copyFolder} ${bytes}`);
   const what = `sending the backup ${backup.name}`;
@@ -129,11 +155,10 @@ async function unpack({transferred, signal}: UndoWork, {backup}: Way, {place}: H
   return exitCode === 0 ? good(undefined) : bad('command-failed', `the backup cannot be unpacked: ${stderr}`);
 }
 
-function replay(work: UndoWork, {wal, segments}: Way, held: HeldContainer, target: Lsn): Promise<Outcome<void>> {
+function replay(work: UndoWork, {wal, files, target}: BackupCopy, held: HeldContainer): Promise<Outcome<void>> {
   work.note('replaying the WAL');
-  const lines = targetLines({timeline: presentTimeline(wal), target: {before: target}});
-  return held.run(replayScript, [wal.role, lines], line => {
-    const bytes = segments.findIndex(({file}) => line.endsWith(file.slice(8))) * wal.segmentBytes;
-    if (bytes > 0) work.transferred({what: 'replaying the WAL', bytes, totalBytes: segments.length * wal.segmentBytes});
+  return held.run(replayScript, [wal.role, target], line => {
+    const bytes = files.findIndex(file => line.endsWith(file.slice(8))) * wal.segmentBytes;
+    if (bytes > 0) work.transferred({what: 'replaying the WAL', bytes, totalBytes: files.length * wal.segmentBytes});
   });
 }

@@ -58,17 +58,21 @@ async function prepareBuild(recipe: Recipe, say: (line: string) => void): Promis
 export async function prepareRouterImage(say: (line: string) => void): Promise<string> {
   const file = join(repositoryDirectory, 'config/router.Dockerfile');
   const packages = packagesOf(readFileSync(file, 'utf8'));
-  const {data, storageDriver} = await prepareBuild(
-    {suite: 'trixie', name: routerImage, dockerfile: file, packages},
-    say,
+  return savedImage(
+    await prepareBuild({suite: 'trixie', name: routerImage, dockerfile: file, packages}, say),
+    routerImage,
   );
+}
+
+/** Returns a file for `docker load` with an image. */
+export async function savedImage({data, storageDriver}: Image, name: string): Promise<string> {
   const saved = `${data}.tar`;
   const script = `mount -t tmpfs tmpfs /run
     dockerd --bridge none --iptables=false --exec-root /run/docker --data-root "$1" --storage-driver "$2" >/dev/null 2>&1 &
     until docker version >/dev/null 2>&1; do kill -0 $!; sleep 0.1; done
     docker save "$3" >"$4.unfinished"; mv "$4.unfinished" "$4"; kill $!; wait $! || true`;
   await withLock(lockOf('trixie'), async () => {
-    const argv = [...namespaces, 'sh', '-ec', script, 'save', data, storageDriver, routerImage, saved];
+    const argv = [...namespaces, 'sh', '-ec', script, 'save', data, storageDriver, name, saved];
     if (!existsSync(saved)) await must(argv, {env: {...plainEnvironment, ...makersOf('trixie')}, timeout: 600_000});
   });
   return saved;

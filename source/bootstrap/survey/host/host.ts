@@ -12,6 +12,7 @@ import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster
 import {passwordFileName} from '../../files/password-file.ts';
 import {routerFileNames} from '../../files/router/router-service.ts';
 import {parseSecrets, secretsFileName} from '../../files/secrets.ts';
+import {upgradeRecordName} from '../../files/upgrade-record.ts';
 import {containerOf, encryptionOf, registrationOf} from '../container.ts';
 import {containerSurveyCommand, imageSurveyCommand, surveySoftware} from '../image/software.ts';
 import type {ServerSurvey} from '../server.ts';
@@ -283,7 +284,7 @@ async function filesOf(
   const [files, secrets, applications] = await Promise.all([
     read([
       ...fileNames,
-      ...routerFileNames.filter(name => names.includes(name)),
+      ...[...routerFileNames, upgradeRecordName].filter(name => names.includes(name)),
       ...(names.includes(archiveFolderName) ? [archiveSettingsName, archiveScriptName] : []),
     ]),
     read([secretsFileName]),

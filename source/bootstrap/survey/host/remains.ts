@@ -10,6 +10,7 @@ import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import {passwordFileName} from '../../files/password-file.ts';
 import {routerFileNames, routerLoginFile} from '../../files/router/router-service.ts';
 import {secretsFileName} from '../../files/secrets.ts';
+import {upgradeRecordName} from '../../files/upgrade-record.ts';
 import {surveyFolder} from './folder.ts';
 import {projectOn} from './project-on-host.ts';
 import {readHostFile} from './read-host-file.ts';
@@ -34,7 +35,7 @@ export type Remains = {
 function isOwnFile(file: string): boolean {
   const name = file.replace(/\.new$/, '');
   const names = ['gate.sh', secretsFileName, passwordFileName, composeFileName, routerLoginFile, ...routerFileNames];
-  return names.includes(name) || name === archiveFolderName || isApplicationFile(name);
+  return names.includes(name) || name === archiveFolderName || name === upgradeRecordName || isApplicationFile(name);
 }
 
 const composeFileName = 'docker-compose.yml';

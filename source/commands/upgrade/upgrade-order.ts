@@ -1,0 +1,34 @@
+import {ownImages} from '../../bootstrap/files/own-image.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
+import type {UpgradeOrder} from '../../upgrade/propose-upgrade.ts';
+import {wrongUsage} from '../command-line/options.ts';
+import {upgradeCommand} from '../command-line/upgrade-command.ts';
+
+export type UpgradeFlags = {
+  to: string | undefined;
+  image: string | undefined;
+  rehearse: boolean;
+  back: boolean;
+  confirm: boolean;
+};
+
+/** pg_upgrade carries the locale of a cluster over from this version on. */
+const leastMajor = 16;
+
+export function upgradeOrder({to, image, rehearse, back, confirm}: UpgradeFlags): Outcome<UpgradeOrder> {
+  const usage = `usage: ${upgradeCommand.usage}`;
+  if ([to !== undefined, back, confirm].filter(Boolean).length > 1)
+    return wrongUsage('give only one of --to, --back and --confirm', usage);
+  if (to === undefined) {
+    if (rehearse || image !== undefined) return wrongUsage(`--${rehearse ? 'rehearse' : 'image'} needs --to`, usage);
+    return good({kind: back ? 'back' : confirm ? 'confirm' : 'continue'});
+  }
+  const major = Number(to);
+  if (!/^\d\d$/.test(to) || major < leastMajor)
+    return wrongUsage(`--to needs a major version from ${leastMajor} on, such as 17`, usage);
+  const name = image ?? ownImages.find(({postgres}) => postgres === major)?.name;
+  if (name === undefined)
+    return wrongUsage(`pgaf builds no image of PostgreSQL ${major}`, 'name one with --image, or write --to 17');
+  if (!/^\w[\w./:@-]*$/.test(name)) return wrongUsage(`${name} is no name of an image`, usage);
+  return good({kind: rehearse ? 'rehearse' : 'upgrade', target: {major, image: name}});
+}

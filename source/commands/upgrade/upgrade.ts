@@ -1,0 +1,71 @@
+import type {Action, Situation} from '../../actions/action.ts';
+import {noChoices} from '../../bootstrap/files/choices.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {configureImage} from '../../config/configured-image.ts';
+import {loadConfiguration, ownPlaces} from '../../config/load-configuration.ts';
+import type {Preparing} from '../../console/actions/prepared-command.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import {proposeUpgrade, type UpgradeOrder} from '../../upgrade/propose-upgrade.ts';
+import type {UpgradeWork} from '../../upgrade/upgrade-work.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {answerMs} from '../../watch/settled.ts';
+import {type ActOptions, act, actionStatus, type Chosen} from '../act/act.ts';
+import type {ActRecord} from '../act/follow-action.ts';
+import {adaptersOn, workFor} from '../bootstrap/bootstrap-work.ts';
+import {usageStatus} from '../command-line/exit-status.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {complain} from '../io/endings.ts';
+import {problemLines} from '../io/problem-lines.ts';
+import {type UpgradeFlags, upgradeOrder} from './upgrade-order.ts';
+
+/** `pgaf upgrade`: rehearses, runs, continues, takes back or confirms an upgrade. */
+export async function upgrade(
+  cluster: ClusterConfiguration,
+  options: ActOptions & UpgradeFlags & {config?: string | undefined},
+  io: CommandIo,
+  record: ActRecord,
+): Promise<number> {
+  const order = upgradeOrder(options);
+  if (!order.ok) return complain(order.problem, usageStatus, io);
+  const choose = async (situation: () => Situation, collector: Collector): Promise<Chosen> => {
+    await untilAborted(collector.settled(answerMs), io.signal);
+    const note = (line: string) => io.stderr(`${safeLine(line)}\n`);
+    const proposed = await prepareUpgrade(
+      order.value,
+      {cluster, collector, situation, note, warn: note, ...io},
+      options.config,
+    );
+    return proposed.ok
+      ? {action: proposed.value}
+      : {lines: problemLines(proposed.problem), status: actionStatus.refused};
+  };
+  return act(cluster, {choose}, options, io, record);
+}
+
+/** `config` is the file that the user has named. */
+export function prepareUpgrade(
+  order: UpgradeOrder,
+  preparing: Preparing,
+  config: string | undefined,
+): Promise<Outcome<Action>> {
+  const {cluster, collector, situation, ask, warn} = preparing;
+  const work: UpgradeWork = {
+    configuration: cluster,
+    collector,
+    situation,
+    ask,
+    async bootstrapWork(configuration) {
+      const unconnected = await workFor(configuration, noChoices, warn);
+      return unconnected.ok
+        ? good({...unconnected.value, adapters: adaptersOn(configuration, collector)})
+        : unconnected;
+    },
+    async configureImage(image) {
+      const loaded = await loadConfiguration(ownPlaces(config));
+      return configureImage(loaded.ok ? loaded.value : {file: 'the configuration', clusters: []}, cluster.name, image);
+    },
+  };
+  return proposeUpgrade(work, order, preparing);
+}

@@ -1,0 +1,80 @@
+import type {StepTools} from '../../actions/action.ts';
+import type {NodePlace} from '../../backup/node-session.ts';
+import {buildImage} from '../../bootstrap/apply/build-image.ts';
+import {handImageOn, imageOn} from '../../bootstrap/apply/hand-image-on.ts';
+import {pullImage} from '../../bootstrap/apply/pull-image.ts';
+import {imageMistake} from '../../bootstrap/checks/software-check.ts';
+import {buildWords, dockerfile, ownImageNamed} from '../../bootstrap/files/own-image.ts';
+import {imageSurveyCommand, surveySoftware} from '../../bootstrap/survey/image/software.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {UpgradeWork} from '../upgrade-work.ts';
+
+/** The version to upgrade to, and an image that has it. */
+export type Target = {major: number; image: string};
+
+/** Undefined if the host does not have the image. */
+export async function imageIdOn(
+  host: HostConnection | undefined,
+  docker: readonly string[],
+  image: string,
+): Promise<string | undefined> {
+  const ran = await host?.run([...docker, 'image', 'inspect', '--format', '{{.ID}}', image], {deadlineMs: 30_000});
+  return ran?.ok === true && ran.value.exitCode === 0 ? ran.value.stdout.trim() : undefined;
+}
+
+/** Brings the image to the host of a node, checks it, and returns its ID. */
+export async function provideImage(
+  work: UpgradeWork,
+  place: NodePlace,
+  {major, image}: Target,
+  tools: StepTools,
+): Promise<Outcome<string>> {
+  const {host, docker} = place;
+  const {locale} = work.configuration.bootstrap;
+  const fetched =
+    (await imageIdOn(host, docker, image)) === undefined
+      ? await fetchImage(work, place, image, tools)
+      : good(undefined);
+  if (!fetched.ok) return fetched;
+  const software = await surveySoftware(imageSurveyCommand(docker, image), argv =>
+    host.run(argv, {deadlineMs: 60_000, signal: tools.signal}),
+  );
+  if (!software.ok) return software;
+  const mistake = imageMistake(software.value, {image, locale, others: []});
+  if (mistake !== undefined) return bad('configuration', mistake.message, {remedy: mistake.remedy});
+  if (software.value.postgres !== major)
+    return bad('configuration', `the image ${image} has PostgreSQL ${software.value.postgres}, not ${major}`);
+  const id = await imageIdOn(host, docker, image);
+  return id === undefined ? bad('command-failed', `${host.name} no longer has the image ${image}`) : good(id);
+}
+
+async function fetchImage(
+  {configuration, collector}: UpgradeWork,
+  {host, docker}: NodePlace,
+  image: string,
+  tools: StepTools,
+): Promise<Outcome<undefined>> {
+  for (const other of configuration.hosts) {
+    const owner = collector.host(other.name);
+    if (owner === undefined || (await imageIdOn(owner, other.docker, image)) === undefined) continue;
+    const [copied = good(undefined)] = await handImageOn(
+      image,
+      imageOn({host: owner, docker: other.docker}),
+      [{host, docker}],
+      tools,
+    );
+    return copied;
+  }
+  const {locale} = configuration.bootstrap;
+  const own = ownImageNamed(image);
+  tools.note(`${host.name} ${own === undefined ? 'pulls' : 'builds'} ${image}`);
+  if (own !== undefined)
+    return buildImage(
+      {kind: 'build', host: host.name, image, argv: [...docker, ...buildWords(own, locale)], input: dockerfile},
+      host,
+      tools,
+    );
+  const show = (bytes: number, totalBytes?: number) => tools.transferred({what: image, bytes, totalBytes});
+  return pullImage(host, {argv: [...docker, 'pull', image], image}, show, tools.signal);
+}

@@ -1,0 +1,182 @@
+import type {Action, ActionOutcome, Step, StepTools} from '../../actions/action.ts';
+import {available} from '../../actions/checks/availability.ts';
+import {type HeldContainer, holdContainer, inHeld} from '../../backup/check/held-container.ts';
+import {connectedArgv, type NodePlace} from '../../backup/node-session.ts';
+import {runProgram} from '../../backup/program.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {duration} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
+import {counted} from '../../text/words.ts';
+import {createDataScript, packProgramsScript, unpackProgramsScript, upgradeDataScript} from '../scripts/new-data.ts';
+import {commandLine, nodePlaces, type UpgradeWork, upgradePart} from '../upgrade-work.ts';
+import {checkCopyScript, checkSettingsScript, onCopy, openCopyScript, receiveDataScript} from './copy-scripts.ts';
+import {obstaclesIn, type PrimaryFacts, readFacts} from './facts.ts';
+import {provideImage, type Target} from './new-image.ts';
+import {forgetRehearsal, storeRehearsal} from './stored-rehearsal.ts';
+
+/** What a rehearsal has found. `seconds` is the time of pg_upgrade, if it has run. */
+type Findings = {obstacles: readonly string[]; seconds?: number};
+
+/** The stop of the old primary, the start of two containers, and the registration. */
+const restartSeconds = 12;
+
+/** What a standby needs beside its old data. */
+export function roomNeeded(bytes: number): number {
+  return bytes * 1.1;
+}
+
+/** Upgrades a copy of a standby in a temporary container on its host. It works for any cluster, whoever has created it. */
+export function rehearsal(work: UpgradeWork, target: Target): Action {
+  const {name} = work.configuration;
+  let outcome: ActionOutcome | undefined;
+  const title = `Rehearsal of the upgrade to PostgreSQL ${target.major}`;
+  const step: Step = {
+    host: '',
+    argv: [],
+    title: 'upgrade a copy in a temporary container',
+    async work(tools) {
+      const rehearsed = await rehearse(work, target, tools);
+      if (rehearsed.ok) outcome = rehearsed.value;
+      return rehearsed.ok ? good(undefined) : rehearsed;
+    },
+  };
+  const meaning = [
+    'copies the data of a standby into a temporary container on its host, and upgrades that copy',
+    `that host gets ${target.image} if it lacks it; the cluster does not change`,
+  ];
+  const copying: Action = {
+    ...upgradePart({name, title, steps: [step], meaning, message: ''}),
+    tier: 'read',
+    changesNothing: true,
+    available: () => available,
+  };
+  return {
+    ...copying,
+    async conduct({perform}) {
+      const ended = await perform(copying);
+      return outcome ?? ended;
+    },
+  };
+}
+
+async function rehearse(work: UpgradeWork, target: Target, tools: StepTools): Promise<Outcome<ActionOutcome>> {
+  const {configuration} = work;
+  const places = await nodePlaces(work);
+  if (!places.ok) return places;
+  const {standby, primary} = places.value;
+  const read = await readFacts(primary, tools.signal);
+  if (!read.ok) return read;
+  const facts = read.value;
+  if (facts.major >= target.major)
+    return good({kind: 'refused', message: `the cluster runs PostgreSQL ${facts.major} already`});
+  await forgetRehearsal(configuration.name);
+  const imageId = await provideImage(work, standby, target, tools);
+  if (!imageId.ok) return imageId;
+  const found =
+    facts.tablespaces.length > 0
+      ? good<Findings>({obstacles: []})
+      : await upgradeCopy(standby, imageId.value, facts, tools);
+  if (!found.ok) return found;
+  const obstacles = [...obstaclesIn(facts), ...found.value.obstacles];
+  const seconds = Math.round((found.value.seconds ?? 0) + restartSeconds);
+  const costs = [
+    `Writes will stop for about ${duration(seconds)}.`,
+    `Each standby needs ${size(roomNeeded(facts.bytes))} free, because it keeps its old data.`,
+  ];
+  if (obstacles.length > 0) {
+    const head = `${counted(obstacles.length, 'thing')} ${obstacles.length === 1 ? 'is' : 'are'} in the way; nothing was changed`;
+    return good({
+      kind: 'failed',
+      message: [head, ...obstacles.map(each => `- ${each}`), ...(found.value.seconds === undefined ? [] : costs)].join(
+        '\n',
+      ),
+    });
+  }
+  const {systemIdentifier} = facts;
+  const passed = {systemIdentifier, image: target.image, imageId: imageId.value, at: new Date().toISOString(), seconds};
+  const unstored = storeRehearsal(configuration.name, {format: 1, ...passed});
+  if (unstored !== undefined)
+    return bad('internal', `the rehearsal has passed, but that cannot be stored: ${unstored}`);
+  return good({
+    kind: 'done',
+    message: [`nothing is in the way of PostgreSQL ${target.major}; nothing was changed`, ...costs].join('\n'),
+  });
+}
+
+async function upgradeCopy(
+  standby: NodePlace,
+  image: string,
+  facts: PrimaryFacts,
+  tools: StepTools,
+): Promise<Outcome<Findings>> {
+  const held = await holdContainer(standby, {name: 'rehearsal', bytes: roomNeeded(facts.bytes), image}, tools.signal);
+  if (!held.ok) return held;
+  const found = await inContainer(held.value, facts, tools);
+  if (!found.ok) return held.value.giveUp(found);
+  await held.value.remove();
+  return found;
+}
+
+async function inContainer(
+  held: HeldContainer,
+  facts: PrimaryFacts,
+  {note, signal}: StepTools,
+): Promise<Outcome<Findings>> {
+  const {source, place} = held;
+  const obstacles: string[] = [];
+  const hear = (line: string) => obstacles.push(...obstacleOf(line));
+  const inCopy = (script: string) => [...inHeld(place, onCopy(script)), facts.superuser];
+  const run = (argv: readonly string[], input = '') =>
+    runProgram(place.host, {container: 'the copy', argv, afterLoss: ['true'], input}, signal, hear);
+  const piped = (from: readonly string[], script: string) =>
+    run(['sh', '-c', `${commandLine(connectedArgv(source, from))} | ${commandLine(inCopy(script))}`]);
+  const baseBackup = [
+    'nice',
+    'pg_basebackup',
+    '--pgdata=-',
+    '--format=tar',
+    '--wal-method=fetch',
+    '--checkpoint=fast',
+    '--no-password',
+  ];
+  note(`copying ${size(facts.bytes)} from ${source.node.node}`);
+  for (const step of [
+    () => piped(['sh', '-c', packProgramsScript], unpackProgramsScript),
+    () => piped(baseBackup, receiveDataScript),
+    () => run(inCopy(openCopyScript), facts.settings),
+    () => run(inCopy(createDataScript)),
+    () => run(inCopy(checkSettingsScript)),
+  ]) {
+    const ended = await step();
+    if (!ended.ok) return ended;
+  }
+  if (obstacles.length > 0) return good({obstacles});
+  note('running pg_upgrade');
+  const beganAt = performance.now();
+  const upgraded = await run(inCopy(upgradeDataScript));
+  const seconds = (performance.now() - beganAt) / 1000;
+  if (!upgraded.ok) return upgraded;
+  note('checking the order of the indexes, and rebuilding them');
+  const checked = await run(inCopy(checkCopyScript));
+  return checked.ok ? good({obstacles, seconds}) : checked;
+}
+
+function obstacleOf(line: string): readonly string[] {
+  const [, kind, rest = ''] = /^(extension|setting|unsorted) (.*)/.exec(line) ?? [];
+  switch (kind) {
+    case 'extension':
+      return [
+        `the new image lacks the extension ${rest.replace(' ', ' of the database ')}: drop it, or give an image that has it with --image`,
+      ];
+    case 'setting':
+      return [
+        `the new version refuses a setting: ${rest}; remove it from the configuration, or with ALTER SYSTEM RESET on every node`,
+      ];
+    case 'unsorted':
+      return [
+        `the new libraries sort the keys of the index ${rest} differently: drop it, and create it again afterwards`,
+      ];
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,168 @@
+import type {Action, Check, Situation, Step} from '../actions/action.ts';
+import {monitorOf} from '../actions/checks/cluster-facts.ts';
+import {composeFile} from '../bootstrap/files/compose-file.ts';
+import {hostsOf} from '../bootstrap/files/desired-cluster.ts';
+import type {UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
+import {foundTimeouts} from '../bootstrap/survey/found-timeouts.ts';
+import type {MonitorReading} from '../cluster/snapshot.ts';
+import {choiceOf} from '../config/schema/failover-schema.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
+import {duration} from '../text/duration.ts';
+import {size} from '../text/size.ts';
+import {conductTakeBack, unlessDone} from './later-steps.ts';
+import {conductJoining} from './parts/joining.ts';
+import {preparationSteps} from './parts/preparation.ts';
+import {dockerOf, nodesAround, recordStep, type Site} from './parts/site.ts';
+import {stoppingSteps} from './parts/stopping.ts';
+import {directions, switchingSteps} from './parts/switching.ts';
+import {obstaclesIn, readFacts} from './rehearsal/facts.ts';
+import {imageIdOn, type Target} from './rehearsal/new-image.ts';
+import {lastRehearsal} from './rehearsal/stored-rehearsal.ts';
+import {backedUpCheck, demand, describedChecks, healthChecks, lackOfRoom, rehearsedCheck} from './upgrade-guards.ts';
+import {nodePlaces, upgradePart} from './upgrade-work.ts';
+
+/** The upgrade of a cluster that runs its old version, with all checks. */
+export async function startUpgrade(site: Site, target: Target, signal: AbortSignal): Promise<Outcome<Action>> {
+  const {work, found} = site;
+  const {cluster} = found;
+  const places = await nodePlaces(work);
+  if (!places.ok) return places;
+  const read = await readFacts(places.value.primary, signal);
+  if (!read.ok) return read;
+  const facts = read.value;
+  const reading = monitorOf(work.situation());
+  if (reading === undefined)
+    return bad('postgres-down', 'the monitor does not answer', {remedy: '`pgaf status` shows what is wrong'});
+  if (facts.major >= target.major) return bad('configuration', `the cluster runs PostgreSQL ${facts.major} already`);
+  if (target.image === cluster.image)
+    return bad('configuration', `the configuration has ${target.image} already`, {
+      remedy: 'write the image that the cluster runs there; the upgrade then changes it',
+    });
+  const rehearsed = await lastRehearsal(cluster.name);
+  const hosts = hostsOf(cluster);
+  const ids = await Promise.all(
+    hosts.map(host => imageIdOn(work.collector.host(host), dockerOf(site, {host}), target.image)),
+  );
+  const [owner, ...owners] = hosts.filter((_, index) => rehearsed !== undefined && ids[index] === rehearsed.imageId);
+  const record = firstRecord(site, reading, places.value.primary.node.container, {
+    old: {major: facts.major, image: cluster.image},
+    new: target,
+  });
+  const checks = [
+    rehearsedCheck(rehearsed, facts, target, {hasImage: owner !== undefined, now: work.situation().now}),
+    await backedUpCheck(site, facts),
+    ...describedChecks(site),
+    ...obstaclesIn(facts).map(
+      (obstacle, index): Check => ({
+        id: `obstacle-${index}`,
+        result: 'fail',
+        title: 'nothing is in the way',
+        evidence: obstacle,
+        fault: obstacle,
+        absolute: true,
+      }),
+    ),
+    demand(
+      'room',
+      'the standbys have room for both versions',
+      lackOfRoom(found, nodesAround(site, record).others, facts.bytes),
+      'make room, or add a disk',
+    ),
+  ];
+  const health = (situation: Situation) => healthChecks(situation, cluster, record.first);
+  const {name} = cluster;
+  const title = `Upgrade to PostgreSQL ${target.major}`;
+  const preparation = preparationSteps(
+    site,
+    record,
+    [owner ?? places.value.standby.node.host, ...owners],
+    facts.superuser,
+  );
+  const meaning = [
+    `writes stop${rehearsed === undefined ? '' : ` for about ${duration(rehearsed.seconds)}`}, and every connection closes`,
+    `pg_upgrade converts the data of ${record.first}, and a new monitor starts`,
+    `then ${record.first} is alone, without failover, until the standbys have copied ${size(facts.bytes)}`,
+    `the standbys keep their data of PostgreSQL ${facts.major}: \`pgaf upgrade --back\` returns to it`,
+    'after an interruption, type `pgaf upgrade`',
+  ];
+  const steps = [
+    ...preparation,
+    ...stoppingSteps(site, record, facts.superuser),
+    ...switchingSteps(site, record, directions.forward),
+  ];
+  return good({
+    ...upgradePart({name, title, steps, meaning, message: ''}),
+    preflight: situation => [...checks, ...health(situation)],
+    async conduct(parts) {
+      const prepared = await parts.perform(
+        upgradePart({name, title: 'Preparation of the upgrade', steps: preparation, message: ''}),
+      );
+      if (prepared.kind !== 'done') return {kind: 'failed', message: `${prepared.message}\nNo server was stopped.`};
+      const stopped = {...record, stoppedAt: new Date(work.situation().now).toISOString()};
+      let isPastReturn = false;
+      const commit = recordStep(site, {...stopped, phase: 'switching'});
+      const changeover = [
+        {
+          host: '',
+          argv: [],
+          title: 'check the cluster again',
+          prepares: true,
+          preflight: health,
+          work: async () => good(undefined),
+        } satisfies Step,
+        ...stoppingSteps(site, stopped, facts.superuser),
+        {
+          ...commit,
+          async work(tools) {
+            isPastReturn = true;
+            return (await commit.work?.(tools)) ?? good(undefined);
+          },
+        } satisfies Step,
+        ...switchingSteps(site, stopped, directions.forward),
+      ];
+      const changed = await parts.perform(upgradePart({name, title, steps: changeover, message: ''}));
+      if (changed.kind === 'done') return unlessDone(await conductJoining(site, stopped, directions.forward, parts));
+      if (changed.kind === 'refused') return changed;
+      return isPastReturn || parts.signal.aborted
+        ? unlessDone(changed)
+        : conductTakeBack(site, stopped, changed.message, parts);
+    },
+  });
+}
+
+function firstRecord(
+  {found}: Site,
+  reading: MonitorReading,
+  first: string,
+  versions: Record<'old' | 'new', Target>,
+): UpgradeRecord {
+  const {inPlaceOf: _inPlaceOf, ...cluster} = found.cluster;
+  const nodes = Object.fromEntries(
+    reading.nodes.map(({name, candidatePriority, replicationQuorum}) => [name, {candidatePriority, replicationQuorum}]),
+  );
+  const timeouts = foundTimeouts(cluster.nodes, found.surveys, reading);
+  const withFiles = (version: Target) => {
+    const desired = {
+      ...cluster,
+      image: version.image,
+      nodes: cluster.nodes.map(node => ({...node, ...nodes[node.container]})),
+    };
+    return {
+      ...version,
+      files: Object.fromEntries(
+        [cluster.monitor, ...cluster.nodes].map(({host, container}) => [container, composeFile(desired, host)]),
+      ),
+    };
+  };
+  return {
+    format: 1,
+    phase: 'stopping',
+    old: withFiles(versions.old),
+    new: withFiles(versions.new),
+    first,
+    stoppedAt: new Date(0).toISOString(),
+    numberSyncStandbys: reading.formation.numberSyncStandbys,
+    nodes,
+    ...(timeouts && {failover: choiceOf(timeouts)}),
+  };
+}

@@ -1,0 +1,163 @@
+import type {Check, Situation} from '../actions/action.ts';
+import {checkSentence} from '../actions/checks/check.ts';
+import {isHealthyStandby, primaryOf} from '../actions/checks/cluster-facts.ts';
+import {nothingUnderWay, primaryIsStable, withMonitor} from '../actions/checks/guards.ts';
+import {otherFormations} from '../actions/members/member-places.ts';
+import {windowOf} from '../backup/archive/try-archive.ts';
+import {isChecked, listBackups} from '../backup/list-backups.ts';
+import {folderOf} from '../backup/work/newest-backup.ts';
+import type {Inspection} from '../bootstrap/apply/inspect-hosts.ts';
+import {leftToEncrypt} from '../bootstrap/changes/encryption-change.ts';
+import type {DesiredCluster, DesiredNode} from '../bootstrap/files/desired-cluster.ts';
+import {ownImageNamed} from '../bootstrap/files/own-image.ts';
+import {type BootstrapStep, titleOf} from '../bootstrap/plan/step.ts';
+import {typedWord} from '../text/quoting.ts';
+import {size} from '../text/size.ts';
+import {fewNames} from '../text/words.ts';
+import type {Site} from './parts/site.ts';
+import type {PrimaryFacts} from './rehearsal/facts.ts';
+import type {Target} from './rehearsal/new-image.ts';
+import {roomNeeded} from './rehearsal/rehearse.ts';
+import type {Rehearsal} from './rehearsal/stored-rehearsal.ts';
+import {nodePlaces, type UpgradeWork} from './upgrade-work.ts';
+
+const dayMs = 86_400_000;
+
+/** A rehearsal and a backup count for this long, because the data changes. */
+const validMs = {rehearsal: 7 * dayMs, backup: dayMs};
+
+/** No option overrides these checks. */
+export function demand(id: string, title: string, fault: string | undefined, remedy: string): Check {
+  return fault
+    ? {id, result: 'fail', title, evidence: fault, fault, remedy, absolute: true}
+    : {id, result: 'pass', title, evidence: ''};
+}
+
+/** Steps of these kinds change nothing that an upgrade carries over. */
+const harmlessKinds: readonly BootstrapStep['kind'][] = ['file', 'setting'];
+
+/** The new cluster is completed from the configuration, so that has to describe the old one. */
+export function describedChecks({found: {cluster, surveys, plan, checks}, work}: Site): readonly Check[] {
+  const failed = checks.find(({result}) => result === 'fail');
+  const step = plan.steps.find(({kind}) => !harmlessKinds.includes(kind));
+  const isOmitted = work.configuration.omits?.includes('bootstrap') === true;
+  return [
+    demand(
+      'hosts',
+      'the hosts are fit for the cluster',
+      failed && `${failed.host}: ${checkSentence(failed)}`,
+      failed?.remedy ?? '',
+    ),
+    demand(
+      'settings',
+      'the configuration has the settings',
+      isOmitted ? 'the configuration has no `bootstrap`' : undefined,
+      '`pgaf config init` writes a file that has it',
+    ),
+    demand(
+      'applied',
+      'the configuration is in effect',
+      step && `the cluster differs from the configuration (${titleOf(step)})`,
+      'first type `pgaf apply`',
+    ),
+    demand(
+      'encrypted',
+      'TLS is as configured',
+      leftToEncrypt(cluster, surveys).length === 0 ? undefined : 'TLS is not as configured',
+      'first type `pgaf enable-tls`',
+    ),
+  ];
+}
+
+/** These must hold until the first container stops. */
+export function healthChecks(situation: Situation, {nodes}: DesiredCluster, first: string): readonly Check[] {
+  return withMonitor(situation, reading => {
+    const primary = primaryOf(reading);
+    const unwell = reading.nodes
+      .filter(node => node !== primary && !isHealthyStandby(situation, primary, node))
+      .map(({name}) => name);
+    const strangers = [
+      ...otherFormations(reading),
+      ...reading.nodes.map(({name}) => name).filter(name => nodes.every(({container}) => container !== name)),
+    ];
+    return [
+      primaryIsStable(situation, primary),
+      nothingUnderWay(reading),
+      demand(
+        'same-primary',
+        `${first} is the primary`,
+        primary?.name === first ? undefined : `${first} is no longer the primary`,
+        'type the same command again',
+      ),
+      demand(
+        'standbys',
+        'every standby streams',
+        unwell.length === 0 ? undefined : `${fewNames(unwell)} is no healthy standby`,
+        '`pgaf status` shows why',
+      ),
+      demand(
+        'strangers',
+        'the configuration has every node of the monitor',
+        strangers.length === 0
+          ? undefined
+          : `the monitor also has ${fewNames(strangers)}, which the new monitor would not know`,
+        'drop those nodes first',
+      ),
+    ];
+  }).map(each => ({...each, absolute: true}));
+}
+
+export function rehearsedCheck(
+  rehearsal: Rehearsal | undefined,
+  facts: PrimaryFacts,
+  {major, image}: Target,
+  {hasImage, now}: {hasImage: boolean; now: number},
+): Check {
+  const faultOf = () => {
+    if (rehearsal?.systemIdentifier !== facts.systemIdentifier || rehearsal.image !== image)
+      return `no rehearsal with ${image} has passed on this machine`;
+    if (now - Date.parse(rehearsal.at) > validMs.rehearsal) return 'the last rehearsal is older than a week';
+    return hasImage ? undefined : 'no host has the image of the rehearsal any more';
+  };
+  const named = ownImageNamed(image) === undefined ? ` --image ${typedWord(image)}` : '';
+  return demand(
+    'rehearsed',
+    'a rehearsal has passed',
+    faultOf(),
+    `first type \`pgaf upgrade --to ${major}${named} --rehearse\``,
+  );
+}
+
+export async function backedUpCheck({work, found}: Site, {systemIdentifier}: PrimaryFacts): Promise<Check> {
+  const {backups} = await listBackups(folderOf(work.configuration));
+  const {now} = work.situation();
+  const isHere = backups.some(
+    backup =>
+      backup.description.systemIdentifier === systemIdentifier &&
+      isChecked(backup) &&
+      now - Date.parse(backup.description.startedAt) < validMs.backup,
+  );
+  const fault =
+    isHere || (found.cluster.archive !== undefined && (await isInArchive(work)))
+      ? undefined
+      : 'there is no checked backup of the last 24 hours';
+  return demand('backup', 'there is a checked backup', fault, 'first type `pgaf backup`');
+}
+
+/** pgBackRest checks what it copies, and the archived WAL keeps its backups current. */
+async function isInArchive(work: UpgradeWork): Promise<boolean> {
+  const places = await nodePlaces(work);
+  return places.ok && (await windowOf(places.value.primary, new AbortController().signal)).ok;
+}
+
+/** The hosts of these nodes that lack the room for another copy of the data, as a sentence. */
+export function lackOfRoom({surveys}: Inspection, nodes: readonly DesiredNode[], bytes: number): string | undefined {
+  const needed = roomNeeded(bytes);
+  const short = surveys.find(
+    ({host, freeBytes = needed}) => freeBytes < needed && nodes.some(node => node.host === host),
+  );
+  return (
+    short &&
+    `${short.host} has ${size(short.freeBytes ?? 0)} free, and needs ${size(needed)} beside the data that it keeps`
+  );
+}

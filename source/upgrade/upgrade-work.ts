@@ -1,0 +1,75 @@
+import type {Action, Situation, Step} from '../actions/action.ts';
+import {mayChange} from '../actions/checks/availability.ts';
+import {byExitStatus} from '../actions/run/by-exit-status.ts';
+import {chooseSource} from '../backup/choose-source.ts';
+import {type NodePlace, nodePlaceOf} from '../backup/node-session.ts';
+import type {ChangingWork} from '../bootstrap/changes/asked-changes.ts';
+import {bootstrapAction} from '../bootstrap/changes/bootstrap-action.ts';
+import {stepwisePlan} from '../bootstrap/changes/plan-action.ts';
+import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
+import {dockerOn} from '../docker/container-command.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
+import type {Ask} from '../ssh/ask.ts';
+import {quoteWord} from '../text/quoting.ts';
+import type {Collector} from '../watch/collector.ts';
+
+/** What an upgrade needs, whether a command or the console has started it. */
+export type UpgradeWork = {
+  configuration: ClusterConfiguration;
+  collector: Collector;
+  situation(): Situation;
+  ask: Ask;
+  bootstrapWork(configuration: ClusterConfiguration): Promise<Outcome<ChangingWork>>;
+  /** Writes an image into the configuration file. Returns a sentence that says so, or which line to change. */
+  configureImage(image: string): Promise<string>;
+};
+
+/** The primary, and the standby that a copy is taken from. */
+export async function nodePlaces({
+  configuration,
+  collector,
+  situation,
+}: UpgradeWork): Promise<Outcome<{primary: NodePlace; standby: NodePlace}>> {
+  const {snapshot, assessment} = situation();
+  const source = chooseSource(snapshot, assessment);
+  if (!source.ok) return source;
+  const {from, primary} = source.value;
+  if (primary === undefined || from.role !== 'standby')
+    return bad('postgres-down', 'an upgrade needs a primary and a healthy standby', {
+      remedy: '`pgaf status` shows what is wrong',
+    });
+  const adapters = {host: collector.host, docker: (host: string) => dockerOn(dockerByHost(configuration), host)};
+  const [first, second] = await Promise.all([nodePlaceOf(primary, adapters), nodePlaceOf(from, adapters)]);
+  if (!first.ok) return first;
+  return second.ok ? good({primary: first.value, standby: second.value}) : second;
+}
+
+type Part = {name: string; title: string; steps: readonly Step[]; message: string; meaning?: readonly string[]};
+
+/** One part of an upgrade, with its own entry in the audit log. */
+export function upgradePart({name, title, steps, message, meaning = []}: Part): Action {
+  return bootstrapAction(
+    {
+      id: 'upgrade',
+      usage: 'upgrade',
+      title: 'Upgrade',
+      help: 'move the cluster to a newer major version',
+      tier: 'service',
+    },
+    {
+      available: mayChange,
+      preflight: () => [],
+      plan: situation => ({...stepwisePlan(situation, name, steps), meaning}),
+      verify(_before, _now, results) {
+        const progress = byExitStatus(results);
+        return progress.state === 'done' ? {...progress, message} : progress;
+      },
+      identity: () => '',
+    },
+    title,
+  );
+}
+
+export function commandLine(argv: readonly string[]): string {
+  return argv.map(quoteWord).join(' ');
+}

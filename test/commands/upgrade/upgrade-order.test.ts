@@ -1,0 +1,32 @@
+import {expect, test} from 'vitest';
+import {upgradeOrder} from '../../../source/commands/upgrade/upgrade-order.ts';
+
+const none = {to: undefined, image: undefined, rehearse: false, back: false, confirm: false};
+
+test.each([
+  [{}, {kind: 'continue'}],
+  [{back: true}, {kind: 'back'}],
+  [{confirm: true}, {kind: 'confirm'}],
+  [{to: '17'}, {kind: 'upgrade', target: {major: 17, image: 'pgaf-postgres:17'}}],
+  [
+    {to: '18', image: 'ours/postgres:18', rehearse: true},
+    {kind: 'rehearse', target: {major: 18, image: 'ours/postgres:18'}},
+  ],
+])('%j means %j', (flags, order) => {
+  expect(upgradeOrder({...none, ...flags})).toEqual({ok: true, value: order});
+});
+
+test.each([
+  [{rehearse: true}, '--rehearse needs --to'],
+  [{rehearse: true, back: true}, '--rehearse needs --to'],
+  [{to: '17', back: true}, 'only one of'],
+  [{to: '17.2'}, 'a major version'],
+  [{to: '15'}, 'from 16 on'],
+  [{to: '18'}, 'builds no image of PostgreSQL 18'],
+  [{to: '17', image: '--privileged'}, 'no name of an image'],
+])('%j is refused', (flags, words) => {
+  expect(upgradeOrder({...none, ...flags})).toMatchObject({
+    ok: false,
+    problem: {message: expect.stringContaining(words)},
+  });
+});

@@ -1,0 +1,25 @@
+import {readFileSync, symlinkSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {must} from '../command.ts';
+import {repositoryDirectory} from '../places.ts';
+
+/** Builds pgaf as it was at a commit, below a folder. Returns the program. */
+export async function released(commit: string, folder: string): Promise<string> {
+  const source = join(folder, commit);
+  await must([
+    'sh',
+    '-c',
+    'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3"',
+    'unpack',
+    repositoryDirectory,
+    commit,
+    source,
+  ]);
+  symlinkSync(join(repositoryDirectory, 'node_modules'), join(source, 'node_modules'));
+  // For speed, one release patches its libraries and one swaps a library. Neither fits what is installed now.
+  const build = join(source, 'scripts/build.ts');
+  const plain = readFileSync(build, 'utf8').replace(/patchLibraries\(\[.*?\]\), /, '');
+  writeFileSync(build, plain.replace("'fast-string-width'", "'string-width'"));
+  await must([process.execPath, build], {timeout: 600_000});
+  return join(source, 'dist/cli.js');
+}

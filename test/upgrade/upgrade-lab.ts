@@ -1,0 +1,156 @@
+import {execFile} from 'node:child_process';
+import {readFileSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {setTimeout} from 'node:timers/promises';
+import {promisify} from 'node:util';
+import pg from 'pg';
+import {expect} from 'vitest';
+import {parseDocument} from 'yaml';
+import {bareLab} from '../bootstrap/bare-lab.ts';
+import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
+import {must, plainEnvironment} from '../lab/command.ts';
+import {prepareImage, savedImage} from '../lab/machines/image.ts';
+import {released} from '../lab/program/released.ts';
+import {waitUntil} from '../lab/wait.ts';
+
+export type UpgradeLab = Awaited<ReturnType<typeof upgradeLab>>;
+
+const minutes = 60_000;
+const settings = {
+  database: {name: 'shop', user: 'shop'},
+  router: {},
+  failover: 'quick',
+  locale: 'en_US.UTF-8',
+  parameters: {work_mem: '8MB'},
+};
+
+/** An extension, a sequence, and indexes that the C library and ICU sort. A million rows take 1 GB. */
+const shop = (rows: number) => `create extension pg_trgm version '1.5'; set role shop;
+  create table customer (id serial primary key, name text, city text collate "de-x-icu", filler text);
+  insert into customer (name, city, filler) select 'Mü ller-' || md5(n::text), 'Köln ' || n % 1000, repeat('x', 880) from generate_series(1, ${rows}) n;
+  create unique index on customer (name); create index on customer (city);
+  create table sold (id int primary key);`;
+
+/** A cluster of PostgreSQL 15 with routers and an application. One host has the image of 17, because no lab machine could build it. */
+export async function upgradeLab({
+  rows,
+  createdBy,
+  hasArchive,
+}: {
+  rows: number;
+  createdBy?: string;
+  hasArchive?: boolean;
+}) {
+  const bare = await bareLab(settings);
+  const {lab} = bare;
+  const home = join(lab.directory, `upgrade-${process.pid}`);
+  await must(['mkdir', home]);
+  // The upgrade writes to this file.
+  const file = join(home, 'pgaf.yaml');
+  const document = parseDocument(readFileSync(bare.configFile, 'utf8'));
+  if (hasArchive) {
+    // All machines see this folder.
+    await must(['mkdir', join(home, 'archive')]);
+    document.setIn(['clusters', 0, 'backup'], {archive: {folder: join(home, 'archive')}});
+  }
+  writeFileSync(file, document.toString());
+  const start = (...argv: string[]) => spawnPgaf(home, '--config', file, ...argv);
+  const pgaf = (...argv: string[]) => ended(start(...argv));
+  /** Returns what a command has printed. Throws unless it is done. */
+  async function done(...argv: string[]): Promise<string> {
+    const {exitCode, stdout, stderr} = await pgaf(...argv);
+    expect(exitCode, stderr).toBe(0);
+    return stdout + stderr;
+  }
+  const image = await savedImage(await prepareImage('trixie', () => undefined), 'pgaf-postgres:17');
+  const load = lab.argvInside('vm1', ['docker', 'load', '--quiet']) ?? [];
+  await promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load]);
+  if (createdBy !== undefined)
+    await must([process.execPath, await released(createdBy, home), 'bootstrap', '--yes', '--config', file], {
+      env: {...plainEnvironment, HOME: home},
+      timeout: 20 * minutes,
+    });
+  await done('apply', '--yes');
+  async function sql(statements: string, database = 'shop'): Promise<string> {
+    const {host, container} = await primaryOf(lab);
+    const psql = ['psql', '-XAtq', '-d', database, '-c', statements];
+    const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, psql, {timeout: 30 * minutes});
+    expect(exitCode, stderr).toBe(0);
+    return stdout.trim();
+  }
+  await sql(shop(rows));
+  const {password} = JSON.parse((await pgaf('connect', '--json', '--show-password')).stdout);
+  const writer = writeThrough(
+    lab.hosts().map(({address}) => address),
+    password,
+  );
+  await writer.untilItWrites();
+  return {
+    ...{lab, file, start, pgaf, done, sql, writer},
+    settled: bare.settled,
+    major: async () => (await sql('show server_version')).split('.')[0],
+    /** A standby knows a sequence up to 32 numbers ahead. */
+    checksum: () =>
+      sql('select count(*), sum(hashtext(c::text)), (select last_value from customer_id_seq) - max(id) between 0 and 32 from customer c'),
+    /** The rows that were acknowledged, and that the primary lacks. */
+    async lostRows(): Promise<readonly number[]> {
+      const acknowledged = [...writer.acknowledged];
+      const stored = new Set((await sql('select id from sold')).split('\n').map(Number));
+      return acknowledged.filter(id => !stored.has(id));
+    },
+    async down() {
+      await writer.stop();
+      await bare.down();
+    },
+  };
+}
+
+/** Inserts ten rows a second through the routers. After an error it connects to the next router. */
+function writeThrough(addresses: readonly string[], password: string) {
+  const acknowledged: number[] = [];
+  let [isOver, id, last, longest] = [false, 0, performance.now(), 0];
+  async function session(host: string | undefined): Promise<void> {
+    const deadlines = {connectionTimeoutMillis: 5000, query_timeout: 5000};
+    const client = new pg.Client({
+      host,
+      port: 5000,
+      user: 'shop',
+      database: 'shop',
+      password,
+      ssl: {rejectUnauthorized: false},
+      ...deadlines,
+    });
+    try {
+      await client.on('error', () => undefined).connect();
+      while (!isOver) {
+        await client.query('insert into sold values ($1)', [++id]);
+        acknowledged.push(id);
+        [longest, last] = [Math.max(longest, performance.now() - last), performance.now()];
+        await setTimeout(100);
+      }
+    } finally {
+      client.end().catch(() => undefined);
+    }
+  }
+  const writing = (async () => {
+    for (let turn = 0; !isOver; turn++) await session(addresses[turn % addresses.length]).catch(() => setTimeout(100));
+  })();
+  return {
+    acknowledged,
+    async untilItWrites() {
+      const before = acknowledged.length;
+      await waitUntil('the application writes', 5 * minutes, () => acknowledged.length > before + 3);
+    },
+    /** The longest time without a commit since the last call, in seconds. */
+    takeLongest(): number {
+      const seconds = Math.round(longest / 100) / 10;
+      longest = 0;
+      return seconds;
+    },
+    async stop() {
+      isOver = true;
+      await writing;
+    },
+  };
+}
