@@ -47,9 +47,14 @@ export function backrestArgv(options: string, script: string, words: readonly st
   return ['sh', '-c', `${backrestLines}\n${script}`, 'archive', options, ...words];
 }
 
+/** A restore names its timeline, so it needs that history. PostgreSQL never archives one that began while archiving was off, as in a restore. */
 const backupScript = `
 echo "bytes $(psql -XAtc 'select sum(pg_database_size(oid)) from pg_database')"
-backrest stanza-create && backrest --type=full --log-level-console=detail backup`;
+backrest stanza-create || exit
+for history in $(ls "$PGDATA/pg_wal" | grep '[.]history$'); do
+  backrest --no-archive-async archive-push "$PGDATA/pg_wal/$history" >/dev/null 2>&1
+done
+backrest --type=full --log-level-console=detail backup`;
 
 /** Takes a full backup on the primary, and returns its label. pgBackRest then deletes the backups that it no longer has to keep. */
 export async function backUpToArchive(primary: NodePlace, tools: StepTools): Promise<Outcome<string>> {
