@@ -28,10 +28,18 @@ import {clearScript, hasOldDataScript} from './scripts/exchange.ts';
 import {backedUpCheck, lackOfRoom} from './upgrade-guards.ts';
 import {nodePlaces, upgradePart} from './upgrade-work.ts';
 
+/** Leaves out the usual advice of a failed action. It does not hold in an upgrade, whose containers must not be started one by one. */
+function withoutAdvice(message: string): string {
+  return message
+    .replaceAll(/\. Nobody can write now: .*/g, '')
+    .replaceAll(`; ${resumes}`, '')
+    .replace('; nothing was changed', '');
+}
+
 /** Says what to type after a part has stopped halfway. */
 export function unlessDone(outcome: ActionOutcome): ActionOutcome {
   if (outcome.kind === 'done') return outcome;
-  const reason = outcome.message.replaceAll(`; ${resumes}`, '').replace('; nothing was changed', '');
+  const reason = withoutAdvice(outcome.message);
   return {
     kind: 'failed',
     message: `${reason}\nThe upgrade has not ended, and writes may be stopped. Type \`pgaf upgrade\` to continue, or \`pgaf upgrade --back\`.`,
@@ -47,7 +55,7 @@ export async function conductTakeBack(
 ): Promise<ActionOutcome> {
   const taken = await perform(takeBack(site, record), true);
   return taken.kind === 'done'
-    ? {kind: 'failed', message: `${reason}\n${sentence(taken.message)}.`}
+    ? {kind: 'failed', message: `${withoutAdvice(reason)}\n${sentence(taken.message)}.`}
     : unlessDone({...taken, message: `${reason}\n${taken.message}`});
 }
 

@@ -66,13 +66,20 @@ test(
   patience,
 );
 
-test('if pg_upgrade fails, the old version starts again at once', async () => {
-  await on.sql('create table late (function regproc)');
-  const {exitCode, stderr} = await on.pgaf('upgrade', '--to', '17', '--yes');
-  expect([exitCode, stderr]).toEqual([1, expect.stringMatching(/public\.late\.function[\s\S]*upgrade was taken back/)]);
-  await on.sql('drop table late');
-  await expectWhole('15');
-}, patience);
+test(
+  'if pg_upgrade fails, the old version starts again at once',
+  async () => {
+    await on.sql('create table late (function regproc)');
+    const {exitCode, stderr} = await on.pgaf('upgrade', '--to', '17', '--yes');
+    expect([exitCode, stderr]).toEqual([
+      1,
+      expect.stringMatching(/public\.late\.function[\s\S]*upgrade was taken back/),
+    ]);
+    await on.sql('drop table late');
+    await expectWhole('15');
+  },
+  patience,
+);
 
 const afterExchange = [
   'start a monitor without nodes',

@@ -92,7 +92,9 @@ export async function upgradeLab({
     major: async () => (await sql('show server_version')).split('.')[0],
     /** A standby knows a sequence up to 32 numbers ahead. */
     checksum: () =>
-      sql('select count(*), sum(hashtext(c::text)), (select last_value from customer_id_seq) - max(id) between 0 and 32 from customer c'),
+      sql(
+        'select count(*), sum(hashtext(c::text)), (select last_value from customer_id_seq) - max(id) between 0 and 32 from customer c',
+      ),
     /** The rows that were acknowledged, and that the primary lacks. */
     async lostRows(): Promise<readonly number[]> {
       const acknowledged = [...writer.acknowledged];

@@ -2,6 +2,7 @@ import type {Step} from '../../actions/action.ts';
 import {keptImage} from '../../backup/kept-version.ts';
 import {actionSteps} from '../../bootstrap/apply/action-steps.ts';
 import {imageNeeds} from '../../bootstrap/checks/software-check.ts';
+import type {DesiredNode} from '../../bootstrap/files/desired-cluster.ts';
 import {hostsOf} from '../../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
 import type {BootstrapStep} from '../../bootstrap/plan/step.ts';
@@ -58,22 +59,25 @@ export function preparationSteps(
     `statements=$(${inServer(site, monitor, statements)})`,
     `printf '%s\\n' "$statements" | ${inVolume(site, monitor, image, [createMonitorScript], monitorVolume)}`,
   ];
-  const data = nodesAround(site, record).first.map(server => ({
+  const {first, others} = nodesAround(site, record);
+  const checkpoint = (server: DesiredNode) => ({
+    server,
+    lines: [inServer(site, server, psqlArgv({statements: ['set statement_timeout = 0', 'checkpoint']}))],
+  });
+  const data = first.map(server => ({
     server,
     lines: [
       `${inServer(site, server, ['sh', '-c', packProgramsScript])} | ${inVolume(site, server, image, [unpackProgramsScript])}`,
       inVolume(site, server, image, [createDataScript, superuser]),
-      inServer(site, server, psqlArgv({statements: ['set statement_timeout = 0', 'checkpoint']})),
     ],
   }));
   return [
     ...actionSteps(cluster, planned, site.bootstrap).slice(0, -1),
     scriptStep(site, `keep the image of PostgreSQL ${record.old.major} on every host, for its backups`, keeping),
     scriptStep(site, 'create the new monitor beside the old one', [{server: monitor, lines: creation}]),
-    scriptStep(
-      site,
-      `create empty data of PostgreSQL ${record.new.major} on ${record.first}, and write a checkpoint`,
-      data,
-    ),
+    scriptStep(site, `create empty data of PostgreSQL ${record.new.major} on ${record.first}`, data),
+    // A standby can write a checkpoint only after it has replayed one of the primary.
+    scriptStep(site, `write a checkpoint on ${record.first}, so that it stops quickly`, first.map(checkpoint)),
+    scriptStep(site, 'write a checkpoint on the standbys', others.map(checkpoint)),
   ];
 }

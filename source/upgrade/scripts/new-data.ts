@@ -48,8 +48,7 @@ cd "$HOME/upgrade"
 [ "$durable" = on ] || unsynced=--no-sync
 if ! pg_upgrade --link --jobs "$(nproc)" -U "$1" -b "$HOME/upgrade/bin" -d "$old" -B "$(dirname "$(command -v pg_upgrade)")" -D "$new" --socketdir /tmp \
   -o "$closed" -O "$closed -c fsync=off" $unsynced >pg_upgrade.log 2>&1; then
-  words=$(sed -n '/fatal$\|\*failure\*/,$p' pg_upgrade.log | grep -v 'onsult the last\|probable cause\|exiting\|/upgrade/new/' || :)
-  [ -n "$words" ] || words=$(tail -n 4 pg_upgrade.log)
+  words=$(awk '/ ok$|^Checking|^-+$/ { text = ""; next } !/^(WARNING|DETAIL|HINT):|onsult the last|probable cause|exiting|in the file:|upgrade\/new/ { text = text " " $0 } END { print text }' pg_upgrade.log)
   found=$(cat "$new"/pg_upgrade_output.d/*/*.txt 2>/dev/null | head -n 8; grep -hE 'ERROR:|FATAL:' "$new"/pg_upgrade_output.d/*/log/*.log | head -n 1)
   fail "error: pg_upgrade has failed: $(echo "$words $found" | tr -s ' \n' ' ')"
 fi`;
