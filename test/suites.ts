@@ -53,6 +53,7 @@ const rows: readonly Row[] = [
   ['bootstrap/interrupted.lab', 'own-lab', 'interrupted'],
   ['bootstrap/update.lab', 'own-lab', 'update'],
   ['upgrade/upgrade.lab', 'own-lab', 'upgrade'],
+  ['upgrade/foreign.lab', 'own-lab', 'foreign'],
   ['upgrade/killed.lab', 'own-lab', 'upgrade-killed'],
   ['bootstrap/rebuild.lab', 'own-lab', 'rebuild'],
   ['bootstrap/released.lab', 'own-lab', 'released'],

@@ -10,6 +10,7 @@ import {bareLab} from '../bootstrap/bare-lab.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {must, plainEnvironment} from '../lab/command.ts';
+import type {Lab} from '../lab/lab.ts';
 import {prepareImage, savedImage} from '../lab/machines/image.ts';
 import {released} from '../lab/program/released.ts';
 import {waitUntil} from '../lab/wait.ts';
@@ -32,7 +33,14 @@ const shop = (rows: number) => `create extension pg_trgm version '1.5'; set role
   create unique index on customer (name); create index on customer (city);
   create table sold (id int primary key);`;
 
-/** A cluster of PostgreSQL 15 with routers and an application. One host has the image of 17, because no lab machine could build it. */
+/** Gives one host the image of 17, because no lab machine could build it. */
+export async function loadNewImage(lab: Lab, host: string): Promise<void> {
+  const image = await savedImage(await prepareImage('trixie', () => undefined), 'pgaf-postgres:17');
+  const load = lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
+  await promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load]);
+}
+
+/** A cluster of PostgreSQL 15 with routers and an application. */
 export async function upgradeLab({
   rows,
   createdBy,
@@ -63,9 +71,7 @@ export async function upgradeLab({
     expect(exitCode, stderr).toBe(0);
     return stdout + stderr;
   }
-  const image = await savedImage(await prepareImage('trixie', () => undefined), 'pgaf-postgres:17');
-  const load = lab.argvInside('vm1', ['docker', 'load', '--quiet']) ?? [];
-  await promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load]);
+  await loadNewImage(lab, 'vm1');
   if (createdBy !== undefined)
     await must([process.execPath, await released(createdBy, home), 'bootstrap', '--yes', '--config', file], {
       env: {...plainEnvironment, HOME: home},
