@@ -178,8 +178,8 @@ export async function runAction(
   await running.cleanedUp();
   release();
 
-  // ssh may need longer to give up its connection than the run waits for the machine.
-  if (progress.state === 'lost')
+  // ssh may need longer to give up its connection than the run waits for the machine, or for its budget.
+  if (progress.state === 'lost' || (progress.state === 'pending' && run.outcome?.kind === 'unknown'))
     change({steps: run.steps.map(step => (step.state === 'running' ? {...step, state: 'unknown'} : step))});
   const ended = end(endOf(run, progress, outageWords(before, adapters.situation())));
   const noted = record(ended);
