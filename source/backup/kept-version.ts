@@ -1,3 +1,4 @@
+import {good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import type {BackupNode} from './choose-source.ts';
 import type {BackupDescription} from './description.ts';
@@ -20,8 +21,12 @@ export async function keptImageFor(
   docker: readonly string[],
   {container}: BackupNode,
   backup: BackupDescription,
-): Promise<string | undefined> {
+  signal: AbortSignal,
+): Promise<Outcome<string | undefined>> {
   const image = keptImage(container, majorOf(backup));
-  const ran = await host.run([...docker, 'image', 'inspect', '--format', '{{.ID}}', image], {deadlineMs: 30_000});
-  return ran.ok && ran.value.exitCode === 0 ? image : undefined;
+  const ran = await host.run([...docker, 'image', 'inspect', '--format', '{{.ID}}', image], {
+    deadlineMs: 30_000,
+    signal,
+  });
+  return ran.ok ? good(ran.value.exitCode === 0 ? image : undefined) : ran;
 }

@@ -83,8 +83,9 @@ export async function checkInContainer(
     const host = adapters.host(node.host);
     if (host === undefined) continue;
     const docker = adapters.docker(node.host);
-    const wanted = {bytes: bytesOf(description), image: await keptImageFor(host, docker, node, description)};
-    const image = await imageWithRoom(host, docker, node, wanted, adapters.signal);
+    const kept = await keptImageFor(host, docker, node, description, adapters.signal);
+    const bytes = bytesOf(description);
+    const image = kept.ok ? await imageWithRoom(host, docker, node, {bytes, image: kept.value}, adapters.signal) : kept;
     const prepared = image.ok ? ((await check.prepare?.(node, host)) ?? good({options: [], argv: []})) : image;
     if (!prepared.ok) missing.push(prepared.problem.message);
     if (!prepared.ok && adapters.signal.aborted) break;

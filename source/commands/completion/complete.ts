@@ -48,7 +48,7 @@ function withoutOptions(
   let open: string | undefined;
   for (const word of words) {
     if (open !== undefined) open = undefined;
-    else if (word.startsWith('-')) open = valueFor(word, list);
+    else if (word.startsWith('-')) open = valueFor(word, mostLiteral(list, plain)) ?? valueFor(word, list);
     else plain.push(word);
   }
   return {plain, open};

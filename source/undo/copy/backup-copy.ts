@@ -39,9 +39,10 @@ export async function formerCopy(
   const copies: BackupCopy[] = [];
   for (const wal of wals) {
     const place = await placeOf(work, wal.node);
-    const image = place.ok
-      ? await keptImageFor(place.value.host, place.value.docker, wal.node, backup.description)
-      : undefined;
+    const kept = place.ok
+      ? await keptImageFor(place.value.host, place.value.docker, wal.node, backup.description, work.signal)
+      : place;
+    const image = kept.ok ? kept.value : undefined;
     if (!place.ok || image === undefined) continue;
     const listing = await startProgram(place.value, ['sh', '-c', listScript, 'list', String(major)], work.signal);
     const names: string[] = [];
