@@ -1,6 +1,7 @@
 import {hasOtherData} from '../../cluster/analysis/other-cluster.ts';
 import type {HostSnapshot, MonitorReading} from '../../cluster/snapshot.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
+import type {HostSurvey} from '../survey/host/facts.ts';
 import {failedCheck, type HostCheck} from './host-check.ts';
 
 /**
@@ -9,11 +10,16 @@ import {failedCheck, type HostCheck} from './host-check.ts';
  */
 export function memberChecks(
   {nodes}: DesiredCluster,
-  hosts: readonly HostSnapshot[],
-  monitor: MonitorReading | undefined,
+  {
+    hosts,
+    surveys,
+    monitor,
+  }: {hosts: readonly HostSnapshot[]; surveys: readonly HostSurvey[]; monitor: MonitorReading | undefined},
 ): readonly HostCheck[] {
   if (monitor === undefined) return [];
   return nodes.flatMap(({host, container}) => {
+    // The watchers remember the identity of a container that was removed. Its volume has a check of its own.
+    if (surveys.find(each => each.host === host)?.containers.has(container) === false) return [];
     const found = hosts.find(({name, node}) => name === host && node?.container === container);
     if (!hasOtherData(found, monitor)) return [];
     return [

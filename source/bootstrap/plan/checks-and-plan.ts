@@ -90,7 +90,7 @@ export function checksAndPlan(
           ...newAddresses(survey).flatMap(address => ownAddressChecks(address, survey, surveys)),
         ]),
       ...archiveChecks(cluster, surveys),
-      ...memberChecks(cluster, hosts, monitor),
+      ...memberChecks(cluster, {hosts, surveys, monitor}),
       ...rotationChecks(cluster, surveys, choices, withoutMonitor.length + down.length > 0),
       ...lostNodeChecks(cluster, surveys, monitor, replace),
       ...down,
