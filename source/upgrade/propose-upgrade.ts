@@ -34,7 +34,7 @@ export async function proposeUpgrade(
   return action.ok ? good(whileUnchanged(site.value, action.value)) : action;
 }
 
-/** The lock is on the monitor, which is down for a part of an upgrade. So an action first makes sure that no other pgaf has continued meanwhile. */
+/** The lock is on the monitor, which is down for a part of an upgrade. So an action first checks that no other pgaf has changed the record. */
 function whileUnchanged(site: Site, action: Action): Action {
   const scripts = oneOfEachHost(site).map(server => ({
     server,

@@ -75,9 +75,9 @@ test(
     await on.sql('checkpoint');
     oldBackup = (await on.pgaf('backup')).stdout.trim();
     await on.sql('create table note as select n from generate_series(1, 7) n');
-    beforeDrop = await on.sql(
-      `select to_char(now() at time zone 'UTC' + '1 s', 'YYYY-MM-DD HH24:MI:SS') from pg_sleep(2)`,
-    );
+    beforeDrop = await on.sql(`select to_char(now() at time zone 'UTC' + '1 s', 'YYYY-MM-DD HH24:MI:SS')`);
+    const hasPassed = () => on.sql(`select now() at time zone 'UTC' > '${beforeDrop}'`);
+    await expect.poll(hasPassed, {timeout: patience}).toBe('t');
     await on.sql('drop table note');
     const before = await settings();
     const rehearsed = await on.done('upgrade', '--to', '17', '--rehearse');

@@ -36,7 +36,7 @@ select format('alter database %I refresh collation version', datname) from pg_da
  where datname = current_database() and datcollversion <> pg_database_collation_actual_version(oid) \gexec
 analyze;`;
 
-/** Updates the extensions, rebuilds the indexes that a library sorts, and gathers all statistics. Writes continue meanwhile. */
+/** Updates the extensions, rebuilds the indexes that a library sorts, and gathers all statistics. Writes continue. */
 export const aftercareScript = `${eachDatabaseFunction}
 in_each_database ${quoteWord(statements)}`;
 
