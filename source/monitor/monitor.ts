@@ -6,10 +6,11 @@ import {backOffMs} from '../scheduling/back-off.ts';
 import {type PollSchedule, pollTurns, untilNextPoll} from '../scheduling/poll-schedule.ts';
 import {machineTimer} from '../scheduling/timer.ts';
 import {WakeUp} from '../scheduling/wake-up.ts';
-import type {MonitorConnection} from './connection/attempt.ts';
+import type {MonitorConnection, Purpose} from './connection/attempt.ts';
 import {connectUnproven} from './connection/connect.ts';
 import type {MonitorOptions, WayMemory} from './connection/own-host.ts';
 import {hasOwnReports} from './connection/own-reports.ts';
+import {seekWayBack} from './connection/way-back.ts';
 import {EventCursor} from './event-cursor.ts';
 import {holderOf, type LockHolder} from './formation-lock.ts';
 import {monitorProblem} from './monitor-problem.ts';
@@ -44,7 +45,7 @@ export type MonitorWatch = {
 };
 
 const usualPeriodMs = 1000;
-const statementTimeoutMs = 2000;
+const purpose: Purpose = {readOnly: true, statementTimeoutMs: 2000};
 
 /**
  * Watches the monitor: reads once a second, or once a period, and at each notification, one read at a time, on a read-only connection of its own. When the
@@ -81,13 +82,17 @@ export function watchMonitor(
 
   const watch = async () => {
     let failures = 0;
+    let direct: MonitorConnection | undefined;
     while (!closed) {
-      const connected = await connectUnproven(options, {readOnly: true, statementTimeoutMs}, memory);
+      const connected = direct === undefined ? await connectUnproven(options, purpose, memory) : good(direct);
       if (connected.ok) {
         connection = connected.value;
         where = connection.where;
         isOurs = false;
-        const session = await runSession(connection);
+        const back =
+          connection.route === 'other-host' ? seekWayBack(options, purpose, memory, () => wake.ring()) : undefined;
+        const session = await runSession(connection, () => back?.isOpen() === true);
+        direct = back?.end();
         const isOther = !isOurs && (await isOtherMonitor(connection));
         await connection.close();
         connection = undefined;
@@ -95,6 +100,7 @@ export function watchMonitor(
           messages = [];
           continue;
         }
+        if (direct !== undefined) continue;
         if (session.reads > 0) failures = 0;
         // If the host is unreachable, report its problem, which is more informative.
         if (!closed) fail(problemOf(host.link()) ?? session.problem);
@@ -104,10 +110,14 @@ export function watchMonitor(
       failures += 1;
       if (!closed) await wake.wait(backOffMs(failures, clock.random, {firstMs: 300, maxMs: 5000}));
     }
+    await direct?.close();
   };
 
-  /** Reads until the connection is lost or a read fails. A database that is not a monitor is read again without a new connection. */
-  const runSession = async (session: MonitorConnection): Promise<{reads: number; problem: Problem}> => {
+  /** Reads until the connection is lost or replaced, or a read fails. A database that is not a monitor is read again without a new connection. */
+  const runSession = async (
+    session: MonitorConnection,
+    isReplaced: () => boolean,
+  ): Promise<{reads: number; problem: Problem}> => {
     const target = {...session, host: host.name, container: options.container};
     let reads = 0;
     /** The number of new events since the last pause between reads. */
@@ -128,7 +138,7 @@ export function watchMonitor(
     });
     try {
       await session.client.query(monitorStatements.listen);
-      while (!closed && lostCause === undefined) {
+      while (!closed && lostCause === undefined && !isReplaced()) {
         const startedAt = clock.now();
         wake.forget();
         const outcome = await read(session);

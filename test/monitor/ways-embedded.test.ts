@@ -1,7 +1,9 @@
 import {expect, test} from 'vitest';
+import type {Situation} from '../../source/actions/action.ts';
 import {monitorOf} from '../../source/actions/checks/cluster-facts.ts';
 import {switchover} from '../../source/actions/primary/switchover.ts';
 import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
+import {problemOf} from '../../source/cluster/sample.ts';
 import {clusterWithOperator} from '../actions/cluster-with-operator.ts';
 import {outcomeOf} from '../actions/operator.ts';
 
@@ -24,4 +26,26 @@ test('a monitor whose host does not answer ssh is read through another host', as
     kind: 'refused',
     said: expect.stringContaining('the first command runs on vm3, which pgaf cannot reach'),
   });
+});
+
+test('the monitor is read through its own host again once that answers, without a gap', async () => {
+  const {world, operator} = await clusterWithOperator();
+  const source = ({snapshot}: Situation) => snapshot.monitor?.source ?? '';
+  world.faults.freeze('vm3', 'sshd');
+  await operator.sees(
+    'the other way',
+    now => / through vm[12]$/.test(source(now)) && monitorOf(now) !== undefined,
+    40_000,
+  );
+  world.faults.thaw('vm3');
+  const problems = new Set<unknown>();
+  await operator.sees(
+    'the usual way',
+    now => {
+      problems.add(problemOf(now.snapshot.monitor));
+      return /^monitor vm3:\d+$/.test(source(now));
+    },
+    40_000,
+  );
+  expect([...problems]).toEqual([undefined]);
 });

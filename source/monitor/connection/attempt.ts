@@ -16,6 +16,7 @@ export type MonitorConnection = {
   client: Client;
   /** The monitor's address as messages show it: `vm3:6000`, plus the route unless that is the port on the monitor's own host. */
   where: string;
+  route: Route['kind'];
   user: string;
   database: string;
   /** Resolves with the cause when the connection is gone. */
@@ -148,6 +149,7 @@ async function attempt(
   const value = {
     client,
     where: target.where,
+    route: way.route.kind,
     user: way.user,
     database: way.database,
     lost: lost.promise,
