@@ -23,6 +23,11 @@ export type BackupCopy = {
   image?: string;
 };
 
+/** The name of the backup's last WAL file, without its timeline. That file may be incomplete; the backup has all earlier ones. */
+export function lastSegment({backup, wal}: Pick<BackupCopy, 'backup' | 'wal'>): string {
+  return segmentName(parseLsn(backup.description.wal.end) ?? 0n, wal.segmentBytes);
+}
+
 const listScript = `cd "$PGDATA/${keptDataFolder}" 2>/dev/null && grep -qx "$1" PG_VERSION && ls pg_wal; :`;
 
 /** A time counts as that of a backup if it is typed to the second. */
@@ -47,7 +52,7 @@ export async function formerCopy(
     const listing = await startProgram(place.value, ['sh', '-c', listScript, 'list', String(major)], work.signal);
     const names: string[] = [];
     if (listing.ok) await readLines(listing.value, name => names.push(name));
-    const last = segmentName(parseLsn(backup.description.wal.end) ?? 0n, wal.segmentBytes);
+    const last = lastSegment({backup, wal});
     const later = names.filter(name => /^[0-9A-F]{24}$/.test(name) && name.slice(8) >= last);
     const files = later.some(name => name.slice(8) === last) ? later : [];
     copies.push({

@@ -17,7 +17,7 @@ import type {ArchiveWay, Ways} from '../find-ways.ts';
 import {formerBackupAt} from '../find-ways.ts';
 import {presentTimeline, type Way} from '../reach.ts';
 import {placeOf, type UndoWork} from '../undo-work.ts';
-import {type BackupCopy, formerCopy} from './backup-copy.ts';
+import {type BackupCopy, formerCopy, lastSegment} from './backup-copy.ts';
 
 /** The status 1 of tar means that a file has changed while it was read, as the newest one does. */
 const sendWalScript = 'cd "$PGDATA/$1" && shift && nice tar -cf - "$@" $(ls | grep "[.]history$")';
@@ -125,12 +125,13 @@ async function fromBackup(work: UndoWork, copy: BackupCopy): Promise<Outcome<Hel
 /** The node removes its oldest WAL at each checkpoint, so this comes first. The files do not leave their host. */
 async function saveWal(
   {note, signal}: UndoWork,
-  {folder, files}: BackupCopy,
+  copy: BackupCopy,
   {source, place}: HeldContainer,
 ): Promise<Outcome<void>> {
+  const files = copy.files.filter(file => file.slice(8) >= lastSegment(copy));
   if (files.length === 0) return good(undefined);
   note(`saving the WAL of ${source.node.node} in a temporary container on ${source.node.host}`);
-  const send = connectedArgv(source, ['sh', '-c', sendWalScript, 'send', folder]);
+  const send = connectedArgv(source, ['sh', '-c', sendWalScript, 'send', copy.folder]);
   const script = [send, inHeld(place, saveWalScript)].map(argv => `${argv.map(quoteWord).join(' ')} "$@"`).join(' | ');
   const argv = ['sh', '-c', script, 'save', ...files];
   return runProgram(place.host, {container: place.node.container, argv, afterLoss: ['true']}, signal);
