@@ -3,6 +3,7 @@ import {createReadStream} from 'node:fs';
 import {join} from 'node:path';
 import {pipeline} from 'node:stream/promises';
 import {setTimeout} from 'node:timers/promises';
+import {constants, createGzip} from 'node:zlib';
 import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {HostConnection, ProcessEnd} from '../ssh/host-connection.ts';
 import {type BackupDescription, bytesOf, type StoredFile} from './description.ts';
@@ -13,7 +14,7 @@ type SendOptions = {
   signal: AbortSignal;
   /** The rate limit; undefined for no limit. */
   bytesPerSecond?: number | undefined;
-  /** Text that is sent before the files. */
+  /** Text that is sent before the files, and is not compressed. */
   before?: string;
 };
 
@@ -23,14 +24,18 @@ type Receiver = {host: HostConnection; argv: readonly string[]; afterLoss: reado
 type Received = {exitCode: number | null; stderr: string};
 
 const startDeadlineMs = 30_000;
+const chunkBytes = 1024 * 1024;
+
+/** The quickest level costs less than ssh and Docker need for the bytes that it saves. Each chunk is flushed, so the receiver sees a slow transfer move. */
+const compression = {level: constants.Z_BEST_SPEED, flush: constants.Z_SYNC_FLUSH, chunkSize: chunkBytes};
 
 /**
- * A shell function, `unpack FOLDER BYTES`, that unpacks both files of a backup from standard input. The first tar gets exactly BYTES bytes, because
- * tar reads in blocks and would swallow the beginning of the second file.
+ * A shell function, `unpack FOLDER BYTES`, that unpacks both files of a backup from compressed standard input. The first tar gets exactly BYTES bytes,
+ * because tar reads in blocks and would swallow the beginning of the second file.
  */
 export const unpackFunction =
-  'unpack() { mkdir -p "$1" && chmod 700 "$1" && head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && ' +
-  'tar -xf - -C "$1/pg_wal"; }';
+  'unpack() { mkdir -p "$1" && chmod 700 "$1" && gzip -dc | ' +
+  '{ head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && tar -xf - -C "$1/pg_wal"; }; }';
 
 /** Streams a backup into a command. `isDamaged` means that a file cannot be read, or has changed since the backup was taken. */
 export async function sendBackup(
@@ -53,10 +58,9 @@ export async function sendBackup(
   const startedAt = performance.now();
   let sent = 0;
   const chunks = async function* () {
-    if (before !== '') yield Buffer.from(before);
     for (const file of description.files) {
       const hash = createHash('sha256');
-      for await (const chunk of createReadStream(join(folder, file.name), {highWaterMark: 256 * 1024})) {
+      for await (const chunk of createReadStream(join(folder, file.name), {highWaterMark: chunkBytes})) {
         if (signal.aborted || end?.problem !== undefined) return;
         hash.update(chunk);
         // The command has exited, perhaps because this file is damaged. The rest of the file is only read for its checksum.
@@ -73,7 +77,8 @@ export async function sendBackup(
   };
   let damage: {ok: false; problem: Problem} | undefined;
   try {
-    await pipeline(chunks, session.stdin);
+    if (before !== '') session.stdin.write(before);
+    await pipeline(chunks, createGzip(compression), session.stdin);
   } catch (error) {
     session.close();
     damage =

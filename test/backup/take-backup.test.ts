@@ -2,6 +2,7 @@ import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import {gunzipSync} from 'node:zlib';
 import {describe, expect, onTestFinished, test, vi} from 'vitest';
 import {backupTotal} from '../../source/backup/backup-total.ts';
 import {verifyBackup, verifyScript} from '../../source/backup/check/verify-backup.ts';
@@ -184,7 +185,7 @@ describe('checking a backup', () => {
   test('sends both files to pg_verifybackup in a container that is removed', async () => {
     const {verification, hosts} = await verified(healthyAnswer);
     expect(verification).toEqual({kind: 'sound', host: 'vm2'});
-    expect(String(hosts.get('vm2')?.received())).toBe(`the data ${manifest}the newest WAL`);
+    expect(String(gunzipSync(hosts.get('vm2')?.received() ?? ''))).toBe(`the data ${manifest}the newest WAL`);
     expect(hosts.get('vm2')?.commands.at(-1)).toMatch(/^docker run --rm -i --network none/);
   });
 
