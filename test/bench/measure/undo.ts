@@ -4,6 +4,7 @@ import {join} from 'node:path';
 import {ended, spawnPgaf} from '../../commands/run-pgaf.ts';
 import {primaryOf} from '../../lab/clients/witness.ts';
 import type {Lab} from '../../lab/lab.ts';
+import {waitUntil} from '../../lab/wait.ts';
 import {openConsole} from '../../robot/driver/console-program.ts';
 import {confirm} from '../../robot/driver/open-demo.ts';
 import type {Measure} from '../report.ts';
@@ -47,24 +48,29 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
     for (let table = 0; table < 10; table++) await fill(`sold_${table}`);
     const size = await sql("select pg_size_pretty(pg_database_size('postgres'))");
     // Otherwise the backup begins at an old checkpoint, and has the WAL of all tables in it too.
-    await sql('checkpoint');
+    const checkpoint = await sql('checkpoint; select pg_current_wal_lsn()');
+    const lagging = `select count(*) from pg_stat_replication where replay_lsn < '${checkpoint}'`;
+    await waitUntil('the standbys have replayed it', patience, async () => (await sql(lagging)) === '0');
     await lab.fault('load', 20);
     await pgaf('backup');
     const start = await sql('select pg_current_wal_lsn()');
     await sql('drop table sold_0');
     const robot = openConsole({configuration: lab.configFile, home, columns: 80, rows: 24});
     await robot.waitFor(/can write/, patience);
-    const back = await timed(async () => {
-      for (const [key, awaited] of [
-        ['U', /DROP +sold_0/],
-        ['enter', /440,000 +gone/],
-        ['U', /creates sold_0[\s\S]*and press enter/],
-      ] as const) {
-        robot.press(key);
+    const parts: string[] = [];
+    async function part(name: string, press: () => unknown, awaited: RegExp): Promise<void> {
+      const took = await timed(async () => {
+        await press();
         await robot.waitFor(awaited, patience);
-      }
-      await confirm(robot, /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '');
-      await robot.waitFor(/sold_0 is back with 440,000/, patience);
+      });
+      parts.push(`${name} ${Math.round(took / 1000)} s`);
+    }
+    const word = () => /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '';
+    const back = await timed(async () => {
+      await part('list', () => robot.press('U'), /DROP +sold_0/);
+      await part('copy', () => robot.press('enter'), /440,000 +gone/);
+      await part('checks', () => robot.press('U'), /creates sold_0[\s\S]*and press enter/);
+      await part('return', () => confirm(robot, word()), /sold_0 is back with 440,000/);
     });
     await robot.close();
     const littleMemory = await pgaf('undo', '--list');
@@ -85,7 +91,7 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
         unit: 'ms',
         budget: 120_000,
         console: back,
-        note: `a database of ${size}`,
+        note: `a database of ${size}: ${parts.join(', ')}`,
       },
       {
         what: 'undo: the list for 1 GB of WAL',
