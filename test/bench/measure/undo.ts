@@ -8,6 +8,7 @@ import {waitUntil} from '../../lab/wait.ts';
 import {openConsole} from '../../robot/driver/console-program.ts';
 import {confirm} from '../../robot/driver/open-demo.ts';
 import type {Measure} from '../report.ts';
+import {median} from '../statistics.ts';
 
 const patience = 900_000;
 
@@ -44,13 +45,19 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
     sql(
       `create table ${name} (id int primary key, note text); insert into ${name} select n, repeat(md5(n::text), 6) from generate_series(1, 440000) n`,
     );
+  /** Leaves nothing for autovacuum, which would write WAL during a measurement. Returns the end of the WAL, once the standbys have replayed it. */
+  async function settle(): Promise<string> {
+    await sql('vacuum');
+    const end = await sql('checkpoint; select pg_current_wal_flush_lsn()');
+    const lagging = `select count(*) from pg_stat_replication where replay_lsn < '${end}'`;
+    await waitUntil('the standbys have replayed the WAL', patience, async () => (await sql(lagging)) === '0');
+    return end;
+  }
   try {
     for (let table = 0; table < 10; table++) await fill(`sold_${table}`);
     const size = await sql("select pg_size_pretty(pg_database_size('postgres'))");
     // Otherwise the backup begins at an old checkpoint, and has the WAL of all tables in it too.
-    const checkpoint = await sql('checkpoint; select pg_current_wal_lsn()');
-    const lagging = `select count(*) from pg_stat_replication where replay_lsn < '${checkpoint}'`;
-    await waitUntil('the standbys have replayed it', patience, async () => (await sql(lagging)) === '0');
+    await settle();
     await lab.fault('load', 20);
     await pgaf('backup');
     const start = await sql('select pg_current_wal_lsn()');
@@ -75,16 +82,19 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
     await robot.close();
     const littleMemory = await pgaf('undo', '--list');
     const written = async () => Number(await sql(`select pg_current_wal_lsn() - '${start}'`));
-    for (let table = 10; (await written()) < 2 ** 30; table++) await fill(`sold_${table}`);
-    await sql('delete from sold_1; checkpoint');
-    const end = await sql('select pg_current_wal_flush_lsn()');
-    const alone = await timed(() =>
-      inNode('sh', '-c', `pg_waldump --path "$PGDATA/pg_wal" --start ${start} --end ${end} >/dev/null`),
-    );
-    let memory = 0;
-    const listed = await timed(async () => {
-      memory = await pgaf('undo', '--list');
-    });
+    await sql('delete from sold_1');
+    let end = await settle();
+    for (let table = 10; (await written()) < 2 ** 30; table++) {
+      await fill(`sold_${table}`);
+      end = await settle();
+    }
+    const dump = `pg_waldump --path "$PGDATA/pg_wal" --start ${start} --end ${end} >/dev/null`;
+    const [dumps, lists, memories]: [number[], number[], number[]] = [[], [], []];
+    for (let round = 0; round < 3; round++) {
+      dumps.push(await timed(() => inNode('sh', '-c', dump)));
+      lists.push(await timed(async () => memories.push(await pgaf('undo', '--list'))));
+    }
+    const [alone, listed, memory] = [median(dumps), median(lists), Math.max(...memories)];
     return [
       {
         what: 'undo: from the key to the table',
@@ -99,7 +109,7 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
         budget: 2 * alone,
         console: listed,
         watch: alone,
-        note: 'beside pg_waldump',
+        note: `beside pg_waldump; ${Math.round((await written()) / 2 ** 20)} MB; median of 3`,
       },
       {
         what: 'undo: memory for that list',
