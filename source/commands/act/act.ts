@@ -28,10 +28,17 @@ export type ActOptions = {
   readOnly: boolean;
 };
 
-/** The action that the user has typed, or a function that chooses one once the cluster has been read. `end` cleans up after it. */
+/**
+ * The action that the user has typed, or a function that chooses one once the cluster has been read. `end` cleans up after it. With `onlyLooks` it
+ * chooses none, so one reading of the cluster is enough.
+ */
 type Asked =
   | {kind: ActionKind; request: Request}
-  | {choose(situation: () => Situation, collector: Collector): Promise<Chosen>; end?(): Promise<void>};
+  | {
+      choose(situation: () => Situation, collector: Collector): Promise<Chosen>;
+      end?(): Promise<void>;
+      onlyLooks?: boolean;
+    };
 
 /** An action, or what to say and how to end where there is none. */
 export type Chosen = {action: Action} | {lines: readonly string[]; status: number};
@@ -57,7 +64,8 @@ export async function act(
 ): Promise<number> {
   const questions = countQuestions(io.ask);
   const {readOnly} = options;
-  const collector = collect(cluster, {now: Date.now, random: Math.random, ask: questions.ask, readOnly});
+  const once = 'choose' in asked && asked.onlyLooks === true;
+  const collector = collect(cluster, {now: Date.now, random: Math.random, ask: questions.ask, readOnly, once});
   const situation = currentSituation(cluster, collector);
   const say = (lines: readonly string[]) =>
     io.stderr(lines.map(line => `${asTypedInShell(safeLine(line))}\n`).join(''));
@@ -70,7 +78,7 @@ export async function act(
     // The time that the user takes to answer SSH prompts does not count toward the timeout.
     do {
       questions.forget();
-      await untilAborted(collector.identified(answerMs), io.signal);
+      await untilAborted(once ? collector.settled(answerMs) : collector.identified(answerMs), io.signal);
     } while (questions.wereAsked() && !io.signal.aborted);
     if (!collector.snapshot().hosts.some(host => current(host.link) !== undefined)) {
       say(nothingReachable(situation()));

@@ -61,7 +61,7 @@ export async function undoCommand(
     if (choice === undefined) return {lines: ['nothing was changed'], status: actionStatus.refused};
     return {action: copy.value.action(choice)};
   };
-  return act(cluster, {choose, end: async () => undo?.close()}, options, io, record);
+  return act(cluster, {choose, end: async () => undo?.close(), onlyLooks: options.list}, options, io, record);
 }
 
 function askedFor(transaction: string | undefined, {at, database, table, list}: UndoOptions): Outcome<Asked> {
