@@ -54,6 +54,7 @@ const rows: readonly Row[] = [
   ['bootstrap/update.lab', 'own-lab', 'update'],
   ['upgrade/upgrade.lab', 'own-lab', 'upgrade'],
   ['upgrade/foreign.lab', 'own-lab', 'foreign'],
+  ['upgrade/two-nodes.lab', 'own-lab', 'two-nodes'],
   ['upgrade/killed.lab', 'own-lab', 'upgrade-killed'],
   ['bootstrap/rebuild.lab', 'own-lab', 'rebuild'],
   ['bootstrap/released.lab', 'own-lab', 'released'],
