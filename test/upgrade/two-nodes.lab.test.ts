@@ -38,8 +38,10 @@ test(
   'the rehearsal names a logical slot, a prepared transaction, and an index that the new ICU sorts differently',
   async () => {
     await must(['mkdir', home()]);
-    const parameters = '      parameters: {wal_level: logical, max_prepared_transactions: 5}\n';
+    const parameters = '      parameters: {max_prepared_transactions: 5}\n';
     writeFileSync(file(), readFileSync(lab().configFile, 'utf8').replace('    bootstrap:\n', `$&${parameters}`));
+    for (const {host, container} of lab().nodes)
+      await lab().dockerExec(host, container, ['psql', '-d', 'postgres', '-c', 'alter system set wal_level = logical']);
     await done('apply', '--rolling', '--yes');
     await loadNewImage(lab(), 'vm1');
     await sql("select pg_create_logical_replication_slot('feed', 'pgoutput')");
