@@ -17,8 +17,13 @@ import {forgetRehearsal, storeRehearsal} from './stored-rehearsal.ts';
 /** What a rehearsal has found. `seconds` is the time of pg_upgrade, if it has run. */
 type Findings = {obstacles: readonly string[]; seconds?: number};
 
-/** The stop of the old primary, the start of two containers, and the registration. */
-const restartSeconds = 12;
+/**
+ * The stop of the old primary, the start of two containers, and the registration. They take a little longer than pg_upgrade needs for a few tables on the
+ * same machine. Many tables slow down only pg_upgrade.
+ */
+function restartSeconds(upgradeSeconds: number): number {
+  return Math.min(12, upgradeSeconds + 2);
+}
 
 /** What a standby needs beside its old data. */
 export function roomNeeded(bytes: number): number {
@@ -78,7 +83,8 @@ async function rehearse(work: UpgradeWork, target: Target, tools: StepTools): Pr
       : await upgradeCopy(standby, imageId.value, facts, tools);
   if (!found.ok) return found;
   const obstacles = [...obstaclesIn(facts), ...found.value.obstacles];
-  const seconds = Math.round((found.value.seconds ?? 0) + restartSeconds);
+  const upgradeSeconds = found.value.seconds ?? 0;
+  const seconds = Math.round(upgradeSeconds + restartSeconds(upgradeSeconds));
   const costs = [
     `Writes will stop for about ${duration(seconds)}.`,
     `Each standby needs ${size(roomNeeded(facts.bytes))} free, because it keeps its old data.`,
