@@ -220,6 +220,7 @@ const frames: ReadonlyArray<readonly [name: string, state: ConsoleState, size: F
     on(consoleState(seenWithEvents, changing), {name: 'action'}, {action: running(seenWithEvents)}),
     medium,
   ],
+  ['action-with-findings', on(troubled, {name: 'action'}, {action: running(partlyDown)}), medium],
   [
     'action-done',
     on(

@@ -74,7 +74,8 @@ function shortestEnd(activity: Activity): RowEnd {
 
 /** Fits the end of the header row. It drops the action's name, which its own screen shows too, then the clock. The data's age stays. */
 function fittingEnd(activity: Activity, room: number): RowEnd {
-  const names = [`${activity.action?.action.title.toLowerCase()} running`, 'action running', 'running'];
+  const title = activity.action?.action.title.replace(/^./, first => first.toLowerCase());
+  const names = [`${title} running`, 'action running', 'running'];
   const shortest = shortestEnd(activity);
   const ends = [...names.map(words => rowEnd(activitySpans(activity, words), true)), shortest];
   return ends.find(({width}) => width <= room) ?? rowEnd(shortest.spans.slice(-1), false);

@@ -12,14 +12,16 @@ import {type FindingList, findingIndent} from '../finding/finding-layout.ts';
 import {useConsole} from '../hooks.tsx';
 import {Pane} from '../pane/pane.tsx';
 import {layOutCluster} from './cluster-layout.ts';
-import {listedFindings} from './listed-findings.ts';
+import {duringChange, listedFindings} from './listed-findings.ts';
 import {NodeTable, nodeTableHeight} from './node-table.tsx';
 import {Protection, protectionHeight} from './protection.tsx';
 
 /** The first screen: the table, what protects the cluster, the findings, the curves, and the pane below or beside them. */
 export const ClusterScreen = memo((): ReactNode => {
   const [columns, rows] = [useColumns(), useRows()];
-  const findings = useConsole(listedFindings);
+  const listed = useConsole(listedFindings);
+  const isChanging = useConsole(({action}) => action?.phase === 'running' && action.action.tier === 'service');
+  const findings = useMemo(() => (isChanging ? duringChange(listed) : listed), [isChanging, listed]);
   const needs = useConsole(state => ({
     tableRows: nodeTableHeight(state),
     protectionRows: protectionHeight(state),
