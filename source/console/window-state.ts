@@ -46,14 +46,12 @@ export function editedFilter(state: WindowState): TypedFilter | undefined {
   return filter?.editing === true ? filter : undefined;
 }
 
-/** A second ctrl-c within this time quits. */
-export const quitAgainMs = 2000;
 const noticeMs = 6000;
 
 /** The state changes that clear an expired notice and an expired "press ctrl-c again" hint. */
 export function expired({notice, quitAskedAt}: WindowState, now: number): Partial<WindowState> {
   return {
     ...(notice !== undefined && notice.stays !== true && now - notice.at > noticeMs ? {notice: undefined} : {}),
-    ...(quitAskedAt !== undefined && now - quitAskedAt > quitAgainMs ? {quitAskedAt: undefined} : {}),
+    ...(quitAskedAt !== undefined && now - quitAskedAt > noticeMs ? {quitAskedAt: undefined} : {}),
   };
 }

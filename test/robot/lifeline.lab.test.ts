@@ -47,9 +47,7 @@ test('leaving a log pane ends its docker logs, and nothing else', async () => {
 
 test('quitting ends everything on every host', async () => {
   const robot = await openLogPane();
-  robot.press('ctrl-c');
-  await robot.waitFor(/again/i);
-  robot.press('ctrl-c');
+  robot.press('ctrl-c', 'ctrl-c');
   await robot.exit;
   for (const host of await hosts()) await untilNoRemoteProcess(host.ssh, ofTheConsole);
 });
