@@ -23,11 +23,13 @@ import {cancel, terminate, terminateIdle, terminateLike} from '../../source/acti
 import {setPriority} from '../../source/actions/settings/set-priority.ts';
 import {setQuorum} from '../../source/actions/settings/set-quorum.ts';
 import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
+import {holdRestartScript} from '../../source/docker/keeper-process.ts';
 import {primaryOf, witness} from '../lab/clients/witness.ts';
 import {isSettled} from '../lab/cluster.ts';
 import {inNode, whileStuck} from '../lab/faults/stale-timeline.ts';
 import type {Lab, LabServer} from '../lab/lab.ts';
 import {openShop} from '../lab/truth/shop.ts';
+import {waitUntil} from '../lab/wait.ts';
 import {pictures} from '../robot/driver/robot.ts';
 import {type Hands, openHands} from './hands.ts';
 
@@ -138,7 +140,10 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
       await settled();
       const second = await startOf(standby);
       expect(second).not.toBe(first);
-      const keeper = () => inNode(lab, standby, 'pgrep -f "pg_autoctl: node activ[e]"');
+      // The health check restarts the same service once after the start of the container.
+      await inNode(lab, standby, holdRestartScript);
+      const pid = () => inNode(lab, standby, 'pgrep -f "pg_autoctl: node activ[e]"').catch(() => undefined);
+      const keeper = () => waitUntil('the service node-active runs', 2 * minutes, pid);
       const before = await keeper();
       await done(restartAutoctl, {node});
       expect(await keeper()).not.toBe(before);

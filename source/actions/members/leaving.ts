@@ -23,7 +23,6 @@ import {describe} from '../checks/guards.ts';
 import {lastReport, nodeFault} from '../checks/node-fault.ts';
 import {provenRegistration} from '../checks/registration-proof.ts';
 import {docker, inContainer, monitorFunction, onMonitor} from '../commands.ts';
-import {keeperProcessOf} from '../maintenance/restart-service.ts';
 import {movingNodes} from '../primary/new-primary.ts';
 
 /** No step waits for a keeper that has been silent for this long. */
@@ -40,20 +39,18 @@ export function leavingSteps(situation: Situation, node: MonitorNode, place: Pla
   const [before, after] = [keepDown(situation, place), stopContainer(situation, place)];
   if (drop === undefined) return [before, after];
   // Drop a silent node first: its machine may be down without pgaf knowing yet, and Docker commands there must not hold up the drop.
-  return isSilent(situation, node)
-    ? [drop, before, after]
-    : [before, ...holdRestart(situation, node, place), drop, after];
+  return isSilent(situation, node) ? [drop, before, after] : [before, ...holdRestart(situation, place), drop, after];
 }
 
 /**
  * A service node-active that starts during a drop registers its node again, under a new id. The health check of a bootstrap restarts that service once
- * after each start of the container.
+ * after each start of the container. The last reading of pg_autoctl may be older than that start, so the step does not depend on it.
  */
-function holdRestart(situation: Situation, node: MonitorNode, place: Place): readonly Step[] {
-  const keeper = keeperProcessOf(situation, node.name);
-  if (keeper?.origin !== 'started' && (keeper?.recentRestarts['node-active'] ?? 0) === 0) return [];
+function holdRestart(situation: Situation, place: Place): readonly Step[] {
+  if (place.inspected?.state !== 'running') return [];
   const step = inContainer(situation, place, ['sh', '-c', holdRestartScript]);
-  return [{...step, title: 'keep pg_autoctl from restarting during the drop', isRepeatable: true}];
+  const title = 'keep pg_autoctl from restarting during the drop';
+  return [{...step, title, isRepeatable: true, holds: now => isStopped(now, place)}];
 }
 
 /** Whether pgaf can stop a node's container: Docker answers, and the container is known to be this node. */
@@ -263,6 +260,8 @@ function dropped(now: Situation, node: MonitorNode): Progress {
   const row = nodeNamed(now, node.name);
   const reading = monitorOf(now);
   if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  if (row !== undefined && row.id !== node.id)
+    return {state: 'unchanged', message: `pg_autoctl has registered ${node.name} again, as node ${row.id}`};
   if (row !== undefined && row.assignedState !== 'dropped')
     return {state: 'unchanged', message: `the monitor still has ${node.name} as ${row.assignedState}`};
   if (row !== undefined && !isSilent(now, row))

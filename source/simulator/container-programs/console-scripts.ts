@@ -1,7 +1,7 @@
 import {duplexPair} from 'node:stream';
 import {diskScript} from '../../docker/container-disk.ts';
 import {ownerScript} from '../../docker/container-owner.ts';
-import {notedRestartScript} from '../../docker/keeper-process.ts';
+import {holdRestartScript, notedRestartScript} from '../../docker/keeper-process.ts';
 import {identityScript} from '../../docker/node-identity.ts';
 import {psqlSessionScript, shellScript} from '../../exec/container-exec.ts';
 import {endScript} from '../../exec/end-remains.ts';
@@ -82,6 +82,8 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       return start(['psql', ...parameters.slice(1)], {...process.environment, PGDATABASE});
     }
     if (script === notedRestartScript) return start(['pg_autoctl', ...parameters.slice(2)]);
+    // A simulated container has no health check that restarts pg_autoctl.
+    if (script === holdRestartScript) return 0;
     if (script === shellScript) {
       const prompt: ShellPrompt = (...given) =>
         `[${parameters[1] ?? ''} ${roleWord(place)}] ${containerPrompt(...given)}`;

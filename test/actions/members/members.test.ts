@@ -110,21 +110,20 @@ describe('dropping a node', () => {
     const call = "SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; SELECT pgautofailover.remove_node(3)";
     const dropping = `exec -e PGUSER= pg_monitor psql -XAtq -d pg_auto_failover -p 6000 -c ${call}`;
     const commandsOf = (changes: Changes) => planOf(changes).steps.map(step => step.argv.slice(1).join(' '));
-    expect(commandsOf({})).toEqual(['update --restart=no pg_node3', dropping, 'stop -t 60 pg_node3']);
+    const holding = expect.stringContaining(holdRestartScript);
+    expect(commandsOf({})).toEqual(['update --restart=no pg_node3', holding, dropping, 'stop -t 60 pg_node3']);
     expect(commandsOf({nodes: {3: dead(30)}, hosts: {3: away}})).toEqual([dropping]);
     expect(commandsOf({nodes: {3: dead(30)}})[0]).toBe(dropping);
   });
 
-  it.each([
-    ['started 0 0 0', true],
-    ['restarted 0 0 1', true],
-    ['restarted 0 0 0', false],
-    ['created 0 0 0', false],
-  ])('first holds the restart of a pg_autoctl that is %s: %s', (words, isHeld) => {
-    const nodeSetup = {value: setupReading(at, {keeper: parseKeeperProcess(words)}), at, source: 'test'};
-    const {steps} = planOf({hosts: {3: {nodeSetup}}});
-    expect(steps.map(({argv}) => argv.at(-1)).indexOf(holdRestartScript)).toBe(isHeld ? 1 : -1);
-  });
+  it.each(['started 0 0 0', 'restarted 0 0 0', 'created 0 0 0', ''])(
+    'first holds the restart of pg_autoctl, because its last reading "%s" may be old',
+    words => {
+      const nodeSetup = {value: setupReading(at, {keeper: parseKeeperProcess(words)}), at, source: 'test'};
+      const {steps} = planOf({hosts: {3: {nodeSetup}}});
+      expect(steps.map(({argv}) => argv.at(-1)).indexOf(holdRestartScript)).toBe(1);
+    },
+  );
 
   it('asks the monitor whether it is still the same node as the superuser, whatever PGUSER is in its container', () => {
     const now = situationOf(cluster());
