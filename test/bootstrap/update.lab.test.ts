@@ -6,11 +6,14 @@ import {type Lab, planOf, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
 import {repositoryDirectory} from '../lab/places.ts';
 import {pooledLab} from '../router/pooled-lab.ts';
+import {customers, customersChecksum, manyRows} from '../upgrade/customers.ts';
 
 const name = `update-${process.pid}`;
 const patience = 2_400_000;
 let lab: Lab;
 let pooled: ReturnType<typeof pooledLab>;
+let checksum = '';
+const inShop = (sql: string) => pooled.asSuperuser(sql, pooled.login.database);
 const mirror = () => join(lab.directory, 'mirror');
 
 /** The host of the monitor builds. It gets a stand-in for Docker Hub and Debian, whose packages the tests can change. The routers need its usual port. */
@@ -23,6 +26,8 @@ beforeAll(async () => {
   expect(started.exitCode, started.stderr).toBe(0);
   pooled = pooledLab(lab);
   await pooled.add();
+  await inShop(customers(manyRows, pooled.login.user));
+  checksum = await inShop(customersChecksum);
 }, patience);
 afterAll(() => removeLab(name));
 
@@ -39,11 +44,11 @@ function namesIn(touched: readonly string[]): readonly string[] {
 }
 
 /** The version of `less` in each container of the cluster, and in the image of each host. */
-async function versions(): Promise<readonly string[]> {
+async function versions(image = lab.image): Promise<readonly string[]> {
   const query = ['dpkg-query', '--showformat', '$' + '{Version}', '--show', 'less'];
   const answers = await Promise.all([
     ...[lab.monitor, ...lab.nodes].map(({host, container}) => lab.dockerExec(host, container, query)),
-    ...lab.hosts().map(({name}) => lab.exec(name, ['docker', 'run', '--rm', '--network', 'none', lab.image, ...query])),
+    ...lab.hosts().map(({name}) => lab.exec(name, ['docker', 'run', '--rm', '--network', 'none', image, ...query])),
   ]);
   return [...new Set(answers.map(({stdout}) => stdout))];
 }
@@ -84,10 +89,32 @@ test(
     );
     await writers.untilAllWrite();
     await writers.stop();
-    const stored = Number(await pooled.asSuperuser('select count(*) from writes', pooled.login.database));
-    expect([writers.errors, await versions()]).toEqual([[], ['999']]);
+    const stored = Number(await inShop('select count(*) from writes'));
+    expect([writers.errors, await versions(), await inShop(customersChecksum)]).toEqual([[], ['999'], checksum]);
     expect(stored).toBeGreaterThanOrEqual(writers.committed.length);
     expect((await pooled.pgaf('apply', '--plan')).stdout).toContain('is as the configuration describes it');
+  },
+  patience,
+);
+
+test(
+  'an image of a registry is pulled again, and reaches the hosts that cannot pull it',
+  async () => {
+    const image = '127.0.0.1:5050/shop/postgres:15';
+    const onFirstHost = async (script: string) => {
+      const {exitCode, stderr} = await lab.exec(lab.monitor.host, ['sh', '-ec', script], {timeout: patience});
+      expect(exitCode, stderr).toBe(0);
+    };
+    await onFirstHost(`docker tag ${lab.image} ${image}; docker push ${image}`);
+    for (const {name} of lab.hosts()) await lab.exec(name, ['docker', 'tag', lab.image, image]);
+    await pooled.bootstrap({...pooled.settings, router: {pool: {size: 10}}, image}, '--rolling');
+    expect(await pooled.act('update')).toContain(`nothing is new in ${image}`);
+    const newer = `FROM ${image}\nUSER root\nRUN sed -i "s/^Version: 999/Version: 1000/" /var/lib/dpkg/status\nUSER docker`;
+    await onFirstHost(
+      `echo '${newer}' | docker build --network none -t ${image} -; docker push ${image}; docker tag ${lab.image} ${image}`,
+    );
+    expect((await pooled.act('update')).replaceAll(/\s+/g, ' ')).toContain('1 changed package: less 999 -> 1000');
+    expect([await versions(image), await inShop(customersChecksum)]).toEqual([['1000'], checksum]);
   },
   patience,
 );

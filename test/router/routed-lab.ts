@@ -31,14 +31,8 @@ export function routedLab(lab: Lab) {
   };
   const asSuperuser = async (sql: string, database = 'postgres') => {
     const {host, container} = await primaryOf(lab);
-    const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, [
-      'psql',
-      '-XAtq',
-      '-d',
-      database,
-      '-c',
-      sql,
-    ]);
+    const psql = ['psql', '-XAtq', '-d', database, '-c', sql];
+    const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, psql, {timeout: 1_800_000});
     expect(exitCode, stderr).toBe(0);
     return stdout.trim();
   };

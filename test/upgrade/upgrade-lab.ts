@@ -14,6 +14,7 @@ import type {Lab} from '../lab/lab.ts';
 import {prepareImage, savedImage} from '../lab/machines/image.ts';
 import {released} from '../lab/program/released.ts';
 import {waitUntil} from '../lab/wait.ts';
+import {customers, customersChecksum} from './customers.ts';
 
 export type UpgradeLab = Awaited<ReturnType<typeof upgradeLab>>;
 
@@ -25,13 +26,6 @@ const settings = {
   locale: 'en_US.UTF-8',
   parameters: {work_mem: '8MB'},
 };
-
-/** An extension, a sequence, and indexes that the C library and ICU sort. A million rows take 1 GB. */
-const shop = (rows: number) => `create extension pg_trgm version '1.5'; set role shop;
-  create table customer (id serial primary key, name text, city text collate "de-x-icu", filler text);
-  insert into customer (name, city, filler) select 'Mü ller-' || md5(n::text), 'Köln ' || n % 1000, repeat('x', 880) from generate_series(1, ${rows}) n;
-  create unique index on customer (name); create index on customer (city);
-  create table sold (id int primary key);`;
 
 /** Gives one host the image of 17, because no lab machine could build it. */
 export async function loadNewImage(lab: Lab, host: string): Promise<void> {
@@ -85,7 +79,7 @@ export async function upgradeLab({
     expect(exitCode, stderr).toBe(0);
     return stdout.trim();
   }
-  await sql(shop(rows));
+  await sql(`${customers(rows, 'shop')} create table sold (id int primary key);`);
   const {password} = JSON.parse((await pgaf('connect', '--json', '--show-password')).stdout);
   const writer = writeThrough(
     lab.hosts().map(({address}) => address),
@@ -96,11 +90,7 @@ export async function upgradeLab({
     ...{lab, file, start, pgaf, done, sql, writer},
     settled: bare.settled,
     major: async () => (await sql('show server_version')).split('.')[0],
-    /** A standby knows a sequence up to 32 numbers ahead. */
-    checksum: () =>
-      sql(
-        'select count(*), sum(hashtext(c::text)), (select last_value from customer_id_seq) - max(id) between 0 and 32 from customer c',
-      ),
+    checksum: () => sql(customersChecksum),
     /** The rows that were acknowledged, and that the primary lacks. */
     async lostRows(): Promise<readonly number[]> {
       const acknowledged = [...writer.acknowledged];

@@ -1,9 +1,10 @@
 import {readFileSync} from 'node:fs';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {primaryOf} from '../lab/clients/witness.ts';
+import {manyRows} from './customers.ts';
 import {type UpgradeLab, upgradeLab} from './upgrade-lab.ts';
 
-// One story, in order. It prints the time without writes beside the estimate. PGAF_TEST_GIGABYTES sets the size of the data.
+// One story, in order. It prints the time without writes beside the estimate.
 const patience = 3_600_000;
 let on: UpgradeLab;
 let checksum = '';
@@ -12,7 +13,7 @@ let beforeDrop = '';
 let lastRowOf15 = 0;
 
 beforeAll(async () => {
-  on = await upgradeLab({rows: Number(process.env.PGAF_TEST_GIGABYTES ?? 1) * 1_000_000, createdBy: '8c8bde06'});
+  on = await upgradeLab({rows: manyRows, createdBy: '8c8bde06'});
   checksum = await on.checksum();
 }, patience);
 afterAll(() => on.down());
