@@ -1,9 +1,10 @@
+import type {UserConsoleLog} from 'vitest';
 import type {Reporter, SerializedError, TestCase, TestModule, TestSpecification, TestSuite} from 'vitest/node';
 
 const everyMs = 30_000;
 const longestReason = 6000;
 
-/** Tells how far a run is, and gives the reason of each failure as soon as it happens. */
+/** Tells how far a run is, and gives each figure and the reason of each failure at once. */
 export class ProgressReporter implements Reporter {
   readonly #print: (text: string) => void;
   readonly #running = new Set<string>();
@@ -38,6 +39,11 @@ export class ProgressReporter implements Reporter {
     this.#running.delete(file.relativeModuleId);
     this.#files.ended += 1;
     if (file.errors().length > 0) this.#failed(file.relativeModuleId, file.errors());
+  }
+
+  /** Tests on a lab print what they have measured. The other reporter shows the output of a test only if it fails. */
+  onUserConsoleLog({type, content}: UserConsoleLog): void {
+    if (type === 'stdout') this.#print(content.trimEnd());
   }
 
   onTestRunEnd(): void {

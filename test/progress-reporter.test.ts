@@ -20,6 +20,8 @@ test('a run says how far it is, and why a test has failed before its file ends',
   expect(lines).toEqual(['FAILED b.test.ts > it adds\nexpected 1 to be 2\n- 2\n+ 1\n']);
   vi.advanceTimersByTime(30_000);
   expect(lines.at(-1)).toBe('0:30  1 of 2 files, 1 failed; now b.test.ts');
+  tell('onUserConsoleLog', {type: 'stdout', content: 'no writes for 7 s\n'});
+  expect(lines.at(-1)).toBe('no writes for 7 s');
   tell('onTestRunEnd');
   expect(vi.getTimerCount()).toBe(0);
 });
