@@ -13,6 +13,8 @@ export type MonitorReachability = {
   host: HostSnapshot | undefined;
   /** The whole machine of the monitor is gone. */
   isGone?: true;
+  /** The containers of all nodes have exited too, as after a cold stop. */
+  isAllStopped?: true;
 };
 
 /** The problems that show that the monitor is down. All others concern only pgaf: its password, certificate, configuration or connection. */
@@ -29,10 +31,20 @@ export function monitorReachability({monitor, hosts}: Snapshot, nodeOn?: Evidenc
   if (host === undefined || current(host.link) === undefined) {
     return {state: 'unseen', problem: problemOf(host?.link) ?? problem, host};
   }
+  if (hosts.some(({node}) => node !== undefined) && hosts.every(hasExited))
+    return {state: 'down', problem, host, isAllStopped: true};
   const container = current(host.containers)?.find(each => each.name === host.monitor?.container);
   const stopped = container !== undefined && container.state !== 'running';
   // If the node on the same host times out too, the cause may be a hung SSH connection or a cut network, and not the monitor.
   const isHostSilent = problem?.kind === 'timeout' && problemOf(host.postgres)?.kind === 'timeout';
   const down = stopped || (problem !== undefined && saysDown.includes(problem.kind) && !isHostSilent);
   return {state: down ? 'down' : 'unseen', problem, host};
+}
+
+/** Whether the node and the monitor of a host have exited, and nothing is known to keep them from starting. */
+function hasExited({node, monitor, containers}: HostSnapshot): boolean {
+  const names = [node, monitor].flatMap(each => each?.container ?? []);
+  return names.every(name =>
+    current(containers)?.some(each => each.name === name && each.state === 'exited' && each.stalePidfile === undefined),
+  );
 }

@@ -16,8 +16,12 @@ export function startRemedy(container: Container, host: HostSnapshot, name: stri
   return [actionMove('container-start', name)];
 }
 
+/** R57: if the nodes start in the wrong order, the monitor may promote a standby instead of the last primary. */
+export const startAll: Remedy = advice`All nodes are down. Start them in the right order: ${actionMove('cold-start')}`;
+
 /** The remedy that starts a monitor that is down. */
-export function startMonitor({host, isGone}: MonitorReachability): Remedy {
+export function startMonitor({host, isGone, isAllStopped}: MonitorReachability): Remedy {
+  if (isAllStopped) return startAll;
   const name = host?.monitor?.container ?? 'pg_monitor';
   const container = current(host?.containers)?.find(each => each.name === name);
   if (host !== undefined && isGone === true) return `bring the machine ${host.name} back`;

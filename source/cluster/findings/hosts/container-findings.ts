@@ -13,8 +13,8 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {recreateRemedy} from '../../remedies/recreate.ts';
-import {actionMove, advice, onHost, type Remedy} from '../../remedies/remedy.ts';
-import {startRemedy} from '../../remedies/start-remedy.ts';
+import {advice, onHost, type Remedy} from '../../remedies/remedy.ts';
+import {startAll, startRemedy} from '../../remedies/start-remedy.ts';
 import {current} from '../../sample.ts';
 import type {Container, HostSnapshot} from '../../snapshot.ts';
 import {reportLine} from '../../verdict/node-facts.ts';
@@ -28,6 +28,7 @@ export function monitorContainer(evidence: Evidence, host: HostSnapshot): readon
   const answers = evidence.monitor?.current === true;
   const container = restartLoop(evidence, seen, answers) ?? seen;
   if (container.state === 'running') return [];
+  const {isAllStopped} = monitorReachability(evidence.snapshot);
   return [
     {
       code: container.stalePidfile === undefined ? 'R37' : 'R36',
@@ -36,7 +37,9 @@ export function monitorContainer(evidence: Evidence, host: HostSnapshot): readon
       node: null,
       title: `the monitor's container ${name} ${loopWords(container) ?? containerState(container)}${pidfileWords(container)}`,
       evidence: containerEvidence(host, container),
-      remedy: advice`${startRemedy(container, host, name)}${answers ? '' : '. Do not restart a node until the monitor answers'}`,
+      remedy: isAllStopped
+        ? startAll
+        : advice`${startRemedy(container, host, name)}${answers ? '' : '. Do not restart a node until the monitor answers'}`,
     },
   ];
 }
@@ -93,8 +96,8 @@ export function stoppedFinding(
 ): Found {
   const {container} = node;
   const {state, stalePidfile} = container;
-  const monitorDown =
-    evidence.monitor?.current !== true && monitorReachability(evidence.snapshot, evidence.nodeOn).state === 'down';
+  const reachability = monitorReachability(evidence.snapshot, evidence.nodeOn);
+  const monitorDown = evidence.monitor?.current !== true && reachability.state === 'down';
   const loops = state === 'restarting';
   return {
     code: stalePidfile !== undefined ? 'R36' : loops && monitorDown ? 'R59' : loops ? 'R12' : 'R37',
@@ -102,7 +105,7 @@ export function stoppedFinding(
     node: node.name,
     title: `container ${container.name} on ${host.name} ${loopWords(container) ?? containerState(container)}${pidfileWords(container)}`,
     evidence: [...containerEvidence(host, container), ...reportLine(node)],
-    remedy: stoppedRemedy(host, node, {monitorDown, situation}),
+    remedy: reachability.isAllStopped ? startAll : stoppedRemedy(host, node, {monitorDown, situation}),
   };
 }
 
@@ -121,11 +124,10 @@ function stoppedRemedy(
       ? 'Start the monitor: this node cannot start without it, and starts automatically afterwards'
       : 'Start the monitor first: this node does not start without it';
   }
-  // R57: if the nodes start in the wrong order, the monitor may promote a standby instead of the last primary.
   const nodes = situation?.group.nodes ?? [];
   const allDown =
     nodes.length > 1 && nodes.every(each => each.container !== undefined && each.container.state === 'exited');
-  if (allDown) return advice`All nodes are down. Start them in the right order: ${actionMove('cold-start')}`;
+  if (allDown) return startAll;
   // pgaf refuses its start action while it cannot see the monitor. The node may still reach the monitor, so advise `docker start`.
   return node.rowCurrent || container.state !== 'exited'
     ? startRemedy(container, host, node.name)
