@@ -1,5 +1,7 @@
+import {readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {afterAll, beforeAll, expect, onTestFinished, test} from 'vitest';
+import {parseDocument} from 'yaml';
 import {witness} from '../lab/clients/witness.ts';
 import {must} from '../lab/command.ts';
 import {type Lab, planOf, raiseLab} from '../lab/lab.ts';
@@ -101,20 +103,20 @@ test(
   'an image of a registry is pulled again, and reaches the hosts that cannot pull it',
   async () => {
     const image = '127.0.0.1:5050/shop/postgres:15';
-    const onFirstHost = async (script: string) => {
-      const {exitCode, stderr} = await lab.exec(lab.monitor.host, ['sh', '-ec', script], {timeout: patience});
-      expect(exitCode, stderr).toBe(0);
-    };
-    await onFirstHost(`docker tag ${lab.image} ${image}; docker push ${image}`);
     for (const {name} of lab.hosts()) await lab.exec(name, ['docker', 'tag', lab.image, image]);
-    await pooled.bootstrap({...pooled.settings, router: {pool: {size: 10}}, image}, '--rolling');
-    expect(await pooled.act('update')).toContain(`nothing is new in ${image}`);
-    const newer = `FROM ${image}\nUSER root\nRUN sed -i "s/^Version: 999/Version: 1000/" /var/lib/dpkg/status\nUSER docker`;
-    await onFirstHost(
-      `echo '${newer}' | docker build --network none -t ${image} -; docker push ${image}; docker tag ${lab.image} ${image}`,
-    );
-    expect((await pooled.act('update')).replaceAll(/\s+/g, ' ')).toContain('1 changed package: less 999 -> 1000');
+    const edit = "sed -i '/^Package: less$/,/^$/s/^Version: .*/Version: 1000/' /var/lib/dpkg/status";
+    const newer = [`FROM ${lab.image}`, 'USER root', `RUN ${edit}`, 'USER docker'].join('\n');
+    const push = 'echo "$1" | docker build --network none -t "$2" -; docker push "$2"; docker tag "$3" "$2"';
+    const pushed = await lab.exec(lab.monitor.host, ['sh', '-ec', push, 'sh', newer, image, lab.image], {
+      timeout: patience,
+    });
+    expect(pushed.exitCode, pushed.stderr).toBe(0);
+    const document = parseDocument(readFileSync(pooled.file, 'utf8'));
+    document.setIn(['clusters', 0, 'image'], image);
+    writeFileSync(pooled.file, document.toString());
+    expect((await pooled.act('update')).replaceAll(/\s+/g, ' ')).toMatch(/1 changed package: less \S+ -> 1000/);
     expect([await versions(image), await inShop(customersChecksum)]).toEqual([['1000'], checksum]);
+    expect(await pooled.act('update')).toContain(`nothing is new in ${image}`);
   },
   patience,
 );
