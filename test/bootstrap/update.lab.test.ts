@@ -8,7 +8,7 @@ import {type Lab, planOf, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
 import {repositoryDirectory} from '../lab/places.ts';
 import {pooledLab} from '../router/pooled-lab.ts';
-import {customers, customersChecksum, manyRows} from '../upgrade/customers.ts';
+import {customers, customersChecksum, rowsOf} from '../upgrade/customers.ts';
 
 const name = `update-${process.pid}`;
 const patience = 2_400_000;
@@ -28,7 +28,7 @@ beforeAll(async () => {
   expect(started.exitCode, started.stderr).toBe(0);
   pooled = pooledLab(lab);
   await pooled.add();
-  await inShop(customers(manyRows, pooled.login.user));
+  await inShop(customers(rowsOf(1), pooled.login.user));
   checksum = await inShop(customersChecksum);
 }, patience);
 afterAll(() => removeLab(name));

@@ -1,5 +1,5 @@
-/** A million rows take 1 GB. PGAF_TEST_GIGABYTES sets another size. */
-export const manyRows = Number(process.env.PGAF_TEST_GIGABYTES ?? 1) * 1_000_000;
+/** The number of rows that take this much room. PGAF_TEST_GIGABYTES sets another size. */
+export const rowsOf = (gigabytes: number) => Math.round(Number(process.env.PGAF_TEST_GIGABYTES ?? gigabytes) * 1e6);
 
 /** Creates a table with an extension, a sequence, and indexes that the C library and ICU sort. The session then has the role of its owner. */
 export const customers = (rows: number, owner: string) => `create extension pg_trgm version '1.5'; set role ${owner};

@@ -1,5 +1,6 @@
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {killed, says} from '../bootstrap/bare-lab.ts';
+import {rowsOf} from './customers.ts';
 import {type UpgradeLab, upgradeLab} from './upgrade-lab.ts';
 
 // One story, in order, on a cluster with an archive.
@@ -8,7 +9,7 @@ let on: UpgradeLab;
 let checksum = '';
 
 beforeAll(async () => {
-  on = await upgradeLab({rows: 10_000, hasArchive: true});
+  on = await upgradeLab({rows: rowsOf(0.01), hasArchive: true});
   checksum = await on.checksum();
   await on.done('upgrade', '--to', '17', '--rehearse');
 }, patience);

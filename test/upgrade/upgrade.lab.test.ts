@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {primaryOf} from '../lab/clients/witness.ts';
-import {manyRows} from './customers.ts';
+import {rowsOf} from './customers.ts';
 import {type UpgradeLab, upgradeLab} from './upgrade-lab.ts';
 
 // One story, in order. It prints the time without writes beside the estimate.
@@ -13,7 +13,7 @@ let beforeDrop = '';
 let lastRowOf15 = 0;
 
 beforeAll(async () => {
-  on = await upgradeLab({rows: manyRows, createdBy: '8c8bde06'});
+  on = await upgradeLab({rows: rowsOf(1), createdBy: '8c8bde06'});
   checksum = await on.checksum();
 }, patience);
 afterAll(() => on.down());
