@@ -245,13 +245,26 @@ describe('checking a backup', () => {
   test('is left out when no host would keep a tenth of its disk free', async () => {
     const {verification, hosts} = await verified((command, statement) =>
       command.includes('--entrypoint df')
-        ? {stdout: 'Filesystem 1024-blocks Used Available\noverlay 1000000 1 90000 91% /\n'}
+        ? {stdout: 'Filesystem 1024-blocks Used Available\noverlay 1000000 910000 90000 91% /\n'}
         : healthyAnswer(command, statement),
     );
     expect(verification).toMatchObject({
       kind: 'not run',
-      problem: {message: expect.stringMatching(/^vm2 has 88 MB free.*vm1/)},
+      problem: {
+        message: expect.stringMatching(
+          /^vm2 has 88 MB free for Docker, and needs 98 MB: .* for a copy of the data.*vm1/,
+        ),
+      },
     });
     expect([...hosts.values()].flatMap(({commands}) => commands).join()).not.toContain('pg_verifybackup');
+  });
+
+  test('takes the tenth of the space that df counts, without the blocks that only root may use', async () => {
+    const {verification} = await verified((command, statement) =>
+      command.includes('--entrypoint df')
+        ? {stdout: 'Filesystem 1024-blocks Used Available\noverlay 1000000 410000 90000 82% /\n'}
+        : healthyAnswer(command, statement),
+    );
+    expect(verification).toMatchObject({kind: 'sound'});
   });
 });

@@ -40,11 +40,11 @@ export const copyFolder = '/tmp/backup';
 export const faultStatus = 10;
 
 const shortDeadlineMs = 30_000;
-/** The fraction of a host's disk that must stay free, for the WAL of the databases on that disk. */
+/** The fraction of a host's disk that must stay free, for the WAL of the databases on that disk. As in df, blocks that only root may use do not count. */
 const freePart = 0.1;
 
 /** A shell condition: less than a twentieth of the container's disk is free. */
-export const isDiskLow = `df -Pk /tmp | awk 'NR == 2 && $4 * 20 < $2 { print "low" }' | grep -q low`;
+export const isDiskLow = `df -Pk /tmp | awk 'NR == 2 && $4 * 20 < $3 + $4 { print "low" }' | grep -q low`;
 
 /**
  * The first process of the container. Arguments: the size of the first file, a script, and its arguments. It unpacks the backup and runs the script.
@@ -114,7 +114,7 @@ export async function checkInContainer(
 
 const removeDeadlineMs = 5000;
 
-/** Returns the given image or that of a node's container, if the node's host has room to unpack a backup. */
+/** Returns the given image or that of a node's container, if the node's host has room for a copy of `bytes`. */
 export async function imageWithRoom(
   host: HostConnection,
   docker: readonly string[],
@@ -133,11 +133,11 @@ export async function imageWithRoom(
   if (!image.ok) return image;
   const disk = await run(['run', '--rm', '--network', 'none', '--entrypoint', 'df', image.value, '-Pk', '/']);
   if (!disk.ok) return disk;
-  const [, total = 0, , free = 0] = (disk.value.split('\n').at(-1) ?? '').split(/\s+/).map(Number);
-  const short = bytes + total * 1024 * freePart - free * 1024;
-  if (short <= 0) return image;
+  const [, , used = 0, free = 0] = (disk.value.split('\n').at(-1) ?? '').split(/\s+/).map(word => Number(word) * 1024);
+  const spare = (used + free) * freePart;
+  if (bytes + spare <= free) return image;
   return bad(
     'command-failed',
-    `${host.name} has ${size(free * 1024)} free for Docker, ${size(short)} less than a check of the backup needs`,
+    `${host.name} has ${size(free)} free for Docker, and needs ${size(bytes + spare)}: ${size(bytes)} for a copy of the data, and a tenth of the disk that stays free`,
   );
 }
