@@ -25,6 +25,7 @@ import {measureStall} from './measure/stall.ts';
 import {measureStarts} from './measure/start.ts';
 import {measureSwitchover, switchoverParts} from './measure/switchover.ts';
 import {measureUndo} from './measure/undo.ts';
+import {measureUpgrade} from './measure/upgrade.ts';
 import {type Measure, markdown, withKeyBudgets} from './report.ts';
 import {logTitleWords, newestFloodLine, selectionMark, showsWholeTable} from './screen-marks.ts';
 import {consoleSubject, type Subject, watchSubject, whileOpen} from './subject.ts';
@@ -50,6 +51,7 @@ These run only when --only names them:
                 what the clients of a pool notice in a switchover, 5 to 10 minutes each. Only on the bench's own lab
   node-cost     the processor time of the readings on the primary, 5 minutes. Only on the bench's own lab
   undo          an undo in a database of 1 GB, and the list for 1 GB of WAL. Only on the bench's own lab
+  upgrade       the time without writes in six upgrades of 1 GB and six of 5 GB, on a lab of its own. Half an hour, and about 60 GB of disk
   clusters *    the list of 50 simulated clusters
   serve *       pgaf serve with 50 simulated clusters, or --clusters N: at rest, and over a week of incidents
   saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav. Needs 5 GB in the temporary folder
@@ -107,6 +109,7 @@ try {
         measureFastLog(Number(values.lines ?? 3_000_000), Number(values.rate ?? fastestRate)),
       )),
     );
+  if (wanted.includes('upgrade')) measures.push(...(await begin('upgrade', measureUpgrade)));
   if (wanted.includes('scale')) measures.push(...(await begin('scale', measureScale)));
   if (wanted.includes('clusters')) measures.push(...(await begin('clusters', measureClusters)));
   if (wanted.includes('serve'))

@@ -1,10 +1,10 @@
+import assert from 'node:assert/strict';
 import {execFile} from 'node:child_process';
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {setTimeout} from 'node:timers/promises';
 import {promisify} from 'node:util';
 import pg from 'pg';
-import {expect} from 'vitest';
 import {parseDocument} from 'yaml';
 import {bareLab} from '../bootstrap/bare-lab.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
@@ -62,7 +62,7 @@ export async function upgradeLab({
   /** Returns what a command has printed. Throws unless it is done. */
   async function done(...argv: string[]): Promise<string> {
     const {exitCode, stdout, stderr} = await pgaf(...argv);
-    expect(exitCode, stderr).toBe(0);
+    assert.equal(exitCode, 0, stderr);
     return stdout + stderr;
   }
   await loadNewImage(lab, 'vm1');
@@ -76,7 +76,7 @@ export async function upgradeLab({
     const {host, container} = await primaryOf(lab);
     const psql = ['psql', '-XAtq', '-d', database, '-c', statements];
     const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, psql, {timeout: 30 * minutes});
-    expect(exitCode, stderr).toBe(0);
+    assert.equal(exitCode, 0, stderr);
     return stdout.trim();
   }
   await sql(`${customers(rows, 'shop')} create table sold (id int primary key);`);
