@@ -231,6 +231,20 @@ test('after an announcement, new connections wait for the next primary, and open
 });
 
 test.each([
+  ['need no standby', {waits: false, links: 0}],
+  ['have a standby', {waits: true, links: 1}],
+])('after an announcement, the clients wait until the commits of the new primary %s', async (_what, ready) => {
+  const {router} = await announcedRouter();
+  const waiting = router.open().ask();
+  router.say({...none, b: answer('primary', {timeline: 2, waits: true, links: 0})});
+  await expect.poll(router.log, {timeout: 30_000}).toContain('writes go to b');
+  expect(router.log()).not.toContain('clients continue');
+  router.say({b: answer('primary', {timeline: 2, ...ready})});
+  expect(await waiting).toBe('b');
+  await expect.poll(router.log, {timeout: 30_000}).toContain('clients continue');
+});
+
+test.each([
   ['that no change follows', answer('primary', {links: 2})],
   ['that is called off', answer('primary', {links: 2, signal: 'pgaf-resume'})],
   ['that never ends', answer('primary', {links: 2, signal: 'pgaf-pause'})],

@@ -79,11 +79,11 @@ resolve() {
   esac
 }
 
-# pg_autoctl restarts every node when it changes the primary. So a session that begins without a primary asks more often, for 10 s.
+# pg_autoctl restarts every node when it changes the primary. So a session that begins while clients wait asks more often, for 10 s.
 questions() {
   echo "prepare question as $question;"
   left=100
-  while [ $((left -= 1)) -gt 0 ] && ! knows_primary; do echo 'execute question;'; sleep 0.1; done
+  while [ $((left -= 1)) -gt 0 ] && { [ -s "$state/change" ] || ! knows_primary; }; do echo 'execute question;'; sleep 0.1; done
   printf '%s\n' 'execute question \watch 0.5'
 }
 

@@ -168,7 +168,10 @@ local function isChanging(primary, now)
   end
   if not change then return false end
   local isOld = primary == change.node and primary.timeline == change.timeline
-  if primary and (not isOld or signal == '${signalNames.resume}' or now - change.at > announcedSeconds.untilStop) then change = nil end
+  local isCalledOff = isOld and (signal == '${signalNames.resume}' or now - change.at > announcedSeconds.untilStop)
+  -- For a second after a promotion, commits may wait for a standby. pg_autoctl then cancels those waits, and can hit the next statement instead.
+  local isComplete = primary and not isOld and not (primary.waits and primary.links == 0)
+  if isCalledOff or isComplete then change = nil end
   return change ~= nil and now - change.began < announcedSeconds.inAll
 end
 
