@@ -153,10 +153,7 @@ export function openLab(name: string): Lab {
     image: imageOf(plan.suite),
     hosts: () => machinesOf(plan).map(index => describeHost(plan, index)),
     exec,
-    argvInside: (host, argv) => {
-      const index = machineNamed(plan, host);
-      return firstProcess(name, index) === undefined ? undefined : inside(name, index, argv);
-    },
+    argvInside: (host, argv) => inside(name, machineNamed(plan, host), argv),
     dockerExec: (host, container, argv, options) => {
       const isMeant = (server: Server) => server.container === container && hostName(plan, server.machine) === host;
       const server = [monitor, ...nodes].find(isMeant);

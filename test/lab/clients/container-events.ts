@@ -1,7 +1,7 @@
 import {type ChildProcess, spawn} from 'node:child_process';
 import {createInterface} from 'node:readline';
 import {z} from 'zod';
-import {plainEnvironment} from '../command.ts';
+import {plainEnvironment, run} from '../command.ts';
 import type {Lab} from '../lab.ts';
 import {marks} from '../machines/processes.ts';
 import {waitUntil} from '../wait.ts';
@@ -100,9 +100,8 @@ function recordHost(lab: Lab, host: string): ContainerRecord {
 function dockerAnswers(lab: Lab, host: string, isOver: () => boolean): Promise<true> {
   return waitUntil(`Docker answers on ${host}`, Number.POSITIVE_INFINITY, async () => {
     if (isOver()) return true;
-    if (lab.argvInside(host, ['true']) === undefined) return false;
-    const {exitCode} = await lab.exec(host, ['docker', 'version'], {timeout: 10_000});
-    return exitCode === 0;
+    const argv = lab.argvInside(host, ['docker', 'version']);
+    return argv !== undefined && (await run(argv, {timeout: 10_000})).exitCode === 0;
   });
 }
 

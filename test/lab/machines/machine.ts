@@ -93,10 +93,10 @@ export function firstProcess(lab: string, index: number): number | undefined {
   return outer === undefined ? undefined : firstChild(outer);
 }
 
-/** The argv that runs a command in a machine as root, through its namespaces. It works without sshd and without the network. */
-export function inside(lab: string, index: number, argv: readonly string[]): string[] {
+/** The argv that runs a command in a machine as root, or undefined while the machine is off. It needs neither sshd nor the network. */
+export function inside(lab: string, index: number, argv: readonly string[]): string[] | undefined {
   const pid = firstProcess(lab, index);
-  if (pid === undefined) throw new Error(`${machineName(index)} of lab ${lab} is off`);
+  if (pid === undefined) return undefined;
   return ['nsenter', `--target=${pid}`, '--mount', '--uts', '--ipc', '--net', '--pid', ...argv];
 }
 
@@ -107,7 +107,9 @@ export async function runInside(
   argv: readonly string[],
   options: CommandOptions = {},
 ): Promise<CommandResult> {
-  return run(inside(lab, index, argv), options);
+  const whole = inside(lab, index, argv);
+  if (whole === undefined) throw new Error(`${machineName(index)} of lab ${lab} is off`);
+  return run(whole, options);
 }
 
 /** Whether something listens on the port of the machine's sshd. Asks its kernel: a partition hides nothing from this. */
