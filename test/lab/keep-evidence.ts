@@ -1,21 +1,34 @@
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {afterEach} from 'vitest';
-import {type Lab, type LabServer, openedLabs} from './lab.ts';
+import {beforeEach} from 'vitest';
+import {beforeRestore, type Lab, type LabServer, openedLabs} from './lab.ts';
 import {repositoryDirectory} from './places.ts';
 
 // Runs with each file that has a lab. The lab is removed at the end, so a test that fails saves what the cluster has logged in its time.
 
-afterEach(async ({task}) => {
-  if (task.result?.state !== 'fail') return;
-  const since = new Date(task.result.startTime ?? 0).toISOString();
+beforeEach(({task}) => {
+  const since = new Date().toISOString();
+  let saving: Promise<void> | undefined;
+  const saveIfFailed = async () => {
+    if (task.result?.state !== 'fail') return;
+    saving ??= save(task.fullName, since);
+    await saving;
+  };
+  beforeRestore.add(saveIfFailed);
+  return async () => {
+    beforeRestore.delete(saveIfFailed);
+    await saveIfFailed();
+  };
+});
+
+async function save(title: string, since: string): Promise<void> {
   for (const lab of openedLabs()) {
     const logs = await Promise.all([lab.monitor, ...lab.nodes].map(server => logsOf(lab, server, since)));
     const file = join(repositoryDirectory, `failed-${lab.name}-${Date.now()}.log`);
-    writeFileSync(file, [task.fullName, await eventsOf(lab, since), ...logs].join('\n\n'));
+    writeFileSync(file, [title, await eventsOf(lab, since), ...logs].join('\n\n'));
     console.error(`The events and logs of lab ${lab.name} are in ${file}`);
   }
-});
+}
 
 async function eventsOf(lab: Lab, since: string): Promise<string> {
   const fields = 'eventtime, nodename, reportedstate, goalstate, reportedtli, reportedlsn, description';

@@ -133,6 +133,9 @@ export function openedLabs(): readonly Lab[] {
   return [...opened].filter(name => readPlan(name) !== undefined).map(openLab);
 }
 
+/** What runs before a lab is restored. A restore wipes the disk of a node that is stuck, and with it the logs. */
+export const beforeRestore = new Set<() => Promise<void>>();
+
 /** Opens a running lab by its name. */
 export function openLab(name: string): Lab {
   const plan = planOf(name);
@@ -169,6 +172,7 @@ export function openLab(name: string): Lab {
     loadProgress: () => loadProgress(name),
     waitFor: (predicate, deadline) => waitForState(plan, predicate, deadline),
     restore: async () => {
+      for (const step of beforeRestore) await step();
       await restore(plan);
       return waitForState(plan, rows => isSettled(rows, nodes.length), 10_000);
     },
