@@ -44,12 +44,13 @@ describe('a cluster of a backup', () => {
   test('gets the data into its first node before anything starts', () => {
     const {faults, titles} = look(hosts.map(host => bareHost(host)));
     expect(faults).toEqual([]);
-    expect(titles.slice(-9)).toEqual([
+    expect(titles.slice(-10)).toEqual([
       'vm1: create the volume orders_pg_node1',
       `vm1: restore the backup ${backup.name} into pg_node1`,
       'vm3: start pg_monitor',
       'vm3: pg_hba.conf of pg_monitor',
       'vm1: start pg_node1',
+      'vm1: pg_hba.conf of pg_node1',
       'vm1: parameters of pg_node1',
       'vm2: start pg_node2',
       'vm3: start pg_node3',

@@ -10,11 +10,11 @@ const end = '# end: written by pgaf bootstrap';
 const isMark = /^\s*#+\s*(begin|end)\b.*written by pgaf bootstrap/i;
 
 /**
- * The lines that a bootstrap puts at the top of a container's pg_hba.conf; may be empty. The lines for pg_auto_failover come first, because the first
+ * The lines that a bootstrap puts at the top of a container's pg_hba.conf. The lines for pg_auto_failover come first, because the first
  * match counts. A line such as `host all all 10.0.0.0/8 scram-sha-256` would otherwise lock out the monitor's health checks.
  */
 export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer): readonly string[] {
-  const {network, hba, authentication, ssl} = cluster.settings;
+  const {hba, authentication, ssl} = cluster.settings;
   const type = ssl === 'none' ? 'host' : 'hostssl';
   // pg_autoctl opens the monitor only to its own subnet.
   if (container === cluster.monitor.container)
@@ -26,12 +26,10 @@ export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer)
     ...databases.flatMap(({name, user, from}) => from.map(each => `${type} "${name}" "${user}" ${each} scram-sha-256`)),
     ...routerLines(cluster, databases, type),
   ];
-  // If the monitor and the node share a machine, the health checks arrive over loopback, where a password is required.
-  const isLocal = /^(localhost$|127\.|::1$)/.test(cluster.monitor.address);
-  if (network === 'host' && hba.length === 0 && application.length === 0 && !isLocal) return [];
   return [
     // The monitor's health check has no password, and has to get in with and without TLS.
     ...sources(cluster, [cluster.monitor]).map(from => `host all pgautofailover_monitor ${from} trust`),
+    // A node has a line for itself too: pg_rewind copies its file to another node, and pg_autoctl does not add the missing line there.
     ...sources(cluster, cluster.nodes).map(
       from => `${type} all,replication pgautofailover_replicator ${from} ${authentication}`,
     ),

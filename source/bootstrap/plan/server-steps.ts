@@ -70,8 +70,7 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
   const trusted = mayClose ? trustedLoopbackIn(server?.hba ?? '') : [];
   const closes = server === undefined ? mayClose : trusted.length > 0;
   const before = linesIn(server?.hba ?? '');
-  if (sameLines(before, lines) && !closes)
-    return {exists: lines.length === 0 ? [] : [`${what} has its ${lines.length} lines`], steps: []};
+  if (sameLines(before, lines) && !closes) return {exists: [`${what} has its ${lines.length} lines`], steps: []};
   const written = writeHba(cluster, container, closes ? loopbackChange(cluster) : '');
   const losses = [
     ...before.filter(line => !lines.includes(line)).map(line => `remove \`${line}\``),

@@ -1,6 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {lowering} from '../../../source/bootstrap/changes/lowering.ts';
+import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/host-based-access.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
@@ -23,14 +24,15 @@ function running(
     servers: new Map(
       described.nodes
         .filter(node => node.host === host)
-        .map(({container}) => {
-          const now = connections[container] ?? 200;
+        .map(node => {
+          const now = connections[node.container] ?? 200;
           const set = new Map([
             ['work_mem', '8MB'],
             ['max_connections', String(now)],
           ]);
           const required = new Map([['max_connections', now]]);
-          return [container, {...bareServer, parameters: set, noted: set, required, ...more}];
+          const hba = hbaBlock(hbaLines(described, node));
+          return [node.container, {...bareServer, hba, parameters: set, noted: set, required, ...more}];
         }),
     ),
   }));

@@ -13,7 +13,7 @@ describe('the lines for pg_hba.conf', () => {
   ];
 
   test.each<[string, Partial<BootstrapSettings>, readonly string[]]>([
-    ['nothing', {}, []],
+    ['every node may replicate from this one, which also holds for a copy that pg_rewind takes', {}, own],
     [
       'lines of the configuration, after what pg_auto_failover needs',
       {hba: ['host all all 10.0.0.0/8 md5']},

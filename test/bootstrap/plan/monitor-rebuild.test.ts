@@ -76,7 +76,11 @@ describe('a lost monitor', () => {
       'before the first has registered',
       [{...madeHost('vm3'), ...disabledAt('vm3')}, orphaned('vm1', 'disabled'), orphaned('vm2', 'disabled')],
       monitorReading([]),
-      ['vm2: register pg_node2 with pg_monitor', 'vm1: register pg_node1 with pg_monitor'],
+      [
+        'vm1: pg_hba.conf of pg_node1',
+        'vm2: register pg_node2 with pg_monitor',
+        'vm1: register pg_node1 with pg_monitor',
+      ],
     ],
     [
       'with the primary registered, and a standby whose own configuration does not say so yet',

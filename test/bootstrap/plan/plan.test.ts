@@ -29,6 +29,7 @@ describe('the plan', () => {
       'vm3: start pg_monitor',
       'vm3: pg_hba.conf of pg_monitor',
       'vm1: start pg_node1',
+      'vm1: pg_hba.conf of pg_node1',
       'vm1: parameters of pg_node1',
       'vm2: start pg_node2',
       'vm3: start pg_node3',
