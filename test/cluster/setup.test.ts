@@ -238,6 +238,44 @@ describe('the rules of access', () => {
   });
 });
 
+describe('a standby that was rewound from the first node', () => {
+  const ruleFor = (address: string) => `hostssl replication pgautofailover_replicator ${address} scram-sha-256`;
+  const login = {...shop, user: 'pgautofailover_replicator', database: 'replication'};
+  const clients = [2, 3].map(standby => ({...login, standby, address: `10.0.0.1${standby}`}));
+  const ofFirst = ['local all all trust', ruleFor('10.0.0.12/32'), ruleFor('10.0.0.13/32')];
+  const rewound: Setups = {1: {server: {clients, access: accessRules(...ofFirst)}}, 3: access(...ofFirst)};
+
+  test('is a finding, whose command adds the rule for that node', () => {
+    expect(warnings(setUp(rewound))).toMatchObject([
+      {
+        title: expect.stringMatching(/^pg_node3 .* has no rule for the replication of pg_node1$/),
+        remedy: expect.stringContaining(`-e '1i ${ruleFor('10.0.0.11/32')}'`),
+      },
+    ]);
+    expect(warnings(setUp({...rewound, 3: access(ruleFor('10.0.0.11/32'), ...ofFirst)}))).toEqual([]);
+  });
+
+  test('is not promoted, but the other standby is', () => {
+    expect(checksOf(promotion, {node: 'pg_node3'}, setUp(rewound)).failed).toEqual(['setup-clients-pg_node3']);
+    expect(checksOf(promotion, {node: 'pg_node2'}, setUp(rewound)).failed).toEqual([]);
+  });
+
+  test('is found by the names of the nodes too', () => {
+    const named = ['local all all trust', ruleFor('db2'), ruleFor('db3')];
+    const nodes = {1: {host: 'db1'}, 2: {host: 'db2'}, 3: {host: 'db3'}};
+    const setups = {1: {server: {clients, access: accessRules(...named)}}, 3: access(...named)};
+    expect(warnings(setUp(setups, {nodes}))[0]?.remedy).toContain(`-e '1i ${ruleFor('db1')}'`);
+  });
+
+  test('is no finding if all nodes arrive from one gateway', () => {
+    const rules = accessRules('local all all trust', ruleFor('172.17.0.1/32'));
+    const translated = clients.map(client => ({...client, address: '172.17.0.1'}));
+    expect(warnings(setUp({1: {server: {clients: translated, access: rules}}, 3: {server: {access: rules}}}))).toEqual(
+      [],
+    );
+  });
+});
+
 describe('beside a primary whose certificate an authority has signed', () => {
   const signed = (id: number): Certificate => ({
     issuer: 'CN=ca',

@@ -1,3 +1,4 @@
+import type {GroupNode} from '../analysis/group.ts';
 import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {
   type AccessDifference,
@@ -6,8 +7,9 @@ import {
   isOnMachine,
   refusedClients,
 } from './access-comparison.ts';
-import {type AccessRule, ruleText} from './access-rules.ts';
+import {type AccessRule, decidingRules, ruleText} from './access-rules.ts';
 import {disableLine, type Flaw, inFiles, linePlaceWords, type ServerWithSetup} from './flaw.ts';
+import {networkText, parseNetwork} from './network.ts';
 import type {Client} from './setup-reading.ts';
 import {isFatal} from './start-flaws.ts';
 
@@ -98,6 +100,41 @@ export function accessFlaws(
     admit(standby, [client], rule),
   );
 }
+
+/**
+ * Finds a standby that the primary could not follow after a switchover. pg_rewind copies pg_hba.conf, and the first node of a cluster has no rule for
+ * itself. With more than two nodes, pg_autoctl does not add that rule at a switchover. `addresses` are those of all nodes on the monitor.
+ */
+export function refusedPrimary(
+  standby: Registered,
+  primary: Registered,
+  addresses: ReadonlySet<string>,
+): readonly Flaw[] {
+  const [own, serving, host] = [standby.setup.server?.access, primary.setup.server, primary.row?.host ?? ''];
+  const client = serving?.clients.find(each => each.standby !== undefined && each.standby === standby.row?.id);
+  if (!isLoadable(own) || client === undefined || !/^[\w.:-]+$/.test(host)) return [];
+  const network = parseNetwork(host);
+  // Behind NAT, the primary would not arrive from its registered address either.
+  if (network !== undefined && client.address !== standby.row?.host) return [];
+  const login = {...client, address: network === undefined ? host : networkText(network)};
+  const notForOthers = own.filter(({address}) => address === host || !addresses.has(address));
+  const [pattern] = decidingRules(serving?.access ?? [], client);
+  if (pattern === undefined || decidingRules(notForOthers, login).length > 0) return [];
+  const rule = {...pattern, databases: [login.database], users: [login.user], address: login.address};
+  const copy = copyRules(standby, own, [rule], [{login, rule, instead: undefined}]);
+  return [
+    {
+      kind: 'clients',
+      code: 'differs-from-primary',
+      name: standby.name,
+      cause: `its pg_hba.conf has no rule for the replication of ${primary.name}`,
+      evidence: [`${primary.name} could not follow ${standby.name} after a switchover`],
+      remedy: advice`${copy}. Then: ${actionMove('reload', standby.name)}`,
+    },
+  ];
+}
+
+type Registered = ServerWithSetup & Pick<GroupNode, 'row'>;
 
 /** A file with an error is a flaw of its own, and none of its rules take effect. */
 function isLoadable(rules: readonly AccessRule[] | undefined): rules is readonly AccessRule[] {

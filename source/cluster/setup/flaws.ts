@@ -1,7 +1,7 @@
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Group, GroupNode} from '../analysis/group.ts';
 import {current, latest, type Sample} from '../sample.ts';
-import {accessFlaws, lockouts} from './access-flaws.ts';
+import {accessFlaws, lockouts, refusedPrimary} from './access-flaws.ts';
 import {clientFlaws, closingParameters} from './client-flaws.ts';
 import type {Flaw, ServerWithSetup} from './flaw.ts';
 import {lowValues, newTablespaces, refusedReplication} from './follow-flaws.ts';
@@ -26,7 +26,7 @@ export function flawsOf(evidence: Evidence, group: Group): readonly Flaw[] {
     slots: slots.length,
     hasLogicalSlots: node.postgres?.slots.some(({type}) => type === 'logical') === true,
   });
-  const compared = primary === undefined ? () => [] : comparison(evidence, servers, primary);
+  const compared = primary === undefined ? () => [] : comparison(evidence, servers, primary, members.length);
   const logins = primary === undefined ? [] : loginFlaws(evidence, primary, servers);
   const all = servers.flatMap(server => {
     const flaws = [
@@ -81,6 +81,7 @@ function comparison(
   evidence: Evidence,
   servers: readonly Member[],
   primary: Member,
+  nodeCount: number,
 ): (server: Member) => readonly Flaw[] {
   const standbys = servers.filter(each => each !== primary);
   const promotable = standbys.filter(({row}) => (row?.candidatePriority ?? 0) > 0);
@@ -111,6 +112,7 @@ function comparison(
     return [
       ...following,
       ...accessFlaws(server, primary, {isCompared, addresses}),
+      ...(nodeCount > 2 ? refusedPrimary(server, primary, addresses) : []),
       ...userMapFlaws(server, primary),
       ...clientFlaws(server, primary, {hosts, now: evidence.now}),
     ];

@@ -186,8 +186,14 @@ export const mistakes: readonly Mistake[] = [
   {
     title: 'the primary loses the rules of its standbys',
     on: 'primary',
-    shell: `sed -i '/^hostssl replication/d' pg_hba.conf; ${reload}`,
+    shell: `sed -i '/replication.*pgautofailover_replicator/d' pg_hba.conf; ${reload}`,
     cause: /pg_hba\.conf has no (rule|entry) for .*pgautofailover_replicator/,
+  },
+  {
+    title: 'a standby loses the rules of the primary, as by pg_rewind',
+    on: 'standby',
+    shell: `sed -i "/replicator.* $(sql 'select sender_host from pg_stat_wal_receiver')[/]/d" pg_hba.conf; ${reload}`,
+    cause: /pg_hba\.conf has no rule for the replication of pg_node/,
   },
   {
     title: 'a user map is added on the primary only',
