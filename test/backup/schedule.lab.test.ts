@@ -119,7 +119,7 @@ test('a trial counts the tables of every database, and the console shows it', as
   expect(trial).toMatchObject({result: 'passed', databases: 2, tables: tables + 2});
   expect(trial.host).not.toBe((await primaryOf(lab())).host);
   expect(await containers()).toEqual([]);
-  const robot = openConsole({configuration: config, home: temporaryFolder()});
+  const robot = openConsole({configuration: config, home: temporaryFolder(), columns: 120, rows: 35});
   await robot.waitFor(/backup .* ago, tried: restored in \d+ s/, minutes);
 });
 
