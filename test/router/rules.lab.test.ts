@@ -236,7 +236,9 @@ test.each([
 ])('after an announcement, the clients wait until the commits of the new primary %s', async (_what, ready) => {
   const {router} = await announcedRouter();
   const waiting = router.open().ask();
-  router.say({...none, b: answer('primary', {timeline: 2, waits: true, links: 0})});
+  router.say(none);
+  await router.sees('a=silent');
+  router.say({b: answer('primary', {timeline: 2, waits: true, links: 0})});
   await expect.poll(router.log, {timeout: 30_000}).toContain('writes go to b');
   expect(router.log()).not.toContain('clients continue');
   router.say({b: answer('primary', {timeline: 2, ...ready})});
