@@ -31,7 +31,7 @@ test('the workflow of the night has a job for each suite, and the manual a row',
 });
 
 test('a named file runs as it does in its suite', () => {
-  const [named] = [selectTests('test', ['./test/lab/truth.lab.test.ts'])].flatMap(each =>
+  const [named] = [selectTests('test', ['./test/lab/truth/machines.lab.test.ts'])].flatMap(each =>
     'parts' in each ? each.parts : [],
   );
   expect(selectTests('test:all', ['truth'])).toEqual({parts: [{name: 'truth', files: named?.files}]});

@@ -46,6 +46,7 @@ jobs:
           - scenarios
           - serve
           - truth
+          - truth-servers
           - two-nodes
           - undo
           - undo-17

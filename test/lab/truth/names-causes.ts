@@ -1,16 +1,15 @@
-import {afterAll, beforeAll, describe, expect, it} from 'vitest';
-import {writeFindingsPage} from '../../scripts/findings-page.ts';
-import {builtProgram} from './program/built-program.ts';
-import {labOfShape} from './shared-lab.ts';
-import {measure} from './truth/measure.ts';
-import {plannedWork, watchWork} from './truth/planned-work.ts';
-import {keepResults} from './truth/results.ts';
-import {troubles} from './truth/troubles.ts';
+import {afterAll, beforeAll, expect, it} from 'vitest';
+import {writeFindingsPage} from '../../../scripts/findings-page.ts';
+import type {Lab} from '../lab.ts';
+import {builtProgram} from '../program/built-program.ts';
+import {measure} from './measure.ts';
+import {keepResults} from './results.ts';
+import type {Trouble} from './trouble.ts';
 
 const minutes = 60_000;
 
-describe('on a real cluster, beside an application that writes', () => {
-  const lab = labOfShape('three');
+/** Makes each failure on a lab, beside an application that writes, and judges the verdict. The times go into docs/findings.md. */
+export function namesCauses(lab: () => Lab, troubles: readonly Trouble[]): void {
   let program = '';
 
   beforeAll(async () => {
@@ -21,15 +20,6 @@ describe('on a real cluster, beside an application that writes', () => {
     writeFindingsPage();
     await lab().restore();
   });
-
-  it.each(plannedWork)(
-    'raises no alarm during $name',
-    async work => {
-      const {alarms, story} = await watchWork(lab(), work, program);
-      expect(alarms, story.join('\n')).toEqual([]);
-    },
-    15 * minutes,
-  );
 
   it.each(troubles)(
     'names the cause first, and is right about writes, when $name',
@@ -45,4 +35,4 @@ describe('on a real cluster, beside an application that writes', () => {
     },
     8 * minutes,
   );
-});
+}
