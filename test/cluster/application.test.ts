@@ -102,6 +102,14 @@ test.each<[string, string, Seen]>([
   expect(verdict).toMatchObject({level: 'down', writable: false, summary: first?.title});
 });
 
+test('a full primary is named first, although its pg_autoctl gets no connection either and is silent', () => {
+  const nodes = [monitorNode(1, {reportAgeSeconds: 4.2, healthAgeSeconds: 4}), monitorNode(2), monitorNode(3)];
+  const hosts = [host(1, {postgres: failedSample('no-free-connection', 'full')}), host(2), host(3)];
+  const {verdict, findings} = assess(cluster({nodes, hosts}), now);
+  expect(findings.filter(({severity}) => severity !== 'info').map(({code}) => code)).toEqual(['connections']);
+  expect(verdict.writable).toBe(false);
+});
+
 test.each<[string, Seen]>([
   ['one of its machines is refused', {messages: [rejected], sessions: [sessions({address: '10.0.1.6'})]}],
   ['one write waits for a lock', {activity: {lockWaits: {count: 1, longestSeconds: 30, writers: 1}}, blocker}],

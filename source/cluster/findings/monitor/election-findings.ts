@@ -158,6 +158,7 @@ function noFailover(evidence: Evidence, {group, silence}: GroupSituation): reado
       severity: 'critical',
       node: node.name,
       title: `${node.name} is silent, and there will be no failover: ${hindrance}`,
+      ...(node.problem?.kind === 'no-free-connection' && {causedBy: ['connections']}),
       evidence: [...nodeFacts(evidence, node), ...(obstacle?.nodes ?? []).flatMap(each => nodeFacts(evidence, each))],
       remedy: isBlockedByPriority(group)
         ? letTakeOver(group, node, silence.seconds)
