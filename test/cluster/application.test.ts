@@ -102,6 +102,20 @@ test.each<[string, string, Seen]>([
   expect(verdict).toMatchObject({level: 'down', writable: false, summary: first?.title});
 });
 
+test.each([
+  [5, 'slow-writes'],
+  [1, 'lock-waits'],
+])('of %i writes behind an advisory lock, none is ended for the lock timeouts of others', (count, code) => {
+  const holder = {...blocker, state: 'idle'};
+  const {first} = judged({
+    activity: {oldestTransactionSeconds: 60},
+    slowWrites: {count, longestSeconds: 60, wait: {kind: 'Lock', event: 'advisory'}, holder},
+    oldest: {...blocker, pid: 8, state: 'active'},
+    messages: [{...message('lock-timeout', 'canceling statement due to lock timeout'), lastMinute: 42}],
+  });
+  expect(first).toMatchObject({code, remedy: expect.stringContaining(':terminate pg_node1 7')});
+});
+
 test('a full primary is named first, although its pg_autoctl gets no connection either and is silent', () => {
   const nodes = [monitorNode(1, {reportAgeSeconds: 4.2, healthAgeSeconds: 4}), monitorNode(2), monitorNode(3)];
   const hosts = [host(1, {postgres: failedSample('no-free-connection', 'full')}), host(2), host(3)];

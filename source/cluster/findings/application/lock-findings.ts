@@ -54,17 +54,34 @@ function remedyOf({node}: Served, blocker: Blocker | undefined): Remedy {
 /** Reports repeated lock timeouts from the log. With a lock_timeout, no statement waits long enough for pgaf to see the wait. */
 function timeouts(served: Served): readonly Found[] {
   const {node} = served;
-  const {oldest} = served.clients;
+  const {oldest, slowWrites} = served.clients;
   const [message] = logged(served, 'lock-timeout', longSeconds);
   const open = node.postgres?.activity?.oldestTransactionSeconds ?? 0;
   if (message === undefined || message.lastMinute < manyTimeouts || open < message.agoSeconds + longSeconds / 2)
     return [];
+  const found = {
+    code: 'lock-waits',
+    node: node.name,
+    ...stopsSome,
+    title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
+  } as const;
+  // An advisory lock needs no transaction, so the oldest transaction may be one that waits for it.
+  const holder = slowWrites?.holder;
+  if (holder !== undefined)
+    return [
+      {
+        ...found,
+        evidence: [
+          quote(served, message),
+          `${node.name} itself: ${culpritName(holder)} has a lock for which writes wait; ${culpritState(holder)}`,
+        ],
+        remedy: endCulprit(node.name, holder),
+        causedBy: ['slow-writes'],
+      },
+    ];
   return [
     {
-      code: 'lock-waits',
-      node: node.name,
-      ...stopsSome,
-      title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
+      ...found,
       evidence: [
         quote(served, message),
         `${node.name} itself: ${oldest === undefined ? `the oldest transaction began ${duration(open)} ago` : `${culpritName(oldest)} is the oldest; ${culpritState(oldest)}`}`,

@@ -40,7 +40,7 @@ export function slowWriteFindings({node, clients: {slowWrites}}: Served, {quietS
         `${node.name} itself: ${counted(count, 'write')} under way, the oldest for ${duration(longestSeconds)}; ${isQuiet ? 'none commits' : 'others commit'}`,
       ],
       remedy: remedyOf(node.name, slowWrites),
-      causedBy: ['lock-waits', 'server-error', 'R32'],
+      causedBy: holder === undefined ? ['lock-waits', 'server-error', 'R32'] : ['server-error', 'R32'],
     },
   ];
 }
