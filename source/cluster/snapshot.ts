@@ -230,6 +230,8 @@ export type MonitorNode = {
   timeline: number;
   /** The flush LSN on the primary, or the received LSN on a standby. Undefined while PostgreSQL is stopped. */
   lsn: Lsn | undefined;
+  /** The last report had no LSN, because pg_autoctl got no answer from PostgreSQL. It still reports a PostgreSQL that hangs as running. */
+  reportLacksLsn?: boolean;
   health: 'good' | 'bad' | 'unknown';
   candidatePriority: number;
   replicationQuorum: boolean;

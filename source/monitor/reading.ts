@@ -92,6 +92,7 @@ function parseNode(row: JsonObject): MonitorNode {
     replicationState: text(row.reportedrepstate) ?? 'unknown',
     timeline: number(row.reportedtli) ?? 0,
     lsn: parseLsn(text(row.reportedlsn)),
+    reportLacksLsn: Date.parse(text(row.walreporttime) ?? '') < Date.parse(text(row.reporttime) ?? ''),
     health: parseHealth(number(row.health)),
     candidatePriority: number(row.candidatepriority) ?? 0,
     replicationQuorum: row.replicationquorum === true,

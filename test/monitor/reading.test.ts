@@ -90,6 +90,13 @@ describe('a reading of the monitor', () => {
     });
   });
 
+  test('a report lacks the LSN if it is newer than the last one that had an LSN', () => {
+    const lacksLsn = (columns: Record<string, unknown>) => parsed(withNode(columns)).reading.nodes[0]?.reportLacksLsn;
+    expect(lacksLsn({})).toBe(false);
+    expect(lacksLsn({walreporttime: '2026-11-24T14:39:40.12+00:00'})).toBe(true);
+    expect(lacksLsn({walreporttime: null})).toBe(false);
+  });
+
   test('an empty cluster is a value: no nodes', () => {
     const json = {
       version: '2.0',

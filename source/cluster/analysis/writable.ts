@@ -64,11 +64,11 @@ function hasNoRoom({host}: NodeEvidence): boolean {
   return current(host?.nodeDisk)?.filesystems.some(({freeBytes}) => freeBytes < fullBytes) === true;
 }
 
-/** Whether psql on a node answers, or its keeper has just reported. One late answer is no alarm. */
+/** Whether psql on a node answers, or its keeper has just reported an answer of PostgreSQL. One late answer is no alarm. */
 function isHeardNow({answersNow, gone, row, rowCurrent, reportAge}: NodeEvidence): boolean {
   if (gone !== null) return false;
   const reports = rowCurrent && row?.postgresRunning === true && reportAge !== null && reportAge <= punctualSeconds;
-  return answersNow || reports;
+  return answersNow || (reports && row.reportLacksLsn !== true);
 }
 
 /** Whether a node is being demoted, or is a primary with an assigned state that forbids writes (R41). Never show such a node as writable. */
@@ -112,6 +112,9 @@ function proofFromMonitor(node: NodeEvidence): WriteProof {
     }
     if (row.health !== 'good') {
       return {writable: null, reason: 'not certain: the monitor cannot connect to it', source: 'monitor'};
+    }
+    if (row.reportLacksLsn === true && !refusesSessions(node)) {
+      return {writable: null, reason: 'not certain: it does not answer pg_autoctl', source: 'monitor'};
     }
     return {writable: true, reason: 'accepts writes, according to the monitor', source: 'monitor'};
   }

@@ -329,6 +329,7 @@ function nodeOfRow(row: MonitorRow, now: number): MonitorNode {
     replicationState: row.reportedrepstate,
     timeline: row.reportedtli,
     lsn: parseLsn(lsnText(row.reportedlsn)),
+    reportLacksLsn: row.walreporttime < row.reporttime,
     health: row.health === 1 ? 'good' : row.health === 0 ? 'bad' : 'unknown',
     candidatePriority: row.candidatepriority,
     replicationQuorum: row.replicationquorum,

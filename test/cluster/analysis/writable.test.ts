@@ -105,6 +105,26 @@ describe("the node's own word is stronger than the monitor's", () => {
   });
 });
 
+describe('pg_autoctl reports a PostgreSQL that hangs as running, but without an LSN', () => {
+  const late = sample({...primaryReading(), answersEverySeconds: 1}, {at: now - 3000});
+  test.each([
+    ['psql is late', host(1, {postgres: late})],
+    [
+      'psql has timed out',
+      host(1, {postgres: failedSample('timeout', 'x', {value: primaryReading(), at: now - 1000})}),
+    ],
+    ['pgaf sees only the monitor', unseen(1)],
+  ])('such a report does not prove writes when %s', (_, seen) => {
+    expect(writable({reportLacksLsn: false}, seen)).toBe(true);
+    expect(writable({reportLacksLsn: true}, seen)).toBe(null);
+  });
+  test('an answer of psql still proves them', () => expect(writable({reportLacksLsn: true}, host(1))).toBe(true));
+  test('a PostgreSQL that refuses new sessions does not hang', () => {
+    const full = host(1, {postgres: failedSample('no-free-connection', 'too many clients already')});
+    expect(writable({reportLacksLsn: true}, full)).toBe(writable({reportLacksLsn: false}, full));
+  });
+});
+
 test('without the monitor nothing of its last states proves writes', () => {
   const last = {value: monitorReading([monitorNode(1), monitorNode(2)]), at: now - 1000};
   const snapshot = cluster({
