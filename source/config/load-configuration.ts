@@ -133,7 +133,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
 export type OpenedConfiguration = Omit<Configuration, 'clusters'> & {clusters: readonly OpenedCluster[]};
 
 /** Selects the hosts to resolve. The monitor's host is enough for a first reading of the cluster. */
-type WantedHosts = 'all' | 'monitor';
+export type WantedHosts = 'all' | 'monitor';
 
 export type OpenedCluster = {
   /** The cluster's configuration without its hosts. */

@@ -3,17 +3,17 @@ import type {Assessment} from '../cluster/assessment.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import type {OpenedCluster} from '../config/load-configuration.ts';
+import type {OpenedCluster, WantedHosts} from '../config/load-configuration.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
-import type {Problem} from '../outcome/outcome.ts';
-import type {AdapterClock} from '../scheduling/back-off.ts';
+import type {Outcome, Problem} from '../outcome/outcome.ts';
+import {type AdapterClock, backOffMs} from '../scheduling/back-off.ts';
+import {poll as pollInTurn} from '../scheduling/poller.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import {createThrottle} from '../scheduling/throttle.ts';
 import type {Ask} from '../ssh/ask.ts';
 import {openHost} from '../ssh/keep-connected.ts';
 import {snapshotOfMonitor} from './cluster-summary.ts';
 import {collect} from './collect.ts';
-import type {Collector} from './collector.ts';
 import {withMeasuredMachines} from './measure-machines.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {answerMs} from './settled.ts';
@@ -42,27 +42,46 @@ const periodMs = 5000;
 const nodesMs = 2000;
 /** After this many failed reads of the monitor, pgaf asks the nodes. A single failure may be just a lost connection. */
 const patience = 2;
+/** The pauses between the attempts to resolve the hosts of a cluster. */
+const resolveBackOff = {firstMs: 2000, maxMs: 300_000};
 
 /**
  * Watches a cluster through its monitor alone: one connection, one read every few seconds and one at each notification. While the monitor does not
  * answer, all hosts of the cluster are connected to, because only they know whether the application can write.
  */
 export function pollCluster(cluster: OpenedCluster, environment: PollEnvironment, see: See): ClusterPoll {
-  let poll: ClusterPoll | undefined;
-  let closed = false;
-  const begun = environment.resolving
-    .run(() => cluster.withHosts('monitor'))
-    .then(async resolved => {
-      if (closed) return;
-      if (resolved.ok) poll = pollMonitor(cluster, resolved.value, environment, see);
+  return whenResolved(cluster, 'monitor', environment, see, resolved =>
+    pollMonitor(cluster, resolved, environment, see),
+  );
+}
+
+/** Starts a poll when the hosts are resolved. A failure is shown and tried again, because `ssh -G` may only have been slow. */
+function whenResolved(
+  cluster: OpenedCluster,
+  wanted: WantedHosts,
+  environment: PollEnvironment,
+  see: See,
+  start: (resolved: ClusterConfiguration) => ClusterPoll,
+): ClusterPoll {
+  let started: ClusterPoll | undefined;
+  let resolving: Promise<Outcome<ClusterConfiguration>> | undefined;
+  let failures = 0;
+  const attempts = pollInTurn({
+    read() {
+      resolving = environment.resolving.run(() => cluster.withHosts(wanted));
+      return resolving;
+    },
+    restMs: resolved => (resolved.ok ? undefined : backOffMs(++failures, environment.random, resolveBackOff)),
+    deliver(resolved) {
+      if (resolved.ok) started = start(resolved.value);
       else see(failedPoll(cluster, resolved.problem, environment.now()));
-    });
+    },
+  });
   return {
-    retryNow: () => poll?.retryNow(),
+    retryNow: () => (started === undefined ? attempts.refresh() : started.retryNow()),
     async close() {
-      closed = true;
-      await begun;
-      await poll?.close();
+      attempts.close();
+      await Promise.all([resolving, started?.close()]);
     },
   };
 }
@@ -128,41 +147,31 @@ function pollMonitor(
 }
 
 function pollHosts(cluster: OpenedCluster, environment: PollEnvironment, see: See): ClusterPoll {
-  let collector: Collector | undefined;
-  let closed = false;
-  const poll = createThrottle(
-    () => {
-      const at = environment.now();
-      const snapshot = collector?.snapshot();
-      if (snapshot !== undefined) see({snapshot, assessment: assess(snapshot, at), at});
-    },
-    {intervalMs: nodesMs, rest: 20},
-  );
-  const begun = environment.resolving
-    .run(() => cluster.withHosts('all'))
-    .then(async resolved => {
+  return whenResolved(cluster, 'all', environment, see, resolved => {
+    const collector = collect(resolved, {...environment, readOnly: true});
+    const poll = createThrottle(
+      () => {
+        const [snapshot, at] = [collector.snapshot(), environment.now()];
+        see({snapshot, assessment: assess(snapshot, at), at});
+      },
+      {intervalMs: nodesMs, rest: 20},
+    );
+    let closed = false;
+    // Wait until every host has answered or failed, so that an answer that is merely late is not reported as a problem.
+    void collector.settled(answerMs).then(() => {
       if (closed) return;
-      if (!resolved.ok) {
-        see(failedPoll(cluster, resolved.problem, environment.now()));
-        return;
-      }
-      collector = collect(resolved.value, {...environment, readOnly: true});
-      // Wait until every host has answered or failed, so that an answer that is merely late is not reported as a problem.
-      void collector.settled(answerMs).then(() => {
-        if (closed) return;
-        poll.request();
-        collector?.subscribe(() => poll.request());
-      });
+      poll.request();
+      collector.subscribe(() => poll.request());
     });
-  return {
-    retryNow: () => collector?.retryNow(true),
-    async close() {
-      closed = true;
-      poll.stop();
-      await begun;
-      await collector?.close();
-    },
-  };
+    return {
+      retryNow: () => collector.retryNow(true),
+      close() {
+        closed = true;
+        poll.stop();
+        return collector.close();
+      },
+    };
+  });
 }
 
 /** How long to wait for the identities of the nodes. A stopped container is identified from its files, after all other readings. */

@@ -1,6 +1,7 @@
+import {setImmediate} from 'node:timers/promises';
 import {expect, test, vi} from 'vitest';
 import type {OpenedCluster} from '../../source/config/load-configuration.ts';
-import {good} from '../../source/outcome/outcome.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {type AssessmentListener, watchClusters} from '../../source/watch/watch-clusters.ts';
 import {serveWorld} from '../simulator/embedded/serve-world.ts';
@@ -52,4 +53,52 @@ test('who wants to hear of a cluster hears of its failover, also when its monito
   billing.world.faults.start('pg_monitor');
   await see(() => expect(last('billing')).toBe('healthy pg_node1'));
   expect(heard.get('orders')).toHaveLength(before ?? 0);
+});
+
+/** Watches a cluster whose ssh_config cannot be read for the `failing` hosts until `repair` is called. */
+async function withUnreadableHosts(failing: 'monitor' | 'all') {
+  const {world, cluster} = await opened('orders');
+  let isBroken = true;
+  const withHosts: OpenedCluster['withHosts'] = async wanted =>
+    isBroken && wanted === failing
+      ? bad('configuration', '`ssh -G vm3` did not answer within 5 s')
+      : cluster.withHosts(wanted);
+  const adapters = {now: Date.now, random: Math.random, ask: askNobody};
+  const watch = closeAfterTest(watchClusters([{...cluster, withHosts}], adapters));
+  const shown = () => {
+    const sample = watch.clusters()[0]?.sample;
+    return sample?.problem?.message ?? sample?.assessment.verdict.level;
+  };
+  const see = (text: string) => vi.waitFor(() => expect(shown()).toContain(text), {timeout: 100_000, interval: 50});
+  const repair = () => {
+    isBroken = false;
+  };
+  return {world, see, repair};
+}
+
+test('a cluster whose ssh_config could not be read at the start is watched as soon as it can be read', async () => {
+  const {see, repair} = await withUnreadableHosts('monitor');
+  await see('`ssh -G vm3` did not answer');
+  repair();
+  await see('healthy');
+});
+
+test('the nodes of a cluster without a monitor are asked as soon as their ssh_config can be read', async () => {
+  const {world, see, repair} = await withUnreadableHosts('all');
+  await see('healthy');
+  world.faults.stop('pg_monitor');
+  await see('`ssh -G vm3` did not answer');
+  repair();
+  await see('degraded');
+});
+
+test('a retry by the user reads the ssh_config of a failed cluster again at once', async () => {
+  const {cluster} = await opened('orders');
+  const withHosts = vi.fn(async () => bad('configuration', 'ssh_config cannot be read for vm3'));
+  const adapters = {now: Date.now, random: Math.random, ask: askNobody};
+  const watch = closeAfterTest(watchClusters([{...cluster, withHosts}], adapters));
+  await new Promise(resolve => watch.subscribe(resolve));
+  watch.retryNow();
+  await setImmediate();
+  expect(withHosts).toHaveBeenCalledTimes(2);
 });
