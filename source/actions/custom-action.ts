@@ -6,32 +6,31 @@ import {warning} from './checks/check.ts';
 import {placeOf} from './checks/cluster-facts.ts';
 import {confirmedProof} from './checks/container-proof.ts';
 import {nodeIdentity} from './checks/identity.ts';
-import {actionKinds, laterActionWords} from './registry.ts';
+import {actionKinds} from './registry.ts';
+import {reservedLetters, reservedWords} from './reserved-names.ts';
 import {byExitStatus} from './run/by-exit-status.ts';
 
-/**
- * All action kinds of a cluster: the built-in ones and those from its configuration. `taken` lists the keys and words that are already in use. A
- * clash is a configuration error.
- */
-export function kindsOf(
-  own: readonly CustomAction[],
-  taken: {keys: readonly string[]; words: readonly string[]},
-): Outcome<readonly ActionKind[]> {
-  const keys = new Set([...taken.keys, ...actionKinds.flatMap(kind => kind.key ?? [])]);
-  const replacing = own.filter(({name}) => laterActionWords.includes(name));
-  const builtIn = actionKinds.filter(kind => replacing.every(({name}) => !kind.usage.startsWith(`${name} `)));
-  const words = new Set([...taken.words, ...builtIn.map(kind => kind.usage.split(' ')[0] ?? '')]);
+/** All action kinds of a cluster: the built-in ones and those from its configuration. These may have any name and key that is not reserved. */
+export function kindsOf(own: readonly CustomAction[]): Outcome<readonly ActionKind[]> {
+  const [keys, words] = [new Set(reservedLetters), new Set(reservedWords)];
   for (const {name, key} of own) {
     if (words.has(name))
       return bad('configuration', `the action \`${name}\` needs another name: pgaf has a command of that name`);
     if (key !== undefined && keys.has(key))
       return bad('configuration', `the action \`${name}\` needs another key: ${key} is in use`, {
-        remedy: 'choose a capital letter that `?` does not list',
+        remedy: `choose a capital letter other than ${[...keys].join(', ')}`,
       });
     words.add(name);
     if (key !== undefined) keys.add(key);
   }
+  const builtIn = actionKinds
+    .filter(({usage}) => own.every(({name}) => name !== usage.split(' ')[0]))
+    .map(kind => (own.some(({key}) => key !== undefined && key === kind.key) ? withoutKey(kind) : kind));
   return good([...builtIn, ...own.map(customKind)]);
+}
+
+function withoutKey({key: _key, ...kind}: ActionKind): ActionKind {
+  return kind;
 }
 
 function customKind(custom: CustomAction): ActionKind {

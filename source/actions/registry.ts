@@ -53,9 +53,6 @@ export const actionKinds: readonly ActionKind[] = [
   terminateIdle,
 ];
 
-/** The first words of the actions that were added after the first release. A configured action with such a name replaces them. */
-export const laterActionWords: readonly string[] = ['cancel', 'terminate', 'finish-election', 'restart-autoctl'];
-
 export function actionKind(id: string): ActionKind | undefined {
   return actionKinds.find(kind => kind.id === id);
 }

@@ -22,7 +22,6 @@ export const pageScreen: ScreenRecord<'page'> = {
       short: '',
       screens: withNode,
       group: 'look',
-      yieldsToActions: true,
       run: ({showConnection}) => void showConnection(),
     },
   ],

@@ -6,7 +6,6 @@ import {assess} from '../../source/cluster/assess.ts';
 import type {CustomAction} from '../../source/config/configuration.ts';
 import {at, snapshot} from '../snapshots/snapshot.ts';
 
-const taken = {keys: ['G', 'F'], words: ['events', 'quit']};
 const analyze: CustomAction = {
   name: 'analyze',
   key: 'A',
@@ -26,7 +25,7 @@ function situation(readOnly = false): Situation {
 }
 
 function kindOf(custom: CustomAction): ActionKind {
-  const kinds = kindsOf([custom], taken);
+  const kinds = kindsOf([custom]);
   const kind = kinds.ok ? kinds.value.at(-1) : undefined;
   if (kind === undefined) throw new Error('it was refused');
   return kind;
@@ -34,7 +33,7 @@ function kindOf(custom: CustomAction): ActionKind {
 
 describe("an action of a team's own", () => {
   test('stands behind those of pgaf, with its key, its tier and its words', () => {
-    const kinds = kindsOf([analyze], taken);
+    const kinds = kindsOf([analyze]);
     expect(kinds.ok && kinds.value.slice(0, -1)).toEqual(actionKinds);
     expect(kindOf(analyze)).toMatchObject({key: 'A', usage: 'analyze NAME', tier: 'reversible', help: analyze.help});
   });
@@ -70,7 +69,7 @@ describe("an action of a team's own", () => {
     ['the key of another action', {key: 'S'}, 'needs another key: S is in use'],
     ['a key that means something else', {key: 'G'}, 'needs another key: G is in use'],
   ])('is a mistake of the configuration with %s', (_, more, words) => {
-    const kinds = kindsOf([{...analyze, ...more}], taken);
+    const kinds = kindsOf([{...analyze, ...more}]);
     expect(!kinds.ok && kinds.problem.message).toContain(words);
   });
 });

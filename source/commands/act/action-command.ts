@@ -1,4 +1,5 @@
 import type {ActionKind} from '../../actions/action.ts';
+import {kindsOf} from '../../actions/custom-action.ts';
 import {actionKinds} from '../../actions/registry.ts';
 import {readRequest} from '../../actions/usage.ts';
 import {auditWriter} from '../audit/audit-writer.ts';
@@ -6,7 +7,6 @@ import {type CommandLine, flagsOf, unknownCommand} from '../command-line/argumen
 import {commandsCalled, fixedWords} from '../command-line/command-list.ts';
 import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
 import {actionOptions, commonOptions} from '../command-line/options.ts';
-import {kindsOfCluster} from '../console/cluster-kinds.ts';
 import {complain} from '../io/endings.ts';
 import {processIo} from '../io/process-io.ts';
 import {loadCluster} from '../target/load-cluster.ts';
@@ -26,7 +26,7 @@ export async function actionCommand(line: CommandLine, isOfTeam: boolean): Promi
   const cluster = await loadCluster(line.flags);
   if (!cluster.ok)
     return isOwn ? complain(cluster.problem, configurationStatus) : complain(unknownCommand(words), usageStatus);
-  const kinds = kindsOfCluster(cluster.value);
+  const kinds = kindsOf(cluster.value.actions);
   if (!kinds.ok) return complain(kinds.problem, configurationStatus);
   if (!kinds.value.some(kind => fixedWords(kind.usage)[0] === words[0]))
     return complain(unknownCommand(words), usageStatus);

@@ -1,5 +1,6 @@
 import type {ActionKind} from '../../actions/action.ts';
-import {actionKinds, laterActionWords} from '../../actions/registry.ts';
+import {actionKinds} from '../../actions/registry.ts';
+import {reservedWords} from '../../actions/reserved-names.ts';
 import {readUsage} from '../../actions/usage.ts';
 import {actionHelp, type Example} from '../help/action-help.ts';
 import {changeVerbs} from './change-verbs.ts';
@@ -363,23 +364,6 @@ export const commands = {
 
 export type CommandName = keyof typeof commands;
 
-/** Commands that were added after the first release. A configured action with one of these names replaces the command. */
-export const overridableWords: readonly string[] = [
-  'backup',
-  'connect',
-  'explain',
-  'install-on',
-  'repair',
-  'replay',
-  'serve',
-  'sessions',
-  'undo',
-  'archive',
-  'upgrade',
-  ...Object.keys(changeVerbs),
-  ...laterActionWords,
-];
-
 const ownCommands: readonly CommandEntry[] = Object.values(commands);
 
 /** Every command in the order in which they are listed. The actions come from their registry. */
@@ -388,6 +372,11 @@ export const commandList = ownCommands.toSpliced(
   0,
   ...actionKinds.map(commandOfAction),
 );
+
+/** The commands that a configured action of the same name replaces. */
+export const overridableWords: readonly string[] = [
+  ...new Set(commandList.flatMap(({usage}) => fixedWords(usage)[0] ?? [])),
+].filter(word => !reservedWords.includes(word));
 
 function commandOfAction(action: ActionKind): CommandEntry {
   const {usage, help, id} = action;

@@ -193,7 +193,7 @@ function action() {
       .string()
       .regex(/^[A-Z]$/, {error: 'expected one capital letter'})
       .optional()
-      .describe('The key that starts it for the selected node: a capital letter that is free.'),
+      .describe('The key that starts it for the selected node: a capital letter other than B, D, F, G, M, P, R and S.'),
     help: z.string().min(1).default('an action of your own').describe('One line.'),
     tier: z
       .enum(['read', 'reversible', 'service', 'destructive'])

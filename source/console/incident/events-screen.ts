@@ -32,7 +32,6 @@ export const eventsScreen: ScreenRecord<'events'> = {
       keys: ['v'],
       title: "show only the monitor's own events, or everything again",
       short: 'monitor/all',
-      yieldsToActions: true,
       run: ({replace}, screen) => replace({...screen, scroll: 0, isSingle: screen.isSingle !== true}),
     },
     {

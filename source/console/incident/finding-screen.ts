@@ -25,7 +25,6 @@ export const findingScreen: ScreenRecord<'finding'> = {
       short: 'findings',
       screens: ['cluster'],
       group: 'look',
-      yieldsToActions: true,
       run: ({incident}) => incident.findings.toggle(),
       offer: ({assessment}) =>
         assessment.findings.length === 0 ? hidden : {label: 'findings', weight: weights.selection},
@@ -37,7 +36,6 @@ export const findingScreen: ScreenRecord<'finding'> = {
       short: 'start its action',
       screens: ['cluster', 'node', 'finding', 'triage', 'page'],
       group: 'look',
-      yieldsToActions: true,
       run: ({incident}) => incident.findings.remedy(),
       offer: state => (hasRemedy(state) ? {label: 'start its action', weight: weights.incident} : hidden),
     },

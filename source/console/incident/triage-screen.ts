@@ -19,7 +19,6 @@ export const triageScreen: ScreenRecord<'triage'> = {
       short: 'triage',
       screens: withNode,
       group: 'look',
-      yieldsToActions: true,
       run: ({incident}) => incident.showTriage(),
       offer: ({assessment, snapshot}) =>
         assessment.verdict.level === 'healthy' || snapshot.monitor === undefined

@@ -14,12 +14,13 @@ export type Binding = {
   short: string;
   screens: readonly ScreenName[];
   group: 'move' | 'look' | 'change' | 'general';
-  /** Under `keys:`, the user may give this key to another command. Configurations could do so before the binding existed. */
-  isOverridable?: true;
-  /** A configured action may have this key or this name, for the same reason. */
-  yieldsToActions?: true;
   /** The key is no command after `:`. It only navigates, or a command of the same name can do more. */
   isWordless?: true;
   /** The key comes last in the footer. */
   isRare?: true;
 };
+
+/** Takes the place of the default key of a command that has yielded it to an action. No keyboard has this key. */
+export function standIn(id: string): string {
+  return `:${id}`;
+}

@@ -122,7 +122,6 @@ export const generalKeys: readonly Key[] = [
     keys: ['ctrl-z'],
     title: 'suspend pgaf; fg continues',
     screens: everywhere,
-    yieldsToActions: true,
     run({store, environment, notify}) {
       if (whatRuns(store.getState()) === undefined) environment.suspend?.();
       else notify('pgaf cannot be suspended while an action is running', 'warning');

@@ -1,10 +1,12 @@
 import type {ActionKind} from '../../actions/action.ts';
+import {actionKinds} from '../../actions/registry.ts';
+import {reservedWords} from '../../actions/reserved-names.ts';
 import {readUsage} from '../../actions/usage.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {Screen} from '../screen.ts';
-import type {Binding} from './binding.ts';
+import {type Binding, standIn} from './binding.ts';
 
 /** The custom keys from the configuration, by command name. */
 export type ChosenKeys = Readonly<Record<string, readonly string[]>>;
@@ -22,13 +24,21 @@ export function bindingName({id}: Pick<Binding, 'id'>, kinds: readonly ActionKin
 const confirming: readonly string[] = ['y', 'n', 'enter', 'escape'];
 const fixed: readonly string[] = ['ctrl-c'];
 
-/** Applies the custom keys to the bindings. Fails when a command name is unknown, or a key would have two meanings on one screen. */
+/**
+ * Applies the custom keys to the bindings. A command without a reserved name gives up a default key that the user has chosen for another one. Fails
+ * when a command name is unknown, or a key would still have two meanings on one screen.
+ */
 export function withChosenKeys(
   usual: readonly Binding[],
   kinds: readonly ActionKind[],
   chosen: ChosenKeys,
 ): Outcome<readonly Binding[]> {
-  const names = usual.map(binding => bindingName(binding, kinds));
+  const own = kinds.filter(({id, usage}) => actionKinds.every(kind => kind.id !== id || kind.usage !== usage));
+  // An action of the configuration takes its name away from a command of pgaf.
+  const names = usual.map(binding =>
+    own.some(({id, key}) => id === binding.id && key !== undefined) ? '' : bindingName(binding, kinds),
+  );
+  const keepsKeys = (name = '') => reservedWords.includes(name) || own.some(({id}) => id === name);
   for (const [name, keys] of Object.entries(chosen)) {
     const at = names.indexOf(name);
     if (at === -1) {
@@ -49,8 +59,8 @@ export function withChosenKeys(
     const keys = Object.hasOwn(chosen, names[index] ?? '') ? chosen[names[index] ?? ''] : undefined;
     return keys === undefined ? binding : {...binding, keys, usual: binding.keys};
   });
-  const bindings = withChosen.map((binding): Binding => {
-    if (binding.isOverridable !== true || binding.usual !== undefined) return binding;
+  const bindings = withChosen.map((binding, index): Binding => {
+    if (keepsKeys(names[index]) || binding.usual !== undefined) return binding;
     const others = withChosen.filter(
       ({usual: before, screens}) => before !== undefined && screens.some(name => binding.screens.includes(name)),
     );
@@ -86,7 +96,7 @@ export function asUsual(event: KeyEvent, bindings: readonly Binding[], screen: S
   const here = bindings.filter(binding => binding.screens.includes(screen));
   const binding = here.find(({keys}) => keys.includes(event.key));
   if (binding?.usual !== undefined) {
-    const key = binding.usual[binding.keys.indexOf(event.key)] ?? binding.usual[0] ?? '';
+    const key = binding.usual[binding.keys.indexOf(event.key)] ?? binding.usual[0] ?? standIn(binding.id);
     return {...event, key};
   }
   const isGivenUp = binding === undefined && here.some(({usual}) => usual?.includes(event.key) === true);

@@ -191,7 +191,6 @@ export const logScreen: ScreenRecord<'log'> = {
       short: '',
       screens: withNode,
       group: 'look',
-      yieldsToActions: true,
       isWordless: true,
       run: ({logs}) => logs.openAll(),
     },

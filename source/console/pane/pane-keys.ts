@@ -2,7 +2,6 @@ import type {OwnKey, ScreenRecord} from '../screen-record.ts';
 
 const keys: readonly OwnKey<'cluster'>[] = [
   {
-    isOverridable: true,
     id: 'pane:next',
     keys: [']'],
     title: 'show the next tab of the pane: story, log, sessions, node',
@@ -10,7 +9,6 @@ const keys: readonly OwnKey<'cluster'>[] = [
     run: ({pane}) => pane.step(1),
   },
   {
-    isOverridable: true,
     id: 'pane:previous',
     keys: ['['],
     title: 'show the previous tab of the pane',
@@ -18,7 +16,6 @@ const keys: readonly OwnKey<'cluster'>[] = [
     run: ({pane}) => pane.step(-1),
   },
   {
-    isOverridable: true,
     id: 'pane:size',
     keys: ['z'],
     title: 'make the pane large, hide it, or show it again',

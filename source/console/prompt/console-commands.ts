@@ -30,12 +30,14 @@ export function consoleCommands(
   return [
     ...own.filter(isFree),
     ...ofActions,
-    ...parts.prepared.commands.filter(isFree),
-    ...execs.commands,
-    ...accessCommands(context),
-    uriCommand(context),
-    ...incident.commands,
-    ...logs.commands().filter(isFree),
-    ...commands,
+    ...[
+      ...parts.prepared.commands,
+      ...execs.commands,
+      ...accessCommands(context),
+      uriCommand(context),
+      ...incident.commands,
+      ...logs.commands(),
+      ...commands,
+    ].filter(isFree),
   ];
 }

@@ -131,8 +131,6 @@ export const sessionsScreen: ScreenRecord<'sessions'> = {
       short: 'sessions',
       screens: ['cluster', 'node', 'finding', 'triage'],
       group: 'look',
-      isOverridable: true,
-      yieldsToActions: true,
       run(controls, from) {
         const name = from.name === 'node' ? from.node : from.name === 'finding' ? from.finding.node : null;
         const server = servers(controls).find(each => each.name === name && each.role !== 'monitor');
@@ -147,7 +145,7 @@ export const sessionsScreen: ScreenRecord<'sessions'> = {
           : undefined,
     },
   ],
-  keys: keys.map(key => ({...key, isOverridable: true, isWordless: true})),
+  keys: keys.map(key => ({...key, isWordless: true})),
   move(controls, screen, by) {
     const rows = rowsOn(controls, screen);
     const row = selectedRow(rows, screen);

@@ -30,8 +30,6 @@ function offer(label: string): NonNullable<OwnKey<'undo'>['offer']> {
   };
 }
 
-const laterKey = {isOverridable: true, isWordless: true} as const;
-
 /** What has destroyed data since the oldest backup that the WAL reaches. */
 export const undoScreen: ScreenRecord<'undo'> = {
   name: 'undo',
@@ -43,14 +41,12 @@ export const undoScreen: ScreenRecord<'undo'> = {
       short: '',
       screens: withNode,
       group: 'change',
-      isOverridable: true,
-      yieldsToActions: true,
       run: ({undo}) => undo.open(),
     },
   ],
   keys: [
     {
-      ...laterKey,
+      isWordless: true,
       id: 'undo:look',
       keys: ['enter'],
       title: 'start a copy of the data from just before this line; changes nothing',
@@ -78,7 +74,7 @@ function copyKey(
 ): OwnKey<'undo-copy'> {
   const run: OwnKey<'undo-copy'>['run'] = (controls, {copy}) =>
     'value' in copy ? use(controls, copy.value) : undefined;
-  return {...laterKey, id: `undo:${id}`, keys: [key], title, short, offer: offer(short), run};
+  return {isWordless: true, id: `undo:${id}`, keys: [key], title, short, offer: offer(short), run};
 }
 
 const bringBack = (choice: Choice) => (controls: Controls, copy: Copy) => controls.actions.start(copy.action(choice));

@@ -1,10 +1,10 @@
 import {expect, test} from 'vitest';
 import type {ActionKind, Request} from '../../../source/actions/action.ts';
+import {kindsOf} from '../../../source/actions/custom-action.ts';
 import {openAction, refusalReason} from '../../../source/actions/run/action-run.ts';
 import {cancel, terminate, terminateIdle, terminateLike} from '../../../source/actions/sessions/signal.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {ServerSession, SessionsReading} from '../../../source/cluster/sessions/session.ts';
-import {kindsOfCluster} from '../../../source/commands/console/cluster-kinds.ts';
 import {aSession, idle, pileUp, withSessions} from '../../cluster/sessions/a-session.ts';
 import {at} from '../../snapshots/snapshot.ts';
 
@@ -91,9 +91,7 @@ test('from the list of processes a session can be terminated, and no statement c
 });
 
 test('a configured action keeps the name terminate', () => {
-  const kinds = kindsOfCluster({
-    actions: [{name: 'terminate', key: 'K', help: 'ours', tier: 'service', argv: ['true']}],
-  });
+  const kinds = kindsOf([{name: 'terminate', key: 'K', help: 'ours', tier: 'service', argv: ['true']}]);
   expect(kinds.ok && kinds.value.filter(({usage}) => usage.startsWith('terminate')).map(({help}) => help)).toEqual([
     'ours',
   ]);

@@ -1,9 +1,12 @@
 import {expect, test} from 'vitest';
+import {kindsOf} from '../../../source/actions/custom-action.ts';
 import {actionKinds} from '../../../source/actions/registry.ts';
+import {reservedWords} from '../../../source/actions/reserved-names.ts';
 import {bindings} from '../../../source/console/keys/bindings.ts';
 import {asUsual, bindingName, withChosenKeys} from '../../../source/console/keys/key-map.ts';
 import {withOtherClusters} from '../../../source/console/overview-bindings.ts';
 import type {Screen} from '../../../source/console/screen.ts';
+import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 
 const usual = withOtherClusters(bindings);
 
@@ -45,4 +48,32 @@ test.each([
 ])('%j is refused: %s', (keys, message) => {
   const made = withChosenKeys(usual, actionKinds, keys);
   expect(made.ok ? '' : made.problem.message).toContain(message);
+});
+
+test('a command without a reserved name gives up each of its keys', () => {
+  const yielding = usual.filter(binding => !reservedWords.includes(bindingName(binding, actionKinds)));
+  const refusals = yielding
+    .flatMap(({keys}) => keys)
+    .map(key => withChosenKeys(usual, actionKinds, {help: [key]}))
+    .flatMap(made => (made.ok ? [] : made.problem.message));
+  const names = refusals.map(message => /both help and (\S+)/.exec(message)?.[1] ?? message);
+  expect(names.filter(name => !reservedWords.includes(name))).toEqual([]);
+  expect(chosen({logs: ['U']})('U')).toBe('l');
+});
+
+test('the commands with a reserved name get no new key, because a configuration may have it', () => {
+  const kept = usual.filter(binding => reservedWords.includes(bindingName(binding, actionKinds)));
+  const named = 'down end enter escape f1 home left pagedown pageup right space up'.split(' ');
+  const released = [...'&/:=?BDFGMPRSdefghjklpqrstwx', ...[...'bdflnpru'].map(letter => `ctrl-${letter}`), ...named];
+  expect(new Set(kept.flatMap(({keys}) => keys))).toEqual(new Set(released));
+});
+
+test.each([
+  ['a command whose default key an action has', 'ours', 'v', 'curves'],
+  ['an action that has the name of a command', 'curves', 'A', 'action'],
+])('a key can be chosen for %s', (_what, name, key, screen) => {
+  const kinds = kindsOf([{name, key, help: 'ours', tier: 'service', argv: ['true']}]);
+  const cluster = consoleOnSnapshots({kinds: kinds.ok ? kinds.value : [], keys: {curves: ['f6']}});
+  cluster.press('f6');
+  expect(cluster.screen()).toBe(screen);
 });

@@ -3,7 +3,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {PassThrough} from 'node:stream';
 import {expect, test, vi} from 'vitest';
-import {kindsOfCluster} from '../../../source/commands/console/cluster-kinds.ts';
+import {kindsOf} from '../../../source/actions/custom-action.ts';
 import {feedLogs} from '../../../source/console/log/log-feed.ts';
 import {readHistory} from '../../../source/console/log/log-history.ts';
 import {LogPane} from '../../../source/console/log/log-pane.ts';
@@ -51,7 +51,7 @@ test(':logs leads to a finding by its code, whether that is a number or a word',
 });
 
 test('an action of a team keeps the key L', () => {
-  const kinds = kindsOfCluster({actions: [{name: 'lint', key: 'L', help: 'ours', tier: 'read', argv: ['true']}]});
+  const kinds = kindsOf([{name: 'lint', key: 'L', help: 'ours', tier: 'read', argv: ['true']}]);
   const cluster = consoleOnSnapshots({kinds: kinds.ok ? kinds.value : []});
   cluster.press('L');
   expect(cluster.state().action?.action.title).toContain('lint');

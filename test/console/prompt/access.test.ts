@@ -1,7 +1,10 @@
 import {describe, expect, test} from 'vitest';
+import type {ActionKind} from '../../../source/actions/action.ts';
+import {kindsOf} from '../../../source/actions/custom-action.ts';
+import {actionKinds} from '../../../source/actions/registry.ts';
+import {reservedWords} from '../../../source/actions/reserved-names.ts';
 import {commandList, fixedWords, overridableWords} from '../../../source/commands/command-line/command-list.ts';
-import {kindsOfCluster, wordsOfThePrompt} from '../../../source/commands/console/cluster-kinds.ts';
-import {bindingAmong, bindings, bindingsOf} from '../../../source/console/keys/bindings.ts';
+import {bindingAmong, bindingsOf} from '../../../source/console/keys/bindings.ts';
 import {forgottenRuns} from '../../../source/console/keys/quitting.ts';
 import {consoleOnSnapshots} from '../console-on-snapshots.ts';
 
@@ -79,30 +82,32 @@ describe('quitting in one of several clusters', () => {
 });
 
 describe('what an action of a team may be called', () => {
-  test('not the name of a command of the prompt', () => {
-    const cluster = consoleOnSnapshots();
-    cluster.press(':');
-    const words = (cluster.state().prompt?.entries ?? []).map(entry => entry.usage.split(' ')[0] ?? '');
-    // These commands were added after custom actions, so a custom action may keep such a name.
-    const younger = ['reach'];
-    const others = new Set<string>([...younger, ...wordsOfThePrompt, ...bindings.map(binding => binding.id)]);
-    const kinds = kindsOfCluster({actions: []});
-    const ofActions = kinds.ok ? kinds.value.map(kind => kind.usage.split(' ')[0] ?? '') : [];
-    expect(words.filter(word => !others.has(word) && !ofActions.includes(word))).toEqual([]);
+  test('a command of the prompt yields to an action of the same name, unless the name is reserved', () => {
+    const usages = (kinds: readonly ActionKind[]) => {
+      const cluster = consoleOnSnapshots({kinds});
+      cluster.press(':');
+      return (cluster.state().prompt?.entries ?? []).map(({usage}) => usage);
+    };
+    const names = usages(actionKinds).map(usage => usage.split(' ')[0] ?? '');
+    const free = [...new Set(names)].filter(name => !reservedWords.includes(name));
+    expect(free).toContain('reach');
+    const kinds = kindsOf(free.map(name => ({name, help: 'ours', tier: 'read', argv: ['true']})));
+    const offered = usages(kinds.ok ? kinds.value : []).filter(usage => free.includes(usage.split(' ')[0] ?? ''));
+    expect(offered).toEqual(free.map(name => `${name} NAME`));
   });
 
   test('no action can have the key B, which creates the cluster', () => {
-    const kinds = kindsOfCluster({actions: [{name: 'build', key: 'B', help: 'ours', tier: 'read', argv: ['true']}]});
+    const kinds = kindsOf([{name: 'build', key: 'B', help: 'ours', tier: 'read', argv: ['true']}]);
     expect(kinds).toMatchObject({ok: false, problem: {message: expect.stringContaining('B is in use')}});
   });
 
-  test.each(['c', 't', 'v'])('the key %s, which pgaf uses elsewhere since', key => {
-    const kinds = kindsOfCluster({actions: [{name: 'check', key, help: 'ours', tier: 'read', argv: ['true']}]});
+  test.each([...'ACEHIJKLNOQTUVWXYZ'])('the key %s, whatever pgaf uses it for', key => {
+    const kinds = kindsOf([{name: 'check', key, help: 'ours', tier: 'read', argv: ['true']}]);
     expect(kinds.ok && bindingAmong(bindingsOf(kinds.value), key, 'cluster')?.id).toBe(`action:${key}`);
   });
 
   test.each(overridableWords)('the word %s, which became a command later', name => {
-    const kinds = kindsOfCluster({actions: [{name, help: 'ours', tier: 'read', argv: ['true']}]});
+    const kinds = kindsOf([{name, help: 'ours', tier: 'read', argv: ['true']}]);
     expect(kinds.ok && kinds.value.at(-1)).toMatchObject({id: name, help: 'ours'});
     const cluster = consoleOnSnapshots({kinds: kinds.ok ? kinds.value : []});
     cluster.press(':');
@@ -113,7 +118,7 @@ describe('what an action of a team may be called', () => {
   const words = commandList.flatMap(({usage}) => fixedWords(usage)[0] ?? []);
   test.each(words.filter(word => !overridableWords.includes(word)))('not %s, the name of a command of pgaf', name => {
     const custom = {name, help: '', tier: 'read' as const, argv: ['true']};
-    const kinds = kindsOfCluster({actions: [custom]});
+    const kinds = kindsOf([custom]);
     expect(kinds).toMatchObject({
       ok: false,
       problem: {message: expect.stringContaining('pgaf has a command of that name')},
