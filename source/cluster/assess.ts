@@ -151,6 +151,7 @@ function plainVerdict(verdict: Verdict): Verdict {
   };
 }
 
-function plainText(text: string): string {
+/** A text of a server as a finding quotes it. */
+export function plainText(text: string): string {
   return text.replaceAll(/[\u0000-\u001f\u007f-\u009f]+/g, ' ');
 }

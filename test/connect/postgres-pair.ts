@@ -34,6 +34,7 @@ export type Server = {
 export async function startPrimary(
   programs: string,
   {user, password, database}: Record<'user' | 'password' | 'database', string>,
+  configuration = '',
 ) {
   const folder = mkdtempSync(path.join(tmpdir(), 'pgaf-pair-'));
   const running = new Set<ChildProcess>();
@@ -62,7 +63,11 @@ export async function startPrimary(
     server.stderr.on('data', text => writeFileSync(log, String(text), {flag: 'a'}));
     const ended = new Promise<void>(resolve => server.on('close', () => resolve()));
     running.add(server);
-    const read = () => readFileSync(log, 'utf8');
+    const collected = path.join(data, 'log');
+    const read = () =>
+      [log, ...(existsSync(collected) ? readdirSync(collected).map(name => path.join(collected, name)) : [])]
+        .map(file => readFileSync(file, 'utf8'))
+        .join('');
     await vi.waitFor(
       () => {
         if (!read().includes('ready to accept')) throw new Error(read());
@@ -123,7 +128,7 @@ export async function startPrimary(
     certificate,
   ];
   await run('openssl', request, {...owner, cwd: folder});
-  writeFileSync(path.join(data, 'postgresql.auto.conf'), 'ssl = on\n');
+  writeFileSync(path.join(data, 'postgresql.auto.conf'), `ssl = on\n${configuration}\n`);
   const hba = path.join(data, 'pg_hba.conf');
   writeFileSync(hba, readFileSync(hba, 'utf8').replaceAll(/^host /gm, 'hostssl '));
   const primary = await start(data);

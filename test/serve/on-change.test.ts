@@ -3,11 +3,16 @@ import {createServer, type IncomingMessage, type ServerResponse} from 'node:http
 import {join} from 'node:path';
 import {text} from 'node:stream/consumers';
 import {expect, onTestFinished, test, vi} from 'vitest';
+import {assess} from '../../source/cluster/assess.ts';
 import type {Problem} from '../../source/outcome/outcome.ts';
+import {openMessenger} from '../../source/serve/messages/messenger.ts';
 import {changeHook} from '../../source/serve/messages/on-change.ts';
 import {call} from '../../source/serve/messages/transport.ts';
+import {loggedError} from '../cluster/example-clients.ts';
+import {cluster, host, now, sample} from '../cluster/example-cluster.ts';
 import {play} from '../cluster/play.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
+import {start, webhookAt} from './run-messenger.ts';
 
 const looks = play(['5 kill pg_node1'], 12).map(({verdict, nodes, findings, snapshot, now}) => ({
   ...{snapshot, now},
@@ -148,4 +153,24 @@ test('a change that fails is tried again, and after a restart if it was never de
   status = 204;
   changeHook(origin, () => undefined, {}, {verdict: kept[0], keep})(changed);
   await vi.waitFor(() => expect(kept.at(-1)).toContain(changed.assessment.verdict.level), {timeout: 60_000});
+});
+
+test('neither onChange nor a receiver gets what a client has sent', async () => {
+  const {origin, posted} = await receive(response => response.writeHead(204).end());
+  const errors = [loggedError('column "alice@example.com" does not exist')];
+  const seldom = sample({setupStamp: '', clients: {only: {}, errors}});
+  const snapshot = cluster({hosts: [host(1, {seldom}), host(2), host(3)]});
+  const failing = {snapshot, assessment: assess(snapshot, now), now};
+  const subject = {name: 'orders', notify: [webhookAt(`${origin}/notify`)], onChange: `${origin}/change`};
+  const {file, environment} = start([]);
+  let elapsed = 0;
+  const messenger = openMessenger(subject, file, {...environment, elapsed: () => elapsed});
+  onTestFinished(messenger.close);
+  messenger.see(healthy);
+  for (; elapsed < 120_000; elapsed += 1000) messenger.see(failing);
+  await vi.waitFor(() => expect(new Set(posted.map(({path}) => path)).size).toBe(2), {timeout: 60_000});
+  for (const {body} of posted) {
+    expect(body).toContain('does not exist');
+    expect(body).not.toContain('alice');
+  }
 });

@@ -7,8 +7,12 @@ export type LoggedError = {
   text: string;
   /** The text without its numbers. Errors of the same shape are counted together. */
   shape: string;
-  /** Absent unless log_line_prefix has it. */
+  /** Absent unless log_line_prefix has it, or log_error_verbosity is verbose. pg_autoctl sets neither. */
   sqlState?: string;
+  /** A function has raised the error, or has passed it on from another server. It may have chosen the words and the SQLSTATE. */
+  isRaised?: true;
+  /** The statement that failed names files itself, as pg_ls_dir does. */
+  namesFiles?: true;
   detail?: string;
   hint?: string;
   /** The statement that failed changes rows, or commits. */
@@ -21,37 +25,69 @@ export type LoggedError = {
   agoSeconds: number;
 };
 
-/** What is wrong with the server itself, by the words of PostgreSQL or of the kernel. The first match counts. */
+/** A file that PostgreSQL manages. It names those relative to its data directory. */
+const ownFile = '"(?:base|global|pg_(?:tblspc|wal|xact|multixact|subtrans|commit_ts|twophase|replslot|logical))/[^"]*"';
+
+/** PostgreSQL's message about a failed call of the kernel, which ends with the kernel's words. */
+const failedCall = (object: string, reasons: string) => new RegExp(`^could not [^":]*${object}[^":]*: (?:${reasons})`);
+const anyObject = '(?:"[^"]*")?';
+
+/**
+ * The faults of the server itself: the SQLSTATEs with which PostgreSQL reports each, and its message. The first match counts. The SQLSTATE of a failed
+ * call follows from the kernel's error (errcode_for_file_access in elog.c).
+ */
 const serverFaults = [
-  ['shared-memory', /^could not (?:resize|open|map) shared memory segment/],
-  ['space', /No space left on device|Disk quota exceeded|^could not extend file .*wrote only/],
-  ['lock-table', /^out of shared memory/],
-  ['memory', /^out of memory|Cannot allocate memory/],
-  ['open-files', /Too many open files/],
-  ['processes', /^could not fork/],
-  ['device', /Input\/output error|Read-only file system|Structure needs cleaning/],
-  ['index', /^index ".*" (?:contains|is not a|is corrupt)|(?:sibling|re-find|index tuple|high key).* index "/],
+  [
+    'shared-memory',
+    /^(?:53[012]00|58...|42501|XX000)$/,
+    /^could not (?:resize|open|map) shared memory segment "\/?PostgreSQL/,
+  ],
+  ['space', /^(?:53100|XX000)$/, failedCall(anyObject, 'No space left on device|Disk quota exceeded|wrote only')],
+  ['lock-table', /^53200$/, /^out of shared memory/],
+  ['memory', /^53200$/, /^out of memory/],
+  ['memory', /^(?:53[02]00|XX000|00000)$/, failedCall(anyObject, 'Cannot allocate memory')],
+  ['open-files', /^53000$/, failedCall(anyObject, 'Too many open files')],
+  ['processes', /^(?:53000|00000)$/, /^could not fork/],
+  [
+    'device',
+    /^(?:58030|42501|XX000)$/,
+    failedCall(ownFile, 'Input/output error|Read-only file system|Structure needs cleaning'),
+  ],
+  [
+    'index',
+    /^XX00[012]$/,
+    /^index "[^"]*" (?:contains|is not a (?:btree|hash|SP-GiST)|is corrupt)|^[^"]*(?:sibling|re-find|index tuple|high key)[^"]* index "/,
+  ],
   [
     'data',
-    /^(?:invalid page in block|could not read blocks? \d|(?:missing|unexpected) chunk|found (?:xm|multixact)|compressed .*corrupt|could not access status of transaction)/,
+    /^(?:XX00[01]|58P01|58030)$/,
+    /^(?:invalid page in block \d|could not read blocks? \d|(?:missing|unexpected) chunk|found (?:xm|multixact)|compressed \w* ?data is corrupt|could not access status of transaction \d)/,
   ],
-  // A file that a statement names, as COPY does, has another path.
-  ['file', /^could not \w+ (?:[\w ]+ )?(?:file|directory) "(?:base|global|pg_[a-z]+)\//],
+  ['file', /^(?:58P01|42501|42809|XX000)$/, failedCall(ownFile, '')],
 ] as const;
 
 export type ServerFault = (typeof serverFaults)[number][0] | 'other';
 
-/** The classes of SQLSTATE for a lack of resources and for damage. 53300 and 53400 are limits that somebody has set. */
-const serverStates = /^(?:53[012]00|XX00[12]|58030)$/;
+/** The SQLSTATEs that need no known message: a lack of resources, and damage. 53300 and 53400 are limits that somebody has set. */
+const serverStates = /^(?:53[012]00|XX00[12])$/;
 
-/** The fault of the server that an error shows. Undefined for an error that a client may have caused. */
+/**
+ * The fault of the server that an error shows. Undefined for an error that a client may have caused. The SQLSTATE decides, and the words tell the
+ * faults of one SQLSTATE apart. In a log without SQLSTATEs, only PostgreSQL's own message counts, from its first word on.
+ */
 export function serverFaultOf({
   text,
-  sqlState = '',
+  sqlState,
   severity,
-}: Pick<LoggedError, 'text' | 'sqlState' | 'severity'>): ServerFault | undefined {
-  const known = serverFaults.find(([, pattern]) => pattern.test(text))?.[0];
-  return known ?? (severity === 'PANIC' || serverStates.test(sqlState) ? 'other' : undefined);
+  isRaised,
+  namesFiles,
+}: Pick<LoggedError, 'text' | 'sqlState' | 'severity' | 'isRaised' | 'namesFiles'>): ServerFault | undefined {
+  if (isRaised === true) return undefined;
+  const known = serverFaults.find(
+    ([, states, words]) => (sqlState === undefined || states.test(sqlState)) && words.test(text),
+  )?.[0];
+  if (known === 'file' && namesFiles === true) return undefined;
+  return known ?? (severity === 'PANIC' || serverStates.test(sqlState ?? '') ? 'other' : undefined);
 }
 
 export function isOfServer(error: LoggedError): boolean {
@@ -59,8 +95,9 @@ export function isOfServer(error: LoggedError): boolean {
 }
 
 /** Whether applications provoke such errors on purpose, and handle them: bad input, constraints, conflicts, NOWAIT, RAISE and a cancel. */
-export function isExpected({text, sqlState = ''}: LoggedError): boolean {
+export function isExpected({text, sqlState = '', isRaised}: LoggedError): boolean {
   return (
+    (isRaised === true && sqlState === '') ||
     /^(?:2[23]|40|P0|55P03)/.test(sqlState) ||
     /violates .*constraint|^(?:invalid input|value too long|could not serialize|deadlock detected|could not obtain lock|canceling (?:statement due to user|autovacuum)|connection to client lost)/.test(
       text,

@@ -40,11 +40,12 @@ const ago = (interval: string) => localTime(`now() - interval '${interval}'`);
  * error is its text without numbers and without the value at its end.
  */
 const entries = `
-select place, severity, text, substring(head from '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}') as time, left(head, -length(severity)) as prefix,
+select place, severity, text, state, substring(head from '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8}') as time, left(head, -length(severity)) as prefix,
        regexp_replace(left(split_part(text, ': "', 1), 100), '[0-9][0-9a-f]*', '', 'g') as shape
   from unnest(l.lines) with ordinality u(line, place), strpos(line, ':  ') cut, left(line, cut - 1) head,
        lateral (select case when head like '%LOG' then 'LOG' else right(head, 5) end as severity, substr(line, cut + 3, 300) as whole offset 0) s,
-       lateral (select case when whole like '_____: %' and left(whole, 5) = upper(left(whole, 5)) then substr(whole, 8) else whole end as text) t
+       lateral (select case when whole like '_____: %' and current_setting('log_error_verbosity') = 'verbose' then left(whole, 5) end as state) v,
+       lateral (select case when state is null then whole else substr(whole, 8) end as text) t
  where cut > 0 and left(line, 1) <> chr(9) and not text like any (${list(leftOut)})
    and (severity in ('ERROR', 'FATAL', 'PANIC') or severity = 'LOG' and text like any (${list(loggedFailures)}))`;
 
@@ -59,6 +60,11 @@ substring(left(array_to_string(l.lines[g.place + 1 : g.place + 40], chr(10)), 40
 const field = (name: string) =>
   `left(split_part(split_part(split_part(rest, 'STATEMENT:  ', 1), '${name}:  ', 2), chr(10), 1), 250)`;
 
+/** The innermost context of an error whose words come from a function or from another server. */
+const raisingContext = `CONTEXT:  (PL/pgSQL [^\\n]* at (RAISE|ASSERT)|PL/(Python|Perl)|Traceback|[^\\n]*(remote SQL command|dblink connection))`;
+
+const fileFunctions = `(QUERY|CONTEXT|STATEMENT):  .*\\m(pg_(ls_dir|stat_file|read_(binary_)?file)|lo_(im|ex)port|copy\\M.*\\m(from|to) +''\\W*\\w+)\\M`;
+
 /**
  * Groups the errors of the last ten minutes by their shape, and refused logins by their text. The statement of an error stays on the server, because
  * it may hold secrets. So does the name of a role that does not exist.
@@ -68,11 +74,12 @@ select jsonb_build_object('now', ${localTime('now()')}, 'loaded', ${localTime('p
                           'prefix', current_setting('log_line_prefix'), 'messages', jsonb_agg(m order by last desc)) from (
   select g.*, ${field('DETAIL')} as detail, ${field('HINT')} as hint,
          rest ~* '(CONTEXT|STATEMENT):  .*\\m(insert|update|delete|merge|copy|commit)\\M' as writes,
+         rest ~ '${raisingContext}' as raised, rest ~* '${fileFunctions}' as files,
          rest ~ 'STATEMENT:  ([^\\n]*pgaf_|[A-Z]+_(REPLICATION|HISTORY|BACKUP))' as own
     from (${linesOf(logEnd)}) l, lateral (
       select e.*, r.rolsuper as superuser from (
         select max(place) as place, (array_agg(text order by place desc))[1] as text, (array_agg(prefix order by place desc))[1] as prefix,
-               min(shape) as shape, severity, min(time) as first, max(time) as last, count(*) as total,
+               (array_agg(state order by place desc))[1] as state, min(shape) as shape, severity, min(time) as first, max(time) as last, count(*) as total,
                count(*) filter (where time >= ${ago('1 min')}) as count, count(distinct time) filter (where time >= ${ago('1 min')}) as seconds
           from (${entries} offset 0) e where time >= ${ago('10 min')}
          group by severity, case severity when 'ERROR' then shape else text end) e

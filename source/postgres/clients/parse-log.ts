@@ -16,7 +16,7 @@ const fewestErrors = 3;
 export function parseLog(log: JsonObject): Required<Pick<ClientsReading, 'messages' | 'errors'>> {
   const rows = records(log.messages).flatMap(row => {
     const message = unescaped(text(row.text) ?? '');
-    const kind = messageKinds.find(each => messagePatterns[each].test(message));
+    const kind = messageKinds.find(each => row.raised !== true && messagePatterns[each].test(message));
     return Number.isFinite(ageOf(log, row.last)) ? [{row, message, kind}] : [];
   });
   return {
@@ -50,7 +50,7 @@ function parseMessage(log: JsonObject, row: JsonObject, kind: LoggedMessage['kin
 }
 
 function parseError(log: JsonObject, row: JsonObject, message: string): LoggedError {
-  const {role, database, sqlState} = prefixFields(log, row);
+  const {role, database, sqlState = text(row.state)} = prefixFields(log, row);
   const [detail, hint] = [row.detail, row.hint].map(each => withoutValues(unescaped(text(each) ?? '')));
   const severity = (['FATAL', 'PANIC', 'LOG'] as const).find(each => each === row.severity) ?? 'ERROR';
   return {
@@ -58,6 +58,8 @@ function parseError(log: JsonObject, row: JsonObject, message: string): LoggedEr
     text: withoutValues(message.replace(/ at character \d+$/, '')),
     shape: text(row.shape) ?? '',
     ...(sqlState && {sqlState}),
+    ...((row.raised === true || sqlState === 'P0001') && {isRaised: true}),
+    ...(row.files === true && {namesFiles: true}),
     ...(detail && {detail}),
     ...(hint && {hint}),
     ...parseParty({role, database}),
@@ -70,7 +72,7 @@ function parseError(log: JsonObject, row: JsonObject, message: string): LoggedEr
   };
 }
 
-/** Removes the values of rows and the literals of statements. Findings reach chat channels and recordings. */
+/** Removes the values of rows and the literals of statements. Findings reach recordings and reports. */
 function withoutValues(message: string): string {
   return maskPasswords(
     message

@@ -1,5 +1,6 @@
 import {createHash} from 'node:crypto';
 import type {Assessed} from '../../cluster/assess.ts';
+import {withoutClientText} from '../../cluster/secrets/client-text.ts';
 import type {FailingReceiver} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {type Receiver, receiverName} from '../../config/receivers.ts';
@@ -113,11 +114,12 @@ export function openMessenger(subject: Subject, file: string, environment: Messe
   }
 
   return {
-    see(assessed) {
+    see(seen) {
+      const assessed = withoutClientText(seen);
       const at = steady();
       const memory = at - seenAt > pauseMs ? afterPause(state.memory) : state.memory;
       [present, seenAt] = [assessed, at];
-      hook?.(assessed);
+      hook?.(seen);
       store(decide(memory, assessed, at));
       if (phase === 'open') reportReceivers();
       advance();

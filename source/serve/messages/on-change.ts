@@ -1,4 +1,5 @@
 import type {Assessed} from '../../cluster/assess.ts';
+import {withoutClientText} from '../../cluster/secrets/client-text.ts';
 import {statusDocument} from '../../cluster/status-document.ts';
 import type {ChangeReceiver} from '../../config/configuration.ts';
 import {placeName, readAddress, type Variables} from '../../config/receivers.ts';
@@ -88,7 +89,7 @@ async function deliver(
   assessed: Assessed,
   variables: Variables,
 ): Promise<DeliveryFailure | undefined> {
-  const document = statusDocument(assessed.snapshot, assessed.assessment, assessed.now);
+  const document = statusDocument(assessed.snapshot, withoutClientText(assessed).assessment, assessed.now);
   if (typeof receiver !== 'string' && !('environment' in receiver)) {
     const failure = await runWith(receiver, `${jsonText(document)}\n`);
     return failure && {...failure, why: `${receiver[0]} ${failure.why}`};

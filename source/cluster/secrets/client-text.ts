@@ -1,0 +1,72 @@
+import {isOfServer, type LoggedError, serverFaultOf} from '../application/logged-error.ts';
+import {type Assessed, plainText} from '../assess.ts';
+import {latest} from '../sample.ts';
+import type {Snapshot} from '../snapshot.ts';
+
+/** A text of a log, and what another machine may learn of it. */
+type Replacement = readonly [logged: string, told: string];
+
+/**
+ * An assessment for a message that leaves this machine. The errors that clients have caused lose all that a client may have written, because that may
+ * be the value of a row. The verdict and the findings stay the same otherwise.
+ */
+export function withoutClientText(assessed: Assessed): Assessed {
+  const replacements = replacementsIn(assessed.snapshot).toSorted(([one], [other]) => other.length - one.length);
+  if (replacements.length === 0) return assessed;
+  // A finding quotes a log after a colon. One pass replaces all texts, so that none is found again inside another one.
+  const told = new Map(replacements.map(([logged, text]) => [plainText(logged), text]));
+  const quotes = new RegExp(`(?<=: )(?:${[...told.keys()].map(literally).join('|')})(?!\\w)`, 'g');
+  const clean = (text: string) => text.replaceAll(quotes, logged => told.get(logged) ?? '…');
+  const {verdict, findings} = assessed.assessment;
+  return {
+    ...assessed,
+    assessment: {
+      ...assessed.assessment,
+      verdict: {...verdict, summary: clean(verdict.summary)},
+      findings: findings.map(finding => ({
+        ...finding,
+        title: clean(finding.title),
+        evidence: finding.evidence.map(clean),
+        remedy: clean(finding.remedy),
+      })),
+    },
+  };
+}
+
+function replacementsIn({hosts}: Snapshot): readonly Replacement[] {
+  return hosts.flatMap(({seldom}) => {
+    const {errors = [], counters = []} = latest(seldom)?.value.clients ?? {};
+    const ofVacuum = counters
+      .flatMap(({vacuumFailure}) => vacuumFailure?.error ?? [])
+      .filter(text => serverFaultOf({text, severity: 'ERROR'}) === undefined)
+      .map((text): Replacement => [text, ownWords(text)]);
+    return [...errors.flatMap(ofError), ...ofVacuum].filter(([logged]) => logged !== '');
+  });
+}
+
+function ofError(error: LoggedError): readonly Replacement[] {
+  const {text, detail = '', hint = '', isRaised = false} = error;
+  if (isOfServer(error)) return [[detail, ownWords(detail)]];
+  return [
+    [detail, '…'],
+    [hint, '…'],
+    [text, isRaised ? 'an error that a function of the application raises' : ownWords(text)],
+  ];
+}
+
+/** PostgreSQL does not escape a quote in a value, so all between the first and the last quote counts as one value. So does all after a colon. */
+function ownWords(message: string): string {
+  const [start = ''] = message.split(/["']|: /, 1);
+  const rest = message.slice(start.length);
+  const words = start.replaceAll(/\S*[\d@]\S*/g, '…');
+  if (rest === '') return words;
+  if (rest.startsWith(':')) return `${words}: …`;
+  const [, ...parts] = rest.split(rest.charAt(0));
+  // With an odd number of quotes, the log has cut the value, and the end of the message is a part of it.
+  const end = parts.length % 2 === 0 ? /^(?: [a-z-]+)*/.exec(parts.at(-1) ?? '')?.[0] : undefined;
+  return `${words}"…"${end ?? ''}`;
+}
+
+function literally(text: string): string {
+  return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+}
