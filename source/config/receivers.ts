@@ -1,6 +1,6 @@
 import {readFile} from 'node:fs/promises';
 import {basename, resolve} from 'node:path';
-import {isLikeKey, shownVariable} from '../cluster/secrets/pasted-key.ts';
+import {endsLikeKey, isLikeKey, shownVariable} from '../cluster/secrets/pasted-key.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {ReceiverEntry} from './schema/notify-schema.ts';
 
@@ -76,7 +76,7 @@ export function placeName(address: Address): string {
 /** Whether the place of a secret looks like the secret itself. */
 export function isPasted(secret: Secret): boolean {
   return 'file' in secret
-    ? /\/https?:\//i.test(secret.file) || isLikeKey(basename(secret.file))
+    ? /\/https?:\//i.test(secret.file) || isLikeKey(basename(secret.file)) || endsLikeKey(secret.file)
     : isLikeKey(secret.environment);
 }
 

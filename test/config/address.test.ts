@@ -7,6 +7,7 @@ import {isInNetwork} from '../../source/cluster/setup/network.ts';
 import {parseAddress} from '../../source/config/address.ts';
 import {bootstrapSettings} from '../../source/config/bootstrap-settings.ts';
 import {parseConfiguration} from '../../source/config/parsing/parse-configuration.ts';
+import {archiveSchema} from '../../source/config/schema/archive-schema.ts';
 
 function parsed({bootstrap = {}, host = {}, top = {}}: {bootstrap?: object; host?: object; top?: object}) {
   const hosts = [{name: 'vm1', node: {container: 'pg_node1'}, ...host}];
@@ -133,5 +134,21 @@ test('whatever is accepted is one plain word, and stays the same when it is read
       expect(parseAddress(address.text)).toMatchObject({kind: address.kind, text: address.text});
     }),
     {numRuns: 2000},
+  );
+});
+
+test.each([
+  ['https://s3.eu-central-1.amazonaws.com', undefined],
+  ['10.0.0.9:8443/', undefined],
+  ['https://s3.example.com:90000', 'expected a port between 1 and 65535'],
+  ['s3.example.com:0', 'expected a port between 1 and 65535'],
+  ['https://10.0.0.300', 'expected four numbers'],
+  ['https://010.0.0.9', 'it would be read as 8.0.0.9'],
+  ['https://s3.9', 'expected an https address'],
+  ['http://s3.example.com', 'expected an https address'],
+])('s3.endpoint %s: %s', (endpoint, mistake) => {
+  const s3 = {endpoint, region: 'a', bucket: 'b', key: {environment: 'A'}, secret: {environment: 'B'}};
+  expect(archiveSchema().safeParse({s3}).error?.issues[0]?.message).toEqual(
+    mistake && expect.stringContaining(mistake),
   );
 });

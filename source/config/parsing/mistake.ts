@@ -18,12 +18,23 @@ export function namesSecret(key: string): boolean {
   return /pass(word|phrase|wd)?$|^pg_?pass|secret|token|private_?key/i.test(key);
 }
 
-/** Formats a configuration value for an error: shortened, on one line, without control characters, and quoted if it is text. */
-export function shownValue(value: unknown): string {
+/** A short number, also with a unit, or an IPv4 address with what may follow it. */
+const figure = /^-?\d{1,6}(?:\.\d{1,3})? ?[a-z]{0,7}$|^\d{1,3}\.[\d./:*x-]{1,30}$/i;
+
+/**
+ * Formats a configuration value for an error. Undefined for a value that could be a secret, which somebody may paste under any key. The line and the
+ * column of the error lead to it.
+ */
+export function shownValue(value: unknown): string | undefined {
   if (value === null || value === undefined) return 'nothing';
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return 'a mapping';
-  if (typeof value !== 'string') return `\`${String(value)}\``;
-  const printable = value.replaceAll(/[\u0000-\u001f\u007f-\u009f]/g, '?');
-  return `\`${printable.length > 40 ? `${printable.slice(0, 39)}…` : printable}\``;
+  return typeof value === 'boolean' || figure.test(String(value)) ? `\`${String(value)}\`` : undefined;
+}
+
+/** Formats a key for an error. A key that does not consist of words may be a secret that has lost its place. */
+export function shownKey(key: string): string {
+  return /^(?:[A-Za-z][a-z]{0,14}|[A-Z]{1,10})(?:[_.: -][a-z]{1,15}|[A-Z][a-z]{1,14}|[A-Z]{2,3}$){0,5}$/.test(key)
+    ? key
+    : '…';
 }

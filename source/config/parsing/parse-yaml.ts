@@ -105,8 +105,11 @@ function yamlSentence(code: string, message: string): string {
       return `${(message.split('\n')[0] ?? '').toLowerCase()}: something is not closed, or a \`:\` or \`,\` is missing before this point`;
     case 'MULTIPLE_DOCS':
       return 'a second document begins here (`---`); delete this line';
+    case 'BAD_DQ_ESCAPE':
+      return "a backslash has a meaning in double quotes; put the value in single quotes: '…'";
     default:
-      return message.split('\n')[0] ?? message;
+      // The library puts the text of the file after a colon.
+      return message.split(/\n|: /)[0] ?? '';
   }
 }
 

@@ -2,7 +2,7 @@ import type {z} from 'zod';
 import {number, record, records} from '../../text/json.ts';
 import {configurationJsonSchema} from '../schema/configuration-schema.ts';
 import {closestWord} from './closest-word.ts';
-import {mostMistakes, namesSecret, shownValue} from './mistake.ts';
+import {mostMistakes, namesSecret, shownKey, shownValue} from './mistake.ts';
 
 /** A mistake found by the schema: `path` leads to the value it is about; `key` names a key of that value when the key itself is wrong. */
 type SchemaMistake = {path: readonly PropertyKey[]; key?: string; sentence: string};
@@ -50,11 +50,11 @@ export function schemaMistakes(issues: readonly Issue[], value: unknown): Schema
 }
 
 function unknownKey(path: readonly PropertyKey[], key: string, meant: string | undefined): string {
-  if (namesSecret(key)) return `\`${key}\` looks like a secret; ${secretSentence}`;
+  if (namesSecret(key)) return `\`${shownKey(key)}\` looks like a secret; ${secretSentence}`;
   const known = keysAt(path);
   const place = path.length === 0 ? 'at the top' : `in ${placeName(path)}`;
   const expected = known.map(name => `\`${name}\``).join(', ');
-  return `unknown key ${shownValue(key)} ${place}; ${meant === undefined ? `expected one of ${expected}` : `did you mean \`${meant}\`?`}`;
+  return `unknown key \`${meant === undefined ? shownKey(key) : key}\` ${place}; ${meant === undefined ? `expected one of ${expected}` : `did you mean \`${meant}\`?`}`;
 }
 
 function sentenceFor(issue: Issue, found: unknown): {key?: string; sentence: string} {
@@ -67,26 +67,30 @@ function sentenceFor(issue: Issue, found: unknown): {key?: string; sentence: str
   }
   // A custom issue on a mapping concerns its keys, so do not say "is a mapping".
   if (issue.code === 'custom' && typeof found === 'object') return {sentence: `${name}: ${issue.message}`};
-  // Do not quote the value: it may be a secret address or key, and the message may be written to a log.
-  if (issue.path.some(part => part === 'notify' || part === 'heartbeat'))
-    return {sentence: `${name}: ${remark(issue, undefined)}`};
-  return {sentence: `${name} is ${shownValue(found)}; ${remark(issue, found)}`};
+  const meant = meantValue(issue, found);
+  if (meant !== undefined) return {sentence: `${name} is \`${found}\`; ${meant}`};
+  const shown = shownValue(found);
+  return {
+    sentence: shown === undefined ? `${name}: ${remark(issue, found)}` : `${name} is ${shown}; ${remark(issue, found)}`,
+  };
+}
+
+/** The correction of a text that is close to a right one, and so is no secret. */
+function meantValue(issue: Issue, found: unknown): string | undefined {
+  if (typeof found !== 'string') return undefined;
+  if (issue.path.at(-1) === 'docker' && /^(?:[a-z/-]+ +)*[a-z/]*(?:docker|podman)$/.test(found))
+    return `expected a list of words, such as \`[${found.split(/ +/).join(', ')}]\``;
+  const close = issue.code === 'invalid_value' ? closestWord(found, issue.values.map(String)) : undefined;
+  return close && `did you mean \`${close}\`?`;
 }
 
 function remark(issue: Issue, found: unknown): string {
-  if (issue.path.at(-1) === 'docker' && typeof found === 'string') {
-    return `expected a list of words, such as \`[${found.trim().split(/\s+/).join(', ')}]\``;
-  }
-  if (issue.code === 'invalid_value' && typeof found === 'string') {
-    const meant = closestWord(found, issue.values.map(String));
-    if (meant !== undefined) return `did you mean \`${meant}\`?`;
-  }
   if (
     issue.code === 'invalid_type' &&
     issue.expected === 'string' &&
     (typeof found === 'number' || typeof found === 'boolean')
   ) {
-    return `expected text: put it in quotes, "${String(found)}"`;
+    return `expected text: put it in quotes${shownValue(found) === undefined ? '' : `, "${String(found)}"`}`;
   }
   if (issue.code === 'invalid_type' && typeof found === 'string' && /^\d+$/.test(found))
     return 'expected a number: leave the quotes out';
@@ -155,14 +159,14 @@ function placeName(path: readonly PropertyKey[]): string {
   if (path.length === 0) return 'the file';
   const last = path.at(-1);
   if (typeof last === 'number') {
-    const list = String(path.at(-2) ?? 'list');
+    const list = shownKey(String(path.at(-2) ?? 'list'));
     return `${list === 'clusters' || list === 'hosts' ? list.slice(0, -1) : `\`${list}\` entry`} ${last + 1}`;
   }
   return `\`${path
     .filter(part => typeof part !== 'number')
     .slice(-2)
     .filter(part => part !== 'clusters' && part !== 'hosts')
-    .map(String)
+    .map(part => shownKey(String(part)))
     .concat(last === 'clusters' || last === 'hosts' ? [last] : [])
     .join('.')}\``;
 }

@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import {serviceMistake} from '../address.ts';
+import {addressText} from './address-schema.ts';
 import {hostPath} from './host-path.ts';
 import {secret} from './notify-schema.ts';
 
@@ -17,12 +19,9 @@ export function archiveSchema() {
 function bucket() {
   const word = (example: string) => z.string().regex(/^[\w.-]+$/, {error: `expected a name such as ${example}`});
   return z.strictObject({
-    endpoint: z
-      .string()
-      .regex(/^(https:\/\/)?[\w.-]+(:\d{1,5})?\/?$/, {
-        error: 'expected an https address without a path, such as https://s3.eu-central-1.amazonaws.com',
-      })
-      .describe('The address of the service, such as https://s3.eu-central-1.amazonaws.com.'),
+    endpoint: addressText(serviceMistake).describe(
+      'The address of the service, such as https://s3.eu-central-1.amazonaws.com.',
+    ),
     region: word('eu-central-1').describe('The region of the bucket. A service without regions takes us-east-1.'),
     bucket: word('orders-archive').describe('The name of the bucket. It has to exist.'),
     key: secret().describe('The ID of the access key.'),

@@ -53,6 +53,8 @@ export function failoverSchema() {
       error: 'expected quick, standard, or values such as {preset: quick, primary_demote_timeout: 12}',
     })
     .superRefine((choice, context) => {
+      // A number that is out of range has its own mistake, and may be a secret.
+      if (context.issues.length > 0) return;
       const timeouts = timeoutsOf(choice);
       const flaw = timeoutsFlaw(timeouts);
       if (flaw === undefined) return;

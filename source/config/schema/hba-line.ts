@@ -39,7 +39,7 @@ export function parseHbaLine(text: string): HbaLine | AddressMistake {
   if (!types.includes(type) || word === undefined || !methods.includes(method)) return noLine;
   const written = withoutQuotes(word);
   const address = addressIn(written, mask);
-  if (address.kind === 'mistake') return {kind: 'mistake', cause: `its address ${written}: ${address.cause}`};
+  if (address.kind === 'mistake') return {kind: 'mistake', cause: `its address: ${address.cause}`};
   const list = (names: string) => names.split(',').map(withoutQuotes);
   const isBare = mask === undefined && address.text !== written;
   return {
@@ -63,7 +63,7 @@ function addressIn(written: string, mask: string | undefined): Address | Address
   const bits = parseAddress(mask === '0' ? '0.0.0.0' : mask);
   const length = bits.kind === 'network' ? lengthOfMask(bits.network) : undefined;
   return length === undefined || mask.includes(':') !== written.includes(':')
-    ? {kind: 'mistake', cause: `${mask} is no mask for it`}
+    ? {kind: 'mistake', cause: 'the word after it is no mask for it'}
     : parseAddress(`${written}/${length}`);
 }
 

@@ -66,7 +66,7 @@ describe('a configuration that is not right says what to do', () => {
       withHost('colour: red'),
       'unknown key `colour` in host 1; expected one of `name`, `address`,',
     ],
-    ['text where a number belongs', withHost('port: ssh'), 'pgaf.yaml:5:15: `port` is `ssh`; expected'],
+    ['text where a number belongs', withHost('port: ssh'), 'pgaf.yaml:5:15: `port`: expected a port'],
     [
       'a code block of a chat',
       `\`\`\`yaml\n${withHost('port: 22')}\n\`\`\``,
@@ -113,18 +113,14 @@ describe('a configuration that is not right says what to do', () => {
     [
       'a container that is none',
       withHost('node: {container: "a b"}'),
-      '`node.container` is `a b`; expected the name of a container',
+      '`node.container`: expected the name of a container',
     ],
     [
       'a mistyped choice',
       withHost('monitor: {container: m, sslMode: requir}'),
       '`monitor.sslMode` is `requir`; did you mean `require`?',
     ],
-    [
-      'a host that would be an option',
-      withHost('address: -oProxyCommand=x'),
-      '`address` is `-oProxyCommand=x`; expected a host name',
-    ],
+    ['a host that would be an option', withHost('address: -oProxyCommand=x'), '`address`: expected a host name'],
     [
       'a password without a source',
       withHost('monitor: {container: m, password: {}}'),
