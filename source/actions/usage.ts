@@ -1,6 +1,6 @@
 import {closestWord} from '../config/parsing/closest-word.ts';
+import {typedMoment} from '../config/typed-moment.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
-import {momentOf} from '../text/moment.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ActionKind, Request} from './action.ts';
 
@@ -146,9 +146,11 @@ function withOptions(
     else if (option.takes === 'N') {
       if (!/^\d+$/.test(value)) return bad('configuration', `--${name} takes a number`);
       group = value;
-    } else if (momentOf(value, 0) === undefined)
-      return bad('configuration', `--${name} takes a time, such as 03:30, 2h or 2026-01-15T03:30`);
-    else since = value;
+    } else {
+      const moment = typedMoment(`--${name}`, value, Date.now());
+      if (!moment.ok) return moment;
+      since = value;
+    }
   }
   return good({
     kind,

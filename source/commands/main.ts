@@ -263,13 +263,15 @@ async function withIncident(
   usual: string,
   use: (cluster: ClusterConfiguration, period: {at: number | undefined; seconds: number}) => Promise<number>,
 ): Promise<number> {
-  const {secondsBack} = await import('./triage/incident.ts');
-  const back = secondsBack(flags.since, Date.now(), usual);
-  if (!back.ok) return complain(back.problem, usageStatus);
-  const ago = flags.at === undefined ? undefined : secondsBack(flags.at, Date.now(), '0s', '--at');
-  if (ago?.ok === false) return complain(ago.problem, usageStatus);
+  const {timeOption} = await import('./command-line/time-option.ts');
+  const now = Date.now();
+  const since = timeOption('--since', flags.since ?? usual, now);
+  if (!since.ok) return complain(since.problem, usageStatus);
+  const at = flags.at === undefined ? undefined : timeOption('--at', flags.at, now);
+  if (at?.ok === false) return complain(at.problem, usageStatus);
   // Read one hour further back than the given time, because an incident may have begun long before it.
-  const period = {at: ago && Date.now() - ago.value * 1000, seconds: Math.max(back.value, ago ? ago.value + 3600 : 0)};
+  const from = Math.min(since.value, at === undefined ? now : Math.min(now, at.value) - 3_600_000);
+  const period = {at: at?.value, seconds: Math.max(1, Math.ceil((now - from) / 1000))};
   return withCluster(flags, 'watch', cluster => use(cluster, period));
 }
 

@@ -1,48 +1,59 @@
-const unitMs: Readonly<Record<string, number>> = {s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000};
+import {ageIn, type WrittenDay, writtenTimeIn} from './written-time.ts';
+import {momentsShowing, type Zone, zoneCalled} from './zone.ts';
 
-const written = /^(?:(?:(\d{4})-)?(\d\d)-(\d\d)(?:[T ]|$))?(?:([01]?\d|2[0-4]):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?)?$/;
-const writtenZone =
-  /(?<=\d) ?(?:(?:Z|UTC|GMT)$|(?:UTC|GMT)?(?<!^(?:\d{4}|\d{4}-\d\d|\d\d))([+-])(\d\d?)(?::?(\d\d))?$)/i;
+/** A moment in milliseconds since 1970, or why a text is none. `isAge`: the text has counted back from now. */
+export type ReadMoment = {at: number; isAge: boolean} | {mistake: string; remedy: string};
+
+const dayMs = 86_400_000;
+const examples = 'write for example 15m, 14:10, "yesterday 2:10 PM" or "2026-12-20 14:10 UTC"';
+const addZone = 'write its distance from UTC after it, such as +01 or -05';
 
 /**
- * Parses a time that a user has typed into milliseconds since 1970, or returns undefined. It accepts an age (`90m`, `1h30m`), a time of day
- * (`03:12`), or a date with or without a time (`2026-01-15 03:12`, `01-15 03:12:40`). Without a date or a year, it takes the latest such moment.
- *
- * A zone may follow: `Z`, `UTC`, `+02`. Without a zone, a screen uses the zone in which it shows times (`shownIn`). Elsewhere a date is in UTC, as
- * commands print it, and a time of day is in local time.
+ * Reads a time that a user has typed or pasted. Every option and prompt that takes a time uses this function. A time without a zone is in `own`.
+ * Without a day or a year, it is the latest such moment. A text that has no meaning, or two, is a mistake.
  */
-export function momentOf(given: string, now: number, shownIn?: 'utc' | 'local'): number | undefined {
-  const text = given.trim();
-  if (/^(?:\d+(?:\.\d+)?[smhdw])+$/.test(text)) {
-    const parts = [...text.matchAll(/([\d.]+)(.)/g)];
-    return now - parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitMs[unit] ?? 0), 0);
-  }
-  const zone = writtenZone.exec(text);
-  const match = written.exec(text.slice(0, zone?.index));
-  if (match === null) return otherForm(text, shownIn);
-  const [, year, month, day, hours, minutes = 0, seconds = 0] = match;
-  if (hours === undefined && year === undefined) return undefined;
-  const isLocal = zone === null && (shownIn ?? (month === undefined ? 'local' : 'utc')) === 'local';
-  const [, sign = '+', zoneHours = 0, zoneMinutes = 0] = zone ?? [];
-  const offsetMs = Number(`${sign}1`) * (Number(zoneHours) * 60 + Number(zoneMinutes)) * 60_000;
-  const time = [Number(hours ?? 0), Number(minutes), 0, Math.round(Number(seconds) * 1000)] as const;
-  const on = (...date: [year: number, month: number, day: number]) =>
-    isLocal ? new Date(...date, ...time).getTime() : Date.UTC(...date, ...time) - offsetMs;
-  const today = new Date(now + (isLocal ? -new Date(now).getTimezoneOffset() * 60_000 : offsetMs));
-  const thisYear = today.getUTCFullYear();
-  if (month === undefined) {
-    const daysAgo = (days: number) => on(thisYear, today.getUTCMonth(), today.getUTCDate() - days);
-    return daysAgo(0) > now ? daysAgo(1) : daysAgo(0);
-  }
-  const date = [Number(month) - 1, Number(day)] as const;
-  const inYear = year === undefined ? thisYear - (on(thisYear, ...date) > now ? 1 : 0) : Number(year);
-  return new Date(Date.UTC(inYear, ...date)).getUTCMonth() === date[0] ? on(inYear, ...date) : undefined;
+export function readMoment(given: string, now: number, own: Zone): ReadMoment {
+  const text = given
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll('\u2212', '-')
+    .trim()
+    .replace(/^["'“](.*)["'”]$/, '$1');
+  const age = ageIn(text);
+  if (age !== undefined && age <= now) return {at: now - age, isAge: true};
+  const written = writtenTimeIn(text);
+  if (written === undefined) return {mistake: 'is not a time', remedy: examples};
+  const {day, clockMs, zone: name} = written;
+  const near = (daysMeant(day, now + own(now))[0] ?? now) + clockMs;
+  const zone = name === undefined ? own : zoneCalled(name, near - own(near), own);
+  if (zone === undefined) return {mistake: `has a zone that is not clear to pgaf: ${name}`, remedy: addZone};
+  const choices = daysMeant(day, now + zone(now)).map(midnight => midnight + clockMs);
+  const isOpen = day === undefined || ('year' in day && day.year === undefined);
+  const hasCome = (at: number) => !isOpen || at <= now;
+  const shown = choices.find(each => hasCome(Math.min(each - zone(each - dayMs), ...momentsShowing(each, zone))));
+  if (shown === undefined) return {mistake: 'is on a day that does not exist', remedy: examples};
+  const [at, second] = momentsShowing(shown, zone).filter(hasCome);
+  if (at === undefined) return {mistake: 'did not exist, because the clocks were put forward', remedy: addZone};
+  return second === undefined
+    ? {at, isAge: false}
+    : {mistake: 'came twice, because the clocks were put back', remedy: addZone};
 }
 
-/** A date with a time in a form that JavaScript knows: `2026-01-15 3:12 PM`, `2026-01-15 03:12 EST`. */
-function otherForm(text: string, shownIn: 'utc' | 'local' | undefined): number | undefined {
-  if (!/^\d{4}-\d\d-\d\d \d/.test(text)) return undefined;
-  const hasZone = /[+-]\d+$|[TCZ]$/i.test(text);
-  const moment = Date.parse(hasZone || shownIn === 'local' ? text : `${text} UTC`);
-  return Number.isNaN(moment) ? undefined : moment;
+/** The moment of a text, where nobody needs to know what is wrong with it. */
+export function momentOf(text: string, now: number, own: Zone): number | undefined {
+  const read = readMoment(text, now, own);
+  return 'at' in read ? read.at : undefined;
+}
+
+/** The midnights of the days that may be meant, the latest first. All times here are those that the clocks of the zone show. */
+function daysMeant(written: WrittenDay | undefined, shownNow: number): readonly number[] {
+  const today = Math.floor(shownNow / dayMs) * dayMs;
+  if (written === undefined) return [today, today - dayMs];
+  if ('daysAgo' in written) return [today - written.daysAgo * dayMs];
+  const {year, month, day, weekday} = written;
+  const thisYear = new Date(today).getUTCFullYear();
+  return (year === undefined ? [thisYear, thisYear - 1] : [year])
+    .map(each => new Date(Date.UTC(each, month - 1, day)))
+    .filter(date => date.getUTCFullYear() >= 1970 && date.getUTCMonth() === month - 1)
+    .filter(date => date.getUTCDay() === (weekday ?? date.getUTCDay()))
+    .map(date => date.getTime());
 }

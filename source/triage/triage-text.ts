@@ -27,7 +27,7 @@ export function verdictLines({cluster}: Snapshot, {verdict, findings}: Assessmen
   const [first] = findings;
   const why = first?.severity === 'critical' ? codeNamed(first.code)?.meaning : undefined;
   return [
-    `${cluster.name}/${cluster.formation}, ${dayTime(now)}Z`,
+    `${cluster.name}/${cluster.formation}, ${dayTime(now)}`,
     '',
     writableAnswer(verdict),
     summary,
@@ -90,7 +90,7 @@ export function pastLines(
   ];
 }
 
-/** Formats a line of the story: `03:12:47  the monitor cannot connect to pg_node1`. */
+/** Formats a line of the story: `03:12:47Z  the monitor cannot connect to pg_node1`. */
 export function storyText({at, until, times, text}: StoryLine, isDated: boolean): string {
   const time = isDated ? dayTime : clockTime;
   return `${time(at)}  ${text}${times === 1 ? '' : ` (${times} times until ${time(until)})`}`;

@@ -2,7 +2,6 @@ import {describe, expect, test} from 'vitest';
 import {compareClocks, offsetOfAnswer} from '../../source/logs/compare-clocks.ts';
 import {entryJson, entryText} from '../../source/logs/entry-text.ts';
 import {remark} from '../../source/logs/log-input.ts';
-import {secondsSince} from '../../source/logs/since.ts';
 import {createStyle} from '../../source/terminal/style.ts';
 import {anEntry} from './an-entry.ts';
 import {readAt} from './read-entries.ts';
@@ -41,22 +40,6 @@ describe('an entry that is printed', () => {
     expect(entryText(remark(readAt, 'reconnected after 3 s'), source, format)).toContain('-- reconnected after 3 s --');
     expect(entryText(remark(readAt, 'it continues in \u001b[2Ja.log'), source, format)).toContain('in a.log --');
   });
-});
-
-test.each([
-  ['15m', 900],
-  ['1h30m', 5400],
-  ['2d', 172_800],
-  ['2026-12-20 09:59', 60],
-  ['2026-12-20T10:59:00+01:00', 60],
-  ['2026-12-20', 36_000],
-  ['2027-01-01', 0],
-])('--since %s is %d seconds ago', (text, seconds) => {
-  expect(secondsSince(text, readAt)).toEqual({ok: true, value: seconds});
-});
-
-test.each(['', '15', 'yesterday', '15m ago', '2026-13-01'])('--since %j is refused', text => {
-  expect(secondsSince(text, readAt).ok).toBe(false);
 });
 
 test('clocks are compared with each other, not with ours', () => {

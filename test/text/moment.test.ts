@@ -1,60 +1,143 @@
+import {execFileSync} from 'node:child_process';
 import fc from 'fast-check';
-import {afterEach, beforeEach, expect, test, vi} from 'vitest';
-import {momentOf} from '../../source/text/moment.ts';
+import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
+import {lsnAt} from '../../source/cluster/lsn.ts';
+import {lossLines} from '../../source/commands/undo/undo-text.ts';
+import {typedMoment} from '../../source/config/typed-moment.ts';
+import {dayAndTime} from '../../source/console/local-time.ts';
+import {momentOf, readMoment} from '../../source/text/moment.ts';
+import {momentText, zonedText} from '../../source/text/moment-text.ts';
+import {utcText} from '../../source/text/utc-text.ts';
+import {machineZone, utc} from '../../source/text/zone.ts';
+import {clockTime, dayTime} from '../../source/triage/time-text.ts';
 
-const now = Date.parse('2026-01-15T03:12:47Z');
-const shown = (moment: number | undefined) => moment && new Date(moment).toISOString().replace('.000', '');
+/** A Sunday, at 14:35 in Berlin. */
+const now = Date.parse('2026-12-20T13:35:00Z');
+const read = (text: string) => {
+  const moment = readMoment(text, now, machineZone);
+  return 'at' in moment ? new Date(moment.at).toISOString().replace('.000', '') : moment.mistake;
+};
 
-// Five and a half hours ahead of UTC, so it is 08:42 there.
-beforeEach(() => void vi.stubEnv('TZ', 'Asia/Kolkata'));
+beforeEach(() => void vi.stubEnv('TZ', 'Europe/Berlin'));
 afterEach(() => void vi.unstubAllEnvs());
 
 test.each([
-  ['45s', '2026-01-15T03:12:02Z'],
-  ['1h30m', '2026-01-15T01:42:47Z'],
-  ['1.5d', '2026-01-13T15:12:47Z'],
-  ['1w', '2026-01-08T03:12:47Z'],
-  ['8:00', '2026-01-15T02:30:00Z'],
-  ['22:30', '2026-01-14T17:00:00Z'],
-  ['03:00Z', '2026-01-15T03:00:00Z'],
-  ['23:00 -05', '2026-01-14T04:00:00Z'],
-  ['2026-01-14', '2026-01-14T00:00:00Z'],
-  ['2026-01-14+02:00', '2026-01-13T22:00:00Z'],
-  ['2026-01-14 10:00', '2026-01-14T10:00:00Z'],
-  [' 2026-01-14 10:00:05.250 UTC ', '2026-01-14T10:00:05.250Z'],
-  ['2026-01-14T10:00:00-0330', '2026-01-14T13:30:00Z'],
-  ['2026-01-14 10:00:00+02', '2026-01-14T08:00:00Z'],
-  ['2026-01-14 10:00 GMT+2', '2026-01-14T08:00:00Z'],
-  ['2026-01-14 10:00 EST', '2026-01-14T15:00:00Z'],
-  ['2026-01-14 10:00 PM', '2026-01-14T22:00:00Z'],
-  ['12-31 10:00', '2025-12-31T10:00:00Z'],
-  ['2024-02-29 10:00', '2024-02-29T10:00:00Z'],
-])('%j is %s', (text, moment) => {
-  expect(shown(momentOf(text, now))).toBe(moment);
+  ['2026-12-20T13:10:00Z', ['14:10', '2026-12-20 14:10', '2026-12-20T14:10', '12-20 14:10', 'today at 14:10', '25m']],
+  ['2026-12-20T13:10:00Z', ['2:10 PM', '2:10p.m.', '20.12.2026 14:10', '20 Dec 14:10', 'December 20, 2026 at 2:10 PM']],
+  [
+    '2026-12-20T13:10:00Z',
+    ['13:10Z', '14:10 (CET)', '2026-12-20 14:10 (CET)', '14:10+01', '8:10 AM EST', '14:10 GMT+1'],
+  ],
+  ['2026-12-20T13:10:00Z', ['18:40 Asia/Kolkata', '2026-12-20T131000Z', ' "2026-12-20  14:10" ', '2026/12/20 14:10']],
+  ['2026-12-20T13:25:00Z', ['10 minutes ago', '10 min', '10m ago', '600s', '9 minutes and 60 seconds ago']],
+  ['2026-12-20T12:35:00Z', ['an hour ago', '1h', '0.5h30m']],
+  ['2026-12-19T13:00:00Z', ['yesterday 14:00', '14:00 yesterday', 'Yesterday, 2pm', 'Sat, 19 Dec 2026 13:00:00 GMT']],
+  ['2026-12-19T21:30:00Z', ['22:30', '16:30 -05']],
+  ['2026-12-19T23:00:00Z', ['2026-12-20', 'today', '12:00 AM', '2026-12-19 24:00', '2026-12-20+01:00']],
+  ['2025-12-31T09:00:00Z', ['12-31 10:00']],
+  ['2024-02-29T09:00:00Z', ['2024-02-29 10:00']],
+  ['2026-10-25T00:30:00Z', ['2026-10-25 02:30 CEST']],
+  ['2026-10-25T01:30:00Z', ['2026-10-25 02:30 CET', '2026-10-25 02:30+01']],
+  [
+    '2026-12-20T13:10:05.123Z',
+    [
+      '2026-12-20 14:10:05.123 CET [4711] LOG:  statement: drop table orders; -- at 15:00',
+      '2026-12-20 13:10:05.123 UTC:10.0.0.5(4711):shop@shop:[7]:ERROR:  no',
+      '2026-12-20 14:10:05.123999+01',
+      '2026-12-20 13:10:05.123Z pg_node1 postgres LOG checkpoint starting',
+    ],
+  ],
+])('in Berlin, %s is written %j', (moment, texts) => {
+  expect(texts.map(read)).toEqual(texts.map(() => moment));
 });
 
 test.each([
-  ['03:12', 'utc', '2026-01-15T03:12:00Z'],
-  ['3:13', 'utc', '2026-01-14T03:13:00Z'],
-  ['01-14 23:59:58', 'local', '2026-01-14T18:29:58Z'],
-  ['2026-01-14T10:00', 'local', '2026-01-14T04:30:00Z'],
-  ['2026-01-14T10:00Z', 'local', '2026-01-14T10:00:00Z'],
-] as const)('%s on a screen with %s times is %s', (text, zone, moment) => {
-  expect(shown(momentOf(text, now, zone))).toBe(moment);
+  [
+    'is not a time',
+    ['', '15', '25:00', '24:30', '14:60', '13:10 PM', '12-20', '01/02/2026 10:00', '2M', '1 month ago'],
+  ],
+  ['is not a time', ['14:10 tomorrow', '14:10-15:10:20', '2026-12-20 14:10:05 [7] LOG:', '2026-12-20 14:10 UTC or so']],
+  [
+    'is on a day that does not exist',
+    ['2026-02-30 10:00', '2026-02-30 10:00 PM', '2026-13-01', 'Mon 20 Dec 2026 10:00'],
+  ],
+  [
+    'has a zone that is not clear',
+    ['14:10 XYZ', '14:10 IST', '14:10 Europe/Atlantis', '14:10 +25', '2026-07-01 14:10 CET'],
+  ],
+  ['did not exist', ['2026-03-29 02:30']],
+  ['came twice', ['2026-10-25 02:30']],
+])('a text that %s is refused: %j', (mistake, texts) => {
+  expect(texts.map(read)).toEqual(texts.map(() => expect.stringContaining(mistake)));
 });
 
-test.each(['', '15', 'noon', '15m ago', '25:00', '01-15', '2026-13-01', '2026-02-30 10:00', '2026-01-14 10:00 CEST'])(
-  '%j is no time',
-  text => expect(momentOf(text, now)).toBeUndefined(),
-);
+test('a time without a zone is in the zone that the caller names', () => {
+  expect(momentOf('12-20 13:10', now, utc)).toBe(Date.parse('2026-12-20T13:10Z'));
+});
 
-test('every time that pgaf prints is read back, and no text is read as an invalid time', () => {
+test('a moment is shown in both zones and as an age', () => {
+  expect(typedMoment('--at', '12:05', now)).toMatchObject({
+    value: {shown: '2026-12-20 12:05:00+01 (2026-12-20 11:05:00 UTC, 2 h 30 min ago)'},
+  });
+  expect(momentText(now + 600_000, now, utc)).toBe('2026-12-20 13:45:00 UTC (in 10 min)');
+});
+
+test('no text is read as an invalid time, or throws', () => {
+  const unit = fc.constantFrom(...'0129-:T +Zm./', '2026-', 'pm', 'Dec', 'ago', '99999999w', 'CET', 'Asia/');
   fc.assert(
-    fc.property(fc.integer({min: 0, max: 4e12}), fc.string({unit: fc.constantFrom(...'0129-:T +Zm.')}), (at, text) => {
-      const printed = new Date(at).toISOString();
-      for (const form of [printed, printed.replace('T', ' '), printed.slice(0, -1)])
-        expect(momentOf(form, now)).toBe(at);
-      expect(momentOf(text, now)).not.toBeNaN();
+    fc.property(fc.string({unit}), text => {
+      expect(JSON.stringify(typedMoment('--at', text, now))).not.toMatch(/NaN|null/);
     }),
+    {numRuns: 2000},
   );
+});
+
+const seconds = fc.integer({min: 1.4e9, max: 2.1e9});
+
+describe.each([
+  'UTC',
+  'Europe/Berlin',
+  'Europe/London',
+  'America/New_York',
+  'America/Sao_Paulo',
+  'Asia/Kolkata',
+  'Asia/Shanghai',
+  'Australia/Lord_Howe',
+])('on a machine in %s', zone => {
+  beforeEach(() => void vi.stubEnv('TZ', zone));
+
+  test.skipIf(process.platform !== 'linux')('what GNU date prints for a moment is read as that moment', () => {
+    const moments = fc.sample(seconds, 200);
+    const zoned = ['%F %T %Z [7] LOG:  x', '%FT%T%:z', '%a %b %e %T %Z %Y', '%a, %d %b %Y %T %z', `%F %T ${zone}`];
+    for (const format of [...zoned, '%F %T', '%B %-d, %Y %-I:%M:%S %p', '%d.%m.%Y %T', '%b %e %T', '%T']) {
+      const input = moments.map(at => `@${at}\n`).join('');
+      const env = {TZ: zone, LC_ALL: 'C', PATH: process.env.PATH};
+      const printed = execFileSync('date', ['-f', '-', `+${format}`], {input, env, encoding: 'utf8'}).split('\n');
+      const wrong = moments.flatMap((at, index) => {
+        const moment = readMoment(printed[index] ?? '', (at + 3600) * 1000, machineZone);
+        const isRight =
+          'at' in moment ? moment.at === at * 1000 : !/%:?[zZ]/.test(format) && /twice/.test(moment.mistake);
+        return isRight ? [] : [[printed[index], moment]];
+      });
+      expect(wrong).toEqual([]);
+    }
+  });
+
+  test('a time that pgaf has printed means the same moment, also without its day', () => {
+    const lsn = lsnAt(1n);
+    if (lsn === undefined) throw new Error('1 is a position');
+    fc.assert(
+      fc.property(seconds, fc.integer({min: 0, max: 80_000}), (second, age) => {
+        const [at, later] = [second * 1000, (second + age) * 1000];
+        const loss = {transaction: 7, at, lsn, database: 'shop', changes: [], alike: 0};
+        const [, row = ''] = lossLines({since: at, losses: [loss], doubt: undefined}, machineZone);
+        const [, day, time = ''] = row.trim().split(/ +/);
+        const printed = [utcText(at), dayTime(at), zonedText(at, machineZone), momentText(at, later, machineZone)];
+        for (const text of [...printed, `${day} ${time}`, time, clockTime(at), new Date(at).toISOString()])
+          expect([text, momentOf(text, later, machineZone)]).toEqual([text, at]);
+        // A screen shows no zone, so the hour that came twice is refused.
+        expect([at, undefined]).toContain(momentOf(dayAndTime(at), later, machineZone));
+      }),
+    );
+  });
 });

@@ -123,7 +123,7 @@ export function undoesAccidents(lab: () => Lab): void {
     const time = await sql(`select to_char(now() at time zone 'UTC', 'YYYY-MM-DD HH24:MI:SS.MS'), pg_sleep(0.01)`);
     await sql('alter table timed drop column note');
     const at = (time: string) => pgaf('undo', '--at', time, '--database', 'undone', '--table', 'timed', '--yes');
-    const {stderr} = await at(time.replace('|', ''));
+    const {stderr} = await at(time.replace('|', 'Z'));
     expect(await checksum(newName(stderr))).toBe(before);
     expect(await at('2d')).toMatchObject({exitCode: 4, stderr: expect.stringContaining('undo reaches back to')});
   });

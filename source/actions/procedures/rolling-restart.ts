@@ -1,6 +1,8 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {momentOf} from '../../text/moment.ts';
+import {momentText} from '../../text/moment-text.ts';
+import {machineZone} from '../../text/zone.ts';
 import type {ActionKind, Check, Plan, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers} from '../checks/availability.ts';
 import {warning} from '../checks/check.ts';
@@ -59,8 +61,12 @@ function recentlyStarted(situation: Situation, {since}: Request): readonly Check
   return [warning('recent', false, 'no container was started lately', names, wrong)];
 }
 
-function restartsOf(situation: Situation, {since}: Request): readonly Restart[] {
-  const moment = since === undefined ? undefined : momentOf(since, situation.now);
+function sinceOf({now}: Situation, {since}: Request): number | undefined {
+  return since === undefined ? undefined : momentOf(since, now, machineZone);
+}
+
+function restartsOf(situation: Situation, request: Request): readonly Restart[] {
+  const moment = sinceOf(situation, request);
   return (monitorOf(situation)?.nodes ?? [])
     .filter(node => node.assignedState !== 'dropped')
     .flatMap(node => {
@@ -79,12 +85,16 @@ function restartsOf(situation: Situation, {since}: Request): readonly Restart[] 
 function plan(situation: Situation, request: Request): Plan {
   const reading = monitorOf(situation);
   const restarts = restartsOf(situation, request);
-  const time = new Date(situation.now).toISOString().slice(0, 19);
+  const since = sinceOf(situation, request);
+  const time = new Date(since ?? situation.now).toISOString().slice(0, 19);
   return {
     meaning: [
       'each standby is restarted in maintenance; then another node becomes the primary, and the old one is restarted',
       ...switchoverCostWords(situation, 'open transactions are lost then'),
-      `to resume after an interruption: :rolling-restart --since ${request.since ?? `${time}Z`}`,
+      ...(since === undefined
+        ? []
+        : [`leaves out what was started since ${momentText(since, situation.now, machineZone)}`]),
+      `to resume after an interruption: :rolling-restart --since ${time}Z`,
     ],
     steps: reading === undefined ? [] : rollingSteps(situation, reading, restarts),
     confirmation: situation.snapshot.cluster.name,

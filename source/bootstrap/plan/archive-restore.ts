@@ -4,16 +4,22 @@ import {utcText} from '../../text/utc-text.ts';
 import {fewNames} from '../../text/words.ts';
 
 /** A moment of the archive, as the user has asked for it. Without `time`, it is the end of the archive. `id` stays the same if the command is repeated. */
-export type ArchiveMoment = {id: string; stanza: string | undefined; time: number | undefined};
+export type ArchiveMoment = {
+  id: string;
+  stanza: string | undefined;
+  time: number | undefined;
+  /** The time as the user should check it: in both zones, and as an age. */
+  shown?: string | undefined;
+};
 
 export type ChosenMoment = {window: Window; recovery: Recovery};
 
-export function momentWords({time}: ArchiveMoment): string {
-  return time === undefined ? 'everything in the archive' : `the data of ${utcText(time)} from the archive`;
+export function momentWords({time, shown}: ArchiveMoment): string {
+  return time === undefined ? 'everything in the archive' : `the data of ${shown ?? utcText(time)} from the archive`;
 }
 
 /** Chooses among the stanzas of a cluster. pgaf does not guess between two that have the same moment: one of them may be a rehearsal. */
-export function chooseMoment(windows: readonly Window[], {time}: ArchiveMoment): Outcome<ChosenMoment> {
+export function chooseMoment(windows: readonly Window[], {time, shown}: ArchiveMoment): Outcome<ChosenMoment> {
   if (windows.length === 0) return bad('configuration', 'the archive has no backup of this cluster');
   const listed = (all: readonly Window[]) => all.map(each => `${each.name} ${windowText(each)}`).join('; ');
   const newest = windows.toSorted((one, other) => one.until - other.until).at(-1);
@@ -23,7 +29,7 @@ export function chooseMoment(windows: readonly Window[], {time}: ArchiveMoment):
   const [window, second] = fitting;
   const recovery = window && recoveryTo(window, time);
   if (window === undefined || recovery === undefined)
-    return bad('configuration', `the archive does not have ${utcText(time ?? 0)}: it has ${listed(windows)}`, {
+    return bad('configuration', `the archive does not have ${shown ?? utcText(time ?? 0)}: it has ${listed(windows)}`, {
       remedy: 'give a time in between, or leave out --at to restore everything',
     });
   if (second === undefined) return good({window, recovery});

@@ -8,9 +8,9 @@ import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {typedMoment} from '../../config/typed-moment.ts';
 import {ownDocker} from '../../docker/own-docker.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
-import {momentOf} from '../../text/moment.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
 import {readNewPassword} from './new-password.ts';
@@ -92,10 +92,10 @@ async function backupToRestore(
       remedy: backup?.archive ? 'write latest in place of the backup' : 'the configuration needs its `backup.archive`',
     });
   }
-  const time = at === undefined ? undefined : momentOf(at, Date.now());
-  if (at !== undefined && time === undefined)
-    return bad('configuration', `${at} is no time`, {remedy: 'write it as "2026-12-20 03:00", which is UTC'});
-  return good({id: `archive ${word} ${at ?? 'whole'}`, stanza: word === 'latest' ? undefined : word, time});
+  const moment = at === undefined ? good(undefined) : typedMoment('--at', at, Date.now());
+  if (!moment.ok) return moment;
+  const {at: time, shown} = moment.value ?? {};
+  return good({id: `archive ${word} ${at ?? 'whole'}`, stanza: word === 'latest' ? undefined : word, time, shown});
 }
 
 function orderMistake({

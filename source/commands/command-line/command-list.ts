@@ -97,10 +97,7 @@ export const commands = {
     usage: 'triage [--json] [--since TIME] [--timeout SECONDS]',
     help: 'show an incident on one page: whether the application can write, what to do, what has happened',
     options: {
-      since: text(
-        'TIME',
-        'show what has happened since this time, such as 15m or "2026-12-20 03:00" (UTC); default: 1h',
-      ),
+      since: text('TIME', 'show what has happened since this time, such as 15m or "2026-12-20 03:00"; default: 1h'),
       json,
       timeout,
     },
@@ -118,7 +115,7 @@ export const commands = {
     usage: 'report [-o FILE] [--at TIME] [--since TIME] [--full] [--no-redact] [--timeout SECONDS]',
     help: 'write a post-mortem of one incident: time without writes, who did what, what happened, logs',
     options: {
-      at: text('TIME', 'report the incident at this time, such as 3h or "2026-12-20 03:00" (UTC); default: the newest'),
+      at: text('TIME', 'report the incident at this time, such as 3h or "2026-12-20 03:00"; default: the newest'),
       since: text('TIME', 'look for incidents since this time; default: 24h'),
       output: {...text('FILE', 'write to this new file, not to standard output'), shortFlag: 'o'},
       full: toggle('write an archive with the report, all logs, settings and files, without passwords'),
@@ -266,7 +263,7 @@ export const commands = {
     help: 'bring back what a DROP, a TRUNCATE, a DELETE or an UPDATE destroyed',
     options: {
       list: toggle('only list what destroyed data'),
-      at: text('TIME', 'take a table from this time, such as 20m or "2026-12-20 03:00" (UTC)'),
+      at: text('TIME', 'take a table from this time, such as 20m or "2026-12-20 03:00"'),
       database: text('NAME', 'the database of that table'),
       table: text('NAME', 'the table, as in SQL; with an ID: only this one'),
       newName: toggle('bring it back under a new name, also if its own is free or only rows are missing'),

@@ -80,7 +80,7 @@ export const sessionOptions = {
 };
 
 export const logOptions = {
-  since: text('TIME', 'begin at this time, such as 15m or "2026-12-20 10:00" (UTC)'),
+  since: text('TIME', 'begin at this time, such as 15m or "2026-12-20 10:00"'),
   follow,
   tail: number('N', 'begin with the newest N lines of each log; default without --since: 1000'),
   grep: text('RE', 'print only entries that match this regular expression; small letters also match capitals'),
@@ -111,7 +111,7 @@ export const bootstrapOptions = {
     'BACKUP',
     'create the cluster with the data of a backup: latest, a name that `pgaf backup list` shows, or a folder',
   ),
-  at: text('TIME', 'with --restore and an archive: the moment to restore, such as "2026-12-20 03:00" (UTC)'),
+  at: text('TIME', 'with --restore and an archive: the moment to restore, such as "2026-12-20 03:00"'),
   keepPassword: toggle('with --restore or --rotate-passwords: the application keeps its password'),
   teardown: text('CLUSTER', 'delete that cluster with its data, passwords and files'),
   yes,

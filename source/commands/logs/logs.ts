@@ -13,7 +13,6 @@ import type {LogInput} from '../../logs/log-input.ts';
 import {printLogs} from '../../logs/print-logs.ts';
 import {fileInput, streamInput} from '../../logs/saved/saved-log.ts';
 import {logLevels} from '../../logs/severity.ts';
-import {secondsSince} from '../../logs/since.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
 import {bad, good, type Problem} from '../../outcome/outcome.ts';
 import {firstLink, type HostConnection} from '../../ssh/host-connection.ts';
@@ -25,6 +24,7 @@ import {safeLine} from '../../text/safe-line.ts';
 import {answerMs} from '../../watch/settled.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {configurationStatus, unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
+import {timeOption} from '../command-line/time-option.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {onOutputClosed} from '../io/process-io.ts';
 import {findByName} from '../target/find-by-name.ts';
@@ -181,8 +181,8 @@ export function wantedEntries({level, grep, since, tail, encoding}: WantedFlags)
   const wanted = {level: known, matches: filter?.value.matches, encoding: found?.value};
   if (since === undefined) return good({...wanted, since: undefined});
   const now = Date.now();
-  const seconds = secondsSince(since, now);
-  return seconds.ok ? good({...wanted, since: now - seconds.value * 1000}) : seconds;
+  const moment = timeOption('--since', since, now);
+  return moment.ok ? good({...wanted, since: Math.min(now, moment.value)}) : moment;
 }
 
 export function isFile(name: string): boolean {

@@ -6,8 +6,6 @@ import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
-import {secondsSince} from '../../logs/since.ts';
-import {good, type Outcome} from '../../outcome/outcome.ts';
 import {recordedSince, recordingFolder} from '../../triage/recording/recording-files.ts';
 import {type Past, readPast} from '../../triage/sources/read-past.ts';
 import {collect} from '../../watch/collect.ts';
@@ -72,15 +70,4 @@ export async function withIncident<T>(
   } finally {
     await collector.close();
   }
-}
-
-/** How many seconds of the past the user has asked for. */
-export function secondsBack(
-  since: string | undefined,
-  now: number,
-  usual: string,
-  option = '--since',
-): Outcome<number> {
-  const seconds = secondsSince(since ?? usual, now, option);
-  return seconds.ok ? good(Math.max(1, seconds.value)) : seconds;
 }

@@ -1,24 +1,25 @@
 import {formatLsn} from '../../cluster/lsn.ts';
-import {utcText} from '../../text/utc-text.ts';
+import {momentText, zonedText} from '../../text/moment-text.ts';
 import {aligned} from '../../text/words.ts';
+import type {Zone} from '../../text/zone.ts';
 import type {Choice} from '../../undo/bring-back/return-plan.ts';
 import {lookLines} from '../../undo/bring-back/return-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
 import {type Losses, lossCells} from '../../undo/loss.ts';
 
 /** The newest loss comes last, beside the prompt. */
-export function lossLines({since, losses, doubt}: Losses): readonly string[] {
+export function lossLines({since, losses, doubt}: Losses, zone: Zone): readonly string[] {
   const rows = losses.toReversed().map(loss => {
     const {what, rows, names} = lossCells(loss);
-    return [`${loss.transaction}`, utcText(loss.at).slice(5, 19), loss.database, what, rows, names];
+    return [`${loss.transaction}`, zonedText(loss.at, zone), loss.database, what, rows, names];
   });
-  const header = ['ID', 'TIME (UTC)', 'DATABASE', 'WHAT', 'ROWS', 'TABLE'];
+  const header = ['ID', 'TIME', 'DATABASE', 'WHAT', 'ROWS', 'TABLE'];
   return [
     ...(rows.length === 0
       ? ['The WAL shows no DROP, no TRUNCATE, and no unusual DELETE or UPDATE.']
       : aligned([header, ...rows], [true, false, false, false, true])),
     ...(doubt === undefined ? [] : [`warning: ${doubt}`]),
-    `Undo reaches back to ${utcText(since)}.`,
+    `Undo reaches back to ${zonedText(since, zone)}.`,
   ];
 }
 
@@ -37,10 +38,10 @@ export function lossesDocument({since, losses, doubt}: Losses): object {
   };
 }
 
-export function copyLines({moment, look, plan}: Copy, choice: Choice): readonly string[] {
+export function copyLines({moment, look, plan}: Copy, choice: Choice, now: number, zone: Zone): readonly string[] {
   return [
     '',
-    `A copy of ${moment.database} from just before ${utcText(moment.at)}:`,
+    `A copy of ${moment.database} from just before ${momentText(moment.at, now, zone)}:`,
     ...lookLines(look, plan(choice)).map(line => `  ${line}`),
     '',
   ];

@@ -1,11 +1,12 @@
 import type {StepTools} from '../../actions/action.ts';
 import {followTransfer} from '../../actions/run/transfer.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {type TypedMoment, typedMoment} from '../../config/typed-moment.ts';
 import type {RecordExec} from '../../exec/exec-record.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
-import {momentOf} from '../../text/moment.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {machineZone} from '../../text/zone.ts';
 import type {Moment} from '../../undo/copy/open-copy.ts';
 import {openUndo, type Undo} from '../../undo/open-undo.ts';
 import type {Collector} from '../../watch/collector.ts';
@@ -29,7 +30,7 @@ export type UndoOptions = ActOptions & {
 };
 
 /** What the user has asked for: a line of the list, or a table at a time. */
-type Asked = {transaction: string | undefined} | {time: number; database: string; table: string};
+type Asked = {transaction: string | undefined} | {time: TypedMoment; database: string; table: string};
 
 /** `pgaf undo [ID]`: lists what destroyed data, shows a copy from before it, and brings the tables back. */
 export async function undoCommand(
@@ -53,7 +54,7 @@ export async function undoCommand(
     const copy = await undo.copy(moment.value, tools);
     if (!copy.ok) return refusal(copy.problem);
     const given = options.newName ? 'new name' : 'usual';
-    for (const line of copyLines(copy.value, given)) tools.note(line);
+    for (const line of copyLines(copy.value, given, Date.now(), machineZone)) tools.note(line);
     const {place, program} = copy.value.psql;
     const host = collector.host(place.host);
     const psql = async () => host && onTerminal(cluster, host, place, program, record.recordExec);
@@ -73,8 +74,8 @@ function askedFor(transaction: string | undefined, {at, database, table, list}: 
   const example = 'for example: pgaf undo --at 03:12 --database shop --table orders';
   if (transaction !== undefined) return wrongUsage('give an ID or a time, not both', example);
   if (database === undefined || table === undefined) return wrongUsage('--at needs --database and --table', example);
-  const time = momentOf(at, Date.now());
-  return time === undefined ? wrongUsage(`${at} is no time`, example) : good({time, database, table});
+  const time = typedMoment('--at', at, Date.now());
+  return time.ok ? good({time: time.value, database, table}) : time;
 }
 
 /** Undefined if the user has only looked at the list. */
@@ -86,9 +87,10 @@ async function findMoment(
   io: CommandIo,
 ): Promise<Outcome<Moment | undefined>> {
   if ('time' in asked) {
-    const lsn = await undo.after(asked.time, tools);
+    tools.note(`--at is ${asked.time.shown}`);
+    const lsn = await undo.after(asked.time.at, tools);
     return lsn.ok
-      ? good({lsn: lsn.value, at: asked.time, database: asked.database, changes: [], names: [asked.table]})
+      ? good({lsn: lsn.value, at: asked.time.at, database: asked.database, changes: [], names: [asked.table]})
       : lsn;
   }
   const listed = await undo.list(tools);
@@ -96,7 +98,9 @@ async function findMoment(
   const losses = listed.value.losses.filter(loss => loss.database === (database ?? loss.database));
   if (asked.transaction === undefined) {
     const shown = {...listed.value, losses};
-    io.stdout(`${json ? jsonText(lossesDocument(shown), 2) : lossLines(shown).map(safeLine).join('\n')}\n`);
+    io.stdout(
+      `${json ? jsonText(lossesDocument(shown), 2) : lossLines(shown, machineZone).map(safeLine).join('\n')}\n`,
+    );
   }
   const asks = isAsking && !list && !json && losses.length > 0;
   const id = asked.transaction ?? (asks ? await askLine('Type an ID to look at the data from before it: ') : '');

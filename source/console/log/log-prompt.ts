@@ -3,9 +3,10 @@ import {homedir} from 'node:os';
 import type {NodeAssessment} from '../../cluster/assessment.ts';
 import {codeNamed} from '../../cluster/codes/codes.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
+import {typedMoment} from '../../config/typed-moment.ts';
 import {containerNames} from '../../exec/find-container.ts';
 import {bad, errorText, good} from '../../outcome/outcome.ts';
-import {momentOf} from '../../text/moment.ts';
+import {machineZone, utc} from '../../text/zone.ts';
 import type {PromptAnswer, PromptCommand} from '../prompt/prompt.ts';
 import {logCommandHelp} from './log-command-help.ts';
 import type {LogPane} from './log-pane.ts';
@@ -61,20 +62,19 @@ export function logCommands(surroundings: LogPromptSurroundings): readonly Promp
   const everywhere = hosts.length === 0 ? [] : [logs];
   if (pane === undefined) return everywhere;
   const {readSince, correctClocks} = surroundings;
-  const moment = (text: string) => {
-    const at = momentOf(text, now, pane.time === 'utc' ? 'utc' : 'local');
-    if (at !== undefined) return good(at);
-    return bad('configuration', `"${text}" is not a time`, {remedy: 'for example :at 03:12, :at 01-15 03:12, :at 15m'});
-  };
+  const moment = (name: string, text: string) => typedMoment(name, text, now, pane.time === 'utc' ? utc : machineZone);
   return [
     ...everywhere,
     {
       name: 'at',
       ...logCommandHelp.at,
       run(_words, text) {
-        const at = moment(text);
+        const at = moment(':at', text);
         if (!at.ok) return at;
-        return pane.goToTime(at.value) ? good({}) : bad('configuration', 'the log has no line from that time or later');
+        const {shown} = at.value;
+        return pane.goToTime(at.value.at)
+          ? good({text: shown})
+          : bad('configuration', `the log has no line from ${shown} or later`);
       },
     },
     ...(readSince === undefined
@@ -84,9 +84,9 @@ export function logCommands(surroundings: LogPromptSurroundings): readonly Promp
             name: 'since',
             ...logCommandHelp.since,
             run(_words: readonly string[], text: string) {
-              const at = moment(text);
-              if (at.ok) readSince(at.value);
-              return at.ok ? good({}) : at;
+              const at = moment(':since', text);
+              if (at.ok) readSince(at.value.at);
+              return at.ok ? good({text: `since ${at.value.shown}`}) : at;
             },
           },
         ]),

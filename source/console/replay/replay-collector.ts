@@ -2,7 +2,8 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
 import {bad} from '../../outcome/outcome.ts';
-import {momentOf} from '../../text/moment.ts';
+import {readMoment} from '../../text/moment.ts';
+import {machineZone} from '../../text/zone.ts';
 import type {Player, Timeline} from '../../triage/recording/player.ts';
 import type {Collector} from '../../watch/collector.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
@@ -119,10 +120,10 @@ export function playerCommands(player: Player, machineNow: () => number): readon
     },
   });
   return [
-    command('go', 'TIME', 'go to a time, such as 03:12 or 2026-12-20T03:12', word => {
-      const at = momentOf(word, player.range.to, 'local');
-      if (at === undefined) return `${word} is not a time: type 03:12, or 15m for 15 minutes before the end`;
-      player.go(at, machineNow());
+    command('go', 'TIME...', 'go to a time, such as 03:12 or 2026-12-20T03:12', word => {
+      const moment = readMoment(word, player.range.to, machineZone);
+      if ('mistake' in moment) return `${word} ${moment.mistake}: ${moment.remedy}`;
+      player.go(moment.at, machineNow());
       return undefined;
     }),
     command('next', '', 'go to the next change of the verdict', () =>

@@ -1,10 +1,11 @@
+import {momentText} from '../../text/moment-text.ts';
 import {sentence} from '../../text/words.ts';
+import {machineZone} from '../../text/zone.ts';
 import type {Choice} from '../../undo/bring-back/return-plan.ts';
 import {leftLines, lookLines} from '../../undo/bring-back/return-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
 import type {Loss, Losses} from '../../undo/loss.ts';
 import {weights} from '../keys/hint.ts';
-import {dayAndTime} from '../local-time.ts';
 import {type ScreenNamed, topScreen, withNode} from '../screen.ts';
 import {type Controls, type OwnKey, type ScreenRecord, within} from '../screen-record.ts';
 import type {ConsoleState} from '../store.ts';
@@ -105,15 +106,22 @@ export const undoCopyScreen: ScreenRecord<'undo-copy'> = {
     },
     copyKey('psql', 'p', 'psql', 'open psql on the copy', ({execs}, {psql}) => execs.openIn(psql.place, psql.program)),
   ],
-  page(_state, {loss, copy: coming}) {
-    const title = `Undo: ${loss.database} just before ${dayAndTime(loss.at)}`;
+  page({now}, {loss, copy: coming}) {
+    const title = `Undo: ${loss.database}`;
+    const when = [`Just before ${momentText(loss.at, now, machineZone)}`, ''];
     const copy = resultOf(coming);
-    if (copy === undefined) return {title, lines: [statusOf(coming), '', 'Nothing in the cluster changes.']};
+    if (copy === undefined) return {title, lines: [...when, statusOf(coming), '', 'Nothing in the cluster changes.']};
     const plan = copy.plan('usual');
     const place = `This is a copy in a temporary container on ${copy.psql.place.host}. Nothing has changed yet.`;
     return {
       title,
-      lines: [...lookLines(copy.look, plan), '', ...leftLines(plan).flatMap(line => [`${sentence(line)}.`, '']), place],
+      lines: [
+        ...when,
+        ...lookLines(copy.look, plan),
+        '',
+        ...leftLines(plan).flatMap(line => [`${sentence(line)}.`, '']),
+        place,
+      ],
     };
   },
 };

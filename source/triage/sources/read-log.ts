@@ -25,7 +25,7 @@ export function readLog(input: LogInput, deadlineMs: number, most: number): Prom
   running = input.start({
     entry(entry) {
       if (entry.component === 'pgaf' && entry.message === damageText) {
-        const message = `some lines before ${dayTime(entry.order)}Z are missing: Docker's log file is damaged`;
+        const message = `some lines before ${dayTime(entry.order)} are missing: Docker's log file is damaged`;
         damage = {kind: 'command-failed', message};
       }
       entries.push(entry);

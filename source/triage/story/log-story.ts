@@ -1,5 +1,6 @@
 import {type LogEntry, maskEntry} from '../../logs/log-entry.ts';
 import {momentOf} from '../../text/moment.ts';
+import {utc} from '../../text/zone.ts';
 import {clockTime} from '../time-text.ts';
 import type {StoryFact} from './story-line.ts';
 
@@ -150,9 +151,9 @@ export function logStory(entries: readonly NamedEntry[]): readonly StoryFact[] {
     const source = component === 'postgres' ? 'PostgreSQL' : component;
     // With RAISE, an application can log any words.
     if (entry.lines.some(line => /^CONTEXT: .* at RAISE$/.test(line))) return [];
-    const committedAt = momentOf(/^last completed transaction was at log time (.*)$/.exec(message)?.[1] ?? '', at);
+    const committedAt = momentOf(/^last completed transaction was at log time (.*)$/.exec(message)?.[1] ?? '', at, utc);
     if (committedAt !== undefined) {
-      const text = `the last commit that ${name} has replayed is from ${clockTime(committedAt)} UTC`;
+      const text = `the last commit that ${name} has replayed is from ${clockTime(committedAt)}`;
       return [{at, source, about: name, text, tone: 'plain', committedAt}];
     }
     const known = (component === 'postgres' ? ofPostgres : ofAutoctl).find(({pattern}) => pattern.test(message));

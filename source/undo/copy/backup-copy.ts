@@ -74,6 +74,6 @@ export async function formerCopy(
   const withWal = copies.find(({files}) => files.length > 0);
   if (withWal !== undefined) return good(withWal);
   return bad('configuration', `no node has the WAL of PostgreSQL ${major} any more`, {
-    remedy: `the last backup before that time has the data of --at "${utcText(end).replace(' UTC', '')}"`,
+    remedy: `the last backup before that time has the data of --at "${utcText(end)}"`,
   });
 }
