@@ -27,7 +27,7 @@ const rows: readonly Row[] = [
   ['{commands/status/status,logs/**/*,monitor/two-nodes}.lab', 'lab', 'readings'],
   ['robot/lifeline.lab', 'lab', 'console', 'test:lab'],
   ['{robot/*,console/curves,triage/report}.lab', 'lab', 'console'],
-  ['bootstrap/files/carried-values.lab', 'lab', 'bootstrap', 'test:lab'],
+  ['bootstrap/files/{carried-values,recreate}.lab', 'lab', 'bootstrap', 'test:lab'],
   ['router/router.lab', 'lab', 'routers', 'test:lab'],
   ['router/rules.lab', 'own-lab', 'routers', 'test:lab'],
   ['router/{troubles,logins}.lab', 'lab', 'routers'],

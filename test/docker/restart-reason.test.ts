@@ -73,11 +73,13 @@ test('a log that names no reason yet is read again after a few seconds', async (
 });
 
 test('a container is made again only where a volume keeps its configuration', () => {
-  const compose = {command: 'docker-compose -p db -f c.yml', directory: '/srv/db', service: 'db'} as const;
+  const compose = {command: 'docker compose -p db -f c.yml', directory: '/srv/db', service: 'db'} as const;
   const stale = {...container, stalePidfile: '/tmp/a.pid', compose};
   expect(remedyText(stalePidfileRemedy(stale, 'vm2'))).toContain(
-    'cd /srv/db && docker-compose -p db -f c.yml up -d --force-recreate --no-deps db',
+    'cd /srv/db && docker compose -p db -f c.yml up -d --force-recreate --no-deps db',
   );
+  const ofFirstCompose = {...stale, compose: {...compose, command: 'docker-compose -p db -f c.yml'}};
+  expect(remedyText(stalePidfileRemedy(ofFirstCompose, 'vm2'))).toMatch(/docker restart \S+\. Then add `tmpfs/);
   const onlyData = remedyText(stalePidfileRemedy({...stale, mounts: ['/var/lib/postgres/pgaf']}, 'vm2'));
   expect(onlyData).toContain('Do not create the container again');
   expect(onlyData).not.toContain('force-recreate');

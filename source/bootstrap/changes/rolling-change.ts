@@ -13,7 +13,7 @@ import {type Restart, rollingGuards, rollingProgress, rollingSteps} from '../../
 import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
 import {monitorRestartWords} from '../../cluster/analysis/failover-timeouts.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
-import {composeCommand} from '../files/compose-file.ts';
+import {composeCommand, recreateOptions} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Renewal} from '../plan/renewals.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -74,7 +74,14 @@ export function restartOf(
   // The node with this name may run in another container, and this container may belong to another cluster.
   if (place === undefined || place.host.name !== host || place.container !== container) return [];
   const compose = surveys.find(survey => survey.host === host)?.compose ?? ['docker', 'compose'];
-  const argv = [...composeCommand(cluster, host, compose), 'up', '-d', '--no-deps', '--force-recreate', container];
+  const argv = [
+    ...composeCommand(cluster, host, compose),
+    'up',
+    '-d',
+    '--no-deps',
+    ...recreateOptions(compose),
+    container,
+  ];
   const isRestarted = (now: Situation) => {
     const is = containerOfPlace(now, place);
     return is !== undefined && is.id !== id && is.state === 'running';

@@ -131,6 +131,14 @@ export function composeCommand(cluster: DesiredCluster, host: string, compose: r
   ];
 }
 
+/**
+ * The options of `up` that replace a container. Compose 1 looks for the anonymous volumes of the old container in a field that Docker no longer has, and
+ * dies after it has stopped that container. pgaf's containers keep nothing in such volumes.
+ */
+export function recreateOptions(compose: readonly string[]): readonly string[] {
+  return [...(compose.at(-1) === 'docker-compose' ? ['--renew-anon-volumes'] : []), '--force-recreate'];
+}
+
 /** The variables that are read only when a node is created. Later, their values are stored on the monitor, in the node's configuration or in its data. */
 export const registrationOnly: readonly string[] = [
   'PGAF_PRIORITY',

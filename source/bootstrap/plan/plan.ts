@@ -3,7 +3,7 @@ import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {literal} from '../../text/quoting.ts';
-import {composeCommand, composeFile, home, withoutHostName} from '../files/compose-file.ts';
+import {composeCommand, composeFile, home, recreateOptions, withoutHostName} from '../files/compose-file.ts';
 import {
   type DesiredCluster,
   type DesiredContainer,
@@ -100,6 +100,7 @@ export function planBootstrap(
   const start = (container: DesiredContainer, waitsFor: WaitsFor) => {
     const survey = surveyOf(container.host);
     const {state, isCurrent} = survey?.containers.get(container.container) ?? {};
+    const compose = survey?.compose ?? ['docker', 'compose'];
     const isRecreated = isCurrent === false && stuck.includes(container.container);
     const isNode = waitsFor === 'node' || waitsFor === 'primary';
     const isThere = isNode ? isMember(monitor, container) : monitor !== undefined;
@@ -110,10 +111,10 @@ export function planBootstrap(
         host: container.host,
         container: container.container,
         argv: [
-          ...composeCommand(cluster, container.host, survey?.compose ?? ['docker', 'compose']),
+          ...composeCommand(cluster, container.host, compose),
           'up',
           '-d',
-          isRecreated ? '--force-recreate' : '--no-recreate',
+          ...(isRecreated ? recreateOptions(compose) : ['--no-recreate']),
           container.container,
         ],
         waitsFor,

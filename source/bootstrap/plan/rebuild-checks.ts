@@ -29,7 +29,7 @@ export function downNodeChecks(
         `down-${container}`,
         `${container} runs, so that it can be registered with a new monitor`,
         `the monitor is lost, and ${container} ${found === undefined ? 'has no container' : `is ${found.state}`}; its data exists`,
-        `start it, on ${host}: ${shownCommand([...compose, 'up', '-d', container])}; ${patienceWords(cluster)} when all of them are up`,
+        `start it, on ${host}: ${shownCommand([...compose, 'up', '-d', '--no-recreate', container])}; ${patienceWords(cluster)} when all of them are up`,
       ),
     ];
   });

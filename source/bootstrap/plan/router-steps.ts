@@ -5,7 +5,7 @@ import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {fewNames} from '../../text/words.ts';
 import {applicationPassword} from '../files/application.ts';
-import {composeCommand, routerLabel} from '../files/compose-file.ts';
+import {composeCommand, recreateOptions, routerLabel} from '../files/compose-file.ts';
 import {configurationLabel} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
 import {buildWords, dockerfile, ownImageNamed} from '../files/own-image.ts';
@@ -135,7 +135,7 @@ function startSteps(
     ? 'Recreate the router on HOSTS. That closes its connections.'
     : `Start the router on HOSTS: port ${port} for writes, ${readPort} for reads${pool === undefined ? '' : `, ${pool.port} for the pool`}.`;
   const step = (title: string, argv: readonly string[]): RouterStep => ({kind: 'router', host, summary, title, argv});
-  const up = [...composeCommand(cluster, host, compose), 'up', '-d', '--force-recreate', container];
+  const up = [...composeCommand(cluster, host, compose), 'up', '-d', ...recreateOptions(compose), container];
   return [
     step(`${runs ? 'recreate' : 'start'} ${container}`, up),
     step(

@@ -8,14 +8,18 @@ import {advice, onHost, type Remedy} from './remedy.ts';
  */
 export function stalePidfileRemedy(container: Container, host: string): Remedy {
   const {compose, name, stalePidfile = ''} = container;
-  if (compose !== undefined && keepsItsHome(container)) {
+  // On a current Docker, Compose 1 recreates a container only without its anonymous volumes, which may hold the data.
+  if (compose?.command.startsWith('docker compose ') === true && keepsItsHome(container)) {
     const {command, directory, service} = compose;
     const recreate = `cd ${singleQuoteWord(directory)} && ${command} up -d --force-recreate --no-deps ${singleQuoteWord(service)}`;
     return advice`${onHost(host, recreate)}. Its data and configuration are on a volume and stay. Then add \`tmpfs: /tmp\` to this service`;
   }
   // pg_autoctl removes a pidfile whose process does not exist. Without a volume for its home, a new container would know no monitor (R16).
   const replace = `echo 999999 >/tmp/pidfile && chmod 644 /tmp/pidfile && docker cp /tmp/pidfile ${name}:${singleQuoteWord(stalePidfile)} && docker restart ${name}`;
-  return advice`${onHost(host, replace)}. Do not create the container again: its configuration is not on a volume`;
+  const later = keepsItsHome(container)
+    ? 'Then add `tmpfs: /tmp` to this service'
+    : 'Do not create the container again: its configuration is not on a volume';
+  return advice`${onHost(host, replace)}. ${later}`;
 }
 
 /** Whether a volume covers the folder above PGDATA, which also holds pg_autoctl's configuration and state. */

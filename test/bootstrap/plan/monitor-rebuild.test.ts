@@ -253,7 +253,7 @@ describe('nodes that do not run while the monitor is lost', () => {
     expect(checks.map(({host, evidence}) => `${host}: ${evidence}`)).toEqual(wanted);
     for (const {remedy} of checks)
       expect(remedy).toMatch(
-        /docker compose -p orders .* up -d pg_node\d.*PostgreSQL runs there after \d+ s.*pgaf rebuild-monitor/,
+        /docker compose -p orders .* up -d --no-recreate pg_node\d.*PostgreSQL runs there after \d+ s.*pgaf rebuild-monitor/,
       );
   });
 });

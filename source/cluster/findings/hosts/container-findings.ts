@@ -236,7 +236,7 @@ export const containerCodes = [
       'If the node runs under another name, writes and data are not affected. If its container was removed, its data is still on the volume.',
     whatToDo: [
       'If it has another name: correct the configuration',
-      'If it was removed, create it again with its old volume: press `!`, or in the folder of its Compose file: `docker compose up -d`',
+      'If it was removed, create it again with its old volume: press `!`, or in the folder of its Compose file: `docker compose up -d --no-recreate`',
     ],
     avoid: ['Do not create a second container on the same volume: this destroys the data'],
   },
