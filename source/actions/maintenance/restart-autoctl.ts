@@ -10,7 +10,7 @@ import {acceptsWrites} from '../checks/node-states.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
 import {both} from '../procedures/procedure.ts';
 import {byExitStatus} from '../run/by-exit-status.ts';
-import {keeperProcessOf, newKeeperReports, restartKeeperStep, restartsAreLeft} from './restart-service.ts';
+import {keeperProcessOf, newKeeperReports, restartGuards, restartKeeperStep} from './restart-service.ts';
 
 /** Restarts the service of pg_autoctl that reports to the monitor. The new one holds no old timeline and no old recovery target. */
 export const restartAutoctl: ActionKind = {
@@ -40,7 +40,7 @@ export const restartAutoctl: ActionKind = {
           hasPrimary(primaryOf(reading, node.group)),
           nodeRuns(situation, node),
           survivesRestart(situation, name),
-          ...restartsAreLeft(situation, name, 'node-active'),
+          ...restartGuards(situation, name, 'node-active'),
         ]),
       plan(situation) {
         const place = placeOf(situation, name);

@@ -1,5 +1,11 @@
-import {type KeeperProcess, type KeeperService, mostServiceRestarts} from '../../cluster/readings/keeper-process.ts';
+import {
+  type KeeperProcess,
+  type KeeperService,
+  mostServiceRestarts,
+  restartsOnSignal,
+} from '../../cluster/readings/keeper-process.ts';
 import {notedRestartScript} from '../../docker/keeper-process.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
 import {hasReportedSince, monitorOf, nodeNamed, type Place} from '../checks/cluster-facts.ts';
@@ -13,7 +19,7 @@ export function keeperProcessOf(situation: Situation, name: string): KeeperProce
   return setupsIn(situation).setups.get(name)?.keeper;
 }
 
-/** A step that makes pg_autoctl restart one of its services. It leaves a note in the container, which `restartsAreLeft` counts. */
+/** A step that makes pg_autoctl restart one of its services. It leaves a note in the container, which `restartGuards` counts. */
 export function restartServiceStep(situation: Situation, place: Place, service: KeeperService): Step {
   const argv = ['sh', '-c', notedRestartScript, 'sh', ...serviceCommand(monitorOf(situation)), 'restart', service];
   return inContainer(situation, place, argv, {PG_AUTOCTL_DEBUG: '1'});
@@ -29,8 +35,19 @@ export function restartKeeperStep(situation: Situation, place: Place, name: stri
   };
 }
 
-/** Refuses a restart that would end pg_autoctl. There is no check while the count is far from the limit, or not known. */
-export function restartsAreLeft(situation: Situation, name: string, service: KeeperService): readonly Check[] {
+/** Refuses a restart that would do more than restart the service. There is no check while nothing speaks against it. */
+export function restartGuards(situation: Situation, name: string, service: KeeperService): readonly Check[] {
+  const version = monitorOf(situation)?.version;
+  if (version !== undefined && !restartsOnSignal(service, version))
+    return [
+      {
+        ...check('known-version', false, 'pg_autoctl only restarts its service', version, {
+          fault: `pg_auto_failover ${version} may take the signal for this restart as a request to fail over`,
+          remedy: `:container restart ${typedWord(name)}`,
+        }),
+        absolute: true,
+      },
+    ];
   const restarts = keeperProcessOf(situation, name)?.recentRestarts[service] ?? 0;
   if (restarts < mostServiceRestarts) return [];
   const what = service === 'postgres' ? 'PostgreSQL' : 'pg_autoctl';

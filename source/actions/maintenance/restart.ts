@@ -1,4 +1,4 @@
-import {holdsStaleTimeline} from '../../cluster/readings/keeper-process.ts';
+import {holdsStaleTimeline, restartsOnSignal} from '../../cluster/readings/keeper-process.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Situation, Step} from '../action.ts';
 import {
@@ -28,7 +28,7 @@ import {withinGroupOfNode} from '../checks/one-group.ts';
 import {stoppingGuards} from '../checks/stopping-guards.ts';
 import {setupsIn} from '../setup/setup-guards.ts';
 import {nodeSettled} from './node-settled.ts';
-import {keeperProcessOf, restartKeeperStep, restartServiceStep, restartsAreLeft} from './restart-service.ts';
+import {keeperProcessOf, restartGuards, restartKeeperStep, restartServiceStep} from './restart-service.ts';
 
 /**
  * Restarts PostgreSQL of a node through pg_autoctl: `pg_autoctl do service restart postgres` in the container. A bare pg_ctl would race with
@@ -65,7 +65,7 @@ export const restart: ActionKind = {
       preflight: situation =>
         withNode(situation, request.node, (reading, node) => [
           ...stoppingGuards(situation, reading, node, {what: 'a restart', outage: '5 to 10 s', startsAgain: true}),
-          ...restartsAreLeft(situation, node.name, 'postgres'),
+          ...restartGuards(situation, node.name, 'postgres'),
           ...keeperIsKnown(situation, node.name),
         ]),
       plan: situation => plan(situation, request.node ?? ''),
@@ -93,7 +93,9 @@ function plan(situation: Situation, name: string): Plan {
       place === undefined
         ? []
         : [
-            ...(mayCauseElection(situation, name) ? [forgetTimeline(situation, place, name)] : []),
+            ...(mayCauseElection(situation, name) && restartsOnSignal('node-active', reading?.version)
+              ? [forgetTimeline(situation, place, name)]
+              : []),
             {...restartServiceStep(situation, place, 'postgres'), proof: confirmedProof(situation, place)},
           ],
     confirmation: name,

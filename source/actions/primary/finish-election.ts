@@ -12,7 +12,7 @@ import {nodeIdentity} from '../checks/identity.ts';
 import {aboutToBePrimary, acceptsWrites, becomesPrimary} from '../checks/node-states.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
 import {monitorQuery, withNodesLocked} from '../commands.ts';
-import {keeperProcessOf, restartKeeperStep, restartsAreLeft} from '../maintenance/restart-service.ts';
+import {keeperProcessOf, restartGuards, restartKeeperStep} from '../maintenance/restart-service.ts';
 import {both} from '../procedures/procedure.ts';
 import {setupsIn} from '../setup/setup-guards.ts';
 import {followerOf, movingNodes} from './new-primary.ts';
@@ -144,7 +144,7 @@ function forgetTarget(situation: Situation, name: string): readonly Step[] {
   if (place === undefined) return [];
   const origin = (now: Situation) => keeperProcessOf(now, name)?.origin;
   const isImpossible = (now: Situation) =>
-    origin(now) === undefined || origin(now) === 'created' || restartsAreLeft(now, name, 'node-active').length > 0;
+    origin(now) === undefined || origin(now) === 'created' || restartGuards(now, name, 'node-active').length > 0;
   return [
     {
       ...restartKeeperStep(situation, place, name),

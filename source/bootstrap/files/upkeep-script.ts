@@ -1,3 +1,4 @@
+import {restartingVersions} from '../../cluster/readings/keeper-process.ts';
 import {findKeeperFunction, restartNotes} from '../../docker/keeper-process.ts';
 
 /**
@@ -35,10 +36,18 @@ SQL
   [ "$answer" = t ] && [ "$(sed -n 8p "$PGDATA/postmaster.pid" | tr -d ' ')" = ready ]
 }
 
+# In other versions, the same signal puts the node into maintenance, or does what nobody has tried.
+restarts_on_signal() {
+  case $(pg_autoctl version 2>/dev/null | sed -n 's/^pg_autoctl extension version //p') in
+  ${restartingVersions['node-active'].join(' | ')}) ;;
+  *) return 1 ;;
+  esac
+}
+
 # A pg_autoctl that starts before PostgreSQL remembers the timeline, and reports it whenever PostgreSQL is down. After a failover that timeline is old,
 # and the next election can get stuck. One restart of the service node-active beside the running PostgreSQL makes it forget the timeline for good.
 forget_timeline() {
-  [ ! -e ${restartNotes}node-active ] && find_keeper && [ "$origin" = started ] && is_at_rest || return 0
+  [ ! -e ${restartNotes}node-active ] && find_keeper && [ "$origin" = started ] && restarts_on_signal && is_at_rest || return 0
   date +%s >>${restartNotes}node-active && kill "$reporter" &&
     say 'pg_autoctl restarts its service node-active once, so that it reports no old timeline; PostgreSQL keeps running' >/proc/1/fd/1
 }

@@ -25,3 +25,17 @@ export const mostServiceRestarts = 5;
 export function holdsStaleTimeline(keeper: KeeperProcess | undefined): boolean {
   return keeper?.origin === 'started' && keeper.hasTimelineChanged;
 }
+
+/**
+ * The versions of pg_auto_failover in which a service only restarts when it gets TERM. In 2.3, node-active puts its node into maintenance, which fails
+ * a primary over. pgaf sends no signal to a version that is not listed.
+ */
+export const restartingVersions: Readonly<Record<KeeperService, readonly string[]>> = {
+  'node-active': ['1.4', '1.5', '1.6', '2.0', '2.1', '2.2'],
+  postgres: ['1.4', '1.5', '1.6', '2.0', '2.1', '2.2', '2.3'],
+};
+
+/** `version` is that of the monitor's extension. pg_autoctl runs only with a monitor of its own version. */
+export function restartsOnSignal(service: KeeperService, version: string | undefined): boolean {
+  return version !== undefined && restartingVersions[service].includes(version);
+}

@@ -5,11 +5,12 @@ import {finishElection} from '../../../source/actions/primary/finish-election.ts
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {mayRun, openAction} from '../../../source/actions/run/action-run.ts';
 import {parseLsn} from '../../../source/cluster/lsn.ts';
+import {current} from '../../../source/cluster/sample.ts';
 import type {MonitorNode, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {parseKeeperProcess} from '../../../source/docker/keeper-process.ts';
 import {remedyOffer} from '../../../source/triage/remedy-action.ts';
 import {type SetupChanges, setupReading} from '../../snapshots/setup.ts';
-import {at} from '../../snapshots/snapshot.ts';
+import {at, monitorReading} from '../../snapshots/snapshot.ts';
 import {checksOf, cluster, sentenceOf, situationOf} from '../situation.ts';
 
 function withSetup(of: Snapshot, changes: SetupChanges): Snapshot {
@@ -91,6 +92,20 @@ describe('the pg_autoctl of a primary', () => {
   test.each(['created 1 0 0', 'not read'])('that is "%s" is not restarted, even by force', words => {
     expect(checksOf(restartAutoctl, request, withKeeper(words)).failed).toEqual(['setup-keeper']);
     expect(mayRun(openAction(restartAutoctl.of(request), situationOf(withKeeper(words)), true))).toBe(false);
+  });
+
+  test.each([
+    ['2.2', [], [], 2],
+    ['2.3', ['known-version'], [], 1],
+    ['3.0', ['known-version'], ['known-version'], 1],
+  ])('of version %s gets only the signals whose effect is known', (version, ofAutoctl, ofPostgres, steps) => {
+    const stale = withKeeper('started 1 0 0');
+    const seen = {...stale, monitor: {at, source: 'monitor', value: monitorReading(current(stale.monitor)?.nodes, {version})}};
+    const forced = openAction(restartAutoctl.of(request), situationOf(seen), true);
+    expect([checksOf(restartAutoctl, request, seen).failed, mayRun(forced)]).toEqual([ofAutoctl, version === '2.2']);
+    expect(checksOf(restart, request, seen).failed).toEqual(ofPostgres);
+    expect(restart.of(request).plan(situationOf(seen)).steps).toHaveLength(steps);
+    expect(codesOf(seen).includes('stale-timeline')).toBe(version === '2.2');
   });
 
   test('is not asked for the sixth restart of a service in five minutes, which would end it', () => {

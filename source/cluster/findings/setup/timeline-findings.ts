@@ -2,14 +2,17 @@ import {fewNames} from '../../../text/words.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
-import {holdsStaleTimeline} from '../../readings/keeper-process.ts';
+import {holdsStaleTimeline, restartsOnSignal} from '../../readings/keeper-process.ts';
 import {actionMove, advice, joinRemedies} from '../../remedies/remedy.ts';
+import {latest} from '../../sample.ts';
 import {serverOf} from '../../setup/flaws.ts';
 
 /** Reports the nodes whose pg_autoctl holds an old timeline. The primary comes first, because a stop of its PostgreSQL brings the fault out. */
-export function timelineFindings({nodes}: Evidence): readonly Found[] {
+export function timelineFindings({nodes, snapshot}: Evidence): readonly Found[] {
   // With two nodes the monitor holds no election.
   if (nodes.length < 3) return [];
+  // Nobody knows whether another version has this fault, and the remedy could fail it over.
+  if (!restartsOnSignal('node-active', latest(snapshot.monitor)?.value.version)) return [];
   const stale = nodes
     .filter(node => holdsStaleTimeline(serverOf(node)?.setup.keeper))
     .toSorted((one, other) => Number(one.postgres?.inRecovery) - Number(other.postgres?.inRecovery));
