@@ -148,6 +148,10 @@ export type Step = {
   argv: readonly string[];
   /** The purpose of the step, if the command does not make it clear. */
   title?: string;
+  /** The command begins at the same moment as the one before it. Together they are one step, which has the title of the first. */
+  isWithPrevious?: true;
+  /** Gets each line that the command prints. */
+  read?(line: string): void;
   /** The SQL that the command gives to psql. It runs in the psql that pgaf has open in the node, which needs no free connection. */
   statement?: string;
   /** The standard input of the command. It holds secrets, so it is never shown, logged or recorded. */

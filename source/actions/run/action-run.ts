@@ -37,7 +37,7 @@ export type ActionRun = {
   outcome: ActionOutcome | undefined;
 };
 
-export type StepRun = Pick<Step, 'host' | 'argv' | 'title' | 'prepares'> &
+export type StepRun = Pick<Step, 'host' | 'argv' | 'title' | 'prepares' | 'isWithPrevious'> &
   StepResult & {
     output: readonly string[];
     /** What the step is doing or waits for now, and the copy that this line is about. */
@@ -49,12 +49,13 @@ export type StepRun = Pick<Step, 'host' | 'argv' | 'title' | 'prepares'> &
   };
 
 /** A step before its turn. */
-export function waitingRun({host, argv, title, prepares}: Step): StepRun {
+export function waitingRun({host, argv, title, prepares, isWithPrevious}: Step): StepRun {
   return {
     host,
     argv,
     ...(title === undefined ? {} : {title}),
     ...(prepares && {prepares}),
+    ...(isWithPrevious && {isWithPrevious}),
     state: 'waiting',
     exitCode: null,
     output: [],
@@ -64,6 +65,25 @@ export function waitingRun({host, argv, title, prepares}: Step): StepRun {
 /** The steps that run a command. */
 export function withCommands<Each extends Pick<Step, 'argv'>>(steps: readonly Each[]): readonly Each[] {
   return steps.filter(({argv}) => argv.length > 0);
+}
+
+/** A step of several commands has the first of these states that one of them has. */
+const leadingStates: readonly StepRun['state'][] = ['running', 'watching', 'failed', 'unknown', 'succeeded', 'skipped'];
+
+/** The steps as their progress is shown: commands that begin together are one step, with the output of those that decide its state. */
+export function joinedSteps(steps: readonly StepRun[]): readonly StepRun[] {
+  return steps.flatMap((step, index) => {
+    if (step.isWithPrevious === true) return [];
+    const all = steps.slice(index, endOfStep(steps, index));
+    if (all.length === 1) return step;
+    const state = leadingStates.find(each => all.some(command => command.state === each)) ?? 'waiting';
+    return {...step, state, output: all.flatMap(command => (command.state === state ? command.output : []))};
+  });
+}
+
+/** The index after the last command that begins together with the one at `index`. */
+export function endOfStep(steps: readonly Pick<Step, 'isWithPrevious'>[], index: number): number {
+  return steps[index + 1]?.isWithPrevious === true ? endOfStep(steps, index + 1) : index + 1;
 }
 
 export type Transition = {

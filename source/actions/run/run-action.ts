@@ -97,7 +97,8 @@ export async function runAction(
     const last = run.steps.at(-1);
     // Do not accept an end state that was already true before the first step ran.
     const begun =
-      last === undefined || (last.state !== 'waiting' && !(run.plan.isStepwise && last.state === 'running'));
+      last === undefined ||
+      (last.state !== 'waiting' && !(run.plan.isStepwise && run.steps.some(({state}) => state === 'running')));
     const progress: Progress = begun
       ? action.verify(before, situation, run.steps)
       : {state: 'pending', waitingFor: waitingStep(run)};

@@ -3,7 +3,7 @@ import type {Progress, Situation, Step, StepTools, Transfer} from '../action.ts'
 import {checkWithRemedy} from '../checks/check.ts';
 import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters} from './action-adapters.ts';
-import {type ActionRun, forbidding, type StepRun, waitingRun} from './action-run.ts';
+import {type ActionRun, endOfStep, forbidding, type StepRun, waitingRun} from './action-run.ts';
 import {refusalIn} from './refusal.ts';
 import {followTransfer} from './transfer.ts';
 import {type Waiting, waitForStep, waitUntil} from './wait-until.ts';
@@ -63,7 +63,11 @@ export function runSteps(running: Running): {ended: Promise<void>; cleanedUp(): 
   }
 
   async function runCommand(step: Step, index: number, before: Situation): Promise<boolean> {
-    const outcome = await adapters.execute(step, line => print(index, line), step.proof?.(before));
+    const onLine = (line: string) => {
+      step.read?.(line);
+      print(index, line);
+    };
+    const outcome = await adapters.execute(step, onLine, step.proof?.(before));
     if (!outcome.ok) {
       // The command may have reached the monitor before the connection was lost, so only the monitor's states can show the outcome.
       update(index, {state: 'unknown'});
@@ -124,9 +128,12 @@ export function runSteps(running: Running): {ended: Promise<void>; cleanedUp(): 
   }
 
   async function runAll(): Promise<void> {
-    for (let index = 0; ; index++) {
-      const step = run().plan.steps[index];
-      if (step === undefined || !(await runStep(step, index))) return;
+    for (let index = 0; index < run().plan.steps.length; ) {
+      const {steps} = run().plan;
+      const commands = steps.slice(index, endOfStep(steps, index));
+      const succeeded = await Promise.all(commands.map((step, offset) => runStep(step, index + offset)));
+      if (succeeded.includes(false)) return;
+      index += commands.length;
     }
   }
 

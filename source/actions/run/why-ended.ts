@@ -1,6 +1,6 @@
 import {notRun} from '../../docker/proven-command.ts';
 import type {Progress} from '../action.ts';
-import type {ActionRun} from './action-run.ts';
+import {type ActionRun, joinedSteps} from './action-run.ts';
 import {refusalIn} from './refusal.ts';
 
 /** Whether a run has steps left that will never run. */
@@ -60,9 +60,10 @@ function reasonToEnd(run: ActionRun, progress: Progress): string {
 
 /** The "waiting for" text of a run whose last step has not begun yet. */
 export function waitingStep(run: ActionRun): string {
-  const step = run.steps.find(each => each.state === 'running' || each.state === 'watching');
+  const steps = joinedSteps(run.steps);
+  const step = steps.find(each => each.state === 'running' || each.state === 'watching');
   if (step === undefined) return 'its next step';
-  if (run.plan.isStepwise === true) return `step ${run.steps.indexOf(step) + 1} of ${run.steps.length}`;
+  if (run.plan.isStepwise === true) return `step ${steps.indexOf(step) + 1} of ${steps.length}`;
   return step.title === undefined ? `the command on ${step.host}` : `this step: ${step.title}`;
 }
 

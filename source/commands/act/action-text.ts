@@ -1,6 +1,6 @@
 import type {ActionOutcome, Check, Situation, Transfer} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
-import type {ActionRun, StepRun} from '../../actions/run/action-run.ts';
+import {type ActionRun, joinedSteps, type StepRun} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
 import {commandsLine, passedLine} from '../../actions/run/proof-lines.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
@@ -100,8 +100,9 @@ export function progressEntries(now: () => number): (before: ActionRun, after: A
     const late = waiting !== undefined && !waiting.isPrinted && !isInStep && now() - waiting.since >= patienceMs;
     if (waiting !== undefined && late) waiting.isPrinted = true;
     const unknown = after.outcome?.kind === 'unknown' && before.outcome === undefined ? [after.outcome.message] : [];
-    const ofSteps = after.steps.flatMap((step, index) =>
-      isStepwise ? titleLines(before.steps[index], step) : stepLines(before.steps[index], step, after.steps.length > 1),
+    const earlier = joinedSteps(before.steps);
+    const ofSteps = joinedSteps(after.steps).flatMap((step, index) =>
+      isStepwise ? titleLines(earlier[index], step) : stepLines(earlier[index], step, after.steps.length > 1),
     );
     const texts = [
       ...ofSteps,

@@ -1,6 +1,6 @@
 import type {Action} from '../../actions/action.ts';
 import {actionKind} from '../../actions/registry.ts';
-import {type ActionRun, mayRun, type StepRun, withCommands} from '../../actions/run/action-run.ts';
+import {type ActionRun, joinedSteps, mayRun, type StepRun, withCommands} from '../../actions/run/action-run.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 import {moveInTable, selectInTable} from '../cluster-screens.ts';
 import {type Hint, keyLabel, weights} from '../keys/hint.ts';
@@ -124,7 +124,7 @@ function undoKey(ended: ActionRun): readonly DialogKey[] {
 
 function outputKey({action, steps}: ActionRun): DialogKey {
   const title = `${action.title}: what it has done so far`;
-  return {key: 'tab', label: 'all output', run: ({showPage}) => showPage({title, lines: steps.flatMap(doneLines)})};
+  return {key: 'tab', label: 'all output', run: ({showPage}) => showPage({title, lines: joinedSteps(steps).flatMap(doneLines)})};
 }
 
 function copyKey({steps}: ActionRun, label: string): DialogKey {

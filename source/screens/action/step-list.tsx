@@ -1,5 +1,5 @@
 import type {ReactNode} from 'react';
-import type {ActionRun, StepRun} from '../../actions/run/action-run.ts';
+import {type ActionRun, joinedSteps, type StepRun} from '../../actions/run/action-run.ts';
 import type {Span} from '../../terminal/span.ts';
 import {Tail, useRows} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
@@ -18,7 +18,7 @@ const marks: Readonly<Record<StepRun['state'], Span>> = {
 /** The progress of a long plan: the steps that have begun, and below the newest one what it does or has printed. */
 export function StepList({run}: {run: ActionRun}): ReactNode {
   const rows = useRows();
-  const begun = run.steps.filter(({state}) => state !== 'waiting').slice(-rows);
+  const begun = joinedSteps(run.steps).filter(({state}) => state !== 'waiting').slice(-rows);
   const newest = begun.at(-1);
   const isOver = newest?.state === 'succeeded' || newest?.state === 'skipped';
   const below =

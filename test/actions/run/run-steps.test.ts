@@ -50,6 +50,20 @@ test('a command that fails is reported with its last line and with what the host
   });
 });
 
+test('the commands of one step begin together, are all recorded, and are shown as one step', async () => {
+  const heard: string[] = [];
+  const second: Step = {host: 'vm2', argv: ['false'], isWithPrevious: true, read: line => heard.push(line)};
+  const third: Step = {host: 'vm3', argv: ['stop'], isWithPrevious: true};
+  const {ended, executed, recorded, shown} = steered(stepwise([command('stop'), second, third, command('start')]));
+  expect((await ended).outcome?.message).toBe('the command on vm2 ended with status 1: no space left on device');
+  expect([executed.map(({host}) => host), heard]).toEqual([['vm1', 'vm2', 'vm3'], ['no space left on device']]);
+  expect(shown.some(({steps}) => steps.filter(({state}) => state === 'running').length === 3)).toBe(true);
+  expect(recorded.at(-1)?.steps.map(({state}) => state)).toEqual(['succeeded', 'failed', 'succeeded', 'waiting']);
+  const entriesOf = progressEntries(() => at);
+  const lines = shown.slice(1).flatMap((run, index) => entriesOf(shown[index] ?? run, run));
+  expect(lines.map(({text}) => text)).toEqual(['stop', '  | no space left on device']);
+});
+
 test('a copy shows the rate of its last seconds, also when nothing comes any more', async () => {
   const {step, tools} = lastingWork();
   const {after, note} = steered(stepwise([step]));
