@@ -174,8 +174,11 @@ export type Step = {
   isRepeatable?: true;
   /** How long the command may run, and how long `until` may wait while nothing is transferred. Without it, only the plan's budget counts. */
   deadlineSeconds?: number;
-  /** Does the step where one command is not enough, such as a copy between two hosts. It may return further steps, which run next. */
-  work?(tools: StepTools): Promise<Outcome<readonly Step[] | undefined>>;
+  /**
+   * Does the step where one command is not enough, such as a copy between two hosts. It may return further steps, which run next. `command` is `argv`
+   * behind its proof, for work that has to talk to that command.
+   */
+  work?(tools: StepTools, command: readonly string[]): Promise<Outcome<readonly Step[] | undefined>>;
   /** Asks the hosts why the command has failed, or why `until` still waits. `isFinal` means that waiting does not help. */
   diagnose?(now: Situation): Promise<{words: string; isFinal: boolean} | undefined>;
 };

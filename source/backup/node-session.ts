@@ -36,7 +36,11 @@ ${findServingServer}
 exec "$@"`.trim();
 
 /** The argv of a program in the container that connects to its PostgreSQL as the owner of PGDATA. */
-export function connectedArgv({node, docker, owner}: NodePlace, argv: readonly string[], mark = ''): readonly string[] {
+export function connectedArgv(
+  {node, docker, owner}: Omit<NodePlace, 'host'>,
+  argv: readonly string[],
+  mark = '',
+): readonly string[] {
   return dockerExec(docker, node.container, ['sh', '-c', connectScript, 'sh', ...argv], {
     interactive: true,
     owner,
@@ -59,7 +63,17 @@ export function openConnected(
   mark: string,
   signal: AbortSignal,
 ): Promise<Outcome<SshSession>> {
-  return place.host.session(connectedArgv(place, argv, mark), {
+  return openMarked(place, connectedArgv(place, argv, mark), mark, signal);
+}
+
+/** The same for a whole command, which `connectedArgv` has built with this mark. */
+export function openMarked(
+  place: NodePlace,
+  command: readonly string[],
+  mark: string,
+  signal: AbortSignal,
+): Promise<Outcome<SshSession>> {
+  return place.host.session(command, {
     deadlineMs: startDeadlineMs,
     signal,
     afterLoss: dockerExec(place.docker, place.node.container, endRemains(mark), {owner: {user: place.owner.user}}),

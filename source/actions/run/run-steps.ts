@@ -1,4 +1,5 @@
-import {bad, errorText, problemLine} from '../../outcome/outcome.ts';
+import {proofRefusalIn, provenCommand} from '../../docker/proven-command.ts';
+import {bad, errorText, good, problemLine} from '../../outcome/outcome.ts';
 import type {Progress, Situation, Step, StepTools, Transfer} from '../action.ts';
 import {checkWithRemedy} from '../checks/check.ts';
 import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
@@ -52,7 +53,7 @@ export function runSteps(running: Running): {ended: Promise<void>; cleanedUp(): 
       return false;
     }
     update(index, {state: 'running'});
-    const doing = work === undefined ? runCommand(step, index, before) : doWork(work, step, index);
+    const doing = work === undefined ? runCommand(step, index, before) : doWork(work, step, index, before);
     if (work !== undefined) working = doing;
     if (!(await doing)) return false;
     if (until === undefined) return true;
@@ -88,7 +89,12 @@ export function runSteps(running: Running): {ended: Promise<void>; cleanedUp(): 
     return false;
   }
 
-  async function doWork(work: NonNullable<Step['work']>, step: Step, index: number): Promise<boolean> {
+  async function doWork(
+    work: NonNullable<Step['work']>,
+    step: Step,
+    index: number,
+    before: Situation,
+  ): Promise<boolean> {
     const noteOf = followTransfer(adapters.now);
     let copy: Transfer | undefined;
     // Also called while nothing arrives, so that a copy that stalls shows a falling rate.
@@ -109,11 +115,18 @@ export function runSteps(running: Running): {ended: Promise<void>; cleanedUp(): 
       signal,
     };
     running.waiters.add(showCopy);
-    const outcome = await work(tools).catch(error => bad('internal', `an error in pgaf: ${errorText(error)}`));
+    const proof = step.proof?.(before);
+    const command = proof === undefined ? good(step.argv) : provenCommand(step.argv, proof);
+    const outcome = command.ok
+      ? await work(tools, command.value).catch(error => bad('internal', `an error in pgaf: ${errorText(error)}`))
+      : command;
     running.waiters.delete(showCopy);
     if (!outcome.ok) {
       const {problem} = outcome;
-      update(index, {state: 'failed', failure: problemLine(problem), output: problem.detail?.split('\n') ?? []});
+      const printed = problem.detail?.split('\n') ?? [];
+      const refusals = printed.flatMap(line => (proof && proofRefusalIn(line, proof)) ?? []);
+      const [failure = problemLine(problem)] = refusals;
+      update(index, {state: 'failed', failure, output: refusals.length > 0 ? refusals : printed});
       return false;
     }
     // The further steps are added first. Otherwise the run would look complete for a moment.

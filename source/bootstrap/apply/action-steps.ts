@@ -1,4 +1,4 @@
-import type {Step} from '../../actions/action.ts';
+import type {Step, StepTools} from '../../actions/action.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {routerContainer} from '../../config/router-settings.ts';
 import {dockerOn, execTarget} from '../../docker/container-command.ts';
@@ -39,7 +39,7 @@ export function actionSteps(
   const copies = new Map<string, Outcome<undefined> | undefined>();
 
   const onHost =
-    (name: string, work: (host: HostConnection, ...tools: Parameters<Work>) => ReturnType<Work>): Work =>
+    (name: string, work: (host: HostConnection, tools: StepTools) => ReturnType<Work>): Work =>
     async tools => {
       const host = adapters.host(name);
       return host === undefined ? bad('configuration', `host ${name} is not in the configuration`) : work(host, tools);

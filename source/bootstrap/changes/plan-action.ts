@@ -73,8 +73,8 @@ export function planAction(
     if (pull === undefined || !pulls.includes(title)) return step;
     return {
       ...step,
-      async work(tools) {
-        const pulled = await pull(tools);
+      async work(...given) {
+        const pulled = await pull(...given);
         isPullRefused = !pulled.ok && surveys.every(({registry}) => registry?.kind !== 'has-it');
         return pulled;
       },

@@ -3,7 +3,8 @@ import type {NodePlace} from '../../backup/node-session.ts';
 import {readLines} from '../../backup/program.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {Present} from '../copy/look.ts';
-import {ask, inDatabase, primaryPlace, startProgram, type UndoWork} from '../undo-work.ts';
+import {ask, inDatabase, startProgram, type UndoWork} from '../undo-work.ts';
+import type {StartCommand} from './primary-step.ts';
 import type {ReturnPlan} from './return-plan.ts';
 import {type Part, partsForPrimary, statementsForCopy} from './statements.ts';
 
@@ -17,11 +18,11 @@ export type Inserted = ReadonlyMap<number, {inserted: number; missing: number}>;
 export async function sendBack(
   work: UndoWork,
   copy: NodePlace,
+  start: StartCommand,
   {database, plan, present}: {database: string; plan: ReturnPlan; present: Present},
 ): Promise<Outcome<Inserted>> {
   const prepared = await ask(copy, database, statementsForCopy(plan, present), work.signal);
-  const primary = prepared.ok ? await primaryPlace(work) : prepared;
-  const started = primary.ok ? await startProgram(primary.value, inDatabase(database), work.signal) : primary;
+  const started = prepared.ok ? await start(work.collector.host) : prepared;
   if (!started.ok) return unchanged(started.problem);
   const psql = started.value;
   const inserted = new Map<number, {inserted: number; missing: number}>();

@@ -6,6 +6,7 @@ import {current} from '../../cluster/sample.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import {size} from '../../text/size.ts';
 import {fewNames} from '../../text/words.ts';
+import {primaryStep, type StartCommand} from './primary-step.ts';
 import type {ReturnPlan} from './return-plan.ts';
 import {leftLines, leftStatements, meaningLines, oldName} from './return-words.ts';
 
@@ -14,7 +15,7 @@ type Order = {database: string; before: string; plan: ReturnPlan};
 /** The action that brings tables back. `work` returns the message for its end. */
 export function undoAction(
   {database, before, plan}: Order,
-  work: (tools: StepTools) => Promise<Outcome<string>>,
+  work: (tools: StepTools, start: StartCommand) => Promise<Outcome<string>>,
 ): Action {
   let message = '';
   const names = fewNames(plan.tables.map(oldName));
@@ -33,22 +34,17 @@ export function undoAction(
     tier: 'reversible',
     available: mayChange,
     preflight: situation => checksOf(situation, plan),
-    plan: ({snapshot}) => ({
+    plan: situation => ({
       meaning: [...meaningLines(plan), ...leftLines(plan)],
       steps: [
-        {
-          host: '',
-          argv: [],
-          title: `bring back ${names} in one transaction`,
-          async work(tools) {
-            const ended = await work(tools);
-            if (!ended.ok) return ended;
-            message = [ended.value, ...leftStatements(plan)].join('\n');
-            return good(undefined);
-          },
-        },
+        primaryStep(situation, {title: `bring back ${names} in one transaction`, database}, async (tools, start) => {
+          const ended = await work(tools, start);
+          if (!ended.ok) return ended;
+          message = [ended.value, ...leftStatements(plan)].join('\n');
+          return good(undefined);
+        }),
       ],
-      confirmation: snapshot.cluster.name,
+      confirmation: situation.snapshot.cluster.name,
       usualSeconds: 10,
       budgetSeconds: Number.POSITIVE_INFINITY,
       isStepwise: true,

@@ -64,8 +64,12 @@ export async function openCopy(work: UndoWork, ways: Ways, moment: Moment): Prom
     look,
     plan,
     action: choice =>
-      undoAction({database, before, plan: plan(choice)}, async tools => {
-        const sent = await sendBack({...work, ...tools}, place, {database, plan: plan(choice), present: look.present});
+      undoAction({database, before, plan: plan(choice)}, async (tools, start) => {
+        const sent = await sendBack({...work, ...tools}, place, start, {
+          database,
+          plan: plan(choice),
+          present: look.present,
+        });
         await remove();
         return sent.ok ? good(resultText(look, plan(choice), sent.value)) : sent;
       }),

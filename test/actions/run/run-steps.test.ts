@@ -1,3 +1,4 @@
+import {spawnSync} from 'node:child_process';
 import {expect, test} from 'vitest';
 import type {Progress, Step, StepTools} from '../../../source/actions/action.ts';
 import {progressEntries} from '../../../source/commands/act/action-text.ts';
@@ -62,6 +63,22 @@ test('the commands of one step begin together, are all recorded, and are shown a
   const entriesOf = progressEntries(() => at);
   const lines = shown.slice(1).flatMap((run, index) => entriesOf(shown[index] ?? run, run));
   expect(lines.map(({text}) => text)).toEqual(['stop', '  | no space left on device']);
+});
+
+test('work that talks to its command gets it behind the proof, and a refusal of the host refuses the run', async () => {
+  const proof = {
+    identify: [['echo', 'pgaf_identity node=2']],
+    required: ['node=1'],
+    forbidden: [],
+    refusal: () => 'it is node 2',
+  };
+  const work: Step['work'] = async (_tools, [program = '', ...words]) => {
+    const {stdout, stderr} = spawnSync(program, words, {encoding: 'utf8'});
+    return bad('command-failed', `it has printed "${stdout}"`, {detail: stderr});
+  };
+  const {ended, recorded} = steered(stepwise([command('pwd', {proof: () => proof, work})]));
+  expect((await ended).outcome).toEqual({kind: 'refused', message: 'refused: it is node 2'});
+  expect(recorded.at(-1)?.steps).toMatchObject([{host: 'vm1', argv: ['pwd']}]);
 });
 
 test('a copy shows the rate of its last seconds, also when nothing comes any more', async () => {

@@ -1,0 +1,45 @@
+import type {Situation, Step, StepTools} from '../../actions/action.ts';
+import {placeOf} from '../../actions/checks/cluster-facts.ts';
+import {containerProof} from '../../actions/checks/container-proof.ts';
+import {ownerIn} from '../../actions/commands.ts';
+import {chooseSource} from '../../backup/choose-source.ts';
+import {connectedArgv, openMarked} from '../../backup/node-session.ts';
+import {type Program, programOf} from '../../backup/program.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {inDatabase, newMark} from '../undo-work.ts';
+
+/** Starts the command of a step, on a connection of the caller. */
+export type StartCommand = (hostNamed: (name: string) => HostConnection | undefined) => Promise<Outcome<Program>>;
+
+/** A step whose command is psql in a database of the primary. `work` starts it, and gives it its statements. */
+export function primaryStep(
+  situation: Situation,
+  {title, database}: {title: string; database: string},
+  work: (tools: StepTools, start: StartCommand) => Promise<Outcome<undefined>>,
+): Step {
+  const nodes = chooseSource(situation.snapshot, situation.assessment);
+  const node = nodes.ok ? nodes.value.primary : undefined;
+  const place = placeOf(situation, node?.node);
+  if (node === undefined || place === undefined) {
+    const noPrimary = bad('postgres-down', 'no node accepts writes', {remedy: '`pgaf status` shows what is wrong'});
+    return {host: '', argv: [], title, work: tools => work(tools, async () => noPrimary)};
+  }
+  const owner = ownerIn(place) ?? {user: undefined, pgdata: undefined};
+  const target = {node, docker: dockerOn(situation.docker, node.host), owner};
+  const mark = `undo${newMark()}`;
+  return {
+    host: node.host,
+    argv: connectedArgv(target, inDatabase(database), mark),
+    title,
+    proof: now => containerProof(situation, now, place, 'primary'),
+    work: (tools, command) =>
+      work(tools, async hostNamed => {
+        const host = hostNamed(node.host);
+        if (host === undefined) return bad('configuration', `host ${node.host} is not in the configuration`);
+        const opened = await openMarked({...target, host}, command, mark, tools.signal);
+        return opened.ok ? good(programOf(opened.value, node, tools.signal)) : opened;
+      }),
+  };
+}
