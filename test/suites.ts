@@ -53,6 +53,8 @@ const rows: readonly Row[] = [
   ['bootstrap/bootstrap.lab', 'own-lab', 'bootstrap'],
   ['bootstrap/interrupted.lab', 'own-lab', 'interrupted'],
   ['bootstrap/update.lab', 'own-lab', 'update'],
+  ['upgrade/story.lab', 'own-lab', 'upgrade', 'test:lab'],
+  ['upgrade/lost-vm.lab', 'own-lab', 'upgrade-lost-vm'],
   ['upgrade/upgrade.lab', 'own-lab', 'upgrade'],
   ['upgrade/foreign.lab', 'own-lab', 'foreign'],
   ['upgrade/two-nodes.lab', 'own-lab', 'two-nodes'],
@@ -85,8 +87,13 @@ const rows: readonly Row[] = [
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'local', 'test'],
   ['{postgres/{write-probe,client-errors},triage/reach,undo/list}', 'programs', 'local', 'test'],
   ['logs/sources/{postgres-files,damaged-log,tar-archive}', 'programs', 'local', 'test'],
-  ['{commands/console/prepare-change,commands/act/act-cut-off}', 'programs', 'local', 'test'],
-  ['bootstrap/{apply/container-scripts,apply/host-scripts,files/gate-script}', 'programs', 'local', 'test'],
+  ['{commands/console/prepare-change,commands/act/act-cut-off,actions/run/run-steps}', 'programs', 'local', 'test'],
+  [
+    'bootstrap/{apply/container-scripts,apply/host-scripts,files/gate-script,files/upgrade-record}',
+    'programs',
+    'local',
+    'test',
+  ],
   ['**/!(*.lab)', 'unit', 'local', 'test'],
 ];
 

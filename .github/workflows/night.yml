@@ -53,6 +53,7 @@ jobs:
           - update
           - upgrade
           - upgrade-killed
+          - upgrade-lost-vm
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The same container as in test.yml.

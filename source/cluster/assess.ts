@@ -8,6 +8,7 @@ import {writeProof} from './analysis/writable.ts';
 import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assessment.ts';
 import {findingsOf} from './findings/findings.ts';
 import {unexplainedFindings} from './findings/unexplained-findings.ts';
+import {withUpgrade} from './findings/upgrade-findings.ts';
 import {withSilentHosts} from './readings/silent-part.ts';
 import {withoutDivergedNode, withoutGoneMachine} from './remedies/bring-back.ts';
 import {asSentence, type Move, movesOf, remedyText} from './remedies/remedy.ts';
@@ -60,7 +61,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
     ...(machines.length > 0 && {machines}),
     findings: [...unexplained, ...findings],
   };
-  return orNothingCreated(snapshot, assessment, now);
+  return withUpgrade(snapshot, orNothingCreated(snapshot, assessment, now));
 }
 
 /** Sorts the nodes by group if the formation has several groups. Otherwise the nodes keep the order of the configuration. */

@@ -7,6 +7,7 @@ import type {ContainerChecks} from './readings/container-checks.ts';
 import type {MachineReading} from './readings/machine-reading.ts';
 import type {RouterReading, RouterRefusal} from './readings/router-reading.ts';
 import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
+import type {UpgradeNote} from './readings/upgrade-note.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
 import type {SessionsReading} from './sessions/session.ts';
@@ -106,6 +107,8 @@ export type HostSnapshot = {
   monitorDisk: Sample<DiskReading> | undefined;
   /** The CPU and the memory of the whole VM. Absent until pgaf has read them. */
   machine?: Sample<MachineReading>;
+  /** The host's note of an upgrade, or null if it has none. Read only where pgaf may have created the containers. */
+  upgrade?: Sample<UpgradeNote | null>;
   /** The last errors in PostgreSQL's own log. pgaf reads them only while the server is down, or is a standby that receives no WAL. */
   serverErrors?: Sample<readonly string[]> | undefined;
 };

@@ -4,6 +4,9 @@ import type {BootstrapEntry} from './schema/bootstrap-schema.ts';
 import {parseHbaLine} from './schema/hba-line.ts';
 import {parameterText} from './schema/server-parameters.ts';
 
+/** The default folder for a cluster's files, if the SSH user may write there. */
+export const systemFolder = '/opt/pgaf';
+
 /** The settings that follow from the `bootstrap` section of a cluster. */
 export function bootstrapSettings({
   folder,

@@ -5,7 +5,8 @@ import {
   type DatabaseAddress,
   targetSessionAttributes,
 } from '../bootstrap/files/application.ts';
-import {databasesOf, systemFolder} from '../bootstrap/files/desired-cluster.ts';
+import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
+import {systemFolder} from '../config/bootstrap-settings.ts';
 import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ApplicationSettings} from './application-settings.ts';

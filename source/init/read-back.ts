@@ -1,12 +1,13 @@
 import {clusterOfFile} from '../bootstrap/files/compose-file.ts';
 import {configurationLabel, projectName} from '../bootstrap/files/compose-project.ts';
 import {recordOf, serviceIn} from '../bootstrap/files/compose-services.ts';
-import {desiredCluster, systemFolder} from '../bootstrap/files/desired-cluster.ts';
+import {desiredCluster} from '../bootstrap/files/desired-cluster.ts';
 import {foundTimeouts} from '../bootstrap/survey/found-timeouts.ts';
 import {surveyHost} from '../bootstrap/survey/host/host.ts';
 import {readHostFile} from '../bootstrap/survey/host/read-host-file.ts';
 import {nodeOf} from '../bootstrap/survey/membership.ts';
 import {readBack} from '../bootstrap/survey/read-back.ts';
+import {systemFolder} from '../config/bootstrap-settings.ts';
 import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../config/configuration.ts';
 import type {BootstrapDraft, HostDraft} from '../config/configuration-text.ts';
 import {choiceOf} from '../config/schema/failover-schema.ts';

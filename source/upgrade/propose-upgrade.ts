@@ -1,20 +1,25 @@
 import type {Action, StepTools} from '../actions/action.ts';
 import {inspectWithProgress} from '../bootstrap/apply/inspect-hosts.ts';
 import {isOwn} from '../bootstrap/files/compose-project.ts';
-import {furthestRecord, type UpgradeRecord, upgradeRecordName} from '../bootstrap/files/upgrade-record.ts';
+import {recordsOn, type UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
+import {isUnderWay, newestNote, upgradeNoteName} from '../cluster/readings/upgrade-note.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {quoteWord} from '../text/quoting.ts';
-import {carryOn, confirmation, takeBack, wayBack} from './later-steps.ts';
-import {choicesAfter} from './parts/joining.ts';
-import {oneOfEachHost, recordPath, runScripts, type Site} from './parts/site.ts';
+import {catchingUp, deletion, repeatedAftercare} from './after-upgrade.ts';
+import {continueUpgrade, createAgain} from './continue-upgrade.ts';
+import {choicesAfter} from './parts/aftercare.ts';
+import {runScripts} from './parts/host-scripts.ts';
+import {hasReturned, recordPath} from './parts/notes.ts';
+import {missingServers, oneOfEachHost, problemOn, type Site, surveyOf} from './parts/site.ts';
 import {directions} from './parts/switching.ts';
 import type {Target} from './rehearsal/new-image.ts';
 import {rehearsal} from './rehearsal/rehearse.ts';
 import {startUpgrade} from './start-upgrade.ts';
+import {takeBack} from './take-back.ts';
 import type {UpgradeWork} from './upgrade-work.ts';
 
 /** What the user has asked for. `continue` is `pgaf upgrade` alone. */
-export type UpgradeOrder = {kind: 'rehearse' | 'upgrade'; target: Target} | {kind: 'continue' | 'back' | 'confirm'};
+export type UpgradeOrder = {kind: 'rehearse' | 'upgrade'; target: Target} | {kind: 'continue' | 'back' | 'delete-old'};
 
 /** Looks at the hosts, changes nothing, and returns the action that fits the order and the state of the upgrade. */
 export async function proposeUpgrade(
@@ -25,12 +30,7 @@ export async function proposeUpgrade(
   if (order.kind === 'rehearse') return good(rehearsal(work, order.target));
   const site = await surveySite(work, tools);
   if (!site.ok) return site;
-  const read = furthestRecord(site.value.found.surveys);
-  if (!read.ok) return read;
-  const record = read.value;
-  const action = await (record === undefined
-    ? firstAction(site.value, order, tools.signal)
-    : nextAction(site.value, record, order, tools.signal));
+  const action = await nextAction(site.value, order, tools.signal);
   return action.ok ? good(whileUnchanged(site.value, action.value)) : action;
 }
 
@@ -38,7 +38,7 @@ export async function proposeUpgrade(
 function whileUnchanged(site: Site, action: Action): Action {
   const scripts = oneOfEachHost(site).map(server => ({
     server,
-    input: site.found.surveys.find(({host}) => host === server.host)?.files.get(upgradeRecordName) ?? '',
+    input: surveyOf(site, server)?.files.get(upgradeNoteName) ?? '',
     lines: [
       `[ "$(cat)" = "$(cat ${quoteWord(recordPath(site, server))} 2>/dev/null)" ] || { echo 'another pgaf has continued the upgrade' >&2; exit 1; }`,
     ],
@@ -46,18 +46,11 @@ function whileUnchanged(site: Site, action: Action): Action {
   return {
     ...action,
     async conduct(parts) {
-      const same = await runScripts(site, scripts, parts.signal);
+      const same = await runScripts(site, scripts);
       if (!same.ok) return {kind: 'refused', message: `${same.problem.message}; nothing was changed`};
       return action.conduct?.(parts) ?? parts.perform(action);
     },
   };
-}
-
-async function firstAction(site: Site, order: UpgradeOrder, signal: AbortSignal): Promise<Outcome<Action>> {
-  if (order.kind === 'upgrade') return startUpgrade(site, order.target, signal);
-  return bad('configuration', 'no upgrade is under way, and none waits for its confirmation', {
-    remedy: 'to begin one: `pgaf upgrade --to 17 --rehearse`',
-  });
 }
 
 async function surveySite(work: UpgradeWork, tools: Pick<StepTools, 'note' | 'signal'>): Promise<Outcome<Site>> {
@@ -66,10 +59,7 @@ async function surveySite(work: UpgradeWork, tools: Pick<StepTools, 'note' | 'si
   const found = await inspectWithProgress(bootstrap.value, tools);
   if (!found.ok) return found;
   const {cluster, surveys} = found.value;
-  for (const {host, unreachable, docker, hidden, containers} of surveys) {
-    const problem = unreachable ?? (docker !== undefined && 'problem' in docker ? docker.problem : undefined);
-    if (problem !== undefined)
-      return bad('configuration', `an upgrade needs every host, and ${host} does not answer: ${problem.message}`);
+  for (const {host, hidden, containers} of surveys) {
     const [foreign] = [...containers].find(([, each]) => !isOwn(cluster, each)) ?? [];
     if (foreign !== undefined)
       return bad(
@@ -84,30 +74,63 @@ async function surveySite(work: UpgradeWork, tools: Pick<StepTools, 'note' | 'si
         remedy: `connect as ${hidden[0].owner}`,
       });
   }
-  return good({work, bootstrap: bootstrap.value, found: found.value});
+  const records = recordsOn(surveys);
+  return records.ok ? good({work, bootstrap: bootstrap.value, found: found.value, records: records.value}) : records;
 }
 
-async function nextAction(
+async function nextAction(site: Site, order: UpgradeOrder, signal: AbortSignal): Promise<Outcome<Action>> {
+  const record = newestNote([...site.records.values()]);
+  const lost = site.found.surveys.flatMap(survey => {
+    const problem = problemOn(survey);
+    return problem === undefined ? [] : [`${survey.host} does not answer: ${problem.message}`];
+  });
+  // Of two hosts that do not answer, one may know of a later step, or have the only copy of a commit.
+  if (lost.length > 1) return bad('configuration', `an upgrade can do without one host at most. ${lost.join('. ')}`);
+  if (record !== undefined && isUnderWay(record)) return whileUnderWay(site, record, order);
+  if (record !== undefined && site.found.surveys.some(each => hasReturned(site, record, each)))
+    return order.kind === 'continue'
+      ? good(catchingUp(site, record))
+      : bad('configuration', 'a host has missed the end of the upgrade', {remedy: 'first type `pgaf upgrade`'});
+  const keepsData = [...site.records.values()].some(({isOver}) => isOver !== true);
+  if (record !== undefined && (record.isOver !== true || (keepsData && order.kind === 'delete-old')))
+    return afterEnd(site, record, order, signal);
+  if (order.kind !== 'upgrade')
+    return bad('configuration', 'no upgrade is under way, and no data of one is left', {
+      remedy: 'to begin one: `pgaf upgrade --to 17 --rehearse`',
+    });
+  return lost.length === 0
+    ? startUpgrade(site, order.target, signal)
+    : bad('configuration', `an upgrade needs every host, and ${lost.join('')}`);
+}
+
+async function whileUnderWay(site: Site, record: UpgradeRecord, {kind}: UpgradeOrder): Promise<Outcome<Action>> {
+  const {phase, first} = record;
+  if (kind === 'delete-old')
+    return bad('configuration', 'the upgrade has not ended', {remedy: '`pgaf upgrade` continues it'});
+  if (phase === 'stopping') {
+    // Without its primary and its monitor, the old cluster cannot fail over.
+    const missing = missingServers(site, record);
+    const isHeadless = missing.includes(first) && missing.includes(site.found.cluster.monitor.container);
+    return isHeadless ? createAgain(site, record, directions.back) : good(takeBack(site, record));
+  }
+  if (phase !== 'switching' && phase !== 'joining') return continueUpgrade(site, record, directions.back);
+  return kind === 'back'
+    ? createAgain(site, record, directions.back)
+    : continueUpgrade(site, record, directions.forward);
+}
+
+async function afterEnd(
   site: Site,
   record: UpgradeRecord,
   {kind}: UpgradeOrder,
   signal: AbortSignal,
 ): Promise<Outcome<Action>> {
-  const {phase} = record;
-  const refuse = (message: string, remedy: string) => bad('configuration', message, {remedy});
-  if (phase === 'upgraded' || phase === 'returned') {
-    if (kind === 'confirm') return confirmation(site, record, signal);
-    if (kind === 'back' && phase === 'upgraded') return wayBack(site, record, signal);
-    const state =
-      phase === 'upgraded'
-        ? `was upgraded to PostgreSQL ${record.new.major}`
-        : `has returned to PostgreSQL ${record.old.major}`;
-    return refuse(`the cluster ${state}`, choicesAfter(record).join('. '));
-  }
-  if (kind === 'confirm') return refuse('the upgrade has not ended', '`pgaf upgrade` continues it');
-  if (phase === 'stopping') return good(takeBack(site, record));
-  const isForward = phase === 'switching' || phase === 'joining';
-  if (isForward && kind === 'back') return wayBack(site, record, signal);
-  const meaning = [`continues the interrupted ${isForward ? 'upgrade' : 'return'} around the data of ${record.first}`];
-  return good(carryOn(site, record, isForward ? directions.forward : directions.back, meaning));
+  const isUpgraded = record.phase === 'upgraded';
+  if (kind === 'delete-old') return deletion(site, record, signal);
+  if (kind === 'back' && isUpgraded) return createAgain(site, record, directions.back);
+  if (kind === 'continue' && record.needsAftercare === true) return good(repeatedAftercare(site, record));
+  const state = isUpgraded
+    ? `was upgraded to PostgreSQL ${record.new.major}`
+    : `has returned to PostgreSQL ${record.old.major}`;
+  return bad('configuration', `the cluster ${state}`, {remedy: choicesAfter(record).join('. ')});
 }

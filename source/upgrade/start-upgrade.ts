@@ -4,20 +4,23 @@ import {composeFile} from '../bootstrap/files/compose-file.ts';
 import {hostsOf} from '../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
 import {foundTimeouts} from '../bootstrap/survey/found-timeouts.ts';
+import {roundOf} from '../cluster/readings/upgrade-note.ts';
 import type {MonitorReading} from '../cluster/snapshot.ts';
 import {choiceOf} from '../config/schema/failover-schema.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
-import {duration} from '../text/duration.ts';
 import {size} from '../text/size.ts';
-import {conductTakeBack, unlessDone} from './later-steps.ts';
 import {conductJoining} from './parts/joining.ts';
+import {recordStep} from './parts/notes.ts';
 import {preparationSteps} from './parts/preparation.ts';
-import {dockerOf, nodesAround, recordStep, type Site} from './parts/site.ts';
+import {dockerOf, nodesAround, type Site} from './parts/site.ts';
 import {stoppingSteps} from './parts/stopping.ts';
 import {directions, switchingSteps} from './parts/switching.ts';
+import {unlessDone} from './parts/unfinished.ts';
 import {obstaclesIn, readFacts} from './rehearsal/facts.ts';
 import {imageIdOn, type Target} from './rehearsal/new-image.ts';
+import {pauseWords} from './rehearsal/pause.ts';
 import {lastRehearsal} from './rehearsal/stored-rehearsal.ts';
+import {conductTakeBack} from './take-back.ts';
 import {backedUpCheck, demand, describedChecks, healthChecks, lackOfRoom, rehearsedCheck} from './upgrade-guards.ts';
 import {nodePlaces, upgradePart} from './upgrade-work.ts';
 
@@ -79,7 +82,7 @@ export async function startUpgrade(site: Site, target: Target, signal: AbortSign
     facts.superuser,
   );
   const meaning = [
-    `writes stop${rehearsed === undefined ? '' : ` for about ${duration(rehearsed.seconds)}`}, and every connection closes`,
+    `writes stop${rehearsed === undefined ? '' : ` for ${pauseWords(rehearsed.seconds)}`}, and every connection closes`,
     `pg_upgrade converts the data of ${record.first}, and a new monitor starts`,
     `then ${record.first} is alone, without failover, until the standbys have copied ${size(facts.bytes)}`,
     `the standbys keep their data of PostgreSQL ${facts.major}: \`pgaf upgrade --back\` returns to it`,
@@ -87,7 +90,8 @@ export async function startUpgrade(site: Site, target: Target, signal: AbortSign
   ];
   const steps = [
     ...preparation,
-    ...stoppingSteps(site, record, facts.superuser),
+    ...stoppingSteps(site, record, facts.superuser, () => undefined),
+    ...recordStep(site, {...record, phase: 'switching'}),
     ...switchingSteps(site, record, directions.forward),
   ];
   return good({
@@ -100,7 +104,6 @@ export async function startUpgrade(site: Site, target: Target, signal: AbortSign
       if (prepared.kind !== 'done') return {kind: 'failed', message: `${prepared.message}\nNo server was stopped.`};
       const stopped = {...record, stoppedAt: new Date(work.situation().now).toISOString()};
       let isPastReturn = false;
-      const commit = recordStep(site, {...stopped, phase: 'switching'});
       const changeover = [
         {
           host: '',
@@ -110,28 +113,24 @@ export async function startUpgrade(site: Site, target: Target, signal: AbortSign
           preflight: health,
           work: async () => good(undefined),
         } satisfies Step,
-        ...stoppingSteps(site, stopped, facts.superuser),
-        {
-          ...commit,
-          async work(tools) {
-            isPastReturn = true;
-            return (await commit.work?.(tools)) ?? good(undefined);
-          },
-        } satisfies Step,
+        ...stoppingSteps(site, stopped, facts.superuser, () => {
+          isPastReturn = true;
+        }),
+        ...recordStep(site, {...stopped, phase: 'switching'}),
         ...switchingSteps(site, stopped, directions.forward),
       ];
       const changed = await parts.perform(upgradePart({name, title, steps: changeover, message: ''}));
-      if (changed.kind === 'done') return unlessDone(await conductJoining(site, stopped, directions.forward, parts));
+      if (changed.kind === 'done') return conductJoining(site, stopped, directions.forward, parts);
       if (changed.kind === 'refused') return changed;
       return isPastReturn || parts.signal.aborted
-        ? unlessDone(changed)
+        ? unlessDone(site, changed)
         : conductTakeBack(site, stopped, changed.message, parts);
     },
   });
 }
 
 function firstRecord(
-  {found}: Site,
+  {found, records}: Site,
   reading: MonitorReading,
   first: string,
   versions: Record<'old' | 'new', Target>,
@@ -157,6 +156,7 @@ function firstRecord(
   return {
     format: 1,
     phase: 'stopping',
+    ...(records.size > 0 && {round: Math.max(...[...records.values()].map(roundOf)) + 1}),
     old: withFiles(versions.old),
     new: withFiles(versions.new),
     first,

@@ -1,7 +1,7 @@
 import type {Action, Situation, Step} from '../actions/action.ts';
-import {mayChange} from '../actions/checks/availability.ts';
+import {isNotReadOnly} from '../actions/checks/availability.ts';
 import {byExitStatus} from '../actions/run/by-exit-status.ts';
-import {chooseSource} from '../backup/choose-source.ts';
+import {type BackupNode, chooseSource} from '../backup/choose-source.ts';
 import {type NodePlace, nodePlaceOf} from '../backup/node-session.ts';
 import type {ChangingWork} from '../bootstrap/changes/asked-changes.ts';
 import {bootstrapAction} from '../bootstrap/changes/bootstrap-action.ts';
@@ -25,12 +25,8 @@ export type UpgradeWork = {
 };
 
 /** The primary, and the standby that a copy is taken from. */
-export async function nodePlaces({
-  configuration,
-  collector,
-  situation,
-}: UpgradeWork): Promise<Outcome<{primary: NodePlace; standby: NodePlace}>> {
-  const {snapshot, assessment} = situation();
+export async function nodePlaces(work: UpgradeWork): Promise<Outcome<{primary: NodePlace; standby: NodePlace}>> {
+  const {snapshot, assessment} = work.situation();
   const source = chooseSource(snapshot, assessment);
   if (!source.ok) return source;
   const {from, primary} = source.value;
@@ -38,10 +34,20 @@ export async function nodePlaces({
     return bad('postgres-down', 'an upgrade needs a primary and a healthy standby', {
       remedy: '`pgaf status` shows what is wrong',
     });
-  const adapters = {host: collector.host, docker: (host: string) => dockerOn(dockerByHost(configuration), host)};
-  const [first, second] = await Promise.all([nodePlaceOf(primary, adapters), nodePlaceOf(from, adapters)]);
+  const [first, second] = await Promise.all([placeOf(work, primary), placeOf(work, from)]);
   if (!first.ok) return first;
   return second.ok ? good({primary: first.value, standby: second.value}) : second;
+}
+
+export async function primaryPlace(work: UpgradeWork): Promise<Outcome<NodePlace>> {
+  const {snapshot, assessment} = work.situation();
+  const source = chooseSource(snapshot, assessment);
+  if (source.ok && source.value.primary !== undefined) return placeOf(work, source.value.primary);
+  return bad('postgres-down', 'no node accepts writes', {remedy: '`pgaf status` shows what is wrong'});
+}
+
+function placeOf({configuration, collector}: UpgradeWork, node: BackupNode): Promise<Outcome<NodePlace>> {
+  return nodePlaceOf(node, {host: collector.host, docker: host => dockerOn(dockerByHost(configuration), host)});
 }
 
 type Part = {name: string; title: string; steps: readonly Step[]; message: string; meaning?: readonly string[]};
@@ -57,7 +63,7 @@ export function upgradePart({name, title, steps, message, meaning = []}: Part): 
       tier: 'service',
     },
     {
-      available: mayChange,
+      available: isNotReadOnly,
       preflight: () => [],
       plan: situation => ({...stepwisePlan(situation, name, steps), meaning}),
       verify(_before, _now, results) {

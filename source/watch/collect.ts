@@ -78,7 +78,12 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const hosts = cluster.hosts.map((configuration, place) =>
     watchHost(
       configuration,
-      {...environment, turns, schedule: pollScheduleOf(place, environment.round)},
+      {
+        ...environment,
+        turns,
+        schedule: pollScheduleOf(place, environment.round),
+        cluster: {name: cluster.name, folder: cluster.bootstrap.folder},
+      },
       monitorFirst,
       {seen: () => snapshot.hosts[place], change: more => changeHost(place, more)},
     ),

@@ -1,4 +1,5 @@
 import {containerOfRouter} from '../cluster/analysis/routers.ts';
+import {mayHaveUpgradeNote} from '../cluster/analysis/upgrade.ts';
 import {current, problemOf} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {withinMs} from '../scheduling/timer.ts';
@@ -23,7 +24,8 @@ export function isSettled(snapshot: Snapshot): boolean {
       host.containers !== undefined &&
       (host.node === undefined || host.postgres !== undefined) &&
       hasDiskAndSetup &&
-      hasRouting
+      hasRouting &&
+      (host.upgrade !== undefined || !mayHaveUpgradeNote(host))
     );
   });
   const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined);

@@ -260,6 +260,10 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     seen: withSetup('vm1', {server: {access: accessRules('host all all 127.0.0.1/32 trust')}}),
   },
   'unsafe-timeouts': {steps: [], seen: withSetup('vm1', {server: {walSenderSeconds: 60}})},
+  'upgrade-under-way': {
+    steps: [],
+    seen: withHost('vm1', host => ({...host, upgrade: {value: {phase: 'joining'}, at: 0, source: 'test'}})),
+  },
   'stale-timeline': {
     steps: [],
     seen: withSetup('vm1', {

@@ -331,3 +331,28 @@ test('a cold stop that ends halfway, a start that brings no writes, and a stop w
   expect(started.slice(0, 2)).toMatchObject([{kind: 'planned'}, {kind: 'begin', urgency: 'urgent'}]);
   expect(messagesIn(play(stopAll, 60, overSsh)).map(({urgency}) => urgency)).toContain('urgent');
 });
+
+/** The hosts have the note of an upgrade between these seconds. */
+const upgrading =
+  (from: number, to: number): NonNullable<Options['seen']> =>
+  (snapshot, second, at) => {
+    const upgrade = {value: second >= from && second < to ? {phase: 'stopping' as const} : null, at, source: 'test'};
+    return {...snapshot, hosts: snapshot.hosts.map(host => ({...host, upgrade}))};
+  };
+
+test('an upgrade that stops writes pages nobody, also while an earlier incident is open', () => {
+  const stops = ['pg_monitor', 'pg_node1', 'pg_node2', 'pg_node3'].map((name, index) => `${60 + index} stop ${name}`);
+  const seconds = play(['10 kill pg_node3', '30 start pg_node3', ...stops, ...startAll(85)], 260, overSsh);
+  expect(messagesIn(seconds).map(({urgency}) => urgency)).toContain('urgent');
+  const locked = working([58, 60, 'Upgrade'], [88, 130, 'Upgrade']);
+  const sent = messagesIn(seconds, {seen: (...seen) => upgrading(59, 130)(locked(...seen), seen[1], seen[2])});
+  expect(kinds(sent.filter(({kind}) => kind !== 'warning'))).toEqual(['begin', 'planned', 'end']);
+  expect(sent.filter(({urgency, second}) => urgency === 'urgent' || (second >= 59 && second < 130))).toEqual([]);
+});
+
+test('an upgrade that leaves writes stopped pages after two minutes, and advises only to continue it', () => {
+  const [first, ...others] = messagesIn(heldUntil(200, play(stopAll, 60, overSsh)), {seen: upgrading(9, 200)});
+  expect([first?.title, first?.second, others]).toEqual(['writes are down', 129, []]);
+  expect(first?.text.match(/What to do.*/g)).toEqual([expect.stringMatching(/wait.*type `pgaf upgrade`/)]);
+  expect(first?.text).not.toMatch(/container start|cold start|compose/);
+});

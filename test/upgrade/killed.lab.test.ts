@@ -1,5 +1,4 @@
 import {afterAll, beforeAll, expect, test} from 'vitest';
-import {killed, says} from '../bootstrap/bare-lab.ts';
 import {rowsOf} from './customers.ts';
 import {type UpgradeLab, upgradeLab} from './upgrade-lab.ts';
 
@@ -15,15 +14,6 @@ beforeAll(async () => {
 }, patience);
 afterAll(() => on.down());
 
-/** Kills pgaf in the step with this title. `says` fails if the run ends without it. */
-async function killAt(step: string, ...words: string[]): Promise<void> {
-  const program = on.start('upgrade', ...words, '--yes');
-  let printed = '';
-  program.stderr?.on('data', chunk => (printed += chunk));
-  await says(program, step).catch(error => Promise.reject(new Error(printed, {cause: error})));
-  await killed(program);
-}
-
 async function expectWhole(major: string): Promise<void> {
   await on.writer.untilItWrites();
   await on.settled();
@@ -33,7 +23,7 @@ async function expectWhole(major: string): Promise<void> {
 test.each(['create the new monitor', 'create empty data'])(
   'killed at "%s", nothing has stopped',
   async step => {
-    await killAt(step, '--to', '17');
+    await on.killAt(step, '--to', '17');
     await expectWhole('15');
   },
   patience,
@@ -42,7 +32,7 @@ test.each(['create the new monitor', 'create empty data'])(
 test.each(['keep every container from', 'stop the monitor', ': writes stop now', 'upgrade its data'])(
   'killed at "%s", it goes back',
   async step => {
-    await killAt(step, '--to', '17');
+    await on.killAt(step, '--to', '17');
     expect((await on.pgaf('apply', '--yes')).stderr).toContain('`pgaf upgrade` continues it');
     expect(await on.done('upgrade', '--yes')).toContain('the upgrade was taken back');
     await expectWhole('15');
@@ -53,7 +43,7 @@ test.each(['keep every container from', 'stop the monitor', ': writes stop now',
 test(
   'after a power cut in pg_upgrade no server starts, until pgaf takes the upgrade back',
   async () => {
-    await killAt('upgrade its data', '--to', '17');
+    await on.killAt('upgrade its data', '--to', '17');
     for (const fault of ['poweroff', 'poweron'])
       await Promise.all(on.lab.hosts().map(({name}) => on.lab.fault(fault, name)));
     const {host, container} = on.lab.monitor;
@@ -93,8 +83,8 @@ const afterExchange = [
 test(
   'killed at each later step, it continues',
   async () => {
-    await killAt('into the Compose files', '--to', '17');
-    for (const step of [...afterExchange, 'take the first backup', 'update the extensions']) await killAt(step);
+    await on.killAt('into the Compose files', '--to', '17');
+    for (const step of [...afterExchange, 'take the first backup', 'update the extensions']) await on.killAt(step);
     expect(await on.done('upgrade', '--yes')).toContain('the cluster runs PostgreSQL 17');
     await expectWhole('17');
     await on.done('archive', 'try');
@@ -106,8 +96,8 @@ test(
   'killed at each step, the way back continues',
   async () => {
     const before = on.writer.acknowledged[0];
-    await killAt('stop the monitor', '--back');
-    for (const step of [': writes stop now', ...afterExchange]) await killAt(step);
+    await on.killAt('stop the monitor', '--back');
+    for (const step of [': writes stop now', ...afterExchange]) await on.killAt(step);
     expect(await on.done('upgrade', '--yes')).toContain('the cluster runs PostgreSQL 15 again');
     await on.writer.untilItWrites();
     await on.settled();

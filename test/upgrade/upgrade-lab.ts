@@ -6,9 +6,8 @@ import {setTimeout} from 'node:timers/promises';
 import {promisify} from 'node:util';
 import pg from 'pg';
 import {parseDocument} from 'yaml';
-import {bareLab} from '../bootstrap/bare-lab.ts';
+import {bareLab, killed, says} from '../bootstrap/bare-lab.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
-import {primaryOf} from '../lab/clients/witness.ts';
 import {must, plainEnvironment} from '../lab/command.ts';
 import type {Lab} from '../lab/lab.ts';
 import {prepareImage, savedImage} from '../lab/machines/image.ts';
@@ -72,8 +71,25 @@ export async function upgradeLab({
       timeout: 20 * minutes,
     });
   await done('apply', '--yes');
+  /** The nodes themselves say it, because the monitor may be lost, or on another host. */
+  const primary = () =>
+    waitUntil('one node is the primary', 5 * minutes, async () => {
+      const psql = ['psql', '-XAtq', '-d', 'postgres', '-c', 'select pg_is_in_recovery()'];
+      const running = lab.nodes.filter(node => lab.hosts().some(({name, pid}) => name === node.host && pid));
+      const answers = await Promise.all(running.map(({host, container}) => lab.dockerExec(host, container, psql)));
+      const [only, ...others] = running.filter((_, index) => answers[index]?.stdout === 'f\n');
+      return others.length === 0 ? only : undefined;
+    });
+  /** Kills pgaf in the step with this title. `says` fails if the run ends without it. */
+  async function killAt(step: string, ...words: string[]): Promise<void> {
+    const program = start('upgrade', ...words, '--yes');
+    let printed = '';
+    program.stderr?.on('data', chunk => (printed += chunk));
+    await says(program, step).catch(error => Promise.reject(new Error(printed, {cause: error})));
+    await killed(program);
+  }
   async function sql(statements: string, database = 'shop'): Promise<string> {
-    const {host, container} = await primaryOf(lab);
+    const {host, container} = await primary();
     const psql = ['psql', '-XAtq', '-d', database, '-c', statements];
     const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, psql, {timeout: 30 * minutes});
     assert.equal(exitCode, 0, stderr);
@@ -87,7 +103,7 @@ export async function upgradeLab({
   );
   await writer.untilItWrites();
   return {
-    ...{lab, file, start, pgaf, done, sql, writer},
+    ...{lab, home, file, start, pgaf, done, killAt, primary, sql, writer},
     settled: bare.settled,
     major: async () => (await sql('show server_version')).split('.')[0],
     checksum: () => sql(customersChecksum),

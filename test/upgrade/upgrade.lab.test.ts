@@ -123,7 +123,7 @@ test(
 );
 
 test(
-  'a switchover and a power cut work, and a change of the passwords waits for the confirmation',
+  'a switchover and a power cut work, and a change of the passwords waits until the old data is deleted',
   async () => {
     await on.done('switchover', '--to', 'pg_node1', '--yes');
     await on.settled();

@@ -1,3 +1,4 @@
+import {upgradeUnderWay} from '../../cluster/analysis/upgrade.ts';
 import type {Availability, Request, Situation} from '../action.ts';
 import {isReachable, monitorHost, monitorOf, nodeNamed, placeOf, whyNotInspected} from './cluster-facts.ts';
 
@@ -12,8 +13,17 @@ export function allOf(...conditions: readonly Availability[]): Availability {
   return conditions.find(condition => !condition.available) ?? available;
 }
 
-/** Available unless the console is read-only. A read-only console cannot start anything that changes the cluster. */
+/** Available unless the console is read-only, or an upgrade is under way. */
 export function mayChange(situation: Situation): Availability {
+  const isUpgrading = upgradeUnderWay(situation.snapshot) !== undefined;
+  return allOf(
+    isNotReadOnly(situation),
+    isUpgrading ? unavailable('an upgrade runs now, or was interrupted: `pgaf upgrade` continues it') : available,
+  );
+}
+
+/** A read-only console cannot start anything that changes the cluster. */
+export function isNotReadOnly(situation: Situation): Availability {
   return situation.snapshot.cluster.readOnly ? unavailable('pgaf is in read-only mode') : available;
 }
 

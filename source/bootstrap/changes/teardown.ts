@@ -1,5 +1,5 @@
 import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
-import {mayChange} from '../../actions/checks/availability.ts';
+import {isNotReadOnly} from '../../actions/checks/availability.ts';
 import {check, warning} from '../../actions/checks/check.ts';
 import {containersIdentity} from '../../actions/checks/identity.ts';
 import {otherFormations} from '../../actions/members/member-places.ts';
@@ -30,7 +30,7 @@ export function teardown(cluster: DesiredCluster, remains: readonly Remains[], c
       tier: 'destructive',
     },
     {
-      available: mayChange,
+      available: isNotReadOnly,
       preflight: situation => [...checksOf(situation, remains), hasCopy(cluster, copies)],
       plan: situation => plan(situation, cluster, remains, copies),
       verify(_before, _now, steps) {

@@ -1,6 +1,7 @@
+import {isLeftBehind, isUnderWay, newestNote} from '../../cluster/readings/upgrade-note.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import {furthestRecord} from '../files/upgrade-record.ts';
+import {recordsOn} from '../files/upgrade-record.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failedCheck, type HostCheck} from './host-check.ts';
 
@@ -13,20 +14,23 @@ export function upgradeChecks(
   const refuse = (fault: string, remedy: string) => [
     failedCheck(monitor.host, 'upgrade', 'no upgrade is in the way', fault, remedy),
   ];
-  const read = furthestRecord(surveys);
+  const read = recordsOn(surveys);
   if (!read.ok) return refuse(read.problem.message, read.problem.remedy ?? '');
-  const record = read.value;
-  if (record === undefined || record.phase === 'returned' || choices.isUpgrading === true) return [];
-  if (record.phase !== 'upgraded')
+  const record = newestNote([...read.value.values()]);
+  if (record === undefined || choices.isUpgrading === true) return [];
+  if (isUnderWay(record))
     return refuse(
       `an upgrade to PostgreSQL ${record.new.major} runs now, or was interrupted`,
       '`pgaf upgrade` continues it',
     );
-  const {rotatePasswords, applicationPassword, ssl, changeAddresses, rebuildMonitor} = choices;
-  return rotatePasswords || applicationPassword !== undefined || ssl || changeAddresses || rebuildMonitor
+  const [behind] = [...read.value].find(([, each]) => isLeftBehind(each, record)) ?? [];
+  if (behind !== undefined) return refuse(`${behind} has missed the end of an upgrade`, '`pgaf upgrade` brings it in');
+  const {rotatePasswords, applicationPassword, ssl, changeAddresses} = choices;
+  const hasWayBack = record.phase === 'upgraded' && record.isOver !== true;
+  return hasWayBack && (rotatePasswords || applicationPassword !== undefined || ssl || changeAddresses)
     ? refuse(
         `this change would break the way back to PostgreSQL ${record.old.major}`,
-        'first type `pgaf upgrade --confirm`',
+        'first type `pgaf upgrade --delete-old`',
       )
     : [];
 }

@@ -1,3 +1,4 @@
+import {systemFolder} from '../../config/bootstrap-settings.ts';
 import type {
   ApplicationDatabase,
   BootstrapSettings,
@@ -53,9 +54,6 @@ export type FoundAccess = {
   /** The pg_hba.conf lines of routers that still exist, although the configuration has no router any more. */
   routerLines?: readonly string[];
 };
-
-/** The default folder for a cluster's files, if the SSH user may write there. */
-export const systemFolder = '/opt/pgaf';
 
 /** The folder with the files of the cluster on a host. */
 export function folderOn({settings, places}: Pick<DesiredCluster, 'settings' | 'places'>, host: string): string {

@@ -1,14 +1,9 @@
 import {z} from 'zod';
+import {upgradeNoteName, upgradePhases} from '../../cluster/readings/upgrade-note.ts';
 import {failoverSchema} from '../../config/schema/failover-schema.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {parseJson} from '../../text/json.ts';
 import {signature} from './compose-project.ts';
-
-/** The file beside the Compose file that says how far an upgrade is. Every host has it, from the first stop until `pgaf upgrade --confirm`. */
-export const upgradeRecordName = 'upgrade.json';
-
-/** The phases in their order. The data of the old version is complete on the primary only while it is `stopping`. */
-const phases = ['stopping', 'switching', 'joining', 'upgraded', 'switching back', 'joining back', 'returned'] as const;
 
 const version = z.object({
   major: z.number(),
@@ -19,7 +14,13 @@ const version = z.object({
 
 const schema = z.object({
   format: z.literal(1),
-  phase: z.enum(phases),
+  phase: z.enum(upgradePhases),
+  round: z.number().optional(),
+  isOver: z.literal(true).optional(),
+  /** The cluster has lost a server since the Compose files below were noted. */
+  hasLostServer: z.literal(true).optional(),
+  /** The cluster is whole, and its data still has to be tended and backed up. */
+  needsAftercare: z.literal(true).optional(),
   old: version,
   new: version,
   /** The node around whose data the cluster is created again. */
@@ -34,24 +35,25 @@ const schema = z.object({
 
 export type UpgradeRecord = z.infer<typeof schema>;
 
+/** The watchers find the fields of the note by their lines in this text. */
 export function upgradeRecordText(record: UpgradeRecord): string {
   return `${JSON.stringify({note: `${signature} for \`pgaf upgrade\``, ...record}, null, 2)}\n`;
 }
 
-/** The record of the host that is furthest. No host acts on a phase before its record is written. */
-export function furthestRecord(
-  hosts: readonly {host: string; files: ReadonlyMap<string, string>}[],
-): Outcome<UpgradeRecord | undefined> {
-  const records: UpgradeRecord[] = [];
+type HostFiles = {host: string; files: ReadonlyMap<string, string>};
+
+/** The record of each host that has one. */
+export function recordsOn(hosts: readonly HostFiles[]): Outcome<ReadonlyMap<string, UpgradeRecord>> {
+  const records = new Map<string, UpgradeRecord>();
   for (const {host, files} of hosts) {
-    const text = files.get(upgradeRecordName);
+    const text = files.get(upgradeNoteName);
     if (text === undefined) continue;
     const parsed = schema.safeParse(parseJson(text));
-    if (parsed.success) records.push(parsed.data);
+    if (parsed.success) records.set(host, parsed.data);
     else
-      return bad('configuration', `${upgradeRecordName} on ${host} is damaged, or a newer pgaf has written it`, {
+      return bad('configuration', `${upgradeNoteName} on ${host} is damaged, or a newer pgaf has written it`, {
         remedy: 'use that pgaf, or copy the file from another host',
       });
   }
-  return good(records.toSorted((one, other) => phases.indexOf(other.phase) - phases.indexOf(one.phase))[0]);
+  return good(records);
 }

@@ -48,6 +48,7 @@ import {timelineCodes} from '../findings/setup/timeline-findings.ts';
 import {timeoutCodes} from '../findings/setup/timeout-findings.ts';
 import {standingCodes} from '../findings/standing-findings.ts';
 import {unexplainedCodes} from '../findings/unexplained-findings.ts';
+import {upgradeCodes} from '../findings/upgrade-findings.ts';
 import {versionCodes} from '../findings/version-findings.ts';
 import {checkCodes} from './check-codes.ts';
 import type {ExplainedCode} from './explained-code.ts';
@@ -107,6 +108,7 @@ const ofRules = [
   ...standingCodes,
   ...versionCodes,
   ...unexplainedCodes,
+  ...upgradeCodes,
 ];
 
 export const findingCodes: readonly FindingCode[] = ofRules.map(({code}) => code);

@@ -1,5 +1,6 @@
 import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
+import {upgradeUnderWay} from '../analysis/upgrade.ts';
 import type {Assessment, Condition, Finding, NodeAssessment} from '../assessment.ts';
 import {current, latest} from '../sample.ts';
 import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';
@@ -79,8 +80,10 @@ export function asBeingCreated({verdict, nodes}: Assessment): Assessment {
 }
 
 /** Whether no cluster exists yet. Every host must answer and have no such container, and the monitor must never have answered. */
-export function isNothingCreated({hosts, monitor}: Snapshot): boolean {
+export function isNothingCreated(snapshot: Snapshot): boolean {
+  const {hosts, monitor} = snapshot;
   return (
+    upgradeUnderWay(snapshot) === undefined &&
     hosts.some(host => host.monitor !== undefined) &&
     hosts.some(host => host.node !== undefined) &&
     latest(monitor) === undefined &&

@@ -9,19 +9,22 @@ export type UpgradeFlags = {
   image: string | undefined;
   rehearse: boolean;
   back: boolean;
+  deleteOld: boolean;
+  /** The older spelling of `deleteOld`. */
   confirm: boolean;
 };
 
 /** pg_upgrade carries the locale of a cluster over from this version on. */
 const leastMajor = 16;
 
-export function upgradeOrder({to, image, rehearse, back, confirm}: UpgradeFlags): Outcome<UpgradeOrder> {
+export function upgradeOrder({to, image, rehearse, back, deleteOld, confirm}: UpgradeFlags): Outcome<UpgradeOrder> {
+  const deletes = deleteOld || confirm;
   const usage = `usage: ${upgradeCommand.usage}`;
-  if ([to !== undefined, back, confirm].filter(Boolean).length > 1)
-    return wrongUsage('give only one of --to, --back and --confirm', usage);
+  if ([to !== undefined, back, deletes].filter(Boolean).length > 1)
+    return wrongUsage('give only one of --to, --back and --delete-old', usage);
   if (to === undefined) {
     if (rehearse || image !== undefined) return wrongUsage(`--${rehearse ? 'rehearse' : 'image'} needs --to`, usage);
-    return good({kind: back ? 'back' : confirm ? 'confirm' : 'continue'});
+    return good({kind: back ? 'back' : deletes ? 'delete-old' : 'continue'});
   }
   const major = Number(to);
   if (!/^\d\d$/.test(to) || major < leastMajor)

@@ -20,7 +20,7 @@ import {complain} from '../io/endings.ts';
 import {problemLines} from '../io/problem-lines.ts';
 import {type UpgradeFlags, upgradeOrder} from './upgrade-order.ts';
 
-/** `pgaf upgrade`: rehearses, runs, continues, takes back or confirms an upgrade. */
+/** `pgaf upgrade`: rehearses, runs, continues, or takes back an upgrade, or deletes its old data. */
 export async function upgrade(
   cluster: ClusterConfiguration,
   options: ActOptions & UpgradeFlags & {config?: string | undefined},

@@ -1,4 +1,5 @@
 import {isStoppedByHand} from '../../cluster/analysis/evidence.ts';
+import {upgradeUnderWay} from '../../cluster/analysis/upgrade.ts';
 import type {Assessed} from '../../cluster/assess.ts';
 import type {NodeAssessment, Verdict} from '../../cluster/assessment.ts';
 import {current} from '../../cluster/sample.ts';
@@ -9,9 +10,19 @@ export type Stage = 'well' | 'degraded' | 'unseen' | 'outage';
 /**
  * A condition whose duration decides on a message. Every stage is one. `writes`: the stage is `well` or `degraded`. `no-proof`: it is neither. `stuck`:
  * an outage that does not end without help. `failure`: an outage that is not a switchover. `partly-unseen`: some node still answers, so this machine's
- * network is not the cause. `starting`: the cluster has not been well since pgaf started.
+ * network is not the cause. `starting`: the cluster has not been well since pgaf started. `upgrade`: one is under way. `upgrade-stalled`: it has
+ * stopped writes, or no pgaf works on it.
  */
-export type ClusterCondition = Stage | 'writes' | 'no-proof' | 'stuck' | 'failure' | 'partly-unseen' | 'starting';
+export type ClusterCondition =
+  | Stage
+  | 'writes'
+  | 'no-proof'
+  | 'stuck'
+  | 'failure'
+  | 'partly-unseen'
+  | 'starting'
+  | 'upgrade'
+  | 'upgrade-stalled';
 
 export function stageOf({snapshot, assessment: {verdict, nodes, findings}}: Assessed): Stage {
   const {level, writable} = verdict;
@@ -35,6 +46,12 @@ export function conditionsOf({assessment: {verdict, nodes}}: Assessed, stage: St
   }
   const isStuck = verdict.level !== 'changing' && verdict.resumesInSeconds === undefined;
   return [stage, 'no-proof', ...when(isStuck, 'stuck'), ...when(!isSteered(verdict), 'failure')];
+}
+
+export function upgradeConditions({snapshot, assessment}: Assessed): readonly ClusterCondition[] {
+  if (upgradeUnderWay(snapshot) === undefined) return [];
+  const proceeds = assessment.verdict.writable === true && snapshot.lockedBy !== undefined;
+  return proceeds ? ['upgrade'] : ['upgrade', 'upgrade-stalled'];
 }
 
 /** Whether a person has asked the monitor to move the primary. */

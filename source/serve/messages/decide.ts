@@ -2,13 +2,13 @@ import type {Assessed} from '../../cluster/assess.ts';
 import {reportedOutage, secondsOfGaps} from '../../cluster/writes/gaps.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
-import {conditionsOf, primariesOf, stageOf} from './conditions.ts';
+import {conditionsOf, primariesOf, stageOf, upgradeConditions} from './conditions.ts';
 import {incidentRule} from './incident-rule.ts';
 import type {Memory} from './memory.ts';
 import type {Draft} from './message.ts';
 import type {Decision, Moment, Rule, RuleResult} from './moment.ts';
 import {followPlanned, isExcused, plannedRule} from './planned-rule.ts';
-import {decideWhileDown, isDownOnPurpose, isRestoring} from './stop-rule.ts';
+import {decideWhileDown, isDownOnPurpose, isRestoring, isUpgrading} from './stop-rule.ts';
 import {asReported, followTroubles, troublesIn, unreported} from './troubles.ts';
 import {causeLines, primaryLines, verdictLine} from './wording.ts';
 import {followGap} from './write-gap.ts';
@@ -22,7 +22,11 @@ export function decide(before: Memory, assessed: Assessed, at: number): Decision
     return {memory: hasIncident(before) ? before : {...before, stopped: {}}, drafts: []};
   const stage = stageOf(assessed);
   const isStarting = stage !== 'well' && (Object.keys(before.since).length === 0 || 'starting' in before.since);
-  const conditions = [...conditionsOf(assessed, stage), ...(isStarting ? ['starting'] : [])];
+  const conditions = [
+    ...conditionsOf(assessed, stage),
+    ...upgradeConditions(assessed),
+    ...(isStarting ? ['starting'] : []),
+  ];
   const since = Object.fromEntries(conditions.map(each => [each, before.since[each] ?? at]));
   const moment: Moment = {
     assessed,
@@ -41,6 +45,7 @@ export function decide(before: Memory, assessed: Assessed, at: number): Decision
     // Keep the known findings while pgaf cannot see the cluster, because they may still be true.
     troubles: stage === 'unseen' ? before.troubles : followTroubles(before.troubles, assessed.assessment, at),
   };
+  if (isUpgrading(memory, moment)) return {memory, drafts: []};
   const whileDown = decideWhileDown(memory, moment);
   if (whileDown !== undefined) return whileDown;
   const drafts: Draft[] = [];

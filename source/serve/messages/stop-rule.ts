@@ -18,6 +18,15 @@ export function isRestoring({planned}: Memory): boolean {
   return planned !== undefined && planned.endedAt === undefined && effectOf(planned.works?.at(-1)) === 'restores';
 }
 
+/** An upgrade may stop writes, or be without its pgaf, for this many seconds. It may leave the primary alone for that many. */
+const upgradeSeconds = {stalled: 120, whole: 30 * 60};
+
+/** Whether an upgrade explains the state of the cluster, whatever incident is open. Once an outage was reported, its end is reported too. */
+export function isUpgrading({incident}: Memory, {lasted}: Moment): boolean {
+  const isOverdue = lasted('upgrade-stalled', upgradeSeconds.stalled) || lasted('upgrade', upgradeSeconds.whole);
+  return lasted('upgrade', 0) && !isOverdue && incident?.stage !== 'outage';
+}
+
 /** Whether somebody has stopped the whole cluster on purpose, or is stopping, starting or restoring it. */
 export function isDownOnPurpose(memory: Memory, {snapshot}: Assessed, at: number): boolean {
   const {planned, stopped} = memory;

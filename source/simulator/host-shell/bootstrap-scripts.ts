@@ -1,9 +1,10 @@
-import {systemFolder} from '../../bootstrap/files/desired-cluster.ts';
 import {mountedPasswordsCommand} from '../../bootstrap/files/password-file.ts';
 import {writeCommand} from '../../bootstrap/files/write-file.ts';
 import {folderScript} from '../../bootstrap/survey/host/folder.ts';
 import {readScript} from '../../bootstrap/survey/host/read-host-file.ts';
+import {systemFolder} from '../../config/bootstrap-settings.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
+import {upgradeNoteScript} from '../../docker/upgrade-note.ts';
 import {makeFolders} from '../model/machines/files.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
 import {readAll} from '../shell/input.ts';
@@ -31,6 +32,8 @@ export async function runHostScript(process: SimulatedProcess, {world, host}: Ho
     );
     return 0;
   }
+  // A simulated cluster is never upgraded.
+  if (script === upgradeNoteScript) return 0;
   if (option === '-c' && script === readScript) {
     const found = world.files(host).entry(folder);
     await outputOf(process).out(found?.content ?? '');

@@ -1,125 +1,91 @@
 import {setTimeout} from 'node:timers/promises';
 import type {ActionOutcome, Parts, Step} from '../../actions/action.ts';
-import {monitorOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
-import {backupInConsole} from '../../backup/work/backup-action.ts';
+import {monitorOf} from '../../actions/checks/cluster-facts.ts';
 import {inspectWithProgress} from '../../bootstrap/apply/inspect-hosts.ts';
 import {conductBootstrap} from '../../bootstrap/changes/conduct.ts';
 import {proposeBootstrap} from '../../bootstrap/changes/whole-bootstrap.ts';
 import {noChoices} from '../../bootstrap/files/choices.ts';
-import {imageOfRouter} from '../../bootstrap/files/router/cluster-routers.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
-import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {nodeOf, serves} from '../../bootstrap/survey/membership.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {good, problemLine} from '../../outcome/outcome.ts';
-import {aftercareScript, firstStatisticsScript} from '../scripts/aftercare.ts';
+import {firstStatisticsScript} from '../scripts/aftercare.ts';
 import {tidyScript} from '../scripts/exchange.ts';
-import {type UpgradeWork, upgradePart} from '../upgrade-work.ts';
-import {inServer, inVolume, nodesAround, recordStep, runScripts, type Site, scriptStep, serversOf} from './site.ts';
+import {upgradePart} from '../upgrade-work.ts';
+import {conductAftercare, onPrimaryStep} from './aftercare.ts';
+import {inServer, inVolume, runScripts, scriptStep} from './host-scripts.ts';
+import {recordStep} from './notes.ts';
+import {lostHosts, nodesAround, type Site, serversOf} from './site.ts';
 import {type Direction, directions} from './switching.ts';
+import {unlessDone} from './unfinished.ts';
 
-/** The configuration with the image of one version, and with what the old monitor knew. */
-export function configurationOf(
-  {hosts, bootstrap, omits: _omits, ...rest}: ClusterConfiguration,
-  record: Omit<UpgradeRecord, 'old' | 'new'>,
-  image: string,
-): ClusterConfiguration {
+/** The configuration with the image of one version, and with what the old monitor knew. It has the hosts that answer, that of the first node first. */
+function configurationOf(site: Site, record: UpgradeRecord, image: string): ClusterConfiguration {
+  const {hosts, bootstrap, omits: _omits, ...rest} = site.work.configuration;
   const {failover: _failover, ...settings} = bootstrap;
   const {numberSyncStandbys, failover, nodes} = record;
+  const lost = lostHosts(site);
+  const left = hosts
+    .filter(({name}) => !lost.includes(name))
+    .map(host => (host.node === undefined ? host : {...host, node: {...host.node, ...nodes[host.node.container]}}));
+  // A bootstrap that finds no primary starts the first node of its configuration first.
+  const leads = ({node}: HostConfiguration) =>
+    Number(record.hasLostServer === true && node?.container === record.first);
   return {
     ...rest,
     image,
     bootstrap: {...settings, numberSyncStandbys, ...(failover !== undefined && {failover})},
-    hosts: hosts.map(host =>
-      host.node === undefined ? host : {...host, node: {...host.node, ...nodes[host.node.container]}},
-    ),
+    hosts: left.toSorted((one, other) => leads(other) - leads(one)),
   };
 }
 
-/** Completes the cluster around its first node with an ordinary bootstrap. Then it tends the data, and takes a backup. Writes continue. */
+/** Releases the servers, and deletes what is no way back. With `old`, that is the old data too. */
+export function tidyingStep(site: Site, title: string, image: string, what: 'spent' | 'old'): readonly Step[] {
+  const scripts = serversOf(site).map(server => ({server, lines: [inVolume(site, server, image, [tidyScript, what])]}));
+  return scriptStep(site, title, scripts);
+}
+
+/** Completes the cluster around its first node with an ordinary bootstrap, and ends the upgrade. Writes continue. */
 export async function conductJoining(
   site: Site,
   record: UpgradeRecord,
   direction: Direction,
   parts: Parts,
 ): Promise<ActionOutcome> {
-  const {work} = site;
   const {name} = site.found.cluster;
-  const {image, major} = record[direction.to];
+  const {image} = record[direction.to];
   const isForward = direction === directions.forward;
   const perform = (title: string, steps: readonly Step[]) =>
     parts.perform(upgradePart({name, title, steps, message: ''}));
-  const onPrimary = (title: string, script: string) => {
-    const reading = monitorOf(work.situation());
-    const {first} = nodesAround(site, {first: (reading && primaryOf(reading)?.name) ?? record.first});
-    return isForward
-      ? [
-          scriptStep(
-            site,
-            title,
-            first.map(server => ({server, lines: [inServer(site, server, ['sh', '-c', script])]})),
-          ),
-        ]
-      : [];
-  };
-  // The old data of the upgraded node shares its files with the new data. After a return, no old data is needed any more.
-  const tidying = serversOf(site).map(server => ({
-    server,
-    lines: [
-      inVolume(site, server, image, [tidyScript, ...(!isForward || server.container === record.first ? ['old'] : [])]),
-    ],
-  }));
+  const isRunning = serves(nodeOf(monitorOf(site.work.situation()), record.first));
+  const ended: UpgradeRecord = {...record, phase: direction.end, needsAftercare: true};
   const stages: readonly (() => Promise<ActionOutcome>)[] = [
     () =>
       perform(`${record.first} is alone`, [
-        ...onPrimary('gather first statistics for the planner', firstStatisticsScript),
-        scriptStep(
+        ...(isForward && isRunning
+          ? onPrimaryStep(site, record, 'gather first statistics for the planner', firstStatisticsScript)
+          : []),
+        ...tidyingStep(
           site,
-          `${record.first} accepts writes, and is alone: there is no failover until a standby has copied its data`,
-          tidying,
+          `${record.first} ${isRunning ? 'accepts writes' : 'has the data'}, and is alone: there is no failover until a standby has copied its data`,
+          image,
+          'spent',
         ),
       ]),
+    () => completeCluster(site, record, direction, parts),
     () =>
-      withQuickCheckpoints(site, record, () =>
-        completeCluster(work, configurationOf(work.configuration, record, image), parts),
-      ),
-    async () => {
-      const steps = onPrimary(
-        'update the extensions, rebuild the indexes on text, and gather statistics',
-        aftercareScript,
-      );
-      return steps.length === 0 ? {kind: 'done', message: ''} : perform('Aftercare of the upgrade', steps);
-    },
+      perform('End of the upgrade', [
+        // Until now, the old data of a standby was the only copy beside the first node's.
+        ...(isForward ? [] : tidyingStep(site, 'delete the old data that the standbys had kept', image, 'old')),
+        ...recordStep(site, ended),
+      ]),
   ];
-  const configured = await work.configureImage(image);
+  const configured = await site.work.configureImage(image);
   for (const stage of stages) {
     const outcome = await stage();
-    if (outcome.kind !== 'done') return outcome;
+    if (outcome.kind !== 'done') return unlessDone(site, outcome);
   }
-  const backup = await takeNewBackup(work, parts);
-  const ended = await perform('End of the upgrade', [recordStep(site, {...record, phase: direction.end})]);
-  if (ended.kind !== 'done') return ended;
-  const routers = site.found.cluster.settings.router;
-  const keepsImage =
-    isForward && routers !== undefined && imageOfRouter({...site.found.cluster, image}, routers) === image;
-  const lines = [
-    `the cluster runs PostgreSQL ${major}${isForward ? '' : ' again'}`,
-    configured,
-    ...backup,
-    ...(keepsImage ? ['The routers still run the old image. `pgaf apply --rolling` recreates them.'] : []),
-    ...choicesAfter({...record, phase: direction.end}),
-  ];
-  return {kind: 'done', message: lines.join('\n')};
-}
-
-/** What is left to decide after an upgrade, or after its return. */
-export function choicesAfter({phase, old, new: newer}: UpgradeRecord): readonly string[] {
-  return phase === 'upgraded'
-    ? [
-        `If the application works, delete the data of PostgreSQL ${old.major}: \`pgaf upgrade --confirm\``,
-        'If it does not: `pgaf upgrade --back`',
-      ]
-    : [
-        `Each node keeps its data of PostgreSQL ${newer.major} in ~/upgrade/left. To delete it: \`pgaf upgrade --confirm\``,
-      ];
+  return conductAftercare(site, ended, [configured], parts);
 }
 
 const hastening = String.raw`select 'checkpoint' from pg_stat_progress_basebackup where phase = 'waiting for checkpoint to finish' limit 1 \gexec`;
@@ -132,8 +98,7 @@ async function withQuickCheckpoints<T>(site: Site, record: UpgradeRecord, work: 
     lines: [inServer(site, server, ['sh', '-c', 'printf %s "$1" | psql -Xq', 'hasten', hastening])],
   }));
   const repeating = (async () => {
-    while (await setTimeout(3000, true, {signal: ended.signal}).catch(() => false))
-      await runScripts(site, scripts, ended.signal);
+    while (await setTimeout(3000, true, {signal: ended.signal}).catch(() => false)) await runScripts(site, scripts);
   })();
   try {
     return await work();
@@ -143,29 +108,21 @@ async function withQuickCheckpoints<T>(site: Site, record: UpgradeRecord, work: 
   }
 }
 
-async function completeCluster(
-  work: UpgradeWork,
-  configuration: ClusterConfiguration,
+/** Creates every server that is missing on the hosts that answer. */
+export async function completeCluster(
+  site: Site,
+  record: UpgradeRecord,
+  {to}: Direction,
   parts: Parts,
 ): Promise<ActionOutcome> {
-  const prepared = await work.bootstrapWork(configuration);
+  const {work} = site;
+  const prepared = await work.bootstrapWork(configurationOf(site, record, record[to].image));
   if (!prepared.ok) return {kind: 'failed', message: problemLine(prepared.problem)};
   const bootstrap = {...prepared.value, choices: {...prepared.value.choices, isUpgrading: true}};
   parts.waitFor('the hosts to be checked again');
   const found = await inspectWithProgress(bootstrap, {note: () => undefined, signal: parts.signal});
   if (!found.ok) return {kind: 'failed', message: problemLine(found.problem)};
   const proposed = proposeBootstrap(bootstrap, noChoices, found.value, work.situation());
-  return conductBootstrap({...proposed, forced: true, wasRead: false, agrees: async () => good(undefined)}, parts);
-}
-
-/** With an archive, the bootstrap has taken it. A backup that fails does not hold up the end. */
-async function takeNewBackup({configuration, ask}: UpgradeWork, {perform}: Parts): Promise<readonly string[]> {
-  if (configuration.backup?.archive !== undefined) return [];
-  const action = backupInConsole(configuration, {directory: undefined, rate: undefined}, ask);
-  const {kind, message} = action.ok ? await perform(action.value) : {kind: 'failed', message: action.problem.message};
-  return [
-    kind === 'done'
-      ? `A new backup is ${message.split('\n')[0]}.`
-      : `The new backup has failed: ${message}. Type \`pgaf backup\`.`,
-  ];
+  const confirmed = {...proposed, forced: true, wasRead: false, agrees: async () => good(undefined)};
+  return withQuickCheckpoints(site, record, () => conductBootstrap(confirmed, parts));
 }

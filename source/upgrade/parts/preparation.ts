@@ -11,7 +11,8 @@ import {psqlArgv} from '../../postgres/psql-command.ts';
 import {clearScript} from '../scripts/exchange.ts';
 import {createDataScript, packProgramsScript, unpackProgramsScript} from '../scripts/new-data.ts';
 import {createMonitorScript, monitorStatementsQuery, monitorVolume} from '../scripts/new-monitor.ts';
-import {dockerLine, dockerOf, inServer, inVolume, nodesAround, type Site, scriptStep, serversOf} from './site.ts';
+import {dockerLine, inServer, inVolume, scriptStep} from './host-scripts.ts';
+import {dockerOf, nodesAround, type Site, serversOf} from './site.ts';
 
 /** The hosts that have the image of the rehearsal. */
 export type ImageOwners = readonly [string, ...string[]];
@@ -73,11 +74,11 @@ export function preparationSteps(
   }));
   return [
     ...actionSteps(cluster, planned, site.bootstrap).slice(0, -1),
-    scriptStep(site, `keep the image of PostgreSQL ${record.old.major} on every host, for its backups`, keeping),
-    scriptStep(site, 'create the new monitor beside the old one', [{server: monitor, lines: creation}]),
-    scriptStep(site, `create empty data of PostgreSQL ${record.new.major} on ${record.first}`, data),
+    ...scriptStep(site, `keep the image of PostgreSQL ${record.old.major} on every host, for its backups`, keeping),
+    ...scriptStep(site, 'create the new monitor beside the old one', [{server: monitor, lines: creation}]),
+    ...scriptStep(site, `create empty data of PostgreSQL ${record.new.major} on ${record.first}`, data),
     // A standby can write a checkpoint only after it has replayed one of the primary.
-    scriptStep(site, `write a checkpoint on ${record.first}, so that it stops quickly`, first.map(checkpoint)),
-    scriptStep(site, 'write a checkpoint on the standbys', others.map(checkpoint)),
+    ...scriptStep(site, `write a checkpoint on ${record.first}, so that it stops quickly`, first.map(checkpoint)),
+    ...scriptStep(site, 'write a checkpoint on the standbys', others.map(checkpoint)),
   ];
 }

@@ -1,6 +1,5 @@
 import type {Step} from '../../actions/action.ts';
 import {keptImage} from '../../backup/kept-version.ts';
-import {nodesSettle} from '../../bootstrap/apply/wait-steps.ts';
 import type {DesiredContainer} from '../../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
 import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
@@ -9,29 +8,31 @@ import {psqlArgv} from '../../postgres/psql-command.ts';
 import {fewNames} from '../../text/words.ts';
 import {holdScript, takeBackScript} from '../scripts/exchange.ts';
 import {upgradeDataScript} from '../scripts/new-data.ts';
-import {
-  dockerLine,
-  forgetRecordStep,
-  type HostScript,
-  inServer,
-  inVolume,
-  nodesAround,
-  recordStep,
-  type Site,
-  scriptStep,
-  serversOf,
-  waitsOf,
-} from './site.ts';
+import {dockerLine, type HostScript, inServer, inVolume, scriptStep, withContainer} from './host-scripts.ts';
+import {recordStep} from './notes.ts';
+import {nodesAround, type Site, serversOf} from './site.ts';
 
 /** A router notices within this time that a standby has lost its primary. Otherwise it would hold that standby's timeline against the new primary. */
 const routersNotice = 'sleep 2';
 
-/** Stops the old cluster and runs pg_upgrade. The monitor stops first, so that it starts no failover. `takeBackSteps` undoes all of it. */
-export function stoppingSteps(site: Site, record: UpgradeRecord, superuser: string): readonly Step[] {
+/** Stops the old cluster and runs pg_upgrade. The monitor stops first, so that it starts no failover. `takeBackStep` undoes all of it, until `passed` is called. */
+export function stoppingSteps(
+  site: Site,
+  record: UpgradeRecord,
+  superuser: string,
+  passed: () => void,
+): readonly Step[] {
   const {image, major} = record.new;
   const {first, others} = nodesAround(site, record);
   const stop = (server: DesiredContainer) => dockerLine(site, server, 'stop', '-t', '600', server.container);
-  const stopping = (server: DesiredContainer): HostScript => ({server, lines: [stop(server)]});
+  const {monitor} = site.found.cluster;
+  /** A script that runs only if the server still has its role. A failover may have happened since the checks. */
+  const inRole = (server: DesiredContainer, ...lines: readonly string[]): HostScript => ({
+    server,
+    lines,
+    role: server === monitor ? 'monitor' : server.container === record.first ? 'primary' : 'standby',
+  });
+  const stopping = (server: DesiredContainer) => inRole(server, stop(server));
   const positions = new Map<string, Lsn | undefined>();
   const noting = (script: HostScript): HostScript => ({
     ...script,
@@ -47,40 +48,38 @@ export function stoppingSteps(site: Site, record: UpgradeRecord, superuser: stri
   });
   const upgrading = [
     ...first.map(server => ({server, lines: [inVolume(site, server, image, [upgradeDataScript, superuser])]})),
-    ...others.map(server => ({server, lines: [routersNotice, inServer(site, server, received), stop(server)]})),
+    ...others.map(server => inRole(server, routersNotice, inServer(site, server, received), stop(server))),
   ];
   async function compare(): Promise<Outcome<undefined>> {
     const last = positions.get(record.first);
     const behind = others.filter(({container}) => last === undefined || (positions.get(container) ?? last) <= last);
-    if (behind.length === 0) return good(undefined);
-    return bad(
-      'command-failed',
-      `${fewNames(behind.map(({container}) => container))} did not receive the last WAL of ${record.first}`,
-    );
+    if (behind.length > 0)
+      return bad(
+        'command-failed',
+        `${fewNames(behind.map(({container}) => container))} did not receive the last WAL of ${record.first}`,
+      );
+    passed();
+    return good(undefined);
   }
-  const holding = serversOf(site).map(server => ({server, lines: [inServer(site, server, ['sh', '-c', holdScript])]}));
+  const holding = serversOf(site).map(server => inRole(server, inServer(site, server, ['sh', '-c', holdScript])));
   return [
-    recordStep(site, record),
-    scriptStep(site, 'keep every container from starting its server again', holding),
-    scriptStep(site, 'stop the monitor', [stopping(site.found.cluster.monitor)]),
-    scriptStep(site, `stop ${record.first}: writes stop now`, first.map(stopping)),
-    scriptStep(site, `upgrade its data to PostgreSQL ${major}, and stop the standbys`, upgrading.map(noting)),
+    ...recordStep(site, record),
+    ...scriptStep(site, 'keep every container from starting its server again', holding),
+    ...scriptStep(site, 'stop the monitor', [stopping(monitor)]),
+    ...scriptStep(site, `stop ${record.first}: writes stop now`, first.map(stopping)),
+    ...scriptStep(site, `upgrade its data to PostgreSQL ${major}, and stop the standbys`, upgrading.map(noting)),
     {host: '', argv: [], title: 'check that every standby has the last commit', work: compare},
   ];
 }
 
-/** Starts the old cluster again, with the same primary. */
-export function takeBackSteps(site: Site, record: UpgradeRecord): readonly Step[] {
-  const scripts = serversOf(site).map(server => ({
+/** Starts these servers of the old cluster again, in their old roles. */
+export function takeBackStep(site: Site, {old}: UpgradeRecord, servers: readonly DesiredContainer[]): readonly Step[] {
+  const scripts = servers.map(server => ({
     server,
     lines: [
-      inVolume(site, server, keptImage(server.container, record.old.major), [takeBackScript]),
-      dockerLine(site, server, 'start', server.container),
+      inVolume(site, server, keptImage(server.container, old.major), [takeBackScript]),
+      withContainer(site, server, 'start'),
     ],
   }));
-  return [
-    scriptStep(site, `start PostgreSQL ${record.old.major} again`, scripts),
-    forgetRecordStep(site),
-    nodesSettle(waitsOf(site)),
-  ];
+  return scriptStep(site, `start PostgreSQL ${old.major} again`, scripts);
 }

@@ -6,104 +6,113 @@ import {composeCommand} from '../../bootstrap/files/compose-file.ts';
 import type {DesiredContainer} from '../../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
 import {routerContainer} from '../../cluster/readings/router-reading.ts';
-import {quoteWord} from '../../text/quoting.ts';
-import {exchangeBackScript, exchangeScript} from '../scripts/exchange.ts';
+import {exchangeScript} from '../scripts/exchange.ts';
 import {commandLine} from '../upgrade-work.ts';
-import {
-  dockerLine,
-  type HostScript,
-  inVolume,
-  nodesAround,
-  oneOfEachHost,
-  recordStep,
-  type Site,
-  scriptStep,
-  serversOf,
-  waitsOf,
-  writeLine,
-} from './site.ts';
+import {dockerLine, type HostScript, inVolume, scriptStep, withContainer, writing} from './host-scripts.ts';
+import {recordStep} from './notes.ts';
+import {exists, nodesAround, oneOfEachHost, type Site, serversOf, surveyOf, waitsOf} from './site.ts';
 
 /** The two directions. Each of them creates the cluster again around the data of one node, with a monitor that knows no node. */
 export const directions = {
-  forward: {to: 'new', script: exchangeScript, switching: 'switching', joining: 'joining', end: 'upgraded'},
-  back: {to: 'old', script: exchangeBackScript, switching: 'switching back', joining: 'joining back', end: 'returned'},
+  forward: {to: 'new', switching: 'switching', joining: 'joining', end: 'upgraded'},
+  back: {to: 'old', switching: 'switching back', joining: 'joining back', end: 'returned'},
 } as const;
 
 export type Direction = (typeof directions)[keyof typeof directions];
 
-/** Gives every server the other data, and starts the monitor and the first node. A container that has the right image already keeps running. */
+/** Removes the container of a server, and gives its volume what its role needs. */
+function exchange(
+  site: Site,
+  record: UpgradeRecord,
+  {to}: Direction,
+  server: DesiredContainer,
+  role: 'monitor' | 'first' | 'other',
+): HostScript {
+  const {image, major} = record[to];
+  const stanza = newStanza(site.found.cluster.name, site.bootstrap.adapters.now());
+  const script = [exchangeScript, role, stanza, String(major), String(record.old.major)];
+  return {server, lines: [withContainer(site, server, 'rm', '--force'), inVolume(site, server, image, script)]};
+}
+
+export function puttingAsideStep(
+  site: Site,
+  record: UpgradeRecord,
+  direction: Direction,
+  nodes: readonly DesiredContainer[],
+): readonly Step[] {
+  const scripts = nodes.map(server => exchange(site, record, direction, server, 'other'));
+  return scriptStep(site, 'put the data of the other nodes aside', scripts);
+}
+
+/**
+ * Gives every stopped server the other data, and starts the monitor and the first node. After the loss of a server the noted Compose files are wrong, so
+ * the bootstrap that follows starts them.
+ */
 export function switchingSteps(site: Site, record: UpgradeRecord, direction: Direction): readonly Step[] {
-  const {cluster, surveys} = site.found;
+  const {cluster} = site.found;
   const {image, major, files} = record[direction.to];
   const {first, others} = nodesAround(site, record);
-  const stanza = newStanza(cluster.name, site.bootstrap.adapters.now());
-  const exchange = (server: DesiredContainer, role: 'monitor' | 'first' | 'other'): HostScript => {
-    const {host, container} = server;
-    const compose = composeCommand(
-      cluster,
-      host,
-      surveys.find(each => each.host === host)?.compose ?? ['docker', 'compose'],
-    );
-    const lines = [
-      withOtherImage(site, server, image, ['rm', '--force', container]),
-      inVolume(site, server, image, [direction.script, role, stanza]),
-      ...(role === 'other' ? [] : [commandLine([...compose, 'up', '-d', '--no-deps', '--no-recreate', container])]),
-    ];
-    return {server, lines};
+  const exchanges = [
+    ...first.map(server => exchange(site, record, direction, server, 'first')),
+    ...(exists(site, cluster.monitor) ? [exchange(site, record, direction, cluster.monitor, 'monitor')] : []),
+  ];
+  const rest = [
+    ...puttingAsideStep(site, record, direction, others),
+    ...recordStep(site, {...record, phase: direction.joining}),
+  ];
+  if (record.hasLostServer === true)
+    return [...scriptStep(site, `give ${record.first} its data of PostgreSQL ${major}`, exchanges), ...rest];
+  const starting = ({server, lines}: HostScript): HostScript => {
+    const compose = composeCommand(cluster, server.host, surveyOf(site, server)?.compose ?? ['docker', 'compose']);
+    return {
+      server,
+      lines: [...lines, commandLine([...compose, 'up', '-d', '--no-deps', '--no-recreate', server.container])],
+    };
   };
-  const writing = oneOfEachHost(site).flatMap(server => {
-    const input = files[server.container];
-    return input === undefined ? [] : {server, lines: [writeLine(site, server, 'docker-compose.yml', input)], input};
+  const composeFiles = oneOfEachHost(site).flatMap(server => {
+    const text = files[server.container];
+    return text === undefined ? [] : writing(site, server, 'docker-compose.yml', text);
   });
   return [
-    scriptStep(site, `write ${image} into the Compose files`, writing),
-    scriptStep(site, `start a monitor without nodes, and ${record.first} with PostgreSQL ${major}`, [
-      ...first.map(server => exchange(server, 'first')),
-      exchange(cluster.monitor, 'monitor'),
-    ]),
-    // Their containers are stopped and held, so they can wait until writes are back.
-    nodeComes(waitsOf(site), record.first, 'is up'),
-    scriptStep(
+    ...scriptStep(site, `write ${image} into the Compose files`, composeFiles),
+    ...scriptStep(
       site,
-      'put the data of the other nodes aside',
-      others.map(server => exchange(server, 'other')),
+      `start a monitor without nodes, and ${record.first} with PostgreSQL ${major}`,
+      exchanges.map(starting),
     ),
-    recordStep(site, {...record, phase: direction.joining}),
+    // The containers of the other nodes are stopped and held, so they can wait until writes are back.
+    nodeComes(waitsOf(site), record.first, 'is up'),
+    ...rest,
   ];
 }
 
-/** Runs a command of Docker if a server has a container with another image. */
-function withOtherImage(site: Site, server: DesiredContainer, image: string, words: readonly string[]): string {
-  const inspect = dockerLine(site, server, 'container', 'inspect', '--format', '{{.Config.Image}}', server.container);
-  return `if present=$(${inspect} 2>/dev/null) && [ "$present" != ${quoteWord(image)} ]; then ${dockerLine(site, server, ...words)}; fi`;
-}
-
-/** Stops the servers of the new version, the monitor first. The routers restart, because they remember a timeline that the old data may not have reached. */
-export function leavingSteps(site: Site, record: UpgradeRecord): readonly Step[] {
+/** Stops all servers, the monitor first. The routers restart, because they remember a timeline that the other data may not have reached. */
+export function leavingSteps(site: Site, record: UpgradeRecord, {to}: Direction): readonly Step[] {
   const {cluster} = site.found;
-  const {image, major} = record.old;
+  const {image, major} = record[to];
   const stopping = (server: DesiredContainer) => ({
     server,
-    lines: [['stop', '-t', '60'], ['rm']].map(words =>
-      withOtherImage(site, server, image, [...words, server.container]),
-    ),
+    lines: [withContainer(site, server, 'stop', '-t', '60'), withContainer(site, server, 'rm')],
   });
-  const naming = serversOf(site).map(server => ({
+  const servers = serversOf(site);
+  const naming = servers.map(server => ({
     server,
     lines: [
-      `${dockerLine(site, server, 'tag', keptImage(server.container, major), image)} || ${dockerLine(site, server, 'image', 'inspect', image)} >/dev/null`,
+      `${dockerLine(site, server, 'tag', keptImage(server.container, major), image)} 2>/dev/null || ${dockerLine(site, server, 'image', 'inspect', image)} >/dev/null`,
     ],
   }));
   const routers = oneOfEachHost(site)
-    .filter(({host}) =>
-      site.found.surveys.some(each => each.host === host && each.router?.container?.state === 'running'),
-    )
+    .filter(server => surveyOf(site, server)?.router?.container?.state === 'running')
     .map(server => ({server, lines: [dockerLine(site, server, 'restart', '-t', '1', routerContainer(cluster))]}));
   return [
-    scriptStep(site, `check that every host has the image of PostgreSQL ${major}`, naming),
-    recordStep(site, record),
-    scriptStep(site, 'stop the monitor', [stopping(cluster.monitor)]),
-    scriptStep(site, 'stop the nodes: writes stop now', cluster.nodes.map(stopping)),
-    ...(routers.length === 0 ? [] : [scriptStep(site, 'restart the routers', routers)]),
+    ...scriptStep(site, `check that every host has the image of PostgreSQL ${major}`, naming),
+    ...recordStep(site, record),
+    ...scriptStep(site, 'stop the monitor', servers.filter(server => server === cluster.monitor).map(stopping)),
+    ...scriptStep(
+      site,
+      'stop the nodes: writes stop now',
+      servers.filter(server => server !== cluster.monitor).map(stopping),
+    ),
+    ...scriptStep(site, 'restart the routers', routers),
   ];
 }

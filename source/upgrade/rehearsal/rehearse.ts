@@ -4,7 +4,6 @@ import {type HeldContainer, holdContainer, inHeld} from '../../backup/check/held
 import {connectedArgv, type NodePlace} from '../../backup/node-session.ts';
 import {runProgram} from '../../backup/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
-import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import {counted} from '../../text/words.ts';
 import {createDataScript, packProgramsScript, unpackProgramsScript, upgradeDataScript} from '../scripts/new-data.ts';
@@ -12,6 +11,7 @@ import {commandLine, nodePlaces, type UpgradeWork, upgradePart} from '../upgrade
 import {checkCopyScript, checkSettingsScript, onCopy, openCopyScript, receiveDataScript} from './copy-scripts.ts';
 import {obstaclesIn, type PrimaryFacts, readFacts} from './facts.ts';
 import {provideImage, type Target} from './new-image.ts';
+import {pauseWords} from './pause.ts';
 import {forgetRehearsal, storeRehearsal} from './stored-rehearsal.ts';
 
 /** What a rehearsal has found. `seconds` is the time of pg_upgrade, if it has run. */
@@ -86,7 +86,7 @@ async function rehearse(work: UpgradeWork, target: Target, tools: StepTools): Pr
   const upgradeSeconds = found.value.seconds ?? 0;
   const seconds = Math.round(upgradeSeconds + restartSeconds(upgradeSeconds));
   const costs = [
-    `Writes will stop for about ${duration(seconds)}.`,
+    `Writes will stop for ${pauseWords(seconds)}.`,
     `Each standby needs ${size(roomNeeded(facts.bytes))} free, because it keeps its old data.`,
   ];
   if (obstacles.length > 0) {

@@ -3,90 +3,144 @@ import {serverLines} from './servers.ts';
 
 /*
  * These scripts run in the volume of a stopped server. Each of them may be interrupted, and run again. Below `upgrade` are the server of the new version
- * before its first start (`new`), the server from before the upgrade (`old`), and the new one after a return (`left`).
+ * before its first start (`new`), the server from before the upgrade (`old`), the new one after a return (`left`), and one that another node's data has
+ * replaced (`replaced`).
  */
 
 /** While this file exists, gate.sh starts no server. */
 export const holdScript = 'mkdir -p "$HOME/upgrade" && : >"$HOME/upgrade/hold" && sync "$HOME/upgrade"';
-export const releaseScript = 'rm -f "$HOME/upgrade/hold"';
+const releaseScript = 'rm -f "$HOME/upgrade/hold"';
 export const clearScript = 'rm -rf "$HOME/upgrade"';
 
 /** Takes back a pg_upgrade. That is possible until a server starts on the new data. */
 export const takeBackScript = `set -e
 cd "$HOME"
-[ ! -e upgrade/old ] || { echo 'the data was exchanged already' >&2; exit 1; }
+[ ! -e upgrade/old/pgaf ] || { echo 'the data was exchanged already' >&2; exit 1; }
 [ ! -e pgaf/global/pg_control.old ] || mv pgaf/global/pg_control.old pgaf/global/pg_control
 rm -rf upgrade`;
 
-/** Prints `kept` if the volume has the data of the version in its argument. */
-export const hasOldDataScript = `cd "$HOME"
-! grep -qsx "$1" upgrade/old/pgaf/PG_VERSION pgaf/PG_VERSION || echo kept`;
-
-/** Deletes what is no way back, and releases the server. Its arguments are folders below `upgrade`. */
+/**
+ * Deletes what is no way back, and releases the server. The old data of the upgraded node shares its files with the new data, and pg_upgrade has marked
+ * it. With the argument `old`, the old data goes in any case.
+ */
 export const tidyScript = `set -e
-for folder in new programs libraries bin "$@"; do rm -rf "$HOME/upgrade/$folder"; done
+cd "$HOME/upgrade" 2>/dev/null || exit 0
+if [ "$1" = old ] || [ -e old/pgaf/global/pg_control.old ]; then rm -rf old/pgaf/PG_VERSION old/pgaf/base old; fi
+rm -rf new programs libraries bin
 ${releaseScript}`;
+
+/** `find_data MAJOR` sets `found` to the folder with the newest server of that version, or fails. */
+const findDataFunction = `find_data() {
+  for found in . upgrade/new upgrade/old upgrade/left upgrade/replaced; do
+    if grep -qsx "$1" "$found/pgaf/PG_VERSION" && [ -f "$found/pgaf/global/pg_control" ]; then return 0; fi
+  done
+  return 1
+}`;
+
+/**
+ * Prints `data TIMELINE primary` or `data TIMELINE LSN` if the volume has a server of the version in its argument. The LSN is that of the last commit
+ * that a standby has received, or a later one. The script only reads.
+ */
+export const positionScript = String.raw`set -e
+cd "$HOME"
+${findDataFunction}
+find_data "$1" || exit 0
+cd "$found/pgaf"
+LC_ALL=C pg_controldata . >/tmp/control
+control() { sed -n "s/^$1: *//p" /tmp/control; }
+if [ ! -e standby.signal ] && [ ! -e recovery.signal ]; then
+  timeline=1
+  for file in pg_wal/*.history; do [ ! -e "$file" ] || timeline=$((0x$(basename "$file" .history))); done
+  echo "data $timeline primary"
+  exit
+fi
+timeline=$(control "Min recovery ending loc's timeline") from=$(control 'Minimum recovery ending location')
+if [ "$timeline" = 0 ]; then
+  timeline=$(control "Latest checkpoint's TimeLineID") from=$(control "Latest checkpoint's REDO location")
+fi
+# pg_waldump always ends with an error at the end of the WAL.
+{ pg_waldump --path pg_wal --timeline "$timeline" --start "$from" --rmgr Transaction 2>/dev/null || :; } |
+  awk -v data="data $timeline" -v last="$from" 'match($0, /lsn: [0-9A-F\/]+/) { last = substr($0, RSTART + 5, RLENGTH - 5) } END { print data, last }'`;
 
 /** The settings that tie a node to its former cluster. */
 const formerSettings =
   'synchronous_standby_names|default_transaction_read_only|primary_conninfo|primary_slot_name|recovery_[a-z_]+';
 
-/** A node with other data writes to a stanza of its own, as after a restore. */
-const functions = `${serverLines}
-role=$1 stanza=$2
-cd "$HOME"
-move() {
-  from=$1 to=$2; shift 2
-  for part; do
-    [ -e "$from/$part" ] || continue
-    mkdir -p "$(dirname "$to/$part")"
-    mv -T "$from/$part" "$to/$part"
-  done
-  sync "$HOME" "$HOME/upgrade"
-}
-server_parts='pgaf .config/pg_autoctl .local/share/pg_autoctl'
-put_away() {
-  [ ! -e "upgrade/$1.done" ] || return 0
-  ${holdScript}
-  move . "upgrade/$1" $server_parts
-  : >"upgrade/$1.done"
-}
-detach() {
-  sed -i -E '/^(${formerSettings}) *=/d' "$1/postgresql.auto.conf"
-  [ ! -f "$1/postgresql-auto-failover-standby.conf" ] || : >"$1/postgresql-auto-failover-standby.conf"
-  for file in "$1/postgresql.auto.conf" "$1/${notedFile}"; do
-    [ ! -f "$file" ] || sed -i "/^archive_command/s/--stanza=[^ ]*/--stanza=$stanza/" "$file"
-  done
-  rm -rf "$1"/pg_replslot/*
-}`;
-
 /** pg_autoctl runs CREATE DATABASE, which fails if template1 was sorted by another C library. */
 export const refreshTemplateStatement = 'alter database template1 refresh collation version';
 
-/** Arguments: the role (`monitor`, `first` or `other`) and the stanza. The other nodes stay held, because the first node to register becomes the primary. */
-export const exchangeScript = `${functions}
-[ "$role" = other ] || [ -d upgrade/new/pgaf ] || [ -e upgrade/old.done ] || fail 'the upgraded data is missing'
-put_away old
-if [ "$role" = first ] && [ -d upgrade/new/pgaf ]; then
-  detach upgrade/new/pgaf
-  alone "$HOME/upgrade/new/pgaf" postgres '${refreshTemplateStatement}'
-fi
-move upgrade/new . $server_parts
-[ "$role" = other ] || ${releaseScript}`;
-
-/** The same for the way back. The first node was a standby, so it ends its recovery. The old monitor forgets its nodes. */
-export const exchangeBackScript = `${functions}
-put_away old
-put_away left
-kept=$HOME/upgrade/old/pgaf
-if [ "$role" = first ] && [ -d "$kept" ]; then
-  detach "$kept"
-  [ ! -e "$kept/standby.signal" ] || mv "$kept/standby.signal" "$kept/recovery.signal"
-  start "$kept" -c restore_command=false -c hot_standby=off
-  stop
-  move upgrade/old . pgaf
-elif [ "$role" = monitor ]; then
-  [ ! -d "$kept" ] || alone "$kept" pg_auto_failover 'delete from pgautofailover.node; update pgautofailover.formation set number_sync_standbys = 0'
-  move upgrade/old . $server_parts
-fi
-[ "$role" = other ] || ${releaseScript}`;
+/**
+ * Prepares a server for a cluster that is created again around one node, and deletes no data that it finds in place. Arguments: the role, the stanza of
+ * the archive, the version that the cluster gets, and the old version.
+ *
+ * `first` gets its data of that version, as a primary that no monitor knows. `monitor` gets its data too if it has any, and forgets its nodes. `other`
+ * gets no data, and stays held, because the first node to register becomes the primary. PGDATA always moves last, so it tells how far a move has come.
+ */
+export const exchangeScript = `${serverLines}
+role=$1 stanza=$2 major=$3 old=$4
+cd "$HOME"
+${findDataFunction}
+move() {
+  for part in .config/pg_autoctl .local/share/pg_autoctl pgaf; do
+    [ -e "$1/$part" ] || continue
+    mkdir -p "$(dirname "$2/$part")"
+    rm -rf "\${2:?}/$part"
+    mv -T "$1/$part" "$2/$part"
+  done
+  sync "$HOME" "$HOME/upgrade"
+}
+put_aside() {
+  case $(cat pgaf/PG_VERSION 2>/dev/null) in
+  '') ;;
+  "$major") move . upgrade/replaced ;;
+  "$old") move . upgrade/old ;;
+  *) move . upgrade/left ;;
+  esac
+}
+bring_in() {
+  [ "$found" != . ] || return 0
+  put_aside
+  move "$found" .
+}
+unregister() { rm -rf .config/pg_autoctl .local/share/pg_autoctl backup; }
+# A node with other data writes to a stanza of its own, as after a restore.
+detach() {
+  sed -i -E '/^(${formerSettings}) *=/d' pgaf/postgresql.auto.conf
+  [ ! -f pgaf/postgresql-auto-failover-standby.conf ] || : >pgaf/postgresql-auto-failover-standby.conf
+  for file in pgaf/postgresql.auto.conf pgaf/${notedFile}; do
+    [ ! -f "$file" ] || sed -i "/^archive_command/s/--stanza=[^ ]*/--stanza=$stanza/" "$file"
+  done
+  rm -rf pgaf/pg_replslot/*
+}
+${holdScript}
+case $role in
+first)
+  find_data "$major" || fail "the data of PostgreSQL $major is missing"
+  bring_in
+  unregister
+  detach
+  [ ! -e pgaf/standby.signal ] || mv pgaf/standby.signal pgaf/recovery.signal
+  if [ -e pgaf/recovery.signal ]; then
+    start "$HOME/pgaf" -c restore_command=false -c hot_standby=off
+    stop
+  fi
+  [ "$major" = "$old" ] || alone "$HOME/pgaf" postgres '${refreshTemplateStatement}'
+  ;;
+monitor)
+  if find_data "$major"; then
+    bring_in
+    [ "$found" = upgrade/new ] || [ -e pgdata-is-being-made ] ||
+      alone "$HOME/pgaf" pg_auto_failover 'delete from pgautofailover.node; update pgautofailover.formation set number_sync_standbys = 0'
+  else
+    put_aside
+    unregister
+  fi
+  ;;
+other)
+  put_aside
+  unregister
+  rm -rf pgaf
+  exit
+  ;;
+esac
+${releaseScript}`;

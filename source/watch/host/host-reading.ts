@@ -15,12 +15,15 @@ export type HostReading = {
 
 /** The host of a reading, and where the reading reports. */
 export type HostPlace = Pick<HostConfiguration, 'docker' | 'node' | 'monitor' | 'router'> & {
+  /** The name of the cluster, and the configured folder of its files. */
+  cluster: {name: string; folder: string | undefined};
   host: HostConnection;
   clock: AdapterClock;
   schedule: PollSchedule;
   /** Every source is read only once. */
   once: boolean;
   sessions: HostSessions;
+  seen(): HostSnapshot | undefined;
   /** Changes the snapshot of the host. The other readings see the change. */
   report(more: Partial<HostSnapshot>): void;
   hint(hint: HostHint): void;

@@ -2,11 +2,13 @@ import {containerList, containerNames, machineLoad, routerLogins, routing} from 
 import type {HostReading} from './host-reading.ts';
 import {monitorDisk, monitorSetup} from './monitor-readings.ts';
 import {identity, nodeDisk, nodeOnce, nodeSetup, postgres, serverErrors, unclearNode} from './node-readings.ts';
+import {upgradeNote} from './upgrade-reading.ts';
 
 /** All that pgaf reads on a host. The readings that are wanted at the same moment start in this order. */
 export const hostReadings: readonly HostReading[] = [
   containerList,
   containerNames,
+  upgradeNote,
   identity,
   unclearNode,
   nodeOnce,

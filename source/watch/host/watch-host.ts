@@ -30,7 +30,7 @@ type WatchedHost = {
 /** Connects to a host and runs its readings, as soon as the monitor has had its head start. */
 export function watchHost(
   configuration: HostConfiguration,
-  environment: CollectorEnvironment & {turns: Slots; schedule: PollSchedule},
+  environment: CollectorEnvironment & {turns: Slots; schedule: PollSchedule; cluster: HostPlace['cluster']},
   monitorFirst: HeadStart,
   {seen, change}: {seen(): HostSnapshot | undefined; change(more: Partial<HostSnapshot>): void},
 ): WatchedHost {
@@ -53,6 +53,8 @@ export function watchHost(
   let phase: 'waiting' | 'reading' | 'stopped' = 'waiting';
   const place: HostPlace = {
     ...configuration,
+    cluster: environment.cluster,
+    seen,
     host: connection,
     clock: environment,
     schedule: environment.schedule,

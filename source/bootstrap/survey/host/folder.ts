@@ -1,6 +1,7 @@
+import {systemFolder} from '../../../config/bootstrap-settings.ts';
 import {archiveFolderName, archiveKeysName} from '../../files/archive-files.ts';
 import {configurationLabel, projectName} from '../../files/compose-project.ts';
-import {type DesiredCluster, systemFolder} from '../../files/desired-cluster.ts';
+import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import type {Run} from './run-on-host.ts';
 
 /** The folder in which a host keeps a cluster's files, and the facts that decide whether the folder is suitable. */

@@ -1,3 +1,4 @@
+import {upgradeNoteName} from '../../../cluster/readings/upgrade-note.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {portsOf, routerContainer} from '../../../config/router-settings.ts';
@@ -12,7 +13,6 @@ import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster
 import {passwordFileName} from '../../files/password-file.ts';
 import {routerFileNames} from '../../files/router/router-service.ts';
 import {parseSecrets, secretsFileName} from '../../files/secrets.ts';
-import {upgradeRecordName} from '../../files/upgrade-record.ts';
 import {containerOf, encryptionOf, registrationOf} from '../container.ts';
 import {containerSurveyCommand, imageSurveyCommand, surveySoftware} from '../image/software.ts';
 import type {ServerSurvey} from '../server.ts';
@@ -284,7 +284,7 @@ async function filesOf(
   const [files, secrets, applications] = await Promise.all([
     read([
       ...fileNames,
-      ...[...routerFileNames, upgradeRecordName].filter(name => names.includes(name)),
+      ...[...routerFileNames, upgradeNoteName].filter(name => names.includes(name)),
       ...(names.includes(archiveFolderName) ? [archiveSettingsName, archiveScriptName] : []),
     ]),
     read([secretsFileName]),

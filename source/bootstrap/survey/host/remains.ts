@@ -1,3 +1,4 @@
+import {upgradeNoteName} from '../../../cluster/readings/upgrade-note.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {routerContainer} from '../../../config/router-settings.ts';
@@ -10,7 +11,6 @@ import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import {passwordFileName} from '../../files/password-file.ts';
 import {routerFileNames, routerLoginFile} from '../../files/router/router-service.ts';
 import {secretsFileName} from '../../files/secrets.ts';
-import {upgradeRecordName} from '../../files/upgrade-record.ts';
 import {surveyFolder} from './folder.ts';
 import {projectOn} from './project-on-host.ts';
 import {readHostFile} from './read-host-file.ts';
@@ -35,7 +35,7 @@ export type Remains = {
 function isOwnFile(file: string): boolean {
   const name = file.replace(/\.new$/, '');
   const names = ['gate.sh', secretsFileName, passwordFileName, composeFileName, routerLoginFile, ...routerFileNames];
-  return names.includes(name) || name === archiveFolderName || name === upgradeRecordName || isApplicationFile(name);
+  return names.includes(name) || name === archiveFolderName || name === upgradeNoteName || isApplicationFile(name);
 }
 
 const composeFileName = 'docker-compose.yml';

@@ -1,0 +1,28 @@
+import {isLeftBehind, isUnderWay, newestNote, type UpgradeNote} from '../readings/upgrade-note.ts';
+import {current, latest} from '../sample.ts';
+import type {HostSnapshot, Snapshot} from '../snapshot.ts';
+
+/** Only a cluster that pgaf has created is upgraded. For a while, it has no container. */
+export function mayHaveUpgradeNote({containers, node, monitor}: HostSnapshot): boolean {
+  const servers = latest(containers)?.value.filter(({name}) => name === node?.container || name === monitor?.container);
+  return servers?.every(({mounts}) => mounts?.includes('/pgaf/gate.sh') === true) === true;
+}
+
+function newestIn({hosts}: Snapshot): UpgradeNote | undefined {
+  return newestNote(hosts.flatMap(({upgrade}) => current(upgrade) ?? []));
+}
+
+/** The note of an upgrade that has begun, and has not ended. */
+export function upgradeUnderWay(snapshot: Snapshot): UpgradeNote | undefined {
+  const note = newestIn(snapshot);
+  return note !== undefined && isUnderWay(note) ? note : undefined;
+}
+
+/** The hosts without which an upgrade has continued, and that answer again. */
+export function hostsLeftBehind(snapshot: Snapshot): readonly string[] {
+  const newest = newestIn(snapshot);
+  return snapshot.hosts.flatMap(({name, upgrade}) => {
+    const note = current(upgrade);
+    return note && newest && isLeftBehind(note, newest) ? name : [];
+  });
+}
