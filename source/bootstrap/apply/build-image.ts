@@ -4,7 +4,10 @@ import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {routerImage} from '../files/router/router-image.ts';
 import type {BootstrapStep} from '../plan/step.ts';
+
+type BuildStep = BootstrapStep & {kind: 'build'};
 
 const startDeadlineMs = 30_000;
 /** A build that prints nothing for ten minutes is stuck, because apt prints a line for each package. */
@@ -13,10 +16,11 @@ const sayEveryMs = 3000;
 
 /** Runs `docker build` on a host, and notes the newest line of its output every few seconds. */
 export async function buildImage(
-  {argv, input, image}: BootstrapStep & {kind: 'build'},
+  step: BuildStep,
   host: HostConnection,
   {note, signal}: StepTools,
 ): Promise<Outcome<undefined>> {
+  const {argv, input, image} = step;
   const silence = new AbortController();
   const session = await host.session(argv, {
     deadlineMs: startDeadlineMs,
@@ -53,9 +57,16 @@ export async function buildImage(
     ? `it has printed nothing for ${silenceDeadlineMs / 60_000} minutes`
     : buildFault(lines);
   return bad('command-failed', `${image} cannot be built on ${host.name}: ${reason}`, {
-    remedy: `the build needs Docker Hub, a mirror of Debian and 1 GB of disk on ${host.name}. Without them, build config/Dockerfile elsewhere and type: docker save ${image} | ssh ${host.name} docker load; ${resumes}`,
+    remedy: buildRemedy(step),
     detail: lines.slice(-15).join('\n'),
   });
+}
+
+/** How to get an image that a host cannot build. The other hosts that would build it most likely cannot either. */
+export function buildRemedy({image, host, builders = [host]}: BuildStep): string {
+  const file = image === routerImage ? 'config/router.Dockerfile' : 'config/Dockerfile';
+  const copies = builders.map(each => `docker save ${image} | ssh ${each} docker load`).join('; ');
+  return `the build needs Docker Hub, a mirror of Debian and 1 GB of disk on ${builders.join(', ')}. Without them, build ${file} elsewhere and type: ${copies}; ${resumes}`;
 }
 
 /** Picks the line that explains a failed build. Docker's last line only names the failed command, so apt's first complaint is preferred. */

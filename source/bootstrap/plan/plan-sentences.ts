@@ -58,8 +58,9 @@ function groupOf(step: BootstrapStep): string {
     case 'pull':
     case 'build':
     case 'own-image':
+      return `new image ${step.image}`;
     case 'check-image':
-      return 'new image';
+      return `new image ${step.needs.image}`;
     case 'database':
       return `database ${step.database.name}`;
     case 'image':

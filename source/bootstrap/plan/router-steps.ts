@@ -53,7 +53,7 @@ export function routerSteps(
   return {
     exists: surveys.filter(survey => runs(survey) && isCurrent(survey)).map(({host}) => `${host}: the router runs`),
     first: [
-      ...due.flatMap(survey => imageSteps(cluster, router, survey, found)),
+      ...imageSteps(cluster, router, due, found),
       ...surveys.filter(needsLogin).map(({host}) => loginStep(cluster, host, login)),
     ],
     steps: [
@@ -73,17 +73,21 @@ export function routerSteps(
 function imageSteps(
   cluster: DesiredCluster,
   settings: RouterSettings,
-  {host, router}: HostSurvey,
+  due: readonly HostSurvey[],
   found: SurveyedServers,
 ): readonly BootstrapStep[] {
   const image = imageOfRouter(cluster, settings);
-  if (image === cluster.image || router?.imageId !== undefined) return [];
-  const [docker, own] = [dockerOn(found.docker, host), ownImageNamed(image)];
-  if (image === routerImage)
-    return [{kind: 'build', host, image, argv: [...docker, ...routerBuildWords], input: routerDockerfile}];
-  return own === undefined
-    ? [{kind: 'pull', host, image, argv: [...docker, 'pull', image]}]
-    : [{kind: 'build', host, image, argv: [...docker, ...buildWords(own)], input: dockerfile}];
+  if (image === cluster.image) return [];
+  const builders = due.filter(({router}) => router?.imageId === undefined).map(({host}) => host);
+  const own = ownImageNamed(image);
+  return builders.map((host): BootstrapStep => {
+    const docker = dockerOn(found.docker, host);
+    const build = {kind: 'build', host, image, builders} as const;
+    if (image === routerImage) return {...build, argv: [...docker, ...routerBuildWords], input: routerDockerfile};
+    return own === undefined
+      ? {kind: 'pull', host, image, argv: [...docker, 'pull', image]}
+      : {...build, argv: [...docker, ...buildWords(own)], input: dockerfile};
+  });
 }
 
 function loginStep(cluster: DesiredCluster, host: string, login: string): RouterStep {

@@ -10,7 +10,8 @@ export type BootstrapStep =
   | {kind: 'file'; host: string; path: string; content: string; before: string | undefined}
   | {kind: 'pull'; host: string; image: string; argv: readonly string[]}
   /** Builds pgaf's own image. The command reads the Dockerfile from standard input. */
-  | {kind: 'build'; host: string; image: string; argv: readonly string[]; input: string}
+  /** `builders` names every host that builds the image, unless one host builds it for all. */
+  | {kind: 'build'; host: string; image: string; argv: readonly string[]; input: string; builders?: readonly string[]}
   /** Checks a newly arrived image before anything uses it. */
   | {kind: 'check-image'; host: string; needs: ImageNeeds; argv: readonly string[]}
   /** Copies an image from another host. */
