@@ -58,6 +58,7 @@ export function writeRouter(
       : [
           `Pool    ${routerUrl(handover, '127.0.0.1', router.pool.port)}`,
           ...poolAdvice(router.port).map(line => `        ${line}`),
+          `        this pool knows only the role in ${routerLoginFile}: other roles use port ${router.port}`,
         ]),
     `        ${nodePostgresNote}`,
     '',

@@ -5,7 +5,7 @@ import {addressText} from './schema/address-schema.ts';
 /** `port` leads to the primary, and `readPort` to the standbys. */
 export type RouterPorts = {port: number; readPort: number; pool?: PoolSettings | undefined};
 
-/** The PgBouncer of a router. `size` is the number of its connections to the primary, for each role and database. */
+/** The PgBouncer of a router. `size` is the number of its connections to the primary, for each database. */
 export type PoolSettings = {port: number; size: number};
 
 /** The HAProxy on each VM. Without `image` it runs the cluster's image. Without `from` it admits the addresses of the databases. */
@@ -38,7 +38,9 @@ export function routerSchema() {
           .min(1)
           .max(1000)
           .default(usualPool.size)
-          .describe('How many connections each router opens to the primary, for each role and database.'),
+          .describe(
+            'How many connections each router opens to the primary, for each database. All routers together must fit into max_connections.',
+          ),
       })
       .optional()
       .describe(

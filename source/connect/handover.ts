@@ -209,6 +209,9 @@ function parseFormationUri(uri: string): FormationUri | undefined {
 export function poolAdvice(port: number): readonly string[] {
   return [
     `use this in place of port ${port}: a switchover then causes no error`,
-    `a pool drops SET, LISTEN and session locks: migrate on port ${port}`,
+    'a SET lasts for one transaction: put timeouts and search_path into ALTER ROLE … SET',
+    `use port ${port} for migrations, pg_dump, LISTEN and session locks`,
+    'JDBC needs prepareThreshold=0, and pgx default_query_exec_mode=exec',
+    'what each driver needs: docs/application.md, "Through the pool"',
   ];
 }

@@ -3,7 +3,7 @@
  * when its session ends.
  */
 export const signalNames = {
-  /** The check of a router, and that of a router with a pool. */
+  /** The check of a router, and the start of the name of a check beside a pool. */
   check: 'pgaf-router',
   poolCheck: 'pgaf-pool',
   /** pgaf announces a change of the primary, or calls it off. */
@@ -14,6 +14,14 @@ export const signalNames = {
 } as const;
 
 const {check, poolCheck, pause, resume, paused} = signalNames;
+
+/** The name of a router's check. It tells pgaf the size of the pool. A pool that shares sessions is too old to name one. */
+export function checkName(poolSize: number | undefined): string {
+  return poolSize === undefined ? check : `${poolCheck}-${poolSize}`;
+}
+
+/** Matches the checks of the routers with a pool. */
+export const isPoolCheck = `application_name ~ '^${poolCheck}(-[0-9]+)?$'`;
 
 /** The signal of pgaf, or an empty text. Only the superuser that initdb has created counts. The function needs no privilege on a view. */
 export const signalQuery = `(select coalesce(min(application_name), '') from pg_stat_get_activity(null) where application_name in ('${pause}', '${resume}') and usesysid = 10)`;
@@ -31,16 +39,15 @@ export const isAsking = "state_change > now() - interval '3 s'";
 
 /** Announces a change of the primary, and ends when every pool has paused. If one has not, it calls the change off and fails, unless `isForced`. */
 export function announcement(isForced: boolean): string {
-  const count = (name: string, condition: string) =>
-    `(select count(*) from pg_stat_activity where application_name = '${name}' and ${condition})`;
+  const count = (condition: string) => `(select count(*) from pg_stat_activity where ${condition})`;
   const callOff = `set application_name = '${resume}'; perform pg_sleep(${noticeSeconds});
     raise '${notPaused}%', coalesce(culprit, '');`;
   return `do $$ declare culprit text; begin
-    if not exists (select from pg_stat_activity where application_name in ('${check}', '${poolCheck}')) then return; end if;
+    if not exists (select from pg_stat_activity where application_name = '${check}' or ${isPoolCheck}) then return; end if;
     set application_name = '${pause}'; perform pg_sleep(${noticeSeconds});
     loop
       perform pg_stat_clear_snapshot();
-      if ${count(paused, 'backend_start > now()')} >= ${count(poolCheck, isAsking)} then return; end if;
+      if ${count(`application_name = '${paused}' and backend_start > now()`)} >= ${count(`${isPoolCheck} and ${isAsking}`)} then return; end if;
       exit when clock_timestamp() > now() + interval '${pauseSeconds + noticeSeconds} s'; perform pg_sleep(0.03);
     end loop;
     ${isForced ? '' : `${findCulprit} ${callOff}`}
@@ -51,5 +58,5 @@ export function announcement(isForced: boolean): string {
 const findCulprit = `select format(': session %s of %s (%s) is %s, and its transaction began %s s ago',
     pid, usename, application_name, state, round(extract(epoch from clock_timestamp() - xact_start))) into culprit
   from pg_stat_activity where xact_start < now() + interval '1 s' and backend_type = 'client backend' and application_name not like 'pgaf%'
-   and (client_addr << '127.0.0.0/8' or client_addr in (select client_addr from pg_stat_activity where application_name = '${poolCheck}'))
+   and (client_addr << '127.0.0.0/8' or client_addr in (select client_addr from pg_stat_activity where ${isPoolCheck}))
  order by xact_start limit 1;`;

@@ -40,6 +40,8 @@ export const applicationSituations = {
     steps: [],
     seen: snapshot => withWork({rollbackShares: [1, 1]}, 0)(withClients({outcomes: 'aaaaaaaaac'})(snapshot)),
   },
+  'pool-shares-sessions': {steps: [], seen: withClients({askingPools: [{address: '10.0.0.11', isOnVm: true}]})},
+  'pool-too-large': {steps: [], seen: withClients({askingPools: [{address: '10.0.0.11', isOnVm: true, size: 200}]})},
   'slow-writes': {steps: [], seen: withClients({slowWrites: {count: 8, longestSeconds: 40}})},
   'writes-stopped': {steps: [], seen: withWork({}, 60)},
   'no-new-session': {

@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {promisify} from 'node:util';
 import pg from 'pg';
-import {vi} from 'vitest';
+import {waitUntil} from '../lab/wait.ts';
 import {freePort} from '../ssh/sshd.ts';
 
 const run = promisify(execFile);
@@ -23,6 +23,8 @@ export type Server = {
   log(): string;
   /** Kills the server without notice to its clients, as when its VM loses power. */
   kill(): Promise<void>;
+  /** Shuts the server down as pg_autoctl does, and returns a function that starts it again on the same port. */
+  stop(): Promise<() => Promise<Server>>;
   promote(): Promise<void>;
   /** Starts a standby of this server. */
   standby(): Promise<Server>;
@@ -43,8 +45,8 @@ export async function startPrimary(
   const call = (name: string, ...argv: string[]) => run(path.join(programs, name), argv, {...owner, cwd: folder});
   if ('uid' in owner) await run('chown', [`${owner.uid}:${owner.gid}`, folder]);
 
-  async function start(data: string): Promise<Server> {
-    const port = await freePort();
+  async function start(data: string, wanted?: number): Promise<Server> {
+    const port = wanted ?? (await freePort());
     const log = `${data}.log`;
     writeFileSync(log, '');
     const settings = {
@@ -68,12 +70,9 @@ export async function startPrimary(
       [log, ...(existsSync(collected) ? readdirSync(collected).map(name => path.join(collected, name)) : [])]
         .map(file => readFileSync(file, 'utf8'))
         .join('');
-    await vi.waitFor(
-      () => {
-        if (!read().includes('ready to accept')) throw new Error(read());
-      },
-      {timeout: 120_000, interval: 20},
-    );
+    await waitUntil('PostgreSQL starts', 120_000, () => read().includes('ready to accept'), 20).catch(() => {
+      throw new Error(read());
+    });
     return {
       port,
       log: read,
@@ -81,6 +80,12 @@ export async function startPrimary(
         server.kill('SIGQUIT');
         await ended;
         running.delete(server);
+      },
+      async stop() {
+        server.kill('SIGINT');
+        await ended;
+        running.delete(server);
+        return () => start(data, port);
       },
       async promote() {
         await call('pg_ctl', 'promote', '-D', data);

@@ -9,6 +9,13 @@ import {routedLab} from './routed-lab.ts';
 export const poolHosts = ['vm1', 'vm2', 'vm3'];
 export const poolPort = 5002;
 
+/** Gives every VM the router's image, which none of them could build. */
+export async function loadRouterImage(lab: Lab): Promise<void> {
+  const image = await prepareRouterImage(() => undefined);
+  const load = (host: string) => lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
+  await Promise.all(poolHosts.map(host => promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load(host)])));
+}
+
 /** A lab whose routers have pools. */
 export function pooledLab(lab: Lab) {
   const routed = routedLab(lab);
@@ -16,18 +23,9 @@ export function pooledLab(lab: Lab) {
   return {
     ...routed,
     async add(more: object = {}) {
-      const image = await prepareRouterImage(() => undefined);
-      for (const host of poolHosts) {
-        const [program = '', ...words] = lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
-        await promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, program, ...words]);
-      }
-      // The pools of three routers must fit into max_connections.
+      await loadRouterImage(lab);
       await routed.add({router: {pool: {size: 10}}, ...more});
       await routed.asSuperuser(`${writesTable}; grant all on writes to ${login.user}`, login.database);
-    },
-    async remove() {
-      await routed.asSuperuser('drop schema if exists pgaf_pool cascade');
-      await routed.remove();
     },
     /** Runs an action, and returns what it has printed. Throws unless it is done. */
     async act(...argv: string[]): Promise<string> {

@@ -43,8 +43,14 @@ export function routedLab(lab: Lab) {
   /** `pg_node1|pg_node2,pg_node3`: where a router sends writes and reads. */
   const sends = async (host: string) =>
     (await lab.exec(host, ['docker', 'exec', container, 'cut', '-d|', '-f2,3', '/tmp/status'])).stdout.trim();
+  const clientOf = (host: string, port: number, as: object = login): pg.ClientConfig => ({
+    ...as,
+    host: addressOf(host),
+    port,
+    ssl: {rejectUnauthorized: false},
+  });
   async function connected(host: string, port: number, as: object = login): Promise<pg.Client> {
-    const client = new pg.Client({...as, host: addressOf(host), port, ssl: {rejectUnauthorized: false}});
+    const client = new pg.Client(clientOf(host, port, as));
     await client.on('error', () => undefined).connect();
     return client;
   }
@@ -52,6 +58,7 @@ export function routedLab(lab: Lab) {
     ...{file, login, container, settings, pgaf, bootstrap, asSuperuser, sends},
     files: async (host: string) => (await lab.exec(host, ['ls', folder])).stdout.trim().split('\n'),
     addressOf,
+    clientOf,
     configure,
     connected,
     /** `primary`, `standby`, or the error of a new connection through a router. */
@@ -86,6 +93,7 @@ export function routedLab(lab: Lab) {
     async remove() {
       const said = await bootstrap({failover: 'standard'}, '--remove-access');
       await asSuperuser(`drop database if exists ${login.database} with (force)`);
+      await asSuperuser('drop schema if exists pgaf_pool cascade');
       await asSuperuser(`drop role if exists ${login.user}, pgaf_router`);
       for (const {name} of lab.hosts()) await lab.exec(name, ['rm', '-f', `${folder}/application.env`]);
       return said;

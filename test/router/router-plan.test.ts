@@ -1,5 +1,6 @@
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
+import {buildRemedy} from '../../source/bootstrap/apply/build-image.ts';
 import {routerChecks} from '../../source/bootstrap/checks/router-checks.ts';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {composeFile, routerLabel} from '../../source/bootstrap/files/compose-file.ts';
@@ -148,6 +149,57 @@ describe('a pool', () => {
     expect(steps[0]).toMatchObject({
       input: readFileSync(new URL('../../config/router.Dockerfile', import.meta.url), 'utf8'),
     });
+  });
+
+  test('is named in the plan of a first bootstrap, beside the image of the nodes', () => {
+    const bare = hosts.map(host => bareHost(host, {image: undefined, router: {...noRouter, imageId: undefined}}));
+    const cluster = {...described({router: pooled}, bare), image: 'pgaf-postgres:17'};
+    const {steps} = planBootstrap(cluster, bare, undefined, new Map(), fresh);
+    expect(planSentences({steps}, hosts).filter(sentence => sentence.startsWith('Build'))).toEqual([
+      expect.stringMatching(/^Build pgaf-postgres:17 on vm\d,/),
+      'Build pgaf-router:13 on every host, in a few minutes.',
+    ]);
+    const [ofNodes, ofRouter] = steps.flatMap(step => (step.kind === 'build' ? buildRemedy(step) : []));
+    expect(ofNodes).toMatch(
+      /build config\/Dockerfile elsewhere and type: docker save pgaf-postgres:17 \| ssh vm\d docker load; (?!docker)/,
+    );
+    expect(ofRouter).toContain('build config/router.Dockerfile elsewhere');
+    for (const host of hosts) expect(ofRouter).toContain(`docker save pgaf-router:13 | ssh ${host} docker load`);
+  });
+
+  const sizeResults = (
+    size: number,
+    more: Partial<BootstrapSettings> = {},
+    surveys: readonly HostSurvey[] = without,
+  ) => {
+    const cluster = described({router: {...router, pool: {port: 5002, size}}, ...more}, surveys);
+    const checks = surveys
+      .flatMap(survey => routerChecks(cluster, survey, surveys))
+      .filter(({id}) => id === 'pool-size');
+    return [...new Set(checks.map(({result, remedy}) => (remedy === undefined ? result : `${result}: ${remedy}`)))];
+  };
+  const two = {databases: [{...database, name: 'billing', user: 'billing'}]};
+
+  test('has to fit into max_connections, and both remedies make it fit', () => {
+    expect(sizeResults(20)).toEqual(['pass']);
+    expect(sizeResults(200)).toEqual([expect.stringMatching(/^fail: write `size: 28`/)]);
+    expect(sizeResults(20, two)).toEqual([expect.stringMatching(/^fail: write `size: 14` .* `max_connections: 134`/)]);
+    expect(sizeResults(14, two)).toEqual(['pass']);
+    expect(sizeResults(20, {...two, parameters: {max_connections: '134'}})).toEqual(['pass']);
+    expect(sizeResults(20, {...two, parameters: {max_connections: '133'}})).toEqual([expect.stringMatching(/^fail/)]);
+  });
+
+  test('is measured against the max_connections that the nodes run with', () => {
+    const server = {...bareServer, required: new Map([['max_connections', 700]])};
+    const surveys = without.map(survey => ({...survey, servers: new Map([[`pg_node${survey.host.at(-1)}`, server]])}));
+    expect(sizeResults(200, {}, surveys)).toEqual(['pass']);
+  });
+
+  test('that is too large and runs already does not hold up a repair', () => {
+    const large = {...router, pool: {port: 5002, size: 200}};
+    const running = routed.map(survey => ({...survey, files: routerFiles(routerOn(described(), large, survey.host))}));
+    expect(sizeResults(200, {}, running)).toEqual([expect.stringMatching(/^warn/)]);
+    expect(sizeResults(300, {}, running)).toEqual([expect.stringMatching(/^fail/)]);
   });
 
   test('admits the addresses of the router, and only with TLS', () => {

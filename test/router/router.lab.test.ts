@@ -1,9 +1,11 @@
-import {afterAll, expect, test} from 'vitest';
+import {afterAll, expect, onTestFinished, test} from 'vitest';
 import {touchedBy} from '../lab/clients/container-events.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {playOutage} from './outage.ts';
+import {loadRouterImage, poolPort} from './pooled-lab.ts';
 import {routedLab, soon} from './routed-lab.ts';
+import {answersOf, expectSameAnswers} from './same-answers.ts';
 
 // The tests follow each other: the first adds the routers to the running cluster, and the last removes them.
 
@@ -47,6 +49,35 @@ test.each(['switchover', 'poweroff', 'partition'] as const)(
     console.log(fault, await playOutage(lab, routed, fault));
   },
   patience,
+);
+
+test(
+  'a pool answers as the plain port does, admits a later role, and hides a switchover',
+  async () => {
+    await loadRouterImage(lab);
+    const hba = ['hostssl shop later samenet scram-sha-256'];
+    await routed.bootstrap({...routed.settings, router: {pool: {}}, hba}, '--rolling');
+    await expectSameAnswers(routed.clientOf('vm1', 5000), routed.clientOf('vm1', poolPort));
+    const limit = await lab.dockerExec('vm1', routed.container, ['sh', '-c', 'ulimit -Sn']);
+    expect(limit.stdout.trim()).toBe('16000');
+    expect(JSON.stringify((await status()).findings)).not.toContain('pool-');
+
+    const later = {user: 'later', password: 'laterLaterLater', database: routed.login.database};
+    await routed.asSuperuser(`create role later login password '${later.password}'`);
+    onTestFinished(async () => void (await routed.asSuperuser('drop role later')), patience);
+    const answers = new Set<string>();
+    const stop = new AbortController();
+    const asking = hosts.map(async host => {
+      const statements = Array(20).fill('select pg_is_in_recovery() from pg_sleep(0.05)');
+      do for (const answer of await answersOf(routed.clientOf(host, poolPort, later), statements)) answers.add(answer);
+      while (!stop.signal.aborted);
+    });
+    const {exitCode, stderr} = await routed.pgaf('switchover', '--yes');
+    stop.abort();
+    await Promise.all(asking);
+    expect([exitCode, [...answers]], stderr).toEqual([0, ['[{"pg_is_in_recovery":false}]']]);
+  },
+  3 * patience,
 );
 
 test(

@@ -6,6 +6,7 @@ import {imageOfRouter} from '../files/router/cluster-routers.ts';
 import {routerImage} from '../files/router/router-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
+import {poolSizeChecks} from './router-pool-size.ts';
 import {openRuleOf, planned} from './router-rules.ts';
 
 type Mistake = readonly [evidence: string, remedy: string];
@@ -27,6 +28,7 @@ export function routerChecks(
       ? passed(survey.host, 'router', title, `ports ${portsOf(router).join(' and ')}`)
       : failedCheck(survey.host, 'router', title, ...mistake),
     ...(mistake === undefined ? ruleChecks(cluster, survey, surveys) : []),
+    ...poolSizeChecks(cluster, survey, surveys),
   ];
 }
 

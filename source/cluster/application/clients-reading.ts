@@ -9,6 +9,8 @@ export type ClientsReading = {
   sessions?: readonly Sessions[];
   /** The addresses of the routers with a pool that ask this server. */
   pools?: readonly string[];
+  /** The same pools in detail. A recording may have only their addresses. */
+  askingPools?: readonly AskingPool[];
   barriers?: readonly Barrier[];
   /** Messages from the last minutes of the server log, newest first. */
   messages?: readonly LoggedMessage[];
@@ -34,6 +36,9 @@ export type ClientsReading = {
 
 /** A set of clients. An absent field matches every role, database or address. */
 export type Party = {role?: string; database?: string; address?: string};
+
+/** A pool on a VM or beside the application. One without a `size` has the old files, and shares the sessions of its clients. */
+export type AskingPool = {address: string; isOnVm: boolean; size?: number};
 
 export type Sessions = Required<Party> & {count: number; newestSeconds: number};
 

@@ -22,6 +22,7 @@ import {leftBehindFindings} from './replication/left-behind-findings.ts';
 import {replicationFindings} from './replication/replication-findings.ts';
 import {slotFindings} from './replication/slot-findings.ts';
 import {openRouterFindings} from './routers/open-router-findings.ts';
+import {poolSetupFindings} from './routers/pool-findings.ts';
 import {routerFindings} from './routers/router-findings.ts';
 import {settingsFindings} from './settings-findings.ts';
 import {acuteFlawFindings, isExplainedPause, latentFlawFindings, monitorFlawFindings} from './setup/flaw-findings.ts';
@@ -52,6 +53,7 @@ const rules: readonly Rule[] = [
   ofGroups(nodeFindings),
   routerFindings,
   openRouterFindings,
+  poolSetupFindings,
   ofGroups(latentFlawFindings),
   monitorFlawFindings,
   ofGroups(libraryFindings),

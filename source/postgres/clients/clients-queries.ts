@@ -1,5 +1,5 @@
 import {routerRole} from '../../cluster/readings/router-reading.ts';
-import {isAsking, signalNames} from '../router-signals.ts';
+import {isAsking, isPoolCheck} from '../router-signals.ts';
 import {logEnd, messagesQuery} from './log-queries.ts';
 
 /** Matches sessions that wait for another transaction's lock. Advisory locks are left out, because applications wait for them on purpose. */
@@ -48,7 +48,8 @@ select jsonb_agg(s) from (
     from pg_stat_activity where ${isClient} group by 1, 2, 3 order by 4 desc, 1, 2, 3 limit 8) s`;
 
 const pools = `
-select jsonb_agg(host(client_addr)) from pg_stat_activity where application_name = '${signalNames.poolCheck}' and ${isAsking}`;
+select jsonb_agg(jsonb_build_object('address', host(client_addr), 'role', usename, 'name', application_name) order by client_addr)
+  from pg_stat_activity where ${isPoolCheck} and ${isAsking}`;
 
 const ordinaryRoles = `pg_roles where rolcanlogin and not rolsuper and rolname not like 'pgautofailover%' and rolname <> 'autoctl_node'`;
 const ordinaryDatabases = `pg_database where not datistemplate and datconnlimit <> -2 and datname <> 'postgres'`;

@@ -1,4 +1,5 @@
 import {
+  type AskingPool,
   type Barrier,
   type Blocker,
   barrierKinds,
@@ -6,6 +7,7 @@ import {
   type Counter,
   type SlowWrites,
 } from '../../cluster/application/clients-reading.ts';
+import {routerRole} from '../../cluster/readings/router-reading.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Crowd, Culprit} from '../../cluster/sessions/culprit.ts';
 import {kindOf} from '../../cluster/sessions/session.ts';
@@ -21,7 +23,7 @@ export function parseClients(row: JsonObject): ClientsReading {
     count: number(each.count) ?? 0,
     newestSeconds: number(each.newest) ?? 0,
   }));
-  const pools = texts(row.pools);
+  const askingPools = records(row.pools).map(parsePool);
   const barriers = records(row.barriers).flatMap(parseBarrier);
   const counters = records(row.counters).map(parseCounter);
   const {messages, errors} = parseLog(record(row.log));
@@ -35,7 +37,7 @@ export function parseClients(row: JsonObject): ClientsReading {
   return {
     only: parseParty(record(row.only)),
     ...(sessions.length === 0 ? {} : {sessions}),
-    ...(pools.length === 0 ? {} : {pools}),
+    ...(askingPools.length === 0 ? {} : {pools: askingPools.map(({address}) => address), askingPools}),
     ...(barriers.length === 0 ? {} : {barriers}),
     ...(counters.length === 0 ? {} : {counters}),
     ...(messages.length === 0 ? {} : {messages}),
@@ -50,6 +52,15 @@ export function parseClients(row: JsonObject): ClientsReading {
       ? {}
       : {prepared: {name: text(prepared.name) ?? '', database: text(prepared.database) ?? '', seconds}}),
     ...(oldestSeconds === undefined ? {} : {unarchived: {files: number(unarchived.files) ?? 0, oldestSeconds}}),
+  };
+}
+
+function parsePool(row: JsonObject): AskingPool {
+  const size = /\d+$/.exec(text(row.name) ?? '')?.[0];
+  return {
+    address: text(row.address) ?? 'local',
+    isOnVm: row.role === routerRole,
+    ...(size !== undefined && {size: Number(size)}),
   };
 }
 

@@ -60,7 +60,7 @@ function waits(pooled: Pooled): Promise<Measure[]> {
   });
 }
 
-/** A second PgBouncer in the router's container has the same settings, but connects straight to the primary. */
+/** The rate of the pool with and without its reset after each transaction. */
 async function throughput(pooled: Pooled, lab: Lab): Promise<Measure[]> {
   const {host, container} = await primaryOf(lab);
   const {user, password, database} = pooled.login;
@@ -84,26 +84,28 @@ async function throughput(pooled: Pooled, lab: Lab): Promise<Measure[]> {
     return Number(/^tps = ([\d.]+)/m.exec(stdout)?.[1]);
   };
   await pgbench(5000, '-i', '-q', '-s', '2');
-  const plain = `sed 's/host=127.0.0.1 port=5000/host=${address} port=5432/; s/^listen_port.*/listen_port = 5003/; /^auth_[udq]/d' /pgaf/pgbouncer.ini >/tmp/plain.ini
-    sed -i 's,^auth_file.*,auth_file = /tmp/plain.logins\\npidfile = /tmp/plain.pid\\nlogfile = /tmp/plain.log,' /tmp/plain.ini
-    echo '"${user}" "${password}"' >/tmp/plain.logins; pgbouncer -d /tmp/plain.ini`;
-  await pooled.inRouter(host, plain);
-  const rates: [number[], number[]] = [[], []];
-  for (let round = 0; round < 7; round++)
-    for (const [index, port] of [poolPort, 5003].entries())
-      rates[index]?.push(await pgbench(port, '-S', '-n', '-c', '8', '-T', '4'));
-  await pooled.inRouter(host, 'kill $(cat /tmp/plain.pid)');
-  const [ours = 0, theirs = 0] = rates.map(median);
-  const note = `${Math.round(ours)} and ${Math.round(theirs)} a second`;
-  return [
-    {
-      what: 'pgbench -S: slower than a plain PgBouncer by',
-      unit: '%',
-      budget: 10,
-      console: 100 * (1 - ours / theirs),
-      note,
-    },
-  ];
+  const resets = (value: 0 | 1) =>
+    pooled.inRouter(
+      host,
+      `PGOPTIONS= psql -h /tmp -p ${poolPort} -U pgbouncer -d pgbouncer -c 'set server_reset_query_always = ${value}'`,
+    );
+  const measures: Measure[] = [];
+  for (const [what, words] of Object.entries({
+    '-S': ['-S'],
+    '-S -M prepared': ['-S', '-M', 'prepared'],
+    '-N': ['-N'],
+  })) {
+    const rates: [number[], number[]] = [[], []];
+    for (let round = 0; round < 5; round++)
+      for (const value of [0, 1] as const) {
+        await resets(value);
+        rates[value].push(await pgbench(poolPort, ...words, '-n', '-c', '8', '-T', '3'));
+      }
+    const [without = 0, ours = 0] = rates.map(median);
+    const note = `${Math.round(ours)} and ${Math.round(without)} a second`;
+    measures.push({what: `pgbench ${what}: the reset costs`, unit: '%', console: 100 * (1 - ours / without), note});
+  }
+  return measures;
 }
 
 /** One row in each of 131,072 pages changes, and nothing writes those pages before the switchover. */

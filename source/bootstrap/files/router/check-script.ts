@@ -1,11 +1,12 @@
-import {signalNames, signalQuery} from '../../../postgres/router-signals.ts';
+import type {PoolSettings} from '../../../config/router-settings.ts';
+import {checkName, signalQuery} from '../../../postgres/router-signals.ts';
 import {signature} from '../compose-project.ts';
 
 /**
  * router.sh starts HAProxy, and beside it one psql for each node. Each psql keeps its connection, so a node without a free connection still answers,
  * and its log gets no line for a check. The statement needs no privileges.
  */
-export const checkScript = String.raw`#!/bin/sh
+export const checkScript = (pool: PoolSettings | undefined) => String.raw`#!/bin/sh
 # Starts HAProxy, and asks every node twice a second what it is. router.lua reads the answers. This file is ${signature}.
 state=${'$'}{PGAF_STATE:-/tmp}
 PATH=$PATH:/usr/sbin:/usr/local/sbin
@@ -39,9 +40,7 @@ question="select 'answer', system_identifier,
   current_setting('synchronous_standby_names') <> '',
   case when pg_is_in_recovery() then '' else ${signalQuery} end
 from pg_control_system()"
-name=${signalNames.check}
-[ -z "$PGAF_POOL_PORT" ] || name=${signalNames.poolCheck}
-connection="application_name=$name connect_timeout=3 tcp_user_timeout=3000 keepalives_idle=2 keepalives_interval=1 target_session_attrs=any"
+connection="application_name=${checkName(pool?.size)} connect_timeout=3 tcp_user_timeout=3000 keepalives_idle=2 keepalives_interval=1 target_session_attrs=any"
 
 # The time is that since the boot, which never jumps. The last bar shows that the line is complete.
 note() {
@@ -51,7 +50,7 @@ note() {
 
 # Notes the lines of one psql. The exit status says why it has ended.
 listen() {
-  problem= answered=
+  problem='' answered=''
   while read -r line; do
     case $line in
       answer\|*) note "$1" "$line"; answered=yes ;;

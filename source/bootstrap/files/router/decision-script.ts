@@ -297,12 +297,33 @@ local cancelCode = string.pack('>I4', 80877102)
 
 local function recentWays(backend) return uptime() - chosen.at <= silentSeconds and chosen[backend] or {} end
 
--- Gives a new connection its server, in turn. If it has waited for one in vain, HAProxy closes it.
+local trials = 0
+
+-- After one login that has failed, PgBouncer refuses its clients until the next one works. A check is half a second too late to prevent that, so
+-- pool.sh first tries the primary. Only one question is in the pipe at a time, so writing it never blocks.
+local function awaitTrial()
+  local function tried() return tonumber(firstLine(folder .. '/pool-tried')) or 0 end
+  -- The checks have just seen the new primary.
+  if held.ended and uptime() - held.ended < 1 then return end
+  if tried() == trials then
+    local pipe = io.open(folder .. '/pool-asks', 'r+')
+    if not pipe then return end
+    trials = trials + 1
+    pipe:write(trials .. '\n')
+    pipe:close()
+  end
+  local wanted = trials
+  while tried() < wanted do core.msleep(chosen.primary and 10 or 100) end
+end
+
+-- Gives a new connection its server, in turn. If it has waited for one in vain, HAProxy closes it. A login of the pool waits without a limit.
 local turn = 0
 core.register_action('choose', {'tcp-req'}, function(connection, backend)
   local first = connection.req:data() or ''
   if first:sub(5, 8) == cancelCode then return cancel(connection, backend, first) end
-  local ways, deadline = recentWays(backend), nil
+  local deadline
+  if connection:get_var('sess.pool') then deadline = math.huge; awaitTrial() end
+  local ways = recentWays(backend)
   while #ways == 0 or chosen.isChanging do
     deadline = deadline or uptime() + holdSeconds
     if uptime() >= deadline then break end

@@ -1,6 +1,5 @@
 import {routerRole} from '../../../cluster/readings/router-reading.ts';
 import {networkText, parseNetwork} from '../../../cluster/setup/network.ts';
-import {localSource} from '../../../cluster/setup/open-rules.ts';
 import type {PoolSettings} from '../../../config/router-settings.ts';
 import {signalNames} from '../../../postgres/router-signals.ts';
 import {signature} from '../compose-project.ts';
@@ -9,6 +8,31 @@ import {signature} from '../compose-project.ts';
 export type Pool = PoolSettings & {usesTls: boolean; looksUpRoles: boolean};
 
 type Place = {port: number; listens: string; admits: readonly string[]};
+
+/** The address at which a pool connects to its router's port for writes. The router recognizes the pool's logins by it. */
+export const poolEntrance = '127.0.0.3';
+
+const mostClients = 4000;
+
+/** The limit of open files in a router with a pool. Docker 29 gives 1,024, and PgBouncer does not raise that. HAProxy needs two for each client. */
+export const poolOpenFiles = 4 * mostClients;
+
+/**
+ * Runs after each transaction, so that the next client finds nothing of the session. PgBouncer hands a connection on even if this fails, unless a
+ * transaction stays open. So this is not DISCARD ALL, which cannot run in one, and which a client's own `statement_timeout` can cancel.
+ */
+const resetStatements = [
+  'begin',
+  'reset all',
+  'set session authorization default',
+  'close all',
+  'deallocate all',
+  'unlisten *',
+  'discard temp',
+  'discard sequences',
+  'select pg_catalog.pg_advisory_unlock_all()',
+  'commit',
+];
 
 export const poolFileNames = ['pgbouncer.ini', 'pgbouncer.hba', 'pool.sh'] as const;
 
@@ -24,13 +48,13 @@ export function poolFiles(pool: Pool, router: Place, folder: string): ReadonlyMa
       access,
       `# The pool admits the same addresses as the router. This file is ${signature}.\n${[...networks].map(rule).join('')}`,
     ],
-    [script, poolScript],
+    [script, poolScript(router.port)],
   ]);
 }
 
 /** The pool connects to the router's own port for writes, so that it follows the same rules as every other client. */
 function poolConfiguration({port, size, usesTls, looksUpRoles}: Pool, router: Place, access: string): string {
-  const writes = `host=127.0.0.1 port=${router.port}`;
+  const writes = `host=${poolEntrance} port=${router.port}`;
   const lookUp = `auth_user = ${routerRole}\nauth_dbname = postgres\nauth_query = select * from ${lookUpFunction}($1)\n`;
   const tls =
     'client_tls_sslmode = require\nclient_tls_cert_file = /tmp/pool.crt\nclient_tls_key_file = /tmp/pool.key\n';
@@ -38,16 +62,25 @@ function poolConfiguration({port, size, usesTls, looksUpRoles}: Pool, router: Pl
 [databases]
 postgres = ${writes}
 * = ${writes}
-
+${looksUpRoles ? `\n[users]\n${routerRole} = pool_size=1\n` : ''}
 [pgbouncer]
 listen_addr = ${router.listens === '[::]' ? '*' : router.listens || '0.0.0.0'}
 listen_port = ${port}
 listen_backlog = 1024
 unix_socket_dir = /tmp
 pool_mode = transaction
+server_reset_query = ${resetStatements.join('; ')}
+server_reset_query_always = 1
 default_pool_size = ${size}
-max_client_conn = 4000
+; All roles of a database share its connections, so a new role needs no room in max_connections.
+max_db_connections = ${size}
+max_client_conn = ${mostClients}
 max_prepared_statements = 200
+; As on the router's other ports, a client whose machine is gone is noticed within a minute.
+tcp_keepidle = 30
+tcp_keepintvl = 10
+tcp_keepcnt = 3
+; Do not add a timeout here or to track_extra_parameters: PgBouncer would accept it, and never send it to PostgreSQL.
 ignore_startup_parameters = extra_float_digits
 auth_type = hba
 auth_hba_file = ${access}
@@ -56,8 +89,8 @@ ${looksUpRoles ? lookUp : ''}${usesTls ? tls : ''}server_tls_sslmode = ${usesTls
 ; PgBouncer needs these files to start. It verifies no certificate with them.
 client_tls_ca_file = /tmp/pool.crt
 server_tls_ca_file = /tmp/pool.crt
-; The router holds a connection for up to 30 s. After a login that has failed, clients get an error until the next one works.
-server_connect_timeout = 35
+; After a login that has failed, clients get an error until the next one works. So the router holds a login until a primary accepts it.
+server_connect_timeout = 86400
 server_login_retry = 1
 log_connections = 0
 log_disconnections = 0
@@ -69,31 +102,44 @@ const lookUpFunction = 'pgaf_pool.login';
 
 /**
  * Creates the function with which the pools read the SCRAM verifier of a role. So they keep no password of an application, and follow a new one at
- * once. It knows only the roles that pg_hba.conf names for the routers.
+ * once. It leaves out superusers and the roles of replication and of pg_auto_failover. pg_hba.conf decides on the others, as on the plain port.
  */
 export const lookUpStatements: readonly string[] = [
   'create schema if not exists pgaf_pool;',
   `create or replace function ${lookUpFunction}(name text) returns table (role name, verifier text)
     language sql security definer set search_path = pg_catalog, pg_temp as $$
     select rolname, rolpassword from pg_authid
-     where rolname = $1 and rolcanlogin and not rolsuper and (rolvaliduntil < now()) is not true
-       and exists (select from pg_hba_file_rules where address = '${localSource}' and auth_method <> 'reject' and $1 = any (user_name)) $$;`,
+     where rolname = $1 and rolcanlogin and (rolvaliduntil < now()) is not true
+       and not rolsuper and not rolreplication and rolname not like 'pgautofailover%' $$;`,
   `revoke all on function ${lookUpFunction} from public;`,
   `grant usage on schema pgaf_pool to ${routerRole};`,
   `grant execute on function ${lookUpFunction} to ${routerRole};`,
 ];
 
 /** pool.sh compares the pool with the wish of router.lua again and again. So a command that is lost or late never leaves the pool paused. */
-const poolScript = String.raw`#!/bin/sh
+const poolScript = (writesPort: number) => String.raw`#!/bin/sh
 # Starts PgBouncer, pauses it while router.lua wants that, and notes its state. This file is ${signature}.
 umask 077
 cd /tmp || exit
 quoted() { printf '%s\n' "$1" | sed 's/"/""/g; s/.*/"&"/'; }
 printf '%s %s\n' "$(quoted "$PGUSER")" "$(quoted "$PGPASSWORD")" >pool.logins
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj /CN=pgaf-pool -keyout pool.key -out pool.crt 2>/dev/null
+
+# router.lua writes a number when a login of the pool waits. It finds that number in "pool-tried" when the primary has answered a trial.
+answers() {
+  pg_isready -q -t 15 -h 127.0.0.1 -p ${writesPort} -d 'application_name=pgaf-trial target_session_attrs=any'
+  case $? in 1 | 2) return 1 ;; esac
+}
+rm -f pool-asks pool-tried
+mkfifo pool-asks
+while read -r number; do
+  until answers; do sleep 0.2; done
+  echo "$number" >pool-tried
+done <>pool-asks &
+
 while :; do pgbouncer /pgaf/pgbouncer.ini; sleep 1; done &
 
-admin() { PGOPTIONS= psql -XAtqw -h /tmp -p "$PGAF_POOL_PORT" -U pgbouncer -d pgbouncer "$@" 2>/dev/null; }
+admin() { PGOPTIONS='' psql -XAtqw -h /tmp -p "$PGAF_POOL_PORT" -U pgbouncer -d pgbouncer "$@" 2>/dev/null; }
 
 note() {
   read -r now _ </proc/uptime

@@ -4,7 +4,7 @@ import {uriHost} from '../../../monitor/connection/connection-string.ts';
 import {signature} from '../compose-project.ts';
 import {checkScript} from './check-script.ts';
 import {decisionScript} from './decision-script.ts';
-import {type Pool, poolFileNames, poolFiles} from './pool-files.ts';
+import {type Pool, poolEntrance, poolFileNames, poolFiles, poolOpenFiles} from './pool-files.ts';
 
 /** One router: on a VM of the cluster, or on the machine of the application. */
 export type Router = Omit<RouterPorts, 'pool'> & {
@@ -33,7 +33,7 @@ export function routerFiles(router: Router, folder = '/pgaf'): ReadonlyMap<strin
   return new Map([
     [configuration, haproxyConfiguration(router, folder)],
     [decision, decisionScript],
-    [check, checkScript],
+    [check, checkScript(router.pool)],
     ...(router.pool === undefined ? [] : poolFiles(router.pool, router, folder)),
   ]);
 }
@@ -47,6 +47,7 @@ export function routerService({nodes, pool}: Pick<Router, 'nodes' | 'pool'>, con
     read_only: true,
     cap_drop: ['ALL'],
     tmpfs: ['/tmp'],
+    ...(pool && {ulimits: {nofile: poolOpenFiles}}),
     env_file: [routerLoginFile],
     environment: {
       PGAF_NODES: nodes.map(({name, address, port}) => `${name}=${address}:${port}`).join(' '),
@@ -94,7 +95,7 @@ defaults
   srvtcpka-intvl 2s
   # Only router.lua chooses a server. A name that does not resolve gets an address that leads nowhere, until router.lua knows the right one.
   default-server weight 0 init-addr libc,255.255.255.255
-${section('writes', router.port, withPoolAdmitted(router))}${section('reads', router.readPort, router)}`;
+${section('writes', router.port, withPoolAdmitted(router))}${section('reads', router.readPort, {...router, pool: undefined})}`;
 }
 
 function withPoolAdmitted(router: Router): Router {
@@ -104,7 +105,7 @@ function withPoolAdmitted(router: Router): Router {
 /** Ends a session whose node has acknowledged neither data nor a keepalive for this long. HAProxy 2.6 ignores the option in `default-server`. */
 const untilTheNodeIsLost = 'tcp-ut 12s';
 
-function section(name: 'writes' | 'reads', port: number, {listens, admits, nodes}: Router): string {
+function section(name: 'writes' | 'reads', port: number, {listens, admits, nodes, pool}: Router): string {
   const server = ({address, way, ...node}: RoutedNode) => {
     if (way === 'local') return `127.0.0.1:${node.port} source ${localSource}`;
     return way === 'direct'
@@ -113,10 +114,12 @@ function section(name: 'writes' | 'reads', port: number, {listens, admits, nodes
   };
   const admission = (network: string) =>
     `  tcp-request content set-var(sess.admitted) bool(1) if ${network.includes(':') ? '!' : ''}ipv4 { src ${network} }\n`;
+  const entrance = listens === '' || listens === '[::]' ? '' : `  bind ${poolEntrance}:${port}\n`;
+  const ofPool = `${entrance}  tcp-request session set-var(sess.pool) bool(1) if { dst ${poolEntrance} }\n`;
   return `
-listen ${name}
+frontend ${name}
   bind ${listens}:${port}${listens === '[::]' ? ' v4v6' : ''}
-  # router.lua holds a connection for up to 30 s.
+${pool === undefined ? '' : ofPool}\
   tcp-request inspect-delay 35s
   # HAProxy compares addresses across the versions of IP, and pg_hba.conf does not.
   acl ipv4 src ::ffff:0:0/96
@@ -125,6 +128,11 @@ ${admits.map(admission).join('')}  acl application var(sess.admitted) -m found
   tcp-request content reject unless application
   # A client of PostgreSQL speaks first. A connection that only tests the port does not reach a node.
   tcp-request content reject unless { req.len gt 0 }
+  default_backend ${name}
+
+backend ${name}
+  # router.lua decides how long it holds a connection.
+  tcp-request inspect-delay 24d
   tcp-request content lua.choose ${name}
   tcp-request content reject unless { var(sess.server) -m found }
   use-server %[var(sess.server)] if TRUE

@@ -1,8 +1,13 @@
-import {stopsSome} from '../../application/served.ts';
+import {fewNames} from '../../../text/words.ts';
+import type {Evidence} from '../../analysis/evidence.ts';
+import type {GroupSituation} from '../../analysis/situation.ts';
+import type {AskingPool} from '../../application/clients-reading.ts';
+import {type Served, servedBy, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {RouterAssessment} from '../../readings/router-reading.ts';
 import {advice, inCase, inspectMove, onHost} from '../../remedies/remedy.ts';
+import {poolRoom} from '../../setup/pool-room.ts';
 
 /** Reports the pool of a running router that does not serve its clients, although the router sends writes to the primary. */
 export function poolFindings({host, container, port, pool}: RouterAssessment, primary: string): readonly Found[] {
@@ -48,7 +53,98 @@ export function poolFindings({host, container, port, pool}: RouterAssessment, pr
   }
 }
 
+/** Reports pools that are set up to do harm. The primary sees the check of every pool, also of one beside the application. */
+export function poolSetupFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
+  return situations.flatMap(({group: {primary}}) => {
+    if (primary === undefined) return [];
+    const served = servedBy(evidence, primary);
+    const old = (served.clients.askingPools ?? []).filter(({size}) => size === undefined);
+    return [...[...Map.groupBy(old, ({isOnVm}) => isOnVm).values()].map(sharingFinding), ...sizeFindings(served)];
+  });
+}
+
+const writeAgain =
+  "`pgaf connect --pool`. Then copy its folder to the application's machine, and type there: docker compose up -d --force-recreate";
+
+/** One finding for old pools that are all on the VMs, or all beside the application. */
+function sharingFinding(pools: readonly AskingPool[]): Found {
+  const addresses = fewNames([...new Set(pools.map(({address}) => address))]);
+  const isOnVm = pools.some(each => each.isOnVm);
+  return {
+    code: 'pool-shares-sessions',
+    severity: 'warning',
+    node: null,
+    title: `the pool ${isOnVm ? 'on' : 'beside the application on'} ${addresses} hands the settings of one client to other clients`,
+    evidence: [
+      'it runs with the files of an older pgaf, and does not reset a connection after a transaction',
+      'afterwards a SET lasts for one transaction: an application that sets something once, when it connects, needs ALTER ROLE … SET',
+    ],
+    remedy: isOnVm
+      ? 'Recreate the routers, which closes their connections: `pgaf apply --rolling`'
+      : `Write its files again: ${writeAgain}`,
+  };
+}
+
+function sizeFindings({node, clients: {askingPools = [], sessions = []}}: Served): readonly Found[] {
+  const allowed = node.postgres?.activity?.connections?.allowed;
+  const used = new Set(sessions.map(({database}) => database).filter(name => name !== 'postgres'));
+  const pools = askingPools.flatMap(({size, isOnVm}) =>
+    size === undefined ? [] : [{size, databases: isOnVm ? Math.max(1, used.size) : 1}],
+  );
+  if (allowed === undefined || pools.length === 0) return [];
+  const {needed, largestSize} = poolRoom(pools, allowed);
+  if (needed <= allowed) return [];
+  const beside = askingPools.every(({isOnVm}) => isOnVm) ? '' : `, and ${writeAgain}`;
+  const raise = `max_connections by ${needed - allowed}`;
+  return [
+    {
+      code: 'pool-too-large',
+      severity: 'info',
+      node: node.name,
+      title: `the pools and the other clients may need ${needed} connections, but ${node.name} allows ${allowed}`,
+      evidence: [
+        `the pools have the sizes ${pools.map(({size}) => size).join(', ')}`,
+        ...(used.size > 1 ? [`a pool on a VM may open that many for each of ${used.size} databases`] : []),
+      ],
+      remedy:
+        // `bootstrap.router` would also ask for routers on the VMs.
+        largestSize < 1 || askingPools.every(({isOnVm}) => !isOnVm)
+          ? `Raise ${raise}`
+          : `Raise ${raise}. Or write \`size: ${largestSize}\` under \`bootstrap.router.pool\`, then: \`pgaf apply --rolling\`${beside}`,
+    },
+  ];
+}
+
 export const poolCodes = [
+  {
+    code: 'pool-shares-sessions',
+    topic: 'application',
+    symptoms: ['unsafeSetting'],
+    name: 'a pool hands the settings of one client to other clients',
+    meaning:
+      'The pool runs with the files of an older pgaf. What a client sets outside of a transaction stays on the connection, and the next client gets it.',
+    effect:
+      'With row security, a client can read the rows of another tenant. A pg_dump or a migration makes queries of the application fail.',
+    whatToDo: [
+      'If the application runs `SET` once when it connects, move that to `ALTER ROLE … SET`. The new pool forgets it after each transaction',
+      'For the pools on the VMs: `pgaf apply --rolling`',
+      `For a pool beside the application: ${writeAgain}`,
+    ],
+    avoid: ['Until then, do not run pg_dump, psql or a migration through the pool'],
+  },
+  {
+    code: 'pool-too-large',
+    topic: 'application',
+    symptoms: ['unsafeSetting'],
+    name: 'the pools may open more connections than the primary allows',
+    meaning:
+      'Each pool opens up to its size for each database. pgaf adds up the pools on the VMs and beside the application, and leaves room for the checks, pg_autoctl and a migration.',
+    effect: 'When all pools are busy, the primary refuses new connections. No data is lost.',
+    whatToDo: [
+      'Lower `bootstrap.router.pool.size`, or raise `max_connections` under `bootstrap.parameters`. Then: `pgaf apply --rolling`',
+      `A pool beside the application gets the new size from ${writeAgain}`,
+    ],
+  },
   {
     code: 'pool-stopped',
     topic: 'application',
