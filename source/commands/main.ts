@@ -28,13 +28,13 @@ export async function runCommand(line: CommandLine): Promise<number> {
   const {words, flags} = line;
   if (flags.help) return help(flags, words[0] === 'help' && words.length > 1 ? words.slice(1) : words);
   if (flags.version) return print(PGAF_VERSION);
+  const [entry] = commandsCalled(words);
+  const name = entry && fixedWords(entry.usage).join(' ');
   const ended =
     flags.config === undefined
       ? undefined
-      : (await import('./demo/demo-access.ts')).enterDemo(flags.config, process.env);
+      : (await import('./demo/demo-access.ts')).enterDemo(flags.config, process.env, name);
   if (ended !== undefined) return complain(ended, configurationStatus);
-  const [entry] = commandsCalled(words);
-  const name = entry && fixedWords(entry.usage).join(' ');
   const isOfTeam = overridableWords.includes(words[0] ?? '') && (await configuredAction(flags, words)) !== undefined;
   return isCommandName(name) && !isOfTeam
     ? run(name, line)
@@ -170,7 +170,12 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     ),
   bootstrap: flags =>
     withCluster(flags, 'act', async cluster =>
-      (await import('./bootstrap/bootstrap.ts')).bootstrap(cluster, flags, processIo(), await auditOf(cluster)),
+      (await import('./bootstrap/bootstrap.ts')).bootstrap(
+        cluster,
+        {...flags, plan: flags.dryRun},
+        processIo(),
+        await auditOf(cluster),
+      ),
     ),
   apply: change('apply'),
   update: change('update'),
@@ -282,7 +287,7 @@ function change(
   return async (flags, operands) => {
     const order = (await import('./bootstrap/verb-order.ts')).verbOrder(verb, operands, flags);
     if (!order.ok) return complain(order.problem, usageStatus);
-    const options = {...flags, ...order.value, plan: flags.plan || flags.dryRun};
+    const options = {...flags, ...order.value, plan: flags.dryRun};
     return withCluster(flags, 'act', async cluster =>
       (await import('./bootstrap/bootstrap.ts')).bootstrap(cluster, options, processIo(), await auditOf(cluster)),
     );

@@ -7,6 +7,8 @@ import {switchover} from '../actions/primary/switchover.ts';
 import {targetNames} from '../actions/target.ts';
 import {readUsage, standsForNode} from '../actions/usage.ts';
 import type {FindingCode} from '../cluster/codes/finding-code.ts';
+import {typableNames} from '../cluster/remedies/typable-names.ts';
+import {typedWord} from '../text/quoting.ts';
 
 /** An action that the person on call may be tempted to start, with the current result of pgaf's checks for it. */
 export type PossibleAction = {
@@ -30,20 +32,27 @@ export function possibleActions(given: Situation): readonly PossibleAction[] {
   // Ignore the read-only mode, so that a read-only console still shows what somebody else could do.
   const cluster = {...given.snapshot.cluster, readOnly: false};
   const situation = {...given, snapshot: {...given.snapshot, cluster}};
+  const typable = typableNames(given.assessment.nodes, given.snapshot.hosts);
   const {all} = targetNames(situation);
   return kinds.flatMap(kind => {
     const placeholder = readUsage(kind.usage).parts.find(part => part.part === 'placeholder');
-    if (placeholder === undefined || !standsForNode(placeholder.placeholder)) return judged(situation, kind);
-    return all.slice(0, mostTargets).flatMap(name => judged(situation, kind, name));
+    if (placeholder === undefined || !standsForNode(placeholder.placeholder)) return judged(situation, typable, kind);
+    return all.slice(0, mostTargets).flatMap(name => judged(situation, typable, kind, name));
   });
 }
 
-function judged(situation: Situation, kind: ActionKind, node?: string): readonly PossibleAction[] {
+function judged(
+  situation: Situation,
+  typable: (text: string) => string,
+  kind: ActionKind,
+  node?: string,
+): readonly PossibleAction[] {
   const asked: Request = node === undefined ? {} : {node};
   const request: Request = kind.byKey?.(situation, asked) ?? asked;
   const action = kind.of(request);
   const options = (request.options ?? []).map(option => ` --${option}`).join('');
-  const command = `${kind.usage.replace(/ \[.*$/, '').replace(/\b(?:NODE|NAME)\b/, node ?? '')}${options}`;
+  const words = kind.usage.replace(/ \[.*$/, '').replace(/\b(?:NODE|NAME)\b/, () => typedWord(node));
+  const command = typable(`:${words}${options}`).slice(1);
   const available = action.available(situation);
   // Leave out an action that does not apply to this node at all, such as starting a container that runs.
   if (!available.available) return node === undefined ? [{command, state: 'refused', reasons: [available.reason]}] : [];
@@ -56,5 +65,5 @@ function judged(situation: Situation, kind: ActionKind, node?: string): readonly
   const warned = checks.filter(({result}) => result === 'warn');
   const speaking = failed.length > 0 ? failed : warned;
   const state = failed.length > 0 ? 'refused' : warned.length > 0 ? 'warned' : 'safe';
-  return [{command, state, reasons: speaking.map(checkSentence)}];
+  return [{command, state, reasons: speaking.map(checkSentence).map(typable)}];
 }

@@ -5,7 +5,9 @@ import {actionKinds} from '../../source/actions/registry.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {findingCodes} from '../../source/cluster/codes/codes.ts';
 import {moveText} from '../../source/cluster/remedies/remedy.ts';
+import {possibleActions} from '../../source/triage/possible-actions.ts';
 import {remedyOffer} from '../../source/triage/remedy-action.ts';
+import {actionLines} from '../../source/triage/triage-text.ts';
 import {requestOf} from '../actions/request-of.ts';
 import {expands, unquotedNames, withOddNames} from '../text/odd-names.ts';
 import {playOn} from './follow.ts';
@@ -27,7 +29,8 @@ function expectQuotedNames(shown: Situation): void {
       return possible.available ? [action.preflight(situation), action.plan(situation).meaning] : possible;
     }),
   );
-  expect(unquotedNames(JSON.stringify([findings, dialogs]).replaceAll('"', ' '))).toEqual([]);
+  const triage = actionLines(possibleActions(situation), 'pgaf ');
+  expect(unquotedNames(JSON.stringify([findings, dialogs, triage]).replaceAll('"', ' '))).toEqual([]);
 }
 
 describe('the remedy of a finding, followed to the letter when it is first shown, makes nothing worse than doing nothing', () => {

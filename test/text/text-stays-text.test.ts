@@ -1,5 +1,6 @@
 import {execFileSync} from 'node:child_process';
 import {readdirSync, readFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
 import {gunzipSync} from 'node:zlib';
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
@@ -10,6 +11,7 @@ import {good} from '../../source/outcome/outcome.ts';
 import {jsonText} from '../../source/text/json.ts';
 import {typedWord} from '../../source/text/quoting.ts';
 import {safeLine} from '../../source/text/safe-line.ts';
+import {possibleActions} from '../../source/triage/possible-actions.ts';
 import {reportArchive} from '../../source/triage/report/report-files.ts';
 import {readPast} from '../../source/triage/sources/read-past.ts';
 import {play} from '../cluster/play.ts';
@@ -56,6 +58,30 @@ test.each(['--force', 'a\x1b[2Jb'])(
     expect(typable(`:restart ${typedWord(name)} first`)).toBe(':restart pg_node2@vm2 first');
   },
 );
+
+test('a shell reads every command of the triage with the name of its node as one word', () => {
+  const odd = fc.string({unit: fc.constantFrom(...'ab $&;\'"`\\*!()#~'), minLength: 1}).map(text => `n${text}x`);
+  const commandsWith = (name: string) => {
+    const renamed = withOddNames(snapshot, number => (number === '2' ? name : `pg_node${number}`));
+    const situation = {snapshot: renamed, assessment: assess(renamed, now), now, docker: new Map()};
+    const script = possibleActions(situation).map(({command}) => `printf '%s\\n' ${command}`);
+    return execFileSync('sh', ['-c', script.join('\n')], {encoding: 'utf8', cwd: tmpdir()}).split('\n');
+  };
+  const plain = commandsWith('plain');
+  expect(plain).toContain('plain');
+  fc.assert(
+    fc.property(odd, name => {
+      expect(commandsWith(name)).toEqual(plain.map(word => (word === 'plain' ? name : word)));
+    }),
+    {numRuns: 30},
+  );
+});
+
+test('no advice puts a path or an account into a command as it is', () => {
+  const command =
+    /(?<=\\`|: |then )(?:pgaf|docker|sudo|ssh-\w+|chmod|chown|rm|mv|cp|scp)(?: (?:-[\w-]+|\d+|install|\$\{[^}]*\}))* \$\{[\w.?]*(?:file|path|folder|directory|user)\}/gi;
+  expect(sourceLines('.', command)).toEqual([]);
+});
 
 function sourceLines(folder: string, pattern: RegExp): readonly string[] {
   const source = new URL(`../../source/${folder}/`, import.meta.url);

@@ -1,3 +1,4 @@
+import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
@@ -18,7 +19,7 @@ export function folderCheck({host, folder}: HostSurvey, writes: boolean): HostCh
       id,
       title,
       `${user} may not write ${path}`,
-      `type there: sudo install -d -o ${user} ${path}${names.length > 0 ? '' : `; or ${another}`}`,
+      `type there: sudo install -d -o ${typedWord(user)} ${typedWord(path)}${names.length > 0 ? '' : `; or ${another}`}`,
     );
   if (comesLate.test(fileSystem))
     return warned(

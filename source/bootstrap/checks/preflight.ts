@@ -176,17 +176,15 @@ function clock({host, clockSkewSeconds: skew}: HostSurvey): HostCheck {
   return warned(host, 'clock', title, evidence, `\`timedatectl\` on ${host} shows whether it is synchronized`);
 }
 
-function connectivity({host, cutOff}: HostSurvey): HostCheck {
+function connectivity({host, cutOff, rejected = []}: HostSurvey): HostCheck {
   const title = 'packets to the ports of the other VMs arrive';
-  return cutOff.length === 0
+  const faults = [
+    ...(cutOff.length === 0 ? [] : [`packets to ${cutOff.join(' and ')} get no answer`]),
+    ...(rejected.length === 0 ? [] : [`a firewall or a router rejects packets to ${rejected.join(' and ')}`]),
+  ];
+  return faults.length === 0
     ? passed(host, 'network', title, 'yes')
-    : failedCheck(
-        host,
-        'network',
-        title,
-        `packets to ${cutOff.join(' and ')} get no answer`,
-        'open these ports between the VMs, in both directions',
-      );
+    : failedCheck(host, 'network', title, faults.join('; '), 'open these ports between the VMs, in both directions');
 }
 
 /** Whether the cluster was created with passwords that no host stores any more. New passwords would lock the nodes out. */

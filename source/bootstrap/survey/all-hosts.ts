@@ -8,7 +8,7 @@ import {ownImageNamed} from '../files/own-image.ts';
 import {matchesConfiguration} from './compose-match.ts';
 import type {ContainerSurvey, HostSurvey} from './host/facts.ts';
 import {notConnected, surveyHost} from './host/host.ts';
-import {surveyNeighbours} from './host/neighbours.ts';
+import {withNeighbours} from './host/neighbours.ts';
 import {askRegistry} from './image/ask-registry.ts';
 import {hasNoContainers, withKeptImage, withOwnImage} from './image/chosen-image.ts';
 import {readBack} from './read-back.ts';
@@ -20,8 +20,6 @@ type SurveyAdapters = {
   ownDocker: Pick<OwnDocker, 'architectureOf'>;
   now(): number;
 };
-
-const deadlineMs = 15_000;
 
 /** `configuration` and `cluster` include the values that were read from the hosts. */
 type Surveyed = {configuration: ClusterConfiguration; cluster: DesiredCluster; surveys: readonly HostSurvey[]};
@@ -78,14 +76,7 @@ async function surveyHosts(
   );
   // The addresses at which the hosts must reach each other are known only after the first survey.
   const registered = asRegistered(cluster, {surveys: found, monitor}, choices).cluster;
-  const surveys = await Promise.all(
-    found.map(async survey => {
-      const connection = adapters.host(survey.host);
-      if (connection === undefined || survey.unreachable !== undefined) return survey;
-      const run = (argv: readonly string[]) => connection.run(argv, {deadlineMs});
-      return {...survey, ...(await surveyNeighbours(cluster, registered, survey.host, run))};
-    }),
-  );
+  const surveys = await withNeighbours(cluster, registered, {surveys: found, monitor}, name => adapters.host(name));
   return compared(cluster, surveys, monitor, choices);
 }
 

@@ -41,7 +41,8 @@ export function readCommandLine(all: readonly string[]): Outcome<CommandLine> {
       const option = Object.hasOwn(known, key) ? known[key] : undefined;
       if (value === undefined || value === (option?.default ?? false)) continue;
       if (option === undefined) return unknownOption(key, known);
-      const typed = typedAs([key, option]);
+      const alias = option.aliases?.map(name => `--${name}`).find(name => argv.includes(name));
+      const typed = alias ?? typedAs([key, option]);
       if (value === '') return wrongUsage(`${typed} needs a value`);
       given.push({key, typed, value});
     }

@@ -1,10 +1,10 @@
 import {exitMeanings} from './exit-status.ts';
 import {actionOptions, bootstrapOptions, type Options} from './options.ts';
 
-const {plan, rolling, changeAddresses, removeAccess, keepPassword, database, at} = bootstrapOptions;
+const {rolling, changeAddresses, removeAccess, keepPassword, database, at} = bootstrapOptions;
 
-/** The options of every verb. `--plan` is the same as `--dry-run`. */
-export const verbOptions = {...actionOptions, force: bootstrapOptions.force, plan};
+/** The options of every verb. */
+export const verbOptions = {...actionOptions, force: bootstrapOptions.force};
 
 function verb<Own extends Options>(
   usage: string,

@@ -6,6 +6,8 @@ export type CommandOption = {
   /** The placeholder for the option's value, such as FILE. */
   takes?: string;
   shortFlag?: string;
+  /** Other names of the option. */
+  aliases?: string[];
   help: string;
 } & (
   | {type: 'boolean'; default: boolean}
@@ -64,9 +66,11 @@ const details = toggle('show every check, file and command of the plan');
 const yes = {...toggle('do not ask for confirmation'), shortFlag: 'y'};
 const force = toggle('run even though checks failed, where that is allowed; recorded in the audit log');
 
+const dryRun = {...toggle('show the checks and the plan, and change nothing; also --plan'), aliases: ['plan']};
+
 /** The options that every action accepts, in addition to its own. */
 export const actionOptions = {
-  dryRun: toggle('show the checks and the plan, and run nothing'),
+  dryRun,
   details,
   yes,
   force,
@@ -91,7 +95,7 @@ export const logOptions = {
 };
 
 export const bootstrapOptions = {
-  plan: toggle('show the checks and the plan, and change nothing'),
+  dryRun,
   details,
   resume: toggle('has no effect: a bootstrap always resumes'),
   rolling: toggle('recreate running containers one after the other, where a change needs it'),

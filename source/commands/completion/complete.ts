@@ -28,7 +28,12 @@ export function complete(words: readonly string[], list: readonly CommandEntry[]
   if (last.startsWith('-'))
     return beginning(
       last,
-      optionsOf(fitting).map(named => ({word: typedAs(named), help: named[1].help})),
+      optionsOf(fitting).flatMap(named =>
+        [typedAs(named), ...(named[1].aliases ?? []).map(name => `--${name}`)].map(word => ({
+          word,
+          help: named[1].help,
+        })),
+      ),
     );
   const next = fitting.map(({usage, help}) => ({part: partsOf(usage)[plain.length], help}));
   // A scenario may also be given as a file. A dot or a slash marks a file name.

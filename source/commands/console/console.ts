@@ -24,6 +24,7 @@ import type {collect} from '../../watch/collect.ts';
 import {lastLoginIn} from '../../watch/last-login.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
+import {isDemoFile} from '../demo/demo-access.ts';
 import {openPager} from './open-pager.ts';
 import {preparedCommands} from './prepared-commands.ts';
 import {openSharedTerminal, type SharedTerminal} from './shared-terminal.ts';
@@ -144,14 +145,16 @@ export async function openConsole(
       ),
     ],
   };
+  // A console in a second terminal has only the file of the demo.
+  const isSimulated = options.time !== undefined || isDemoFile(options.file ?? '');
   const ofHosts: Partial<ConsoleEnvironment> = {
     prepared: preparedCommands({
       readAgain: options.readAgain,
       file: options.file,
-      isSimulated: options.time !== undefined,
+      isSimulated,
     }),
     ...(recordings !== undefined && {lastLogin: lastLoginIn(recordings)}),
-    ...(options.time === undefined && {
+    ...(!isSimulated && {
       undo: async ask => (await import('../../undo/open-undo.ts')).connectUndo(cluster, ask),
     }),
     probe: probeWrites,

@@ -28,19 +28,29 @@ export function writeAccess(folder: string, cluster: ClusterConfiguration, progr
   return {file, command: pastedCommand([command])};
 }
 
+/** The commands that read the files of PostgreSQL. */
+const needData: readonly string[] = ['undo', 'upgrade', 'backup', 'archive list', 'archive backup', 'archive try'];
+
+/** Whether `pgaf demo` or `pgaf drill` has written a configuration file. */
+export function isDemoFile(file: string): boolean {
+  const path = resolve(file);
+  return basename(path) === fileName && isKeyFolder(basename(dirname(path)));
+}
+
 /**
  * Must be called before a configuration file is used. If `pgaf demo` wrote the file, pgaf keeps its state (the audit log) in the same temporary folder.
- * Returns a problem when that demo has ended.
+ * Returns a problem when that demo has ended, or cannot run the command.
  */
-export function enterDemo(file: string, environment: Environment): Problem | undefined {
-  const path = resolve(file);
-  const folder = dirname(path);
-  if (basename(path) !== fileName || !isKeyFolder(basename(folder))) return undefined;
+export function enterDemo(file: string, environment: Environment, command?: string): Problem | undefined {
+  if (!isDemoFile(file)) return undefined;
+  const folder = dirname(resolve(file));
   if (hasEnded(folder)) {
     return bad('configuration', `the simulated cluster of ${file} has ended`, {
       remedy: 'start another one with `pgaf demo`, and type :config there',
     }).problem;
   }
+  if (needData.includes(command ?? ''))
+    return bad('configuration', `pgaf ${command} needs a real cluster: a simulated one has no data`).problem;
   Object.assign(environment, keptBeside(folder));
   return undefined;
 }

@@ -2,6 +2,7 @@ import {readFile, stat} from 'node:fs/promises';
 import ssh2, {type ParsedKey} from 'ssh2';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {decodeText} from '../../text/decode-text.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {openPrivateKey} from './open-private-key.ts';
 import {readOpenSshKey} from './openssh-key.ts';
 import {type SshQuestions, whenAlone} from './questions.ts';
@@ -55,7 +56,7 @@ export function unlock(
       const passphrase = await questions.passphrase(file, attempt > 1);
       if (passphrase === undefined) {
         return bad('key-file', `the key ${file} needs its passphrase, and none was given`, {
-          remedy: `load it into an agent with \`ssh-add ${file}\`, or try again and type it`,
+          remedy: `load it into an agent with \`ssh-add ${typedWord(file)}\`, or try again and type it`,
         });
       }
       const key = await openPrivateKey(content, passphrase);
@@ -66,7 +67,7 @@ export function unlock(
       if (key.problem.kind !== 'key-file') return key;
     }
     return bad('key-file', `wrong passphrase for the key ${file}`, {
-      remedy: `check the passphrase with \`ssh-keygen -y -f ${file}\``,
+      remedy: `check the passphrase with \`ssh-keygen -y -f ${typedWord(file)}\``,
     });
   });
 }
@@ -122,7 +123,7 @@ export async function keyWarning(file: string): Promise<string | undefined> {
   try {
     const {mode, uid} = await stat(file);
     if (uid !== process.getuid?.() || (mode & 0o077) === 0) return undefined;
-    return `other users can read ${file}, so ssh ignores this key: chmod 600 ${file}`;
+    return `other users can read ${file}, so ssh ignores this key: chmod 600 ${typedWord(file)}`;
   } catch {
     // The key was read a moment ago. If its file has gone since, there is nothing to warn about.
     return undefined;

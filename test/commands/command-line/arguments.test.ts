@@ -3,7 +3,7 @@ import {actionKinds} from '../../../source/actions/registry.ts';
 import {readUsage} from '../../../source/actions/usage.ts';
 import {requestOf} from '../../../source/commands/act/action-command.ts';
 import {flagsOf, readCommandLine} from '../../../source/commands/command-line/arguments.ts';
-import {commandList, commands, commandsCalled} from '../../../source/commands/command-line/command-list.ts';
+import {commandList, commands, commandsCalled, fixedWords} from '../../../source/commands/command-line/command-list.ts';
 import {commonOptions, type Options, simulatedNodes, typedAs} from '../../../source/commands/command-line/options.ts';
 import {helpText} from '../../../source/commands/help/help.ts';
 import {commandLineOf} from './command-line-of.ts';
@@ -71,6 +71,24 @@ test.each([
   ['audit --timeout 15 --no-watch', {count: 10}],
 ])('%s has its flags', (line, value) => {
   expect(parsed(line)).toMatchObject({ok: true, value});
+});
+
+test.each(commandList.filter(({options}) => 'dryRun' in options))(
+  'pgaf $usage takes --dry-run and --plan alike',
+  entry => {
+    for (const flags of ['--dry-run', '--plan', '--plan --dry-run']) {
+      const line = readCommandLine([...fixedWords(entry.usage), ...flags.split(' ')]);
+      expect('value' in line ? flagsOf(line.value, entry) : line).toMatchObject({value: {dryRun: true}});
+    }
+  },
+);
+
+test('--plan is the option of the bootstrap and of the upgrade, and is refused by its own name elsewhere', () => {
+  expect(['bootstrap --dry-run', 'upgrade --plan'].map(parsed)).toMatchObject([
+    {value: {dryRun: true}},
+    {value: {dryRun: true}},
+  ]);
+  expect(parsed('status --plan')).toMatchObject({problem: {message: 'pgaf status takes no --plan'}});
 });
 
 test('a command has no flags of another one', () => {

@@ -2,7 +2,7 @@ import {mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} f
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {enterDemo, writeAccess} from '../../../source/commands/demo/demo-access.ts';
+import {enterDemo, isDemoFile, writeAccess} from '../../../source/commands/demo/demo-access.ts';
 import {hasEnded, writeKeys} from '../../../source/config/demo-folder.ts';
 import {loadConfiguration, ownPlaces} from '../../../source/config/load-configuration.ts';
 import {demoConfiguration} from '../../../source/simulator/embedded/demo-configuration.ts';
@@ -60,6 +60,13 @@ test('the audit log of a simulated cluster is kept in its own folder', () => {
   const environment: Record<string, string | undefined> = {XDG_STATE_HOME: '/home/me/state'};
   expect(enterDemo(access.file, environment)).toBeUndefined();
   expect(environment.XDG_STATE_HOME).toMatch(new RegExp(`^${folder.path}/`));
+});
+
+test('a second terminal is told that a simulated cluster has nothing to undo', () => {
+  const {file} = running().access;
+  expect(enterDemo(file, {}, 'undo')?.message).toBe('pgaf undo needs a real cluster: a simulated one has no data');
+  expect(enterDemo(file, {}, 'status')).toBeUndefined();
+  expect([file, '/etc/pgaf.yaml'].map(isDemoFile)).toEqual([true, false]);
 });
 
 test('the configuration of a simulated cluster that has ended is refused, and the message says how to get a new one', () => {

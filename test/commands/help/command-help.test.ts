@@ -95,7 +95,7 @@ Options
   --to NODE  the standby to promote, instead of the best one
   --group N  the group of a formation that has several, as of Citus
   --anyway   continue although a transaction keeps a pool from pausing
-  --dry-run  show the checks and the plan, and run nothing
+  --dry-run  show the checks and the plan, and change nothing; also --plan
   --details  show every check, file and command of the plan
   --yes, -y  do not ask for confirmation
   --force    run even though checks failed, where that is allowed; recorded in

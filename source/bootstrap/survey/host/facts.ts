@@ -75,8 +75,10 @@ export type HostSurvey = {
   applications: ReadonlyMap<string, string>;
   /** The survey of the host's router. Absent if no router is configured and the host has no router files. */
   router?: RouterSurvey;
-  /** The `address:port` of other containers to which packets get no answer. A refused connection counts as an answer. */
+  /** The `address:port` of other containers to which packets get no answer. */
   cutOff: readonly string[];
+  /** The same for packets that a firewall or a router rejects. */
+  rejected?: readonly string[];
   /** How this host resolves the addresses of all hosts, including its own. Empty if unknown. */
   peers: readonly PeerView[];
 };

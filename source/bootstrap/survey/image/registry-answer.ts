@@ -1,3 +1,4 @@
+import {typedWord} from '../../../text/quoting.ts';
 /** A registry's answer about an image that no host has. A host asks for it before anything is pulled. */
 export type RegistryAnswer =
   /** The registry has the image for these architectures, as Docker names them. Empty if they are unknown. */
@@ -84,8 +85,8 @@ export function registryRefusalOf(
     unknown: `correct \`image\` of the configuration${mayLackTls ? `, or where ${registry} has no TLS: ${allow}` : ''}`,
     untrusted: `give Docker the registry's certificate (/etc/docker/certs.d), or ${allow}`,
     full: `on ${host}: make room where Docker keeps its images`,
-    unreachable: `let ${host} reach the registry (DNS, proxy, firewall), or try there: docker pull ${image}`,
+    unreachable: `let ${host} reach the registry (DNS, proxy, firewall), or try there: docker pull ${typedWord(image)}`,
   };
-  const byHand = `or from a machine that has it: docker save ${image} | ssh ${host} docker load`;
+  const byHand = `or from a machine that has it: docker save ${typedWord(image)} | ssh ${host} docker load`;
   return {cause, reason, remedy: `${remedies[cause]}; ${byHand}`};
 }
