@@ -6,6 +6,7 @@ import {setTimeout} from 'node:timers/promises';
 import {constants, createGzip} from 'node:zlib';
 import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {HostConnection, ProcessEnd} from '../ssh/host-connection.ts';
+import {checkedPipe} from '../text/checked-pipe.ts';
 import {type BackupDescription, bytesOf, type StoredFile} from './description.ts';
 import {lastWords} from './node-session.ts';
 
@@ -33,9 +34,10 @@ const compression = {level: constants.Z_BEST_SPEED, flush: constants.Z_SYNC_FLUS
  * A shell function, `unpack FOLDER BYTES`, that unpacks both files of a backup from compressed standard input. The first tar gets exactly BYTES bytes,
  * because tar reads in blocks and would swallow the beginning of the second file.
  */
-export const unpackFunction =
-  'unpack() { mkdir -p "$1" && chmod 700 "$1" && gzip -dc | ' +
-  '{ head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && tar -xf - -C "$1/pg_wal"; }; }';
+export const unpackFunction = `unpack() { mkdir -p "$1" && chmod 700 "$1" && ${checkedPipe(
+  'gzip -dc',
+  '{ head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && tar -xf - -C "$1/pg_wal" && cat >/dev/null; }',
+)}; }`;
 
 /** Streams a backup into a command. `isDamaged` means that a file cannot be read, or has changed since the backup was taken. */
 export async function sendBackup(

@@ -174,7 +174,7 @@ here=$(wc -c < "$file")
 [ "$here" -eq "$bytes" ] || { echo "only $here of $bytes bytes arrived" >&2; exit 1; }
 [ "$(sha256sum < "$file" | cut -c 1-64)" = "$sum" ] || { echo "the copy has another checksum than the archive" >&2; exit 1; }
 mkdir "$new"
-gzip -dc "$file" | tar -xf - -C "$new"
+tar -xzf "$file" -C "$new"
 set -- "$new"/*/
 top=\${1%/}
 version=$("$top/pgaf" --version </dev/null) || { echo "the program does not start there" >&2; exit 1; }

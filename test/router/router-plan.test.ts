@@ -161,10 +161,10 @@ describe('a pool', () => {
     ]);
     const [ofNodes, ofRouter] = steps.flatMap(step => (step.kind === 'build' ? buildRemedy(step) : []));
     expect(ofNodes).toMatch(
-      /build config\/Dockerfile elsewhere and type: docker save pgaf-postgres:17 \| ssh vm\d docker load; (?!docker)/,
+      /build config\/Dockerfile elsewhere and type: docker save -o image.tar pgaf-postgres:17 && ssh vm\d docker load <image.tar; /,
     );
     expect(ofRouter).toContain('build config/router.Dockerfile elsewhere');
-    for (const host of hosts) expect(ofRouter).toContain(`docker save pgaf-router:13 | ssh ${host} docker load`);
+    for (const host of hosts) expect(ofRouter).toContain(` && ssh ${host} docker load <image.tar`);
   });
 
   const sizeResults = (

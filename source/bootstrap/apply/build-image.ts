@@ -65,7 +65,10 @@ export async function buildImage(
 /** How to get an image that a host cannot build. The other hosts that would build it most likely cannot either. */
 export function buildRemedy({image, host, builders = [host]}: BuildStep): string {
   const file = image === routerImage ? 'config/router.Dockerfile' : 'config/Dockerfile';
-  const copies = builders.map(each => `docker save ${image} | ssh ${each} docker load`).join('; ');
+  const copies = [
+    `docker save -o image.tar ${image}`,
+    ...builders.map(each => `ssh ${each} docker load <image.tar`),
+  ].join(' && ');
   return `the build needs Docker Hub, a mirror of Debian and 1 GB of disk on ${builders.join(', ')}. Without them, build ${file} elsewhere and type: ${copies}; ${resumes}`;
 }
 

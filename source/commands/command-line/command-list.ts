@@ -310,7 +310,7 @@ export const commands = {
     usage: 'exec NAME [-t] -- ARGV...',
     help: 'run a program in a container, also in a pipe; -t: give it a terminal',
     options: sessionOptions,
-    examples: [['pgaf exec pg_node1 -- pg_dump orders | gzip >orders.gz']],
+    examples: [['pgaf exec pg_node1 -- pg_dump --format=custom orders >orders.dump']],
     exits: exitMeanings.session,
   },
   'config init': {

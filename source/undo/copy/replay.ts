@@ -12,6 +12,7 @@ import {interrupted, runProgram} from '../../backup/program.ts';
 import {sendBackup, unpackFunction} from '../../backup/send-backup.ts';
 import type {Lsn} from '../../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {checkedPipe} from '../../text/checked-pipe.ts';
 import {quoteWord} from '../../text/quoting.ts';
 import type {ArchiveWay, Ways} from '../find-ways.ts';
 import {formerBackupAt} from '../find-ways.ts';
@@ -20,7 +21,7 @@ import {placeOf, type UndoWork} from '../undo-work.ts';
 import {type BackupCopy, formerCopy, lastSegment} from './backup-copy.ts';
 
 /** The status 1 of tar means that a file has changed while it was read, as the newest one does. */
-const sendWalScript = 'cd "$PGDATA/$1" && shift && nice tar -cf - "$@" $(ls | grep "[.]history$")';
+const sendWalScript = 'cd "$PGDATA/$1" && shift && { nice tar -cf - "$@" $(ls | grep "[.]history$") || [ $? = 1 ]; }';
 const saveWalScript = 'mkdir /tmp/wal && cd /tmp/wal && tar -xf - && ls "$@" >/dev/null';
 
 /** Starts the server on the loopback of a container without a network. Its argument is a superuser. */
@@ -132,7 +133,8 @@ async function saveWal(
   if (files.length === 0) return good(undefined);
   note(`saving the WAL of ${source.node.node} in a temporary container on ${source.node.host}`);
   const send = connectedArgv(source, ['sh', '-c', sendWalScript, 'send', copy.folder]);
-  const script = [send, inHeld(place, saveWalScript)].map(argv => `${argv.map(quoteWord).join(' ')} "$@"`).join(' | ');
+  const withFiles = (argv: readonly string[]) => `${argv.map(quoteWord).join(' ')} "$@"`;
+  const script = checkedPipe(withFiles(send), withFiles(inHeld(place, saveWalScript)));
   const argv = ['sh', '-c', script, 'save', ...files];
   return runProgram(place.host, {container: place.node.container, argv, afterLoss: ['true']}, signal);
 }

@@ -8,6 +8,7 @@ import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
 import type {BootstrapStep} from '../../bootstrap/plan/step.ts';
 import {imageSurveyCommand} from '../../bootstrap/survey/image/software.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
+import {checkedPipe} from '../../text/checked-pipe.ts';
 import {clearScript} from '../scripts/exchange.ts';
 import {createDataScript, packProgramsScript, unpackProgramsScript} from '../scripts/new-data.ts';
 import {createMonitorScript, monitorStatementsQuery, monitorVolume} from '../scripts/new-monitor.ts';
@@ -68,7 +69,10 @@ export function preparationSteps(
   const data = first.map(server => ({
     server,
     lines: [
-      `${inServer(site, server, ['sh', '-c', packProgramsScript])} | ${inVolume(site, server, image, [unpackProgramsScript])}`,
+      checkedPipe(
+        inServer(site, server, ['sh', '-c', packProgramsScript]),
+        inVolume(site, server, image, [unpackProgramsScript]),
+      ),
       inVolume(site, server, image, [createDataScript, superuser]),
     ],
   }));

@@ -4,6 +4,7 @@ import {type HeldContainer, holdContainer, inHeld} from '../../backup/check/held
 import {connectedArgv, type NodePlace} from '../../backup/node-session.ts';
 import {runProgram} from '../../backup/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {checkedPipe} from '../../text/checked-pipe.ts';
 import {size} from '../../text/size.ts';
 import {counted} from '../../text/words.ts';
 import {createDataScript, packProgramsScript, unpackProgramsScript, upgradeDataScript} from '../scripts/new-data.ts';
@@ -87,7 +88,7 @@ async function rehearse(work: UpgradeWork, target: Target, tools: StepTools): Pr
   const seconds = Math.round(upgradeSeconds + restartSeconds(upgradeSeconds));
   const costs = [
     `Writes will stop for ${pauseWords(seconds)}.`,
-    `Each standby needs ${size(roomNeeded(facts.bytes))} free, because it keeps its old data.`,
+    `Each standby needs ${size(roomNeeded(facts.bytes))} free, and room for the WAL that a node keeps, because its old data stays.`,
   ];
   if (obstacles.length > 0) {
     const head = `${counted(obstacles.length, 'thing')} ${obstacles.length === 1 ? 'is' : 'are'} in the way; nothing was changed`;
@@ -135,7 +136,7 @@ async function inContainer(
   const run = (argv: readonly string[], input = '') =>
     runProgram(place.host, {container: 'the copy', argv, afterLoss: ['true'], input}, signal, hear);
   const piped = (from: readonly string[], script: string) =>
-    run(['sh', '-c', `${commandLine(connectedArgv(source, from))} | ${commandLine(inCopy(script))}`]);
+    run(['sh', '-c', checkedPipe(commandLine(connectedArgv(source, from)), commandLine(inCopy(script)))]);
   const baseBackup = [
     'nice',
     'pg_basebackup',

@@ -67,7 +67,7 @@ describe('the preflight of a bootstrap', () => {
     const without = hosts.map(host => bareHost(host, {image: undefined}));
     const failed = hostChecks(orders, without, undefined).filter(check => check.result === 'fail');
     expect(failed.map(check => `${check.host} ${check.id}`)).toEqual(hosts.map(host => `${host} image`));
-    expect(failed[1]?.remedy).toMatch(/docker pull .*docker save .* \| ssh vm1 docker load/);
+    expect(failed[1]?.remedy).toMatch(/docker pull .*docker save .* && ssh vm1 docker load/);
     const [first, ...others] = without;
     if (first === undefined) throw new Error('there are hosts');
     expect(

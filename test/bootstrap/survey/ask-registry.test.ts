@@ -42,7 +42,7 @@ describe('whether an image can be pulled', () => {
       {
         kind: 'refused',
         reason: unknown,
-        remedy: expect.stringMatching(/^correct `image`.*docker save .* \| ssh vm1 docker load$/),
+        remedy: expect.stringMatching(/^correct `image`.*docker save .* && ssh vm1 docker load <image.tar$/),
       },
     ],
     [

@@ -87,6 +87,6 @@ export function registryRefusalOf(
     full: `on ${host}: make room where Docker keeps its images`,
     unreachable: `let ${host} reach the registry (DNS, proxy, firewall), or try there: docker pull ${typedWord(image)}`,
   };
-  const byHand = `or from a machine that has it: docker save ${typedWord(image)} | ssh ${host} docker load`;
+  const byHand = `or from a machine that has it: docker save -o image.tar ${typedWord(image)} && ssh ${host} docker load <image.tar`;
   return {cause, reason, remedy: `${remedies[cause]}; ${byHand}`};
 }

@@ -220,8 +220,8 @@ export const setupCodes = [
       'Writes work. The encoding of a database cannot be changed, so the repair is a copy, and the application has to pause for it.',
     whatToDo: [
       'Stop the application. Create a new database in the container of the primary: `createdb --template template0 --encoding UTF8 --locale C.UTF-8 --owner OWNER NEW`',
-      'Copy the data there. This stops at text that is not valid UTF-8: `pg_dump --encoding UTF8 OLD | psql -v ON_ERROR_STOP=1 --single-transaction NEW`',
-      'Give the new database the old name, in psql: `alter database OLD rename to BEFORE; alter database NEW rename to OLD`',
+      'Copy the data there. This stops at text that is not valid UTF-8: `pg_dump --encoding UTF8 --file ~/copy.sql OLD && psql -v ON_ERROR_STOP=1 --single-transaction --file ~/copy.sql NEW && rm ~/copy.sql && echo complete`',
+      'Only if its last line is "complete", give the new database the old name, in psql: `alter database OLD rename to BEFORE; alter database NEW rename to OLD`',
       'Repeat the grants and settings of the database itself, and start the application. Drop BEFORE when all is well',
     ],
   },
