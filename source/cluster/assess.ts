@@ -46,7 +46,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const typable = typableRemedy(nodes, snapshot.hosts);
   const typed = withTypedDocker(snapshot.hosts);
   const reachable = withoutGoneMachine(evidence);
-  const harmless = withoutDivergedNode(situations);
+  const harmless = withoutDivergedNode(evidence, situations);
   const findings = found.map(each => written({...each, remedy: typed(typable(reachable(harmless(each.remedy))))}));
   yield;
   const verdict = plainVerdict(verdictOf(evidence, situations, findings));

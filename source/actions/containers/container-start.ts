@@ -1,3 +1,4 @@
+import {mayHaveOwnCommits} from '../../cluster/analysis/deposed-primary.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ActionKind, Check, Plan, Request, Situation} from '../action.ts';
 import {warning} from '../checks/check.ts';
@@ -47,6 +48,18 @@ function guards(situation: Situation, {node: name}: Request): readonly Check[] {
     monitorIsThere(situation),
     isRegistered(node, name),
     ...(node === undefined ? [] : [lastPrimaryFirst(reading, node)]),
+    ...ownCommits(situation, name),
+  ];
+}
+
+function ownCommits(situation: Situation, name: string | undefined): readonly Check[] {
+  const monitor = {rows: monitorOf(situation)?.nodes ?? [], events: situation.snapshot.events};
+  if (!mayHaveOwnCommits(nodeNamed(situation, name), placeOf(situation, name)?.inspected, monitor)) return [];
+  return [
+    warning('own-commits', false, 'the node has no commits of its own', 'it ran on after the failover', {
+      fault: `${name} ran on after the failover, and its start deletes the commits that only it has`,
+      remedy: 'to keep them, first copy its data with `docker cp`',
+    }),
   ];
 }
 

@@ -1,10 +1,13 @@
+import {typedWord} from '../../text/quoting.ts';
 import {silentAfterSeconds} from '../analysis/countdown.ts';
+import {mayHaveOwnCommits} from '../analysis/deposed-primary.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
 import {cutOffFrom} from '../analysis/network-partition.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {problemOf} from '../sample.ts';
-import {actionMove, advice, inCase, joinRemedies, movesOf, type Remedy} from './remedy.ts';
+import {containerWord} from './exec-command.ts';
+import {actionMove, advice, inCase, inspectMove, joinRemedies, type Move, movesOf, type Remedy} from './remedy.ts';
 import {startRemedy} from './start-remedy.ts';
 
 /** The remedy that brings a node back. It depends on the state of the node's machine and container. */
@@ -55,18 +58,37 @@ export function withoutGoneMachine({snapshot, nodeOn}: Evidence): (remedy: Remed
   };
 }
 
-/** Returns a function that keeps a remedy from starting a node that was promoted beside the primary. It would accept writes again. */
-export function withoutDivergedNode(situations: readonly GroupSituation[]): (remedy: Remedy) => Remedy {
-  const diverged = situations.flatMap(({group: {primary, nodes}, change}) => {
+/**
+ * Returns a function that keeps a remedy from starting a node with commits of its own. One that was promoted beside the primary would accept writes
+ * again, and a deposed primary would delete its commits.
+ */
+export function withoutDivergedNode(
+  {snapshot}: Evidence,
+  situations: readonly GroupSituation[],
+): (remedy: Remedy) => Remedy {
+  const promoted = situations.flatMap(({group: {primary, nodes}, change}) => {
     const timeline = change === undefined && primary?.proof.writable === true ? primary.postgres?.timeline : undefined;
     return nodes.filter(({row}) => timeline !== undefined && (row?.timeline ?? 0) > timeline);
   });
+  const deposed = situations.flatMap(({group: {nodes}}) => {
+    const monitor = {rows: nodes.flatMap(({row}) => row ?? []), events: snapshot.events};
+    return nodes.filter(({row, container}) => mayHaveOwnCommits(row, container, monitor));
+  });
   return remedy => {
-    const starts = ({name}: GroupNode) =>
-      movesOf(remedy).some(move => move.kind === 'action' && move.action === 'container-start' && move.node === name);
-    const name = diverged.find(starts)?.name;
-    return name === undefined
-      ? remedy
-      : advice`Do not start ${name}: it has a timeline of its own, and would accept writes. Save its data if you need what was written there. Then: ${inCase(actionMove('reclone', name))}`;
+    const starts = (node: GroupNode) => movesOf(remedy).some(move => isStartOf(node, move));
+    const name = promoted.find(starts)?.name;
+    if (name !== undefined)
+      return advice`Do not start ${name}: it has a timeline of its own, and would accept writes. Save its data if you need what was written there. Then: ${inCase(actionMove('reclone', name))}`;
+    const node = deposed.find(starts);
+    if (node === undefined) return remedy;
+    const pgdata = node.container?.owner?.pgdata ?? node.container?.making?.dataDirectory ?? 'PGDATA';
+    const save = inspectMove(node.host?.name, `docker cp ${containerWord(node)}:${typedWord(pgdata)} saved-data`);
+    return advice`${node.name} ran on after the failover, and its start deletes the commits that only it has. To keep them, first copy its data, ${save}. Then: ${inCase(actionMove('container-start', node.name))}`;
   };
+}
+
+function isStartOf(node: GroupNode, move: Move): boolean {
+  return move.kind === 'action'
+    ? move.action === 'container-start' && move.node === node.name
+    : move.host === node.host?.name && move.line === `docker start ${node.container?.name}`;
 }

@@ -113,7 +113,9 @@ export const splitCodes = [
       'At once, stop the one that the monitor does not call the primary, on its host: `docker stop CONTAINER`',
       'Keep its data until you know whether its own commits are needed',
     ],
-    avoid: ['Do not delete the data of the stopped node before you know whether its own commits are needed'],
+    avoid: [
+      'Do not start the stopped node, and do not delete its data, before you know whether its own commits are needed: its start deletes them',
+    ],
   },
   {
     code: 'not-fenced',
