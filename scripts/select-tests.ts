@@ -21,6 +21,11 @@ export function selectTests(command: string, words: readonly string[]): Selectio
   return {parts: [{name: command, files}]};
 }
 
+/** A test skips itself if a program is missing. A suite has then not shown what it should, unless somebody has chosen tests by their titles. */
+export function mustRunEveryTest(command: string, titles: unknown): boolean {
+  return (command === 'test:all' || command === 'test:lab') && titles === undefined;
+}
+
 /** A word is a part of a path. A shell may have completed it from `./` or from the root of the file system. */
 function matches(path: string, word: string): boolean {
   return path.toLowerCase().includes(word.replace(/^(?:.*\/)?test\//, 'test/').toLowerCase());

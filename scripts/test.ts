@@ -3,7 +3,7 @@ import {parseCLI, startVitest} from 'vitest/node';
 import {installPackages} from '../test/lab/machines/packages.ts';
 import type {Project, TestFile} from '../test/suites.ts';
 import {endWithChildren} from './end-with-children.ts';
-import {selectTests} from './select-tests.ts';
+import {mustRunEveryTest, selectTests} from './select-tests.ts';
 
 /**
  * Runs the tests: `node scripts/test.ts COMMAND [files or suites, and options of vitest]`. COMMAND is the name of the npm script. The lab needs root on
@@ -38,9 +38,12 @@ if (needsPrograms && reasonWithoutLab() === undefined)
     ['zsh', 'zsh'],
     ['busybox', 'busybox'],
     ['less', 'less'],
+    ['pgbackrest', 'pgbackrest'],
+    ['systemd-analyze', 'systemd'],
   ]);
 
-const counts = {passed: 0, failed: 0, skipped: 0};
+const counts = {passed: 0, failed: 0};
+const skipped: string[] = [];
 /** Failures are repeated at the end, where people start to read a long log. */
 const failures: string[] = [];
 const times: string[] = [];
@@ -56,7 +59,7 @@ for (const {name, files} of selection.parts) {
 for (const failure of failures) console.log(`FAILED ${failure}`);
 if (labMissing !== undefined) console.error(`\nWARNING: THE LAB TESTS DID NOT RUN: ${labMissing}.\n`);
 console.log(times.join('\n'));
-console.log(`${counts.passed} passed, ${Math.max(counts.failed, failures.length)} failed, ${counts.skipped} skipped`);
+console.log(`${counts.passed} passed, ${Math.max(counts.failed, failures.length)} failed, ${skipped.length} skipped`);
 process.exit(failures.length > 0 || counts.passed === 0 ? 1 : 0);
 
 async function runRound(name: string, chosen: readonly TestFile[]): Promise<void> {
@@ -66,7 +69,13 @@ async function runRound(name: string, chosen: readonly TestFile[]): Promise<void
   const before = failures.length;
   const vitest = await startVitest('test', paths, {...options, run: true, watch: false, project: projects});
   const files = vitest.state.getFiles();
+  const skippedBefore = skipped.length;
   for (const file of files) count(file, file.name);
+  // After a failure, the tests that depend on it are skipped too.
+  if (failures.length === before && mustRunEveryTest(command, options.testNamePattern))
+    failures.push(
+      ...skipped.slice(skippedBefore).map(path => `${path}\n  it was skipped: install the program that it needs`),
+    );
   for (const error of vitest.state.getUnhandledErrors()) failures.push(`outside a test: ${withCauses(error)}`);
   for (const file of files)
     if (file.result === undefined || file.result.state === 'run') failures.push(`${file.name} did not end`);
@@ -92,7 +101,7 @@ function count(task: Task, path: string): void {
   if (task.tasks !== undefined) for (const child of task.tasks) count(child, `${path} > ${child.name}`);
   else if (task.result?.state === 'pass') counts.passed += 1;
   else if (isFailed) counts.failed += 1;
-  else counts.skipped += 1;
+  else skipped.push(path);
 }
 
 /** When a worker has exited, only the `cause` of the error reports it. */

@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {parse} from 'yaml';
-import {selectTests} from '../scripts/select-tests.ts';
+import {mustRunEveryTest, selectTests} from '../scripts/select-tests.ts';
 import {placeOf, suiteNames, testFiles} from './suites.ts';
 
 const read = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
@@ -28,6 +28,18 @@ test('the workflow of the night has a job for each suite, and the manual a row',
   expect(parse(read('.github/workflows/night.yml')).jobs.suite.strategy.matrix.suite).toEqual(suiteNames);
   const page = read('docs/development.md');
   expect(suiteNames.filter(name => !page.includes(`\n| \`${name}\` |`))).toEqual([]);
+});
+
+test('a suite may skip no test, and the workflow of the night installs the one program that Debian lacks', () => {
+  const commands = ['test', 'test:quick', 'test:lab', 'test:all'];
+  expect(commands.filter(command => mustRunEveryTest(command, undefined))).toEqual(['test:lab', 'test:all']);
+  expect(mustRunEveryTest('test:all', 'a title')).toBe(false);
+  expect(parse(read('.github/workflows/night.yml')).jobs.suite.steps).toContainEqual(
+    expect.objectContaining({
+      if: "startsWith(matrix.suite, 's3-')",
+      run: expect.stringContaining('/usr/local/bin/weed'),
+    }),
+  );
 });
 
 test('a named file runs as it does in its suite', () => {

@@ -65,6 +65,17 @@ jobs:
         with:
           # The suites released and upgrade build released commits.
           fetch-depth: 0
+      # Debian has no server of S3. A suite fails if a program is missing.
+      - if: startsWith(matrix.suite, 's3-')
+        id: s3
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: s3
+          create-args: --channel conda-forge seaweedfs=4.18
+          init-shell: none
+          generate-run-shell: false
+      - if: startsWith(matrix.suite, 's3-')
+        run: ln -s "${{ steps.s3.outputs.environment-path }}/bin/weed" /usr/local/bin/weed
       - run: npm run test:all -- ${{ matrix.suite }}
       - if: failure()
         uses: actions/upload-artifact@v4
