@@ -1,5 +1,6 @@
 import {join} from 'node:path';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
+import {segmentName} from '../cluster/wal-files.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
@@ -8,7 +9,7 @@ import type {BackupNode, BackupSource} from './choose-source.ts';
 import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
 import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openConnected} from './node-session.ts';
-import {segmentCount, segmentName, type WalRange, walRangeIn} from './wal-range.ts';
+import {segmentCount, type WalRange, walRangeIn} from './wal-range.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
 type BackupAdapters = {

@@ -14,14 +14,6 @@ export function walRangeIn(tail: string): WalRange | undefined {
   return {timeline: Number(only[1]), start, end};
 }
 
-/** The name of the WAL file that contains an LSN, without the leading timeline. */
-export function segmentName(lsn: bigint, segmentBytes: number): string {
-  const number = lsn / BigInt(segmentBytes);
-  const inOneFile = 0x1_0000_0000n / BigInt(segmentBytes);
-  const hex = (part: bigint) => part.toString(16).toUpperCase().padStart(8, '0');
-  return `${hex(number / inOneFile)}${hex(number % inOneFile)}`;
-}
-
 /** The number of WAL files from the one that contains `from` to the one that contains `to`, both included. */
 export function segmentCount(from: bigint, to: bigint, segmentBytes: number): number {
   return Number(to / BigInt(segmentBytes) - from / BigInt(segmentBytes)) + 1;

@@ -1,4 +1,5 @@
 import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
+import {numberOfFile, timelineOfFile} from '../cluster/wal-files.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {containerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
@@ -6,6 +7,7 @@ import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type JsonObject, number, parseJson, record, records, text} from '../text/json.ts';
 import {counted} from '../text/words.ts';
+import {type AskArchive, mostArchiveBytes, readArchivedWal, type WalStretch} from './archived-wal.ts';
 import {findServingServer} from './serving-server.ts';
 
 /** The exit status of the script if archive_command does not call pgBackRest. */
@@ -29,17 +31,35 @@ for word in $(printf %s "$command" | tr -d "\\"'"); do
 done`;
 }
 
-/** Prints the system identifier, and then what `pgbackrest info` says. `info` takes no lock, and writes neither to the repository nor to a log. */
+/** Where the primary writes, and then which files it has yet to archive. In this order, every file before both is one that it counts as archived. */
+const positionQueries = [
+  "select 'writes', pg_walfile_name(pg_current_wal_flush_lsn()), pg_size_bytes(current_setting('wal_segment_size')) where not pg_is_in_recovery()",
+  "select 'waits', extract(epoch from now() - min(modification))::int, min(substr(name, 9)) filter (where name ~ '^[0-9A-F]{24}'), bool_or(name ~ 'history') from pg_ls_archive_statusdir() where name ~ 'ready'",
+];
+
+/** Prints the system identifier, the position of the primary, and what `pgbackrest info` says. `info` takes no lock, and writes neither to the repository nor to a log. */
 export const archiveScript = `
 ${dataScript}
 ${findServingServer}
 ${archiveOptionLines(`exit ${withoutStatus}`)}
 psql -XAtc 'select system_identifier from pg_control_system()' || exit 1
+psql -XAt ${positionQueries.map(query => `-c "${query}"`).join(' ')} 2>/dev/null
 exec timeout -s KILL 25 pgbackrest "$@" --log-level-file=off --output=json info`.trim();
+
+/** The lines before a script of `AskArchive`. They keep its arguments. */
+const askingLines = `
+${dataScript}
+${findServingServer}
+options=$(
+${archiveOptionLines('exit 1')}
+echo "$*"
+) || exit
+set -f
+backrest() { timeout -s KILL 25 pgbackrest $options --log-level-file=off --log-level-stderr=error "$@"; }`.trim();
 
 const deadlineMs = 30_000;
 
-/** Asks pgBackRest in the container of a primary for its backups. */
+/** Asks pgBackRest in the container of a primary for its backups, and for the WAL since the newest one. */
 export async function readArchiveBackups(
   host: HostConnection,
   docker: readonly string[],
@@ -57,18 +77,50 @@ export async function readArchiveBackups(
     PGCONNECT_TIMEOUT: '5',
     LC_ALL: 'C',
   };
-  const ran = await runInContainer({host, docker, container}, ['sh', '-c', archiveScript], {
-    owner: owner.value,
-    environment,
-    deadlineMs,
-    signal,
-  });
+  const options = {owner: owner.value, environment, deadlineMs, signal, maxBytes: mostArchiveBytes};
+  return askForBackups((...argv) => runInContainer({host, docker, container}, argv, options), container, now);
+}
+
+type Run = (...argv: readonly string[]) => Promise<Outcome<{exitCode: number | null; stdout: string; stderr: string}>>;
+
+/** The same with a function that runs a command beside the server. A list of the WAL that fails leaves the backups known. */
+export async function askForBackups(run: Run, container: string, now: () => number): Promise<Outcome<ArchiveBackups>> {
+  const ran = await run('sh', '-c', archiveScript);
   if (!ran.ok) return ran;
   const {exitCode, stdout, stderr} = ran.value;
   if (exitCode === withoutStatus) return good({tool: 'other'});
-  if (exitCode === 0) return parseArchiveBackups(stdout, now());
-  const [reason] = stderr.trim().split('\n');
-  return bad('command-failed', `pgbackrest info failed in ${container}: ${reason || 'no answer'}`, {detail: stderr});
+  if (exitCode !== 0) {
+    const [reason] = stderr.trim().split('\n');
+    return bad('command-failed', `pgbackrest info failed in ${container}: ${reason || 'no answer'}`, {detail: stderr});
+  }
+  const parsed = parseArchiveBackups(stdout, now());
+  if (!parsed.ok) return parsed;
+  const {backups, start} = parsed.value;
+  const pushed = start && pushedSince(start, stdout);
+  if (pushed === undefined) return good(backups);
+  const ask: AskArchive = async (script, ...words) => {
+    const asked = await run('sh', '-c', `${askingLines}\n${script}`, 'archive', ...words);
+    if (!asked.ok) return asked;
+    return asked.value.exitCode === 0 ? good(asked.value.stdout) : bad('command-failed', asked.value.stderr);
+  };
+  const listed = await readArchivedWal(ask, pushed.stretch);
+  if (!listed.ok) return good(backups);
+  const [first] = listed.value.missing;
+  const hole = first === undefined ? null : {first, files: listed.value.missing.length};
+  return good({...backups, wal: {hole, waitingSeconds: pushed.waitingSeconds}});
+}
+
+type WalStart = Pick<WalStretch, 'folder' | 'first'>;
+
+/** The WAL that the primary counts as archived. Undefined while its history waits, because a new primary first archives what the old one has left. */
+function pushedSince(start: WalStart, output: string): {stretch: WalStretch; waitingSeconds: number} | undefined {
+  const [, file, bytes] = /^writes\|([0-9A-F]{24})\|(\d+)$/m.exec(output) ?? [];
+  const [, seconds, oldest, hasHistory] = /^waits\|(-?\d*)\|([0-9A-F]*)[^|]*\|(\w?)$/m.exec(output) ?? [];
+  if (file === undefined || oldest === undefined || hasHistory === 't') return undefined;
+  const segmentBytes = Number(bytes);
+  const next = oldest !== '' && oldest < file.slice(8) ? `${file.slice(0, 8)}${oldest}` : file;
+  const stretch = {...start, timeline: timelineOfFile(file), last: numberOfFile(next, segmentBytes) - 1n, segmentBytes};
+  return {stretch, waitingSeconds: Number(seconds)};
 }
 
 /** The status code of a stanza that pgBackRest could not read. pgBackRest then exits with 0, and lists no backup. */
@@ -77,8 +129,11 @@ const unreadStatus = 99;
 /** The clock of the primary may be this far ahead of this machine's before the date of a backup is doubted. */
 const mostSkewMs = 3_600_000;
 
-/** Parses the output of `archiveScript`. A backup counts only if it is of this database, has no error, and has no date in the future. */
-export function parseArchiveBackups(output: string, now: number): Outcome<ArchiveBackups> {
+/** Parses the output of `archiveScript`. A backup counts only if it is of this database, has no error, and has no date in the future. `start` is that of the newest. */
+export function parseArchiveBackups(
+  output: string,
+  now: number,
+): Outcome<{backups: ArchiveBackups & {tool: 'pgbackrest'}; start: WalStart | undefined}> {
   const [identifier = '', ...lines] = output.split('\n');
   // pgBackRest may print a warning first.
   const stanzas = records(parseJson(lines.find(line => line.startsWith('[')) ?? ''));
@@ -105,14 +160,23 @@ export function parseArchiveBackups(output: string, now: number): Outcome<Archiv
   if (ends.length === 0 && unread !== undefined)
     return bad('command-failed', `pgBackRest cannot read its repository: ${text(unread.message) ?? '?'}`);
   const isForeign = databases.length === 0 && records(stanza.db).length > 0;
+  const newest = own.find(({timestamp}) => record(timestamp).stop === Math.max(...ends));
+  const {id, 'repo-key': repository} = record(newest?.database);
+  const first = text(record(newest?.archive).start);
+  const folder = `archive/${name}/${databases.find(each => each.id === id && each['repo-key'] === 1)?.version}-${id}`;
+  // Only the first repository is listed.
+  const start = first === undefined || repository !== 1 ? undefined : {folder, first};
   return good({
-    tool: 'pgbackrest',
-    stanza: name,
-    newestAt: ends.length === 0 ? null : Math.max(...ends) * 1000,
-    ...(ends.length > 0 && {oldestAt: Math.min(...ends) * 1000}),
-    status: isForeign ? 'it holds the data of another cluster' : (text(status.message) ?? '?'),
-    ...(own.length > ends.length && {
-      leftOut: `pgaf does not count ${counted(own.length - ends.length, 'backup')} with ${flaw}`,
-    }),
+    start,
+    backups: {
+      tool: 'pgbackrest',
+      stanza: name,
+      newestAt: ends.length === 0 ? null : Math.max(...ends) * 1000,
+      ...(ends.length > 0 && {oldestAt: Math.min(...ends) * 1000}),
+      status: isForeign ? 'it holds the data of another cluster' : (text(status.message) ?? '?'),
+      ...(own.length > ends.length && {
+        leftOut: `pgaf does not count ${counted(own.length - ends.length, 'backup')} with ${flaw}`,
+      }),
+    },
   });
 }

@@ -1,7 +1,7 @@
 import type {BackupNode} from '../backup/choose-source.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
-import {segmentName} from '../backup/wal-range.ts';
 import {type Lsn, lsnAt, parseLsn} from '../cluster/lsn.ts';
+import {fileToReplay, type TimelineEnd, timelinesIn} from '../cluster/wal-files.ts';
 import {number, parseJsonObject, text, texts} from '../text/json.ts';
 
 /** The WAL that a node has. */
@@ -14,7 +14,7 @@ export type NodeWal = {
   files: ReadonlySet<string>;
   isArchiving: boolean;
   /** The timelines that lead to the present one, the oldest first, each with its end. */
-  timelines: readonly {timeline: number; end: Lsn}[];
+  timelines: readonly TimelineEnd[];
 };
 
 /** A standby knows its timeline from its receiver, and otherwise from its control file. */
@@ -36,10 +36,6 @@ export function parseNodeWal(node: BackupNode, line: string): NodeWal | undefine
   const row = parseJsonObject(line);
   const end = parseLsn(text(row?.lsn));
   if (row === undefined || end === undefined) return undefined;
-  const earlier = [...(text(row.history) ?? '').matchAll(/^(\d+)\t(\S+)/gm)].flatMap(([, timeline, position]) => {
-    const end = parseLsn(position);
-    return end === undefined ? [] : {timeline: Number(timeline), end};
-  });
   return {
     node,
     role: text(row.role) ?? '',
@@ -48,7 +44,7 @@ export function parseNodeWal(node: BackupNode, line: string): NodeWal | undefine
     segmentBytes: number(row.segmentBytes) ?? 1,
     files: new Set(texts(row.files)),
     isArchiving: row.isArchiving === true,
-    timelines: [...earlier, {timeline: number(row.timeline) ?? 1, end}],
+    timelines: [...timelinesIn(text(row.history) ?? ''), {timeline: number(row.timeline) ?? 1, end}],
   };
 }
 
@@ -64,7 +60,7 @@ export type Stretch = {
   consistent: Lsn;
   end: Lsn;
   wal: NodeWal;
-  /** The WAL files from `start` to `end`. Where a timeline has ended inside a file, the file of the next one has both parts. */
+  /** The WAL files from `start` to `end`. */
   segments: readonly {number: bigint; file: string}[];
 };
 
@@ -96,16 +92,10 @@ export function keptStretch(wal: NodeWal, backup: {start: Lsn; end: Lsn}): Stret
   let segments: {number: bigint; file: string}[] = [];
   let {start} = backup;
   for (let number = start / bytes; number * bytes < end; number++) {
-    const timeline = wal.timelines.find(each => each.end >= (number + 1n) * bytes)?.timeline ?? presentTimeline(wal);
-    const file = walFileName(timeline, number, wal.segmentBytes);
+    const file = fileToReplay(number, {...wal, present: presentTimeline(wal)});
     if (wal.files.has(file)) segments.push({number, file});
     else [segments, start] = [[], lsnAt((number + 1n) * bytes) ?? end];
   }
   if (start !== backup.start && segments.length === 0) return undefined;
   return {start, isAtCheckpoint: start === backup.start, consistent: backup.end, end, wal, segments};
-}
-
-export function walFileName(timeline: number, number: bigint, segmentBytes: number): string {
-  const prefix = timeline.toString(16).toUpperCase().padStart(8, '0');
-  return `${prefix}${segmentName(number * BigInt(segmentBytes), segmentBytes)}`;
 }

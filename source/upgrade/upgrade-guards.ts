@@ -3,14 +3,19 @@ import {checkSentence} from '../actions/checks/check.ts';
 import {isHealthyStandby, primaryOf} from '../actions/checks/cluster-facts.ts';
 import {nothingUnderWay, primaryIsStable, withMonitor} from '../actions/checks/guards.ts';
 import {otherFormations} from '../actions/members/member-places.ts';
-import {windowOf} from '../backup/archive/try-archive.ts';
 import {isChecked, listBackups} from '../backup/list-backups.ts';
+import {readTrial, type Trial} from '../backup/trial.ts';
+import {archiveTrialFolder} from '../backup/work/archive-work.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
 import type {Inspection} from '../bootstrap/apply/inspect-hosts.ts';
 import {leftToEncrypt} from '../bootstrap/changes/encryption-change.ts';
+import {keptWalBytes, walToCome} from '../bootstrap/checks/kept-wal.ts';
 import type {DesiredCluster, DesiredNode} from '../bootstrap/files/desired-cluster.ts';
 import {ownImageNamed} from '../bootstrap/files/own-image.ts';
 import {type BootstrapStep, titleOf} from '../bootstrap/plan/step.ts';
+import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
+import {readArchiveBackups} from '../postgres/archive-backups.ts';
+import {duration} from '../text/duration.ts';
 import {typedWord} from '../text/quoting.ts';
 import {size} from '../text/size.ts';
 import {fewNames} from '../text/words.ts';
@@ -137,27 +142,52 @@ export async function backedUpCheck({work, found}: Site, {systemIdentifier}: Pri
       isChecked(backup) &&
       now - Date.parse(backup.description.startedAt) < validMs.backup,
   );
-  const fault =
-    isHere || (found.cluster.archive !== undefined && (await isInArchive(work)))
-      ? undefined
-      : 'there is no checked backup of the last 24 hours';
+  const isArchived = !isHere && found.cluster.archive !== undefined;
+  const doubt = isArchived ? await doubtOfArchive(work) : undefined;
+  const none = 'there is no checked backup of the last 24 hours';
+  const fault = isHere || (isArchived && doubt === undefined) ? undefined : [none, doubt ?? []].flat().join(', and ');
   return demand('backup', 'there is a checked backup', fault, 'first type `pgaf backup`');
 }
 
-/** pgBackRest checks what it copies, and the archived WAL keeps its backups current. */
-async function isInArchive(work: UpgradeWork): Promise<boolean> {
+async function doubtOfArchive(work: UpgradeWork): Promise<string | undefined> {
   const places = await nodePlaces(work);
-  return places.ok && (await windowOf(places.value.primary, new AbortController().signal)).ok;
+  if (!places.ok) return places.problem.message;
+  const {host, docker, node, owner} = places.value.primary;
+  const [read, trial] = await Promise.all([
+    readArchiveBackups(host, docker, {...node, pgdata: owner.pgdata}, new AbortController().signal),
+    readTrial(archiveTrialFolder(work.configuration)),
+  ]);
+  return read.ok ? archiveDoubt(read.value, trial.ok ? trial.value : undefined) : read.problem.message;
 }
 
-/** The hosts of these nodes that lack the room for another copy of the data, as a sentence. */
-export function lackOfRoom({surveys}: Inspection, nodes: readonly DesiredNode[], bytes: number): string | undefined {
-  const needed = roomNeeded(bytes);
-  const short = surveys.find(
-    ({host, freeBytes = needed}) => freeBytes < needed && nodes.some(node => node.host === host),
-  );
-  return (
-    short &&
-    `${short.host} has ${size(short.freeBytes ?? 0)} free, and needs ${size(needed)} beside the data that it keeps`
-  );
+/** A WAL file waits for some seconds in every archive. */
+const mostWaitingSeconds = 60;
+
+/** Why an archive may not restore the present data. pgBackRest checks what it copies, and whole WAL keeps an old backup current. */
+export function archiveDoubt({newestAt, wal}: ArchiveBackups, trial: Trial | undefined): string | undefined {
+  if (typeof newestAt !== 'number') return 'the archive has no backup';
+  if (trial?.result === 'failed' && Date.parse(trial.triedAt) >= newestAt) return 'the archive has failed its trial';
+  if (wal === undefined) return 'pgaf cannot tell whether the archive has all WAL';
+  if (wal.hole !== null) return `the archive lacks the WAL file ${wal.hole.first}`;
+  return wal.waitingSeconds > mostWaitingSeconds
+    ? `a WAL file has waited for the archive for ${duration(wal.waitingSeconds)}`
+    : undefined;
+}
+
+/** The first host that lacks room, as a sentence. `nodes` get a second copy of the data, whose WAL begins empty. The WAL of the others grows on. */
+export function lackOfRoom(
+  {cluster, surveys}: Pick<Inspection, 'cluster' | 'surveys'>,
+  nodes: readonly DesiredNode[],
+  bytes: number,
+): string | undefined {
+  const [lack] = surveys.flatMap(survey => {
+    const isCopied = nodes.some(({host}) => host === survey.host);
+    const wal = isCopied ? keptWalBytes(cluster, surveys) : walToCome(cluster, survey, surveys);
+    const needed = wal + (isCopied ? roomNeeded(bytes) : 0);
+    const {host, freeBytes = needed} = survey;
+    return freeBytes < needed
+      ? `${host} has ${size(freeBytes)} free, and needs ${size(needed)} beside the data that it keeps, ${size(wal)} of it for WAL (wal_keep_size and max_wal_size)`
+      : [];
+  });
+  return lack;
 }

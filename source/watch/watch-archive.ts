@@ -9,7 +9,7 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 
 /** The time between two calls of `pgbackrest info`. Each call lists a folder, which may cost money in object storage. */
 const idleMs = 600_000;
-/** The time between two readings while the archive has no backup. It is short, so that the finding ends soon after the first backup. */
+/** The time between two readings while the archive needs a backup. It is short, so that the finding ends soon after that backup. */
 const soonMs = 60_000;
 
 /** Reads the backups in the archive while a primary archives its WAL. Call `see` with every new snapshot. Readings never overlap. */
@@ -33,7 +33,8 @@ export function watchArchive(
     },
     restMs(next) {
       const isFirstFailure = problemOf(next) !== undefined && problemOf(sample) === undefined;
-      return current(next)?.newestAt === null || isFirstFailure ? soonMs : idleMs;
+      const needsBackup = current(next)?.newestAt === null || Boolean(current(next)?.wal?.hole);
+      return needsBackup || isFirstFailure ? soonMs : idleMs;
     },
     deliver(next) {
       sample = next;

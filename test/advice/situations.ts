@@ -150,6 +150,14 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     seen: snapshot => ({...snapshot, failingReceivers: [{name: 'slack', why: 'slack answered with status 404'}]}),
   },
   'no-backup': {steps: [], seen: snapshot => ({...snapshot, newestBackup: null})},
+  'archive-hole': {
+    steps: [],
+    seen: snapshot => {
+      const wal = {hole: {first: '000000010000000000000007', files: 1}, waitingSeconds: 0};
+      const value = {tool: 'pgbackrest', stanza: 'orders', newestAt: 0, status: 'ok', wal} as const;
+      return {...snapshot, newestBackup: null, archiveBackups: {value, at: 0, source: 'pgbackrest'}};
+    },
+  },
   'no-base-backup': {
     steps: [],
     seen: snapshot => {

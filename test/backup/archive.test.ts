@@ -16,7 +16,13 @@ import {good} from '../../source/outcome/outcome.ts';
 
 const at = (time: string) => Date.parse(`2026-12-20T${time}Z`);
 const backup = (time: string, more = {}) => ({
-  ...{label: time, database: {id: 1, 'repo-key': 1}, error: false, info: {size: 100}},
+  ...{
+    label: time,
+    database: {id: 1, 'repo-key': 1},
+    error: false,
+    info: {size: 100},
+    archive: {start: '000000010000000000000006'},
+  },
   ...{lsn: {start: '0/6000028', stop: '0/6000138'}, timestamp: {stop: at(time) / 1000}, ...more},
 });
 const info = (name: string, backups: object[], status = {code: 0}) =>
@@ -30,7 +36,7 @@ async function windowOf(name: string, backups: string[], lastCommit: string): Pr
     ),
   );
   const [stanza] = stanzas.ok ? stanzas.value : [];
-  const lines = `00000002000000000000000A 0/A0001C8 \n000000020000000000000009 0/9000108 2026-12-20 ${lastCommit}.000000`;
+  const lines = `bytes 16777216\n00000002000000000000000A 0/A0001C8 \n000000020000000000000009 0/9000108 2026-12-20 ${lastCommit}.000000`;
   const window = stanza && (await readWindow(async () => good(lines), stanza));
   if (window?.ok !== true) throw new Error('it has no window');
   return window.value;

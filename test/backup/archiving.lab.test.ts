@@ -9,6 +9,7 @@ import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
 import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
+import {mountSharedFolder} from './shared-folder.ts';
 
 // A cluster first archives with settings that its operator has written, and then with `backup.archive`. Each test continues the one before it.
 const name = `archive-${process.pid}`;
@@ -20,10 +21,8 @@ const application = {database: {name: 'orders', user: 'orders'}};
 closeRobotsAfterEach();
 beforeAll(async () => {
   lab = await raiseLab({name, bare: true, owner: process.pid});
-  for (const folder of ['archive', 'person']) mkdirSync(inLab(folder));
-  // In place of an NFS server: a folder that all machines see. Nothing is written into /mnt of this machine.
-  const mount = 'mount -t tmpfs tmpfs /mnt && mkdir /mnt/archive /mnt/unshared && mount --bind "$1" /mnt/archive';
-  for (const host of lab.hosts()) await onHost(host.name, mount, inLab('archive'));
+  mkdirSync(inLab('person'));
+  await mountSharedFolder(lab);
 });
 afterAll(() => removeLab(name));
 
@@ -140,7 +139,7 @@ test(
 );
 
 test(
-  'a WAL file that is missing in the archive fails the trial',
+  'a WAL file that is missing in the archive is a finding, and fails the trial',
   async () => {
     await sell('first');
     const lost = await sql('select last_archived_wal from pg_stat_archiver');
@@ -148,6 +147,17 @@ test(
     for (const file of readdirSync(inLab('archive'), {recursive: true, withFileTypes: true}))
       if (file.name.startsWith(lost)) rmSync(join(file.parentPath, file.name));
     expect(await pgaf(1, 'archive', 'try')).toContain('recovery ended before configured recovery target was reached');
+    expect(await pgaf(0, 'archive', 'list')).toContain(`lacks 1 WAL file: the first is ${lost}`);
+    const robot = openConsole({
+      configuration: inLab('person/pgaf.yaml'),
+      home: temporaryFolder(),
+      columns: 200,
+      rows: 50,
+    });
+    await robot.waitFor(/the archive has a hole[\s\S]*pgaf archive backup/, patience);
+    await robot.close();
+    await pgaf(0, 'archive', 'backup');
+    expect(await pgaf(0, 'archive', 'list')).toContain('It has every moment again since');
   },
   patience,
 );

@@ -1,23 +1,54 @@
+import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
+import {parse, stringify} from 'yaml';
 import {killed} from '../bootstrap/bare-lab.ts';
 import {type Ended, ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import type {LoadProgress} from '../lab/clients/load.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
+import {movePrimary} from '../lab/faults/move-primary.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {temporaryFolder} from '../robot/driver/console-program.ts';
+import {mountSharedFolder} from './shared-folder.ts';
 
-// This file has its own lab, because it deletes and recreates the cluster.
+// This file has its own lab, because it deletes and recreates the cluster. Each test continues where the one before it has ended.
 const name = `backup-${process.pid}`;
 const minutes = 60_000;
 let lab: Lab;
+const home = mkdtempSync(join(tmpdir(), 'pgaf-backup-'));
+const configFile = join(home, 'pgaf.yaml');
+const pgaf = (...argv: readonly string[]) => ended(spawnPgaf(home, '--config', configFile, ...argv));
 
 beforeAll(async () => {
   lab = await raiseLab({name, owner: process.pid});
+  configure({});
 });
-afterAll(() => removeLab(name));
+afterAll(async () => {
+  rmSync(home, {recursive: true, force: true});
+  await removeLab(name);
+});
+
+function configure(keys: object): void {
+  const {clusters} = parse(readFileSync(lab.configFile, 'utf8'));
+  writeFileSync(configFile, stringify({clusters: [{...clusters[0], ...keys}]}));
+}
+
+async function done(...argv: readonly string[]): Promise<string> {
+  const {exitCode, stdout, stderr} = await pgaf(...argv);
+  expect(exitCode, stderr).toBe(0);
+  return stdout;
+}
+
+/** Runs statements on the primary, as a superuser. */
+async function sql(database: string, ...statements: readonly string[]): Promise<string> {
+  const {host, container} = await primaryOf(lab);
+  const psql = ['psql', '-XqAt', '-v', 'ON_ERROR_STOP=1', '-d', database, ...statements.flatMap(each => ['-c', each])];
+  const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, psql);
+  if (exitCode !== 0) throw new Error(stderr);
+  return stdout.trim();
+}
 
 /** What a node prints for a query. */
 async function ask(host: string, container: string, query: string): Promise<string> {
@@ -57,13 +88,11 @@ async function remains(): Promise<readonly string[]> {
 test(
   'a backup passes its trial, and a cluster that is created from it has every row that was acknowledged before its end',
   async () => {
-    const home = temporaryFolder();
     const folder = join(home, 'backups');
-    const pgaf = (...argv: readonly string[]) => ended(spawnPgaf(home, '--config', lab.configFile, ...argv));
     await lab.fault('load', 50);
     await waitUntil('the application writes', minutes, () => (lab.loadProgress()?.acknowledged ?? 0) > 100);
 
-    const slow = spawnPgaf(home, '--config', lab.configFile, 'backup', folder, '--rate', '1M');
+    const slow = spawnPgaf(home, '--config', configFile, 'backup', folder, '--rate', '1M');
     await waitUntil('a backup is being copied', minutes, async () => (await remains()).length > 0);
     await killed(slow);
     await waitUntil('nothing of it is left on the nodes', minutes, async () => (await remains()).length === 0);
@@ -79,6 +108,9 @@ test(
     await lab.fault('load', 0);
 
     expect(await pgaf('bootstrap', '--yes', '--teardown', name)).toMatchObject({exitCode: 0});
+    // The new cluster has an archive from its start, so the next tests need not recreate its containers.
+    await mountSharedFolder(lab);
+    configure({backup: {archive: {folder: '/mnt/archive'}}});
     const restored = await pgaf('bootstrap', '--yes', '--restore', backup.folder);
     expect([restored.exitCode, restored.stderr]).toEqual([
       0,
@@ -95,6 +127,65 @@ test(
     );
     expect(last.acknowledged).toBeGreaterThan(100);
     expect(Number(found)).toBe(last.acknowledged);
+  },
+  20 * minutes,
+);
+
+test(
+  'undo brings back a table that was dropped',
+  async () => {
+    await sql('postgres', 'create database shop');
+    await sql('shop', 'create table sold as select generate_series(1, 500) as id');
+    await sql('shop', 'drop table sold');
+    const [loss] = JSON.parse(await done('undo', '--list', '--json', '--database', 'shop')).losses;
+    expect(loss.changes).toMatchObject([{kind: 'DROP', name: 'sold'}]);
+    await done('undo', `${loss.id}`, '--yes');
+    expect(await sql('shop', 'select count(*) from sold')).toBe('500');
+  },
+  20 * minutes,
+);
+
+test(
+  'a new primary archives what the old one has left half copied, and a restore stops before a DROP DATABASE',
+  async () => {
+    const switchWal = () => sql('postgres', 'select pg_walfile_name(pg_switch_wal())');
+    const {stanza} = JSON.parse(await done('archive', 'list', '--json'));
+    await sql(
+      'postgres',
+      `alter system set archive_command = 'false pgbackrest --stanza=${stanza} archive-push'`,
+      'select pg_reload_conf()',
+    );
+    await waitUntil('the primary archives nothing', 5 * minutes, async () => {
+      await sql('postgres', 'select txid_current()', 'select pg_switch_wal()');
+      return (await sql('postgres', 'select last_failed_time > last_archived_time from pg_stat_archiver')) === 't';
+    });
+    await sql('shop', 'insert into sold values (501)');
+    const left = await switchWal();
+    const stanzaFolder = join(lab.directory, 'archive', 'archive', stanza);
+    const version = readdirSync(stanzaFolder).find(each => /^\d/.test(each)) ?? '';
+    writeFileSync(
+      join(stanzaFolder, version, left.slice(0, 16), `${left}-${'a'.repeat(40)}.gz.pgbackrest.tmp`),
+      'half',
+    );
+    await movePrimary(lab, 'pg_node2');
+
+    await sql('shop', 'insert into sold values (502)');
+    const time = await sql(
+      'postgres',
+      `select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD HH24:MI:SS.MS "UTC"')`,
+    );
+    await sql('postgres', 'drop database shop');
+    const last = await switchWal();
+    await waitUntil(
+      'all WAL is archived',
+      5 * minutes,
+      async () => (await sql('postgres', 'select last_archived_wal from pg_stat_archiver')) >= last,
+    );
+    expect(JSON.parse(await done('archive', 'list', '--json')).missingWal).toEqual([]);
+
+    await done('teardown', name, '--yes');
+    await done('restore', 'latest', '--at', time, '--yes');
+    expect(await sql('shop', 'select count(*) from sold')).toBe('502');
   },
   20 * minutes,
 );

@@ -19,7 +19,13 @@ export async function startS3(lab: Lab) {
   const address = `${lab.hosts()[0]?.address.replace(/\d+$/, '1')}`;
   const keys = {key: 'LABACCESSKEY0001', secret: 'lab/secret+of-the-archive-0123456789abcd'};
   const identity = {name: 'pgaf', credentials: [{accessKey: keys.key, secretKey: keys.secret}], actions: ['Admin']};
-  writeFileSync(file('logins.json'), JSON.stringify({identities: [identity]}));
+  const blind = {
+    name: 'blind',
+    credentials: [{accessKey: 'LABACCESSKEY0002', secretKey: keys.secret}],
+    actions: ['Read', 'Write'],
+  };
+  writeFileSync(file('logins.json'), JSON.stringify({identities: [identity, blind]}));
+  writeFileSync(file('blind-key'), 'LABACCESSKEY0002\n');
   for (const [name, value] of Object.entries(keys)) writeFileSync(file(name), `${value}\n`);
   await must([
     ...['openssl', 'req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '2', '-subj', `/CN=${address}`],
@@ -52,6 +58,8 @@ export async function startS3(lab: Lab) {
       ...{endpoint: `https://${address}:8443`, region: 'us-east-1', bucket: 'archive', authority},
       ...{key: {file: file('key')}, secret: {file: file('secret')}},
     },
+    /** The settings of a key that may read, write and delete, but not list. */
+    withoutList: {key: {file: file('blind-key')}},
     /** Puts the certificate on every machine. */
     trust: () =>
       Promise.all(lab.hosts().map(({name}) => lab.exec(name, ['install', '-m', '644', file('server.crt'), authority]))),

@@ -17,7 +17,7 @@ const patience = 1_200_000;
 
 /** The life of a cluster with an archive in a real S3 server. Each test continues where the one before it has ended. */
 export function archivesInS3(suite: SuiteName): void {
-  if (weed === undefined) process.stderr.write('The tests with S3 are left out: the PATH has no `weed` (SeaweedFS).\n');
+  if (weed === undefined) process.stderr.write('The tests with S3 need `weed` of SeaweedFS in the PATH.\n');
   describe.skipIf(weed === undefined)('an archive in S3', () => {
     const name = `s3-${process.pid}`;
     let [home, said] = ['', ''];
@@ -88,11 +88,17 @@ export function archivesInS3(suite: SuiteName): void {
       await removeLab(name);
     });
 
-    it('a wrong key changes nothing, and the right one gives an archive with a backup', async () => {
+    it('a wrong key or one that may not list changes nothing, and the right one gives an archive with a backup', async () => {
       configure({secret: s3.settings.key});
       expect(await pgaf('apply', '--rolling', '--yes')).toMatchObject({
         exitCode: 1,
         text: expect.stringContaining('cannot write to the archive'),
+      });
+      expect(await sql('show archive_command')).toBe('(disabled)');
+      configure(s3.withoutList);
+      expect(await pgaf('apply', '--rolling', '--yes')).toMatchObject({
+        exitCode: 1,
+        text: expect.stringContaining('s3:ListBucket'),
       });
       expect(await sql('show archive_command')).toBe('(disabled)');
       configure();

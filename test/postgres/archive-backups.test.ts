@@ -28,11 +28,13 @@ test.each([
   expect(parseArchiveBackups(`${own}\nWARN: something\n${printed}\n`, now)).toEqual({
     ok: true,
     value: {
-      tool: 'pgbackrest',
-      stanza: 'orders',
-      newestAt,
-      status,
-      ...(newestAt !== null && {oldestAt: expect.any(Number)}),
+      backups: {
+        tool: 'pgbackrest',
+        stanza: 'orders',
+        newestAt,
+        status,
+        ...(newestAt !== null && {oldestAt: expect.any(Number)}),
+      },
     },
   });
 });
@@ -56,8 +58,8 @@ test.each([
 ])('a newer backup with a flaw does not count (%#)', (flawed, flaw) => {
   const parsed = (backups: string) => parseArchiveBackups(`${identifier}\n${info(backups, database, 0, 'ok')}`, now);
   const leftOut = `pgaf does not count 1 backup with ${flaw}`;
-  expect(parsed(`${backup},${flawed}`)).toMatchObject({value: {newestAt: 1_798_283_483_000, leftOut}});
-  expect(parsed(flawed)).toMatchObject({value: {newestAt: null, leftOut}});
+  expect(parsed(`${backup},${flawed}`)).toMatchObject({value: {backups: {newestAt: 1_798_283_483_000, leftOut}}});
+  expect(parsed(flawed)).toMatchObject({value: {backups: {newestAt: null, leftOut}}});
 });
 
 test('pgBackRest is asked with every option of archive_command that describes a repository, and with no other', () => {

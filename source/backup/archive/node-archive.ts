@@ -2,10 +2,11 @@ import {randomBytes} from 'node:crypto';
 import type {StepTools} from '../../actions/action.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {archiveOptionLines} from '../../postgres/archive-backups.ts';
+import type {AskArchive} from '../../postgres/archived-wal.ts';
 import {type NodePlace, openConnected} from '../node-session.ts';
 import {programOf, readLines} from '../program.ts';
 import {progressReader} from './recovery.ts';
-import {type AskArchive, backrestLines} from './stanza.ts';
+import {backrestLines} from './stanza.ts';
 
 /** The archive that the `archive_command` of a node names. `options` are those of pgBackRest, with the stanza. */
 export type NodeArchive = {place: NodePlace; options: string; ask: AskArchive};
@@ -50,7 +51,8 @@ export function backrestArgv(options: string, script: string, words: readonly st
 /** A restore names its timeline, so it needs that history. PostgreSQL never archives one that began while archiving was off, as in a restore. */
 const backupScript = `
 echo "bytes $(psql -XAtc 'select sum(pg_database_size(oid)) from pg_database')"
-backrest stanza-create || exit
+# The first archive_command creates the stanza too, and holds its lock for a moment.
+backrest stanza-create 2>/dev/null || { sleep 5; backrest stanza-create; } || exit
 for history in $(ls "$PGDATA/pg_wal" | grep '[.]history$'); do
   backrest --no-archive-async archive-push "$PGDATA/pg_wal/$history" >/dev/null 2>&1
 done

@@ -1,12 +1,12 @@
 import type {StepTools} from '../../actions/action.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
-import {copyVariables, countTablesLines, startServerLines} from '../check/closed-server.ts';
+import {askDatabasesFunction, copyVariables, startServerLines} from '../check/closed-server.ts';
 import {holdContainer} from '../check/held-container.ts';
 import type {NodePlace} from '../node-session.ts';
 import type {Trial} from '../trial.ts';
 import {recoverInto} from './archive-copy.ts';
 import {requireArchive} from './node-archive.ts';
-import {readStanzas, readWindow, recoveryTo, type Window} from './stanza.ts';
+import {readStanzas, readWindow, recoveryTo, type Window, walSince} from './stanza.ts';
 
 export const noArchivedBackup = bad('configuration', 'the archive has no backup of this cluster', {
   remedy: 'take one: `pgaf archive backup`',
@@ -22,11 +22,23 @@ export async function windowOf(place: NodePlace, signal: AbortSignal): Promise<O
   return stanza === undefined ? noArchivedBackup : readWindow(archive.value.ask, stanza);
 }
 
+/** The same with the WAL files that are missing since the oldest backup. */
+export async function windowWithHoles(
+  place: NodePlace,
+  signal: AbortSignal,
+): Promise<Outcome<Window & {missing: readonly string[]}>> {
+  const [archive, window] = await Promise.all([requireArchive(place, signal), windowOf(place, signal)]);
+  if (!archive.ok) return archive;
+  if (!window.ok) return window;
+  const wal = await walSince(archive.value.ask, window.value, window.value.backups[0]);
+  return wal.ok ? good({...window.value, missing: wal.value.missing}) : wal;
+}
+
 const queryScript = `
 ${copyVariables}
-log=/tmp/server.log
 ${startServerLines}
-${countTablesLines('{ tail -n 1 $log >&2; exit 1; }')}`;
+${askDatabasesFunction}
+ask_databases`;
 
 /** Restores the newest backup beside a node, replays all archived WAL, and queries every database. A problem does not mean damage. */
 export async function tryArchive(place: NodePlace, tools: StepTools, now: () => Date): Promise<Outcome<Trial>> {

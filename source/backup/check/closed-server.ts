@@ -52,13 +52,18 @@ until grep -q 'ready to accept connections' /tmp/server.log; do
   sleep 0.3
 done`;
 
-/** Shell lines that ask every database for its tables, and print `answered DATABASES TABLES`. Errors go to the file `$log`. */
-export function countTablesLines(onFailure: string): string {
-  return `psql -XAt0 -c 'select datname from pg_database where datallowconn and not datistemplate and datconnlimit <> -2' >/tmp/databases 2>>$log &&
-  xargs -0 -n 1 sh -c 'PGDATABASE=$1 psql -XAtc "select count(*) from pg_catalog.pg_stat_user_tables"' sh </tmp/databases >/tmp/tables 2>>$log ||
-  ${onFailure}
-awk '{ tables += $1 } END { print "answered", NR, tables }' /tmp/tables`;
-}
+/** The status of `ask_databases` if a database is invalid. The cluster itself had it so, which is no damage of the copy. */
+export const invalidStatus = 2;
+
+/** A shell function that connects to every database, and prints `answered DATABASES TABLES`. Templates are asked too, but not counted. */
+export const askDatabasesFunction = `ask_databases() {
+  invalid=$(psql -XAtc "select string_agg(quote_ident(datname), ' and ') from pg_catalog.pg_database where datconnlimit = -2") || return 1
+  [ -z "$invalid" ] || { echo "the database $invalid is invalid, because a DROP DATABASE had begun" >&2; return ${invalidStatus}; }
+  psql -XAt0 -c 'select datname from pg_catalog.pg_database where datallowconn' >/tmp/databases || return 1
+  count='select count(*) from pg_catalog.pg_stat_user_tables having not (select datistemplate from pg_catalog.pg_database where datname = current_database())'
+  xargs -0 -I '{}' env 'PGDATABASE={}' psql -XAtc "$count" </tmp/databases >/tmp/tables || return 1
+  awk '{ tables += $1 } END { print "answered", NR, tables }' /tmp/tables
+}`;
 
 /** The options of `docker run` for a copy. If the host runs short of memory or CPU time, the real node has priority. */
 export function limitedOptions(memoryBytes: number, user: string | undefined): readonly string[] {

@@ -5,7 +5,7 @@ import type {BackupNode} from '../choose-source.ts';
 import {connectedArgv, nodePlaceOf} from '../node-session.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import type {Trial} from '../trial.ts';
-import {closeServerLines, countTablesLines, limitedOptions, memoryLimit} from './closed-server.ts';
+import {askDatabasesFunction, closeServerLines, invalidStatus, limitedOptions, memoryLimit} from './closed-server.ts';
 import {
   type CheckAdapters,
   checkInContainer,
@@ -51,7 +51,13 @@ done
 identifier=$(psql -XAtc 'select system_identifier from pg_control_system()' 2>>$log) || fault 'PostgreSQL did not answer'
 echo "it has the system identifier $identifier, not $2" >/tmp/identifier.log
 [ "$identifier" = "$2" ] || log=/tmp/identifier.log fault 'the data is of another cluster'
-${countTablesLines("fault 'a database did not answer'")} >&2`.trim();
+${askDatabasesFunction}
+ask_databases >&2 2>/tmp/answers.log
+case $? in
+0) ;;
+${invalidStatus}) give_up "$(cat /tmp/answers.log)" ;;
+*) cat /tmp/answers.log >>$log; fault 'a database did not answer' ;;
+esac`.trim();
 
 /**
  * Starts PostgreSQL on a copy of a backup in a temporary container without a network, and queries it. A problem means that the trial could not be

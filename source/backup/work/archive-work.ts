@@ -3,7 +3,7 @@ import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {bad, type Outcome} from '../../outcome/outcome.ts';
 import {backUpToArchive} from '../archive/node-archive.ts';
 import type {Window} from '../archive/stanza.ts';
-import {tryArchive, windowOf} from '../archive/try-archive.ts';
+import {tryArchive, windowOf, windowWithHoles} from '../archive/try-archive.ts';
 import type {BackupNode} from '../choose-source.ts';
 import {type NodePlace, nodePlaceOf} from '../node-session.ts';
 import type {Trial} from '../trial.ts';
@@ -36,6 +36,11 @@ export async function storeInArchive(work: BackupWork): Promise<Outcome<string>>
 export async function readArchive(work: BackupWork): Promise<Outcome<Window>> {
   const source = sourceOf(work);
   return source.ok ? on(work, source.value.from, place => windowOf(place, work.signal)) : source;
+}
+
+export async function listArchive(work: BackupWork): ReturnType<typeof windowWithHoles> {
+  const source = sourceOf(work);
+  return source.ok ? on(work, source.value.from, place => windowWithHoles(place, work.signal)) : source;
 }
 
 export async function runArchiveTrial(work: BackupWork): Promise<Outcome<Trial>> {

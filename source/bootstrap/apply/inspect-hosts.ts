@@ -11,14 +11,14 @@ import {type DesiredArchive, stanzaIn} from '../files/archive-files.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
-import {type ArchiveMoment, chooseMoment} from '../plan/archive-restore.ts';
+import type {ArchiveMoment} from '../plan/archive-restore.ts';
 import {withArchive} from '../plan/archive-steps.ts';
 import {type CheckedPlan, checksAndPlan} from '../plan/checks-and-plan.ts';
 import {withRestore} from '../plan/restore.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {readRestoredFrom} from './restore-backup.ts';
-import {archiveHasBackup, lastInArchive, windowsOnFirstHost} from './survey-archive.ts';
+import {archiveHasBackup, checkArchiveMounts, lastInArchive, momentInArchive} from './survey-archive.ts';
 import {followSurvey} from './survey-progress.ts';
 
 /** The inputs and dependencies of a bootstrap. They are the same whether a command or the console started it. */
@@ -72,13 +72,13 @@ export async function inspectHosts(
   const reach = {host: adapters.host, docker, surveys};
   const archives = archive !== undefined && stanzaIn(cluster.settings.parameters.archive_command) !== undefined;
   const lacksBackup = archives && !(await archiveHasBackup(cluster, reach));
-  const found = {surveys, lacksBackup, ...checksAndPlan(cluster, facts, choices, docker, fresh)};
+  const planned = checksAndPlan(cluster, facts, choices, docker, fresh);
+  const checks = [...planned.checks, ...(await checkArchiveMounts(cluster, reach))];
+  const found = {surveys, lacksBackup, ...planned, checks};
   if (options.restore !== undefined && restored !== undefined && found.misfit === undefined) {
     const restoredFrom = await readRestoredFrom(found.cluster, adapters.host, docker);
     const {keepPassword} = options;
-    const windows = 'id' in restored ? await windowsOnFirstHost(cluster, reach, restored.stanza) : undefined;
-    const chosen =
-      windows?.ok === false ? windows : windows && 'id' in restored ? chooseMoment(windows.value, restored) : undefined;
+    const chosen = 'id' in restored ? await momentInArchive(cluster, reach, restored) : undefined;
     return withRestore(found, found.cluster, restored, {...facts, docker, restoredFrom, keepPassword, chosen});
   }
   const backup =

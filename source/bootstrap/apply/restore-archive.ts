@@ -1,30 +1,30 @@
 import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
+import {exactRecovery} from '../../backup/archive/last-commit.ts';
 import {progressReader, targetLines} from '../../backup/archive/recovery.ts';
-import {type AskArchive, backrestLines, readStanzas, readWindow, type Window} from '../../backup/archive/stanza.ts';
+import {backrestLines, readStanzas, readWindow, type Window} from '../../backup/archive/stanza.ts';
 import {runProgram} from '../../backup/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {type AskArchive, mostArchiveBytes} from '../../postgres/archived-wal.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {isStanzaOf} from '../files/archive-files.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
-import {type ArchiveMoment, chooseMoment} from '../plan/archive-restore.ts';
+import {type ArchiveMoment, type ChosenMoment, chooseMoment} from '../plan/archive-restore.ts';
 import {archiveRun, readSettingsLines, settingsInput} from '../plan/archive-steps.ts';
 import {restoringContainer} from '../plan/restore.ts';
 import type {RestoreStep} from '../plan/step.ts';
-import {passwordStatements} from './restore-backup.ts';
+import {passwordStatements, unansweredProblem} from './restore-backup.ts';
 
 const deadlineMs = 180_000;
 
-/** Reads the stanzas of a cluster, or the one that is named, in temporary containers. The host needs only the image. */
-export async function readWindows(
-  cluster: DesiredCluster,
-  {host, docker}: {host: HostConnection; docker: readonly string[]},
-  named?: string,
-): Promise<Outcome<readonly Window[]>> {
+type HostWithDocker = {host: HostConnection; docker: readonly string[]};
+
+/** Asks the archive in temporary containers. The host needs only the image. */
+function askOn(cluster: DesiredCluster, {host, docker}: HostWithDocker): AskArchive {
   const {archive, image} = cluster;
-  if (archive === undefined) return good([]);
-  if (!archive.keys.ok) return archive.keys;
-  const ask: AskArchive = async (script, ...words) => {
+  return async (script, ...words) => {
+    if (archive === undefined) return bad('configuration', 'the configuration has no `backup.archive`');
+    if (!archive.keys.ok) return archive.keys;
     const whole = [readSettingsLines, backrestLines, script].join('\n');
     const argv = [
       ...archiveRun(cluster, docker),
@@ -36,12 +36,25 @@ export async function readWindows(
       'archive',
       '--io-timeout=15',
     ];
-    const ran = await host.run([...argv, ...words], {deadlineMs, stdin: settingsInput(archive)});
+    const ran = await host.run([...argv, ...words], {
+      deadlineMs,
+      maxBytes: mostArchiveBytes,
+      stdin: settingsInput(archive),
+    });
     if (!ran.ok) return ran;
     const {exitCode, stdout, stderr} = ran.value;
     const reason = stderr.trim().split('\n')[0];
     return exitCode === 0 ? good(stdout) : bad('command-failed', `the archive cannot be read: ${reason}`);
   };
+}
+
+/** Reads the stanzas of a cluster, or the one that is named. */
+export async function readWindows(
+  cluster: DesiredCluster,
+  on: HostWithDocker,
+  named?: string,
+): Promise<Outcome<readonly Window[]>> {
+  const ask = askOn(cluster, on);
   const stanzas = await readStanzas(ask);
   if (!stanzas.ok) return stanzas;
   const windows: Window[] = [];
@@ -54,6 +67,20 @@ export async function readWindows(
   return good(windows);
 }
 
+/** Finds the stanza, the backup and the last WAL record of a moment. */
+export async function findMoment(
+  cluster: DesiredCluster,
+  on: HostWithDocker,
+  moment: ArchiveMoment,
+): Promise<Outcome<ChosenMoment>> {
+  const windows = await readWindows(cluster, on, moment.stanza);
+  const chosen = windows.ok ? chooseMoment(windows.value, moment) : windows;
+  if (!chosen.ok) return chosen;
+  const {window} = chosen.value;
+  const recovery = await exactRecovery(askOn(cluster, on), window, chosen.value.recovery);
+  return recovery.ok ? good({window, recovery: recovery.value}) : recovery;
+}
+
 /** Creates PGDATA from the archive. It reads the archive first, because the host may have had no image when the plan was checked. */
 export async function restoreFromArchive(
   step: RestoreStep & {backup: ArchiveMoment},
@@ -62,8 +89,7 @@ export async function restoreFromArchive(
   tools: StepTools,
 ): Promise<Outcome<undefined>> {
   const {backup: moment, docker, argv} = step;
-  const windows = await readWindows(cluster, {host, docker}, moment.stanza);
-  const chosen = windows.ok ? chooseMoment(windows.value, moment) : windows;
+  const chosen = await findMoment(cluster, {host, docker}, moment);
   if (!chosen.ok) return chosen;
   const {window, recovery} = chosen.value;
   const container = restoringContainer(step.container);
@@ -86,5 +112,5 @@ export async function restoreFromArchive(
   const reached = /last completed transaction was at log time (.*)/.exec(problem.detail ?? '')?.[1];
   const remedy =
     reached === undefined ? resumes : `the WAL of the archive breaks off after ${reached}: give an earlier time`;
-  return {ok: false, problem: {...problem, remedy}};
+  return unansweredProblem(problem.detail ?? '') ?? {ok: false, problem: {...problem, remedy}};
 }

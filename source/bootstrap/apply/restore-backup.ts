@@ -8,7 +8,7 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
 import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '../plan/restore.ts';
-import {restoredFromFile} from '../plan/restore-script.ts';
+import {restoredFromFile, unansweredWords} from '../plan/restore-script.ts';
 import type {RestoreStep} from '../plan/step.ts';
 import {runWithVolume} from '../survey/host/storage.ts';
 
@@ -40,6 +40,14 @@ export function passwordStatements({applications}: RestoreStep, random: (bytes: 
     .join('');
 }
 
+/** The problem of a restore whose data is complete, and has a database that does not answer. */
+export function unansweredProblem(stderr: string): Outcome<undefined> | undefined {
+  const message = stderr.split('\n').findLast(line => line.startsWith(unansweredWords));
+  const remedy =
+    'to do without that database, type the same command again. To get it back, delete this copy with `pgaf teardown`, and restore an earlier moment';
+  return message === undefined ? undefined : bad('command-failed', message, {remedy, detail: stderr});
+}
+
 /** Sends a backup to the host of the first node, and creates PGDATA from it there. */
 export async function restoreBackup(
   step: RestoreStep & {backup: StoredBackup},
@@ -66,8 +74,11 @@ export async function restoreBackup(
   if (!received.ok) return received;
   const {exitCode, stderr} = received.value;
   if (exitCode === 0) return good(undefined);
-  return bad('command-failed', `the backup could not be restored on ${host.name}: ${stderr.split('\n').at(-1) ?? ''}`, {
-    remedy: `fix it there; ${resumes}`,
-    detail: stderr,
-  });
+  return (
+    unansweredProblem(stderr) ??
+    bad('command-failed', `the backup could not be restored on ${host.name}: ${stderr.split('\n').at(-1) ?? ''}`, {
+      remedy: `fix it there; ${resumes}`,
+      detail: stderr,
+    })
+  );
 }

@@ -1,5 +1,7 @@
+import {storedWalPattern} from '../../postgres/archived-wal.ts';
+
 /** The `archive_command` of every node. It works with no pgaf running. */
-export const archivePushScript = String.raw`#!/bin/sh
+export const archivePushScript = `#!/bin/sh
 # Archives one WAL file with pgBackRest, written by ${'`pgaf bootstrap`'}. Arguments: --stanza=NAME and the file. It runs in PGDATA.
 export LC_ALL=C
 stanza=$1
@@ -11,7 +13,7 @@ backrest() {
   (
     # pg_autoctl logs an error for each process that outlives its parent.
     trap 'kill $nap; wait; exit' TERM
-    until sleep 1 & nap=$!; wait $nap; grep -q '^stopping' postmaster.pid; do :; done
+    until sleep 1 & nap=$!; wait $nap; grep -q '^stopping' postmaster.pid; do kill -0 $work || exit; done
     kill -KILL $work
   ) >/dev/null 2>&1 &
   watch=$!
@@ -34,12 +36,13 @@ push() {
 
 # A standby archives nothing, and marks the files that it receives as archived. So a new primary first archives those that the old one has left.
 # Of the files with one number, recovery reads that of the newest timeline. Files from before the oldest archived one are not needed.
+# A copy that was interrupted leaves a file with a longer name, which does not count.
 close_gap() {
   archived=$(mktemp) || return
   trap 'rm -f "$archived"' EXIT
   backrest --recurse repo-ls "archive/$(echo "$stanza" | cut -d = -f 2)" >"$archived" || return
   for file in $(
-    { sed -n 's,.*/\([0-9A-F]\{24\}\)-.*,has \1,p; s,.*/\([0-9A-F]*[.]history\)$,has \1,p' "$archived"; ls pg_wal | sort -k 1.9 -k 1.1,1.8r; } | awk -v own="$1" '
+    { sed -n -E 's,.*/,,; /^(${storedWalPattern}|[0-9A-F]{8}[.]history)$/ { s/-.*//; s/^/has /p; }' "$archived"; ls pg_wal | sort -k 1.9 -k 1.1,1.8r; } | awk -v own="$1" '
       { timeline = "t" substr($1, 1, 8); number = "n" substr($1, 9) }
       $1 == "has" { has[$2]; if (length($2) == 24 && (oldest == "" || "n" substr($2, 9) < oldest)) oldest = "n" substr($2, 9); next }
       /[.]history$/ { if (!($1 in has) && timeline < "t" own) print; next }

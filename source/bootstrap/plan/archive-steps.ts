@@ -74,13 +74,14 @@ export function settingsInput(archive: DesiredArchive): string {
   return `${archiveSettings(archive)}${archive.keys.ok ? archive.keys.value : ''}`;
 }
 
-/** The first host writes a file, every host reads it, and the last one deletes it. So a folder that is not shared fails too. */
-const tryScript = `${readSettingsLines}
+/** The first host writes a file, every host reads and lists it, and the last one deletes it. So a folder that is not shared fails too. */
+export const tryScript = `${readSettingsLines}
 fail() { echo "$1: $(grep -m 1 . /tmp/errors)" >&2; exit 1; }
 backrest() { pgbackrest --io-timeout=10 --log-level-console=off "$@" 2>/tmp/errors; }
 command -v pgbackrest >/dev/null || { echo 'the image lacks pgbackrest' >&2; exit 1; }
 [ "$2" != first ] && [ "$2" != only ] || echo tried | backrest repo-put "$1" || fail "the user $(id -u) of the image cannot write to the archive"
 [ "$(backrest repo-get "$1")" = tried ] || fail 'this host does not see the file that the first one has written to the archive'
+[ "$(backrest --filter="^$1$" repo-ls)" = "$1" ] || fail 'the archive does not let pgBackRest list its files (in S3, the key needs s3:ListBucket)'
 [ "$2" != last ] && [ "$2" != only ] || backrest repo-rm "$1" || fail 'the archive does not let pgBackRest delete a file'`;
 
 /** Gives an empty folder to the image's user. A server that does not let root do that fails in the next step. */

@@ -1,8 +1,12 @@
 import {fetchFunction} from '../../backup/archive/recovery.ts';
+import {askDatabasesFunction} from '../../backup/check/closed-server.ts';
 import {unpackFunction} from '../../backup/send-backup.ts';
 
 /** A file beside PGDATA that names the backup from which the data was restored. */
 export const restoredFromFile = 'restored-from';
+
+/** With these words a restore reports a database that does not answer. It keeps the data, so that one lost database cannot hold up all others. */
+export const unansweredWords = 'the data is restored, but';
 
 /**
  * The settings of the old cluster that a restore removes. With them, the new cluster would wait for the old standbys, follow the old primary, or write
@@ -65,9 +69,14 @@ until pg_isready --quiet -h /tmp -p 5432; do
   sleep 0.5
 done
 printf %s "$sql" | psql -X -q -v ON_ERROR_STOP=1 -h /tmp -p 5432 -d postgres >&2
+${askDatabasesFunction}
+export PGHOST=/tmp PGPORT=5432 PGDATABASE=postgres
+unanswered=
+ask_databases >/dev/null 2>/tmp/errors || unanswered="${unansweredWords} $(sed -n '1 { s/^psql: error: .*FATAL: *//; p; }' /tmp/errors)"
 kill -INT $server
 wait $server
 mv "$new" "$PGDATA"
+[ -z "$unanswered" ] || fail "$unanswered"
 `.trim();
 }
 

@@ -8,6 +8,7 @@ import {literal, typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import {interruptedRestoreId} from '../checks/container-checks.ts';
 import {failedCheck, type HostCheck, passed, warned} from '../checks/host-check.ts';
+import {keptWalBytes, lessWalAdvice} from '../checks/kept-wal.ts';
 import {expectedVersions} from '../checks/software-check.ts';
 import {archiveMount} from '../files/archive-files.ts';
 import {home} from '../files/compose-file.ts';
@@ -156,15 +157,18 @@ function versionChecks(
   return [failedCheck(host, 'restore-version', 'the image can read the backup', fault, remedy)];
 }
 
-function roomChecks({nodes}: DesiredCluster, bytes: number, surveys: readonly HostSurvey[]): readonly HostCheck[] {
-  const needed = bytes * 1.1;
+function roomChecks(cluster: DesiredCluster, bytes: number, surveys: readonly HostSurvey[]): readonly HostCheck[] {
+  const {nodes, settings} = cluster;
+  const wal = settings.hasArchive ? keptWalBytes(cluster, surveys) : 0;
+  const needed = bytes * 1.1 + wal;
   return surveys.flatMap(({host, freeBytes}) => {
     if (freeBytes === undefined || !nodes.some(node => node.host === host)) return [];
     const title = 'there is room for the data of the backup';
-    const evidence = `${size(freeBytes)} free, the backup needs ${size(needed)}`;
+    const evidence = `${size(freeBytes)} free, the backup needs ${size(needed)}${wal > 0 ? ' with the WAL that a node keeps' : ''}`;
+    const remedy = `make room, or add a disk${wal > 0 ? `, or ${lessWalAdvice}` : ''}`;
     return freeBytes >= needed
       ? [passed(host, 'restore-room', title, evidence)]
-      : [failedCheck(host, 'restore-room', title, evidence, 'make room, or add a disk')];
+      : [failedCheck(host, 'restore-room', title, evidence, remedy)];
   });
 }
 

@@ -30,6 +30,8 @@ export type ServerSurvey = {
   roles: readonly string[];
   /** The size of all databases on disk. */
   bytes: number;
+  /** The size of the WAL on disk. */
+  walBytes?: number | undefined;
   /** The value of wal_sender_timeout that is in effect. */
   walSenderSeconds?: number | undefined;
   /** The host in a standby's primary_conninfo. */
@@ -60,6 +62,7 @@ export const serverSurveyQuery = `select json_build_object(
   'follows', case when pg_is_in_recovery() then substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)') end,
   'walSender', (select setting::int from pg_settings where name = 'wal_sender_timeout'),
   'roles', (select json_agg(rolname) from pg_authid where rolcanlogin),
+  'walBytes', (select sum(size) from pg_ls_waldir()),
   'bytes', (select sum(pg_database_size(oid)) from pg_database))`;
 
 /** Parses the output of `serverSurveyQuery`. Returns undefined for any other text. */
@@ -90,6 +93,7 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
     databases: new Map(owners),
     roles: texts(roles),
     bytes: typeof bytes === 'number' ? bytes : 0,
+    walBytes: typeof value.walBytes === 'number' ? value.walBytes : undefined,
     walSenderSeconds: typeof walSender === 'number' ? walSender / 1000 : undefined,
     follows: typeof follows === 'string' ? follows : undefined,
   };

@@ -1,5 +1,6 @@
 import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
+import {counted} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
@@ -16,7 +17,22 @@ const oldInArchiveSeconds = 8 * 86_400;
 export function backupFindings(evidence: Evidence): readonly Found[] {
   const {snapshot, nodes} = evidence;
   if (snapshot.newestBackup === undefined || nodes.every(({row}) => row === undefined)) return [];
-  return [...failedTrial(evidence), ...missingBackup(evidence), ...endingUndo(evidence)];
+  return [...archiveHole(evidence), ...failedTrial(evidence), ...missingBackup(evidence), ...endingUndo(evidence)];
+}
+
+function archiveHole({snapshot}: Evidence): readonly Found[] {
+  const hole = latest(snapshot.archiveBackups)?.value.wal?.hole;
+  if (!hole) return [];
+  return [
+    {
+      code: 'archive-hole',
+      severity: 'warning',
+      node: null,
+      title: 'the archive has a hole: the newest commits cannot be restored',
+      evidence: [`it lacks ${counted(hole.files, 'WAL file')} since its newest backup, the first is ${hole.first}`],
+      remedy: 'Take a backup now: `pgaf archive backup`',
+    },
+  ];
 }
 
 function endingUndo({snapshot}: Evidence): readonly Found[] {
@@ -136,6 +152,19 @@ export const backupCodes = [
       'pgBackRest has no backup of this cluster. A restore begins with a backup, and replays the archived WAL on it.',
     effect: 'Writes work. Nothing can be restored from the archive.',
     whatToDo: ['Take a full backup on the primary, with the command that the finding shows', 'Repeat it every week'],
+  },
+  {
+    code: 'archive-hole',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'a WAL file is missing in the archive',
+    meaning:
+      'The primary counts a WAL file as archived, and the archive does not have it. Somebody has deleted it, archiving was off for a while, or a primary has failed before it archived the file. pgaf looks every 10 minutes.',
+    effect: 'Writes work. A restore ends before that file, and lacks all later commits.',
+    whatToDo: [
+      'Take a backup: `pgaf archive backup`. Every moment after it can be restored again',
+      'If the archive is one of pgaf, give the nodes its current script: `pgaf apply`',
+    ],
   },
   {
     code: 'backup-failed-trial',

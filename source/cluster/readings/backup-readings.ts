@@ -12,7 +12,7 @@ export type LocalBackups = {
 
 /** What is known about the backups in the primary's archive. pgBackRest is the only backup tool that pgaf can query. */
 export type ArchiveBackups =
-  | {tool: 'other'; newestAt?: undefined; oldestAt?: undefined}
+  | {tool: 'other'; newestAt?: undefined; oldestAt?: undefined; wal?: undefined}
   | {
       tool: 'pgbackrest';
       stanza: string;
@@ -23,4 +23,6 @@ export type ArchiveBackups =
       status: string;
       /** A sentence about the backups that do not count, if there are any. */
       leftOut?: string;
+      /** The WAL since the newest backup, if it could be listed: the files that are missing, and for how long the oldest unarchived one has waited. */
+      wal?: {hole: {first: string; files: number} | null; waitingSeconds: number};
     };

@@ -1,6 +1,6 @@
 import {type Window, windowText} from '../../backup/archive/stanza.ts';
 import {readTrial} from '../../backup/trial.ts';
-import {archiveTrialFolder, readArchive, runArchiveTrial, storeInArchive} from '../../backup/work/archive-work.ts';
+import {archiveTrialFolder, listArchive, runArchiveTrial, storeInArchive} from '../../backup/work/archive-work.ts';
 import {trialCell, trialLine} from '../../backup/work/backup-text.ts';
 import {recordTrial} from '../../backup/work/backup-work.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -9,7 +9,7 @@ import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {size} from '../../text/size.ts';
 import {utcText} from '../../text/utc-text.ts';
-import {aligned} from '../../text/words.ts';
+import {aligned, counted} from '../../text/words.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {backupStatus, onHosts, say} from './on-hosts.ts';
 
@@ -42,21 +42,33 @@ export function archiveTrial(cluster: ClusterConfiguration, json: boolean, io: C
 /** `pgaf archive list`: its backups, and the moments that it can restore. */
 export function archiveList(cluster: ClusterConfiguration, json: boolean, io: CommandIo): Promise<number> {
   return onHosts(cluster, {title: 'read the archive', problemStatus: failed}, io, async work => {
-    const window = await readArchive(work);
+    const window = await listArchive(work);
     if (!window.ok) return window;
     const read = await readTrial(archiveTrialFolder(cluster));
     const trial = read.ok ? read.value : undefined;
-    const {name, backups} = window.value;
+    const {backups, missing} = window.value;
     const rows = backups.toReversed().map(({label, at, bytes}) => [label, utcText(at), size(bytes)]);
     const lines = [
       ...aligned([['name', 'ended', 'size'], ...rows]),
-      `The archive ${name} has every moment ${windowText(window.value)}.`,
+      ...reachLines(window.value, missing),
       `Its last trial: ${trialCell({...(trial && {trial})}, Date.now())}`,
     ];
-    const document = {...windowDocument(window.value), trial: trial ?? null};
+    const document = {...windowDocument(window.value), missingWal: missing, trial: trial ?? null};
     io.stdout(`${json ? jsonText(document, 2) : lines.map(safeLine).join('\n')}\n`);
     return good(done);
   });
+}
+
+function reachLines(window: Window, missing: readonly string[]): readonly string[] {
+  const last = missing.at(-1);
+  if (last === undefined) return [`The archive ${window.name} has every moment ${windowText(window)}.`];
+  const next = window.backups.find(({firstFile}) => firstFile > last);
+  return [
+    `The archive ${window.name} reaches ${windowText(window)}, but lacks ${counted(missing.length, 'WAL file')}: the first is ${missing[0]}.`,
+    next === undefined
+      ? 'No later commit can be restored. Take a backup now: `pgaf archive backup`'
+      : `It has every moment again since ${utcText(next.at)}.`,
+  ];
 }
 
 function windowDocument({name, backups, until}: Window): object {

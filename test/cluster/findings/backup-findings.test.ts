@@ -48,3 +48,20 @@ test.each<[string, Partial<Snapshot>, RegExp]>([
   expect(said.join('\n')).toMatch(expected);
   expect(verdict.level).toBe('healthy');
 });
+
+test('a hole in the archive is a warning, also beside a recent backup', () => {
+  const wal = {hole: {first: '000000010000000000000007', files: 2}, waitingSeconds: 0};
+  const archiveBackups = sample<ArchiveBackups>({
+    tool: 'pgbackrest',
+    stanza: 'orders',
+    newestAt: now,
+    status: 'ok',
+    wal,
+  });
+  const [first] = assess({...cluster({}), newestBackup: now, archiveBackups}, now).findings;
+  expect(first).toMatchObject({
+    code: 'archive-hole',
+    severity: 'warning',
+    evidence: [expect.stringMatching(/2 WAL files .*07$/)],
+  });
+});
