@@ -40,7 +40,7 @@ const judged: readonly (readonly [file: string, after: string, reason: string])[
 
 /** The beginning of what follows each pipe that could hide a failure. */
 function blindPipes(whole: string): readonly string[] {
-  const text = whole.replaceAll(alternatives, '');
+  const text = whole.replaceAll(alternatives, '').replaceAll('.join(" | ")})', '');
   return [...text.matchAll(/ \\?\|\s+/g)].flatMap(({index, 0: bar}) => {
     const after = text.slice(index + bar.length, index + bar.length + 200);
     const isRead = filter.test(after) && !intoFile.test(after);
