@@ -64,7 +64,8 @@ export async function upgradeLab({
     assert.equal(exitCode, 0, stderr);
     return stdout + stderr;
   }
-  await loadNewImage(lab, 'vm1');
+  // The upgrade of a released cluster also copies the image. That takes a minute.
+  await Promise.all((createdBy === undefined ? ['vm1', 'vm2', 'vm3'] : ['vm1']).map(host => loadNewImage(lab, host)));
   if (createdBy !== undefined)
     await must([process.execPath, await released(createdBy, home), 'bootstrap', '--yes', '--config', file], {
       env: {...plainEnvironment, HOME: home},

@@ -40,6 +40,6 @@ analyze;`;
 export const aftercareScript = `${eachDatabaseFunction}
 in_each_database ${quoteWord(statements)}`;
 
-/** pg_upgrade keeps no statistics, and queries are slow without them. These are rough, and take seconds. */
+/** pg_upgrade keeps no statistics, and queries are slow without them. These are rough, and take seconds. An error must not keep the first node alone: the aftercare reports it. */
 export const firstStatisticsScript = `${eachDatabaseFunction}
-in_each_database 'set default_statistics_target = 2; analyze (skip_locked);'`;
+in_each_database 'set default_statistics_target = 2; analyze (skip_locked);' || :`;
