@@ -75,8 +75,8 @@ script(...argv);
 
 function introduceTests() {
   console.error(`npm test checks types and style and runs the tests, also one story on a real cluster: about 13 minutes on two cores.
-  It installs what is missing: npm packages (400 MB, in node_modules) and, as root on Debian 12, Docker, sshd, PostgreSQL and
-  some shells with apt. It builds an image of PostgreSQL in ~/.cache/pgaf-lab, and removes the cluster at the end.
+  It installs what is missing: npm packages (400 MB, in node_modules) and, as root on Debian 12, Docker, sshd, PostgreSQL,
+  ShellCheck and some shells with apt. It builds an image of PostgreSQL in ~/.cache/pgaf-lab, and removes the cluster at the end.
   Without root that story is left out. The other main tests on real clusters: npm run test:lab
   The quick part alone, in two to three minutes, without root: npm run test:quick
 `);

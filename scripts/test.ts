@@ -40,6 +40,7 @@ if (needsPrograms && reasonWithoutLab() === undefined)
     ['less', 'less'],
     ['pgbackrest', 'pgbackrest'],
     ['systemd-analyze', 'systemd'],
+    ['shellcheck', 'shellcheck'],
   ]);
 
 const counts = {passed: 0, failed: 0};

@@ -18,7 +18,7 @@ tell() {
     of "$process" && test "$session" = "$leader" && kill "-$1" "$process"
   done
 }
-for attempt in 1 2 3; do
+for _ in 1 2 3; do
   leader=
   for process in $(grep -ls "$1" /proc/[0-9]*/environ); do
     process=\${process%/environ}

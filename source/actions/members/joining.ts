@@ -197,5 +197,5 @@ const createScript = [
   'if [ "$(get ssl.active)" != 1 ]; then set -- "$@" --no-ssl;',
   'elif [ -z "$(get ssl.ca_file)" ]; then set -- "$@" --ssl-self-signed; else',
   'set -- "$@" --ssl-mode "$(get ssl.sslmode)" --ssl-ca-file "$(get ssl.ca_file)" --server-cert "$(get ssl.cert_file)" --server-key "$(get ssl.key_file)"; fi;',
-  'export PG_AUTOCTL_MONITOR="$(get pg_autoctl.monitor)"; exec pg_autoctl create postgres "$@"',
+  'PG_AUTOCTL_MONITOR=$(get pg_autoctl.monitor); export PG_AUTOCTL_MONITOR; exec pg_autoctl create postgres "$@"',
 ].join(' ');

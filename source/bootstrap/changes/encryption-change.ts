@@ -81,15 +81,20 @@ function stepsOf(
   const standbysFirst = [...registered.filter(node => node !== primary), primary];
   const less = encryptingLess(cluster, surveys);
   const isLess = (each: DesiredContainer) => less.includes(each);
-  const script = ({host, container}: DesiredContainer, title: string, text: string, ...words: readonly string[]) => ({
+  const running = (
+    {host, container}: DesiredContainer,
+    title: string,
+    script: string,
+    ...words: readonly string[]
+  ) => ({
     host,
-    argv: dockerExec(dockerOn(situation.docker, host), container, ['sh', '-c', text, 'ssl', ...words], {
+    argv: dockerExec(dockerOn(situation.docker, host), container, ['sh', '-c', script, 'ssl', ...words], {
       interactive: true,
     }),
     title,
   });
   const enabling = (each: DesiredContainer, title: string, options: string): Step =>
-    script(each, title, enableScript, String(each.port), certificateInside(ssl) ?? '', ...options.split(' '));
+    running(each, title, enableScript, String(each.port), certificateInside(ssl) ?? '', ...options.split(' '));
   return [
     ...[monitor].filter(isLess).map(each => enabling(each, `${each.container} offers TLS`, sslOptions({ssl}))),
     ...registered.flatMap(node => {
@@ -100,13 +105,14 @@ function stepsOf(
     ...registered.filter(isLess).map(node => {
       const servers = registered.filter(other => other !== node).map(other => replicationTo(cluster, other));
       const title = `${node.container} can connect to the others with sslmode=${sslMode(ssl)}`;
-      return script(node, title, reachScript, `postgresql://autoctl_node@${monitorAddress(cluster)}`, ...servers);
+      return running(node, title, reachScript, `postgresql://autoctl_node@${monitorAddress(cluster)}`, ...servers);
     }),
     ...standbysFirst.filter(isLess).map(node => ({
-      ...script(
+      ...running(
         node,
         `${node.container} connects only with sslmode=${sslMode(ssl)}`,
-        ...[demandScript, String(node.port), sslMode(ssl), ...sslOptions({ssl}).split(' ')],
+        demandScript,
+        ...[String(node.port), sslMode(ssl), ...sslOptions({ssl}).split(' ')],
       ),
       // Check right before each step, because the previous step may have just restarted another standby.
       preflight: (now: Situation) => quorumOf(now),

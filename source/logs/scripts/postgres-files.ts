@@ -58,14 +58,14 @@ after() { oldest | { seen=; while read -r each; do test -z "$seen" || { echo "$e
 size() { wc -c <"$1" 2>/dev/null || echo -1; }
 case $2 in
 lines)
-  left=$3 name= at=0
+  left=$3 name='' at=0
   for each in $(ls -t -- *."$end" 2>/dev/null); do
     name=$each count=$(wc -l <"$each")
     if test "$count" -gt "$left"; then at=$(($(size "$each") - $(tail -n "$left" "$each" | wc -c))); break; fi
     left=$((left - count))
   done;;
 seconds)
-  name= at=0 since=$(($(date +%s) - $3))
+  name='' at=0 since=$(($(date +%s) - $3))
   for each in $(oldest); do test "$(stat -c %Y "$each")" -lt "$since" || { name=$each; break; }; done
   test -n "$name" || { name=$(oldest | tail -n 1); test -z "$name" || at=$(size "$name"); };;
 esac

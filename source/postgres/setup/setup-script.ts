@@ -77,9 +77,10 @@ const fewDatabases = 10;
 /** The checks that need a running server. A standby has its primary's catalogs, so it can find its own missing libraries. */
 const ofServer = `
 ${findServingServer}
-export PGPORT="$(sed -n 4p "$pid")" PGCLIENTENCODING=SQL_ASCII PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c lc_messages=C"
+PGPORT=$(sed -n 4p "$pid")
+export PGPORT PGCLIENTENCODING=SQL_ASCII PGOPTIONS="$PGOPTIONS -c search_path=pg_catalog -c lc_messages=C"
 ask() { psql -X -q -A -t -w -d postgres; }
-openssl=$(command -v openssl) asks= databases=
+openssl=$(command -v openssl) asks='' databases=''
 printf '%s\\n' ${singleQuoteWord(setupStatements)} | (PGOPTIONS=; ask) | {
   while read -r word rest; do
     case $word in

@@ -42,7 +42,7 @@ export const carrySettingsFunction = `carry_settings() {
       pg_hba.conf* | pg_ident.conf*) ;;
       pg_* | base | global | PG_VERSION | postmaster.* | backup_* | current_logfiles | startup.log | *.signal | core | core.*) continue ;;
     esac
-    rm -rf "$2/$name"
+    rm -rf "\${2:?}/\${name:?}"
     if [ -d "$path" ]; then cp -al "$path" "$2/"; else cp -a "$path" "$2/"; fi
   done
 }`;
