@@ -114,7 +114,7 @@ describe('pgaf logs', () => {
     ['an unknown name', ['pg_node9'], {}, 'pg_node9'],
     ['an unknown level', [], {level: 'bad'}, 'bad'],
     ['a broken expression', [], {grep: 'a('}, 'a('],
-    ['a time that is none', [], {since: 'now'}, 'now'],
+    ['a time that is none', [], {since: 'soon'}, 'soon'],
   ])('refuses %s', async (_what, names, more, word) => {
     const {status, problem, stdout} = await run(names, more);
     expect([status, stdout]).toEqual([64, '']);
