@@ -4,15 +4,20 @@ import {targetLines} from '../../source/backup/archive/recovery.ts';
 import {parseStanzas, readWindow, recoveryTo, type Window} from '../../source/backup/archive/stanza.ts';
 import {isDamage} from '../../source/backup/archive/try-archive.ts';
 import {
+  archiveFiles,
+  archiveScriptName,
   archiveSettings,
   desiredArchive,
   isStanzaOf,
   newStanza,
   stanzaIn,
 } from '../../source/bootstrap/files/archive-files.ts';
+import {archivePushScript} from '../../source/bootstrap/files/archive-push-script.ts';
 import {chooseMoment} from '../../source/bootstrap/plan/archive-restore.ts';
+import {archiveSteps} from '../../source/bootstrap/plan/archive-steps.ts';
 import {archiveSchema} from '../../source/config/schema/archive-schema.ts';
 import {good} from '../../source/outcome/outcome.ts';
+import {hosts, madeHost, orders} from '../bootstrap/fixtures.ts';
 
 const at = (time: string) => Date.parse(`2026-12-20T${time}Z`);
 const backup = (time: string, more = {}) => ({
@@ -151,4 +156,13 @@ test('the settings have no key, change with the keys, and stay on a machine that
   expect(settings).not.toMatch(/the-key|the-secret/);
   expect(await settingsWith({KEY: 'the-key', SECRET: 'another'})).not.toBe(settings);
   expect(await settingsWith({}, settings)).toBe(settings);
+});
+
+test('a host with the script of an earlier version gets the present one, and nothing else', () => {
+  const archive = {place: {folder: '/mnt/archive'}, keep: 7, keys: good('')};
+  const files = new Map([...archiveFiles(archive, undefined), [archiveScriptName, '#!/bin/sh\n']]);
+  const surveys = hosts.map(host => ({...madeHost(host), files}));
+  const {steps} = archiveSteps({...orders, archive}, {surveys, monitor: undefined, docker: new Map()});
+  const step = {kind: 'file', path: expect.stringContaining(archiveScriptName), content: archivePushScript};
+  expect(steps).toMatchObject([step, step, step]);
 });

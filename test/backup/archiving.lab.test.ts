@@ -139,7 +139,7 @@ test(
 );
 
 test(
-  'a WAL file that is missing in the archive is a finding, and fails the trial',
+  'a WAL file that is missing in the archive fails the trial, and is listed',
   async () => {
     await sell('first');
     const lost = await sql('select last_archived_wal from pg_stat_archiver');
@@ -148,14 +148,6 @@ test(
       if (file.name.startsWith(lost)) rmSync(join(file.parentPath, file.name));
     expect(await pgaf(1, 'archive', 'try')).toContain('recovery ended before configured recovery target was reached');
     expect(await pgaf(0, 'archive', 'list')).toContain(`lacks 1 WAL file: the first is ${lost}`);
-    const robot = openConsole({
-      configuration: inLab('person/pgaf.yaml'),
-      home: temporaryFolder(),
-      columns: 200,
-      rows: 50,
-    });
-    await robot.waitFor(/the archive has a hole[\s\S]*pgaf archive backup/, patience);
-    await robot.close();
     await pgaf(0, 'archive', 'backup');
     expect(await pgaf(0, 'archive', 'list')).toContain('It has every moment again since');
   },

@@ -11,6 +11,8 @@ import {movePrimary} from '../lab/faults/move-primary.ts';
 import {type Lab, raiseLab} from '../lab/lab.ts';
 import {removeLab} from '../lab/machines/remove.ts';
 import {waitUntil} from '../lab/wait.ts';
+import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
+import {openConsole} from '../robot/driver/console-program.ts';
 import {mountSharedFolder} from './shared-folder.ts';
 
 // This file has its own lab, because it deletes and recreates the cluster. Each test continues where the one before it has ended.
@@ -21,6 +23,7 @@ const home = mkdtempSync(join(tmpdir(), 'pgaf-backup-'));
 const configFile = join(home, 'pgaf.yaml');
 const pgaf = (...argv: readonly string[]) => ended(spawnPgaf(home, '--config', configFile, ...argv));
 
+closeRobotsAfterEach();
 beforeAll(async () => {
   lab = await raiseLab({name, owner: process.pid});
   configure({});
@@ -48,6 +51,16 @@ async function sql(database: string, ...statements: readonly string[]): Promise<
   const {exitCode, stdout, stderr} = await lab.dockerExec(host, container, psql);
   if (exitCode !== 0) throw new Error(stderr);
   return stdout.trim();
+}
+
+const switchWal = () => sql('postgres', 'select pg_walfile_name(pg_switch_wal())');
+
+/** Ends the present WAL file, and returns its name once it is archived. */
+async function archiveWal(): Promise<string> {
+  const file = await switchWal();
+  const isArchived = async () => (await sql('postgres', 'select last_archived_wal from pg_stat_archiver')) >= file;
+  await waitUntil('all WAL is archived', 5 * minutes, isArchived);
+  return file;
 }
 
 /** What a node prints for a query. */
@@ -148,7 +161,6 @@ test(
 test(
   'a new primary archives what the old one has left half copied, and a restore stops before a DROP DATABASE',
   async () => {
-    const switchWal = () => sql('postgres', 'select pg_walfile_name(pg_switch_wal())');
     const {stanza} = JSON.parse(await done('archive', 'list', '--json'));
     await sql(
       'postgres',
@@ -175,17 +187,30 @@ test(
       `select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD HH24:MI:SS.MS "UTC"')`,
     );
     await sql('postgres', 'drop database shop');
-    const last = await switchWal();
-    await waitUntil(
-      'all WAL is archived',
-      5 * minutes,
-      async () => (await sql('postgres', 'select last_archived_wal from pg_stat_archiver')) >= last,
-    );
+    await archiveWal();
     expect(JSON.parse(await done('archive', 'list', '--json')).missingWal).toEqual([]);
 
     await done('teardown', name, '--yes');
     await done('restore', 'latest', '--at', time, '--yes');
     expect(await sql('shop', 'select count(*) from sold')).toBe('502');
+  },
+  20 * minutes,
+);
+
+test(
+  'the console finds a WAL file that is gone from the archive',
+  async () => {
+    const {stanza} = JSON.parse(await done('archive', 'list', '--json'));
+    await sql('shop', 'insert into sold values (503)');
+    const lost = await archiveWal();
+    for (const file of readdirSync(join(lab.directory, 'archive', 'archive', stanza), {
+      recursive: true,
+      withFileTypes: true,
+    }))
+      if (file.name.startsWith(lost)) rmSync(join(file.parentPath, file.name));
+    const robot = openConsole({configuration: configFile, home, columns: 200, rows: 50});
+    await robot.waitFor(/the archive has a hole[\s\S]*pgaf archive backup/, 5 * minutes);
+    await robot.close();
   },
   20 * minutes,
 );
