@@ -33,7 +33,7 @@ const rows: readonly Row[] = [
   ['router/{troubles,logins}.lab', 'lab', 'routers'],
   ['router/own-router.lab', 'own-lab', 'routers'],
   ['router/pool.lab', 'lab', 'pool'],
-  ['router/pool-clients.lab', 'own-lab', 'pool'],
+  ['router/{pool-clients,pool-upgrade}.lab', 'own-lab', 'pool'],
   ['router/outages.lab', 'lab', 'outages'],
   ['router/dead-peers.lab', 'lab', 'examples'],
   ['connect/examples.lab', 'own-lab', 'examples'],

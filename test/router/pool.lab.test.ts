@@ -1,9 +1,6 @@
 import {execFile} from 'node:child_process';
-import {readdirSync, readFileSync, writeFileSync} from 'node:fs';
-import {join} from 'node:path';
 import {promisify} from 'node:util';
 import {afterAll, afterEach, beforeAll, expect, onTestFinished, test} from 'vitest';
-import {routerImage} from '../../source/bootstrap/files/router/router-image.ts';
 import {ended, startPgafAt} from '../commands/run-pgaf.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {plainEnvironment} from '../lab/command.ts';
@@ -12,6 +9,7 @@ import {released} from '../lab/program/released.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
+import {besidePool, type Pgaf} from './beside-pool.ts';
 import {poolHosts as hosts, poolPort as pool, pooledLab} from './pooled-lab.ts';
 import {soon} from './routed-lab.ts';
 import {answersOf} from './same-answers.ts';
@@ -165,38 +163,7 @@ test(
   patience,
 );
 
-/** Runs a script in the folder of a router beside the application. vm2 stands for the application's machine. */
-const beside = (script: string, ...words: string[]) =>
-  lab.exec('vm2', ['sh', '-c', `mkdir -p /opt/router; cd /opt/router; ${script}`, 'beside', ...words], {
-    timeout: patience,
-  });
-const inBeside = `docker exec -i --env-file router.env --env PGOPTIONS= ${lab.name}_local_router`;
-const besidePsql = 'psql -XAtq -v ON_ERROR_STOP=1 -h 127.0.0.1 -p 5102';
-
-/** Runs a version of pgaf in a folder, and throws if it fails. */
-type Pgaf = (home: string, ...argv: string[]) => Promise<unknown>;
-const presentPgaf: Pgaf = async (home, ...argv) =>
-  expect(await ended(startPgafAt(home, ...argv))).toMatchObject({exitCode: 0});
-
-/** Does what `pgaf connect --pool` says. */
-async function startBeside(pgaf = presentPgaf) {
-  const [home, file] = [temporaryFolder(), join(lab.directory, 'beside.yaml')];
-  // The VM's own router has the usual ports.
-  routed.configure({...routed.settings, router: {port: 5100, readPort: 5101, pool: {port: 5102}}});
-  writeFileSync(file, readFileSync(routed.file));
-  routed.configure({...routed.settings, router: {pool: {size: 10}}});
-  await pgaf(home, '--config', file, 'connect', '--pool');
-  const folder = join(home, `${lab.name}-router`);
-  for (const name of readdirSync(folder)) {
-    // The VM cannot build the image, but has it already.
-    const text = readFileSync(join(folder, name), 'utf8').replace(/build:\n.*\n.*/, `image: ${routerImage}`);
-    await beside('printf %s "$2" >"$1.new" && mv "$1.new" "$1"', name, text);
-  }
-  onTestFinished(async () => void (await beside('docker-compose down; rm -r /opt/router')), patience);
-  const start = `docker-compose up -d --force-recreate && ${inBeside} sh /pgaf/router.sh wait`;
-  expect(await beside(start)).toMatchObject({exitCode: 0});
-}
-
+const beside = besidePool(lab, routed.file);
 const besideInsert = "insert into writes values ('beside-' || gen_random_uuid());";
 const writtenBeside = async () =>
   Number(await routed.asSuperuser("select count(*) from writes where id like 'beside-%'", login.database));
@@ -204,15 +171,12 @@ const writtenBeside = async () =>
 test(
   'a router beside the application pauses too',
   async () => {
-    await startBeside();
-    const session = beside(
-      `until [ -e stop ]; do echo "$1"; sleep 0.05; done | ${inBeside} ${besidePsql}`,
-      besideInsert,
-    );
+    await beside.start();
+    const session = beside.inside('until [ -e /tmp/stop ]; do echo "$1"; sleep 0.05; done | ask', besideInsert);
     await soon(writtenBeside).toBeGreaterThan(await writtenBeside());
     await act('switchover');
     await soon(writtenBeside).toBeGreaterThan(await writtenBeside());
-    await beside('touch stop');
+    await beside.inside('touch /tmp/stop');
     expect(await session).toMatchObject({exitCode: 0, stderr: ''});
   },
   patience,
@@ -223,23 +187,20 @@ test(
   async () => {
     if ((await primaryOf(lab)).host !== 'vm1') await movePrimary(lab, 'pg_node1');
     await routed.untilRoutersKnow('pg_node1');
-    await startBeside();
+    await beside.start();
     const pooled = await load(['vm2', 'vm3']);
-    // New clients keep coming while the others wait.
-    const script = `until [ -e /tmp/stop ]; do ${besidePsql} -c "$0" & sleep 0.3; done; wait`;
-    const clients = beside(`${inBeside} sh -c "$1" "$2"`, script, besideInsert);
+    const stopCrowd = beside.crowd(besideInsert);
     await soon(writtenBeside).toBeGreaterThan(await writtenBeside());
     await lab.fault('poweroff', 'vm1');
     // A commit that was acknowledged before the cut may be reported a moment after it.
     await waitUntil('a write fails', 180_000, () => pooled.errors.length > 0);
     await pooled.untilAllWrite();
     await soon(writtenBeside).toBeGreaterThan(await writtenBeside());
-    await beside(`${inBeside} touch /tmp/stop`);
-    const {stderr} = await clients;
+    const ofCrowd = await stopCrowd();
     await lab.restore();
     await pooled.expectEveryRow();
-    console.log('errors of the power cut:', pooled.errors.length, 'and', stderr.match(/FATAL/g)?.length ?? 0);
-    expect([...pooled.errors, ...stderr.split('\n')].filter(error => /server login/.test(error))).toEqual([]);
+    console.log('errors of the power cut:', pooled.errors.length, 'and', ofCrowd.length);
+    expect([...pooled.errors, ...ofCrowd].filter(error => /server login/.test(error))).toEqual([]);
   },
   patience,
 );
@@ -251,11 +212,11 @@ test(
     const olderPgaf: Pgaf = (home, ...argv) =>
       promisify(execFile)(process.execPath, [program, ...argv], {cwd: home, env: {...plainEnvironment, HOME: home}});
     await olderPgaf(temporaryFolder(), '--config', routed.file, 'apply', '--rolling', '--yes');
-    await startBeside(olderPgaf);
+    await beside.start(olderPgaf);
     const [set, read] = ["set app.tenant = 'A'", "select current_setting('app.tenant', true) as tenant"];
     async function tenants() {
       await answersOf(routed.clientOf('vm1', pool), [set]);
-      const ofBeside = await beside(`for sql do ${inBeside} ${besidePsql} -c "$sql"; done`, set, read);
+      const ofBeside = await beside.inside('ask -c "$1"; ask -c "$2"', set, read);
       return [...(await answersOf(routed.clientOf('vm1', pool), [read])), ofBeside.stdout];
     }
     const remedies = async () =>
@@ -266,7 +227,7 @@ test(
     expect((await remedies()).toSorted()).toEqual(['apply --rolling', 'connect --pool']);
     await act('apply', '--rolling');
     expect(await remedies()).toEqual(['connect --pool']);
-    await startBeside();
+    await beside.start();
     expect([await tenants(), await remedies()]).toEqual([['[{"tenant":""}]', '\n'], []]);
   },
   patience,

@@ -9,11 +9,11 @@ import {routedLab} from './routed-lab.ts';
 export const poolHosts = ['vm1', 'vm2', 'vm3'];
 export const poolPort = 5002;
 
-/** Gives every VM the router's image, which none of them could build. */
-export async function loadRouterImage(lab: Lab): Promise<void> {
+/** Gives VMs the router's image, which none of them could build. */
+export async function loadRouterImage(lab: Lab, hosts = poolHosts): Promise<void> {
   const image = await prepareRouterImage(() => undefined);
   const load = (host: string) => lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
-  await Promise.all(poolHosts.map(host => promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load(host)])));
+  await Promise.all(hosts.map(host => promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load(host)])));
 }
 
 /** A lab whose routers have pools. */
