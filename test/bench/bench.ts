@@ -17,6 +17,7 @@ import {type IdleCost, measureIdle, measureIdleCpu} from './measure/idle.ts';
 import {measureKeys} from './measure/keys.ts';
 import {measureNodeCost} from './measure/node-cost.ts';
 import {measureNotification} from './measure/notification.ts';
+import {measurePoolReset} from './measure/pool-reset.ts';
 import {measureSavedLog} from './measure/saved-log.ts';
 import {measureScale} from './measure/scale.ts';
 import {measureServe} from './measure/serve.ts';
@@ -47,11 +48,12 @@ These parts run by default, in about 10 minutes. Those with * need no cluster.
 These run only when --only names them:
   flow          as fast, from a container, N in all (10 million): 2.5 GB on its host. Two cores are too few for Docker at this rate
   backfill      a million old lines, beside ssh
-  waits, throughput, dirty-buffers, faults
+  waits, dirty-buffers, faults
                 what the clients of a pool notice in a switchover, 5 to 10 minutes each. Only on the bench's own lab
   node-cost     the processor time of the readings on the primary, 5 minutes. Only on the bench's own lab
   undo          an undo in a database of 1 GB, and the list for 1 GB of WAL. Only on the bench's own lab
   upgrade       the time without writes in six upgrades of 1 GB and six of 5 GB, on a lab of its own. Half an hour, and about 60 GB of disk
+  throughput *  what the pool's reset after each transaction costs, 2 minutes. Needs root
   clusters *    the list of 50 simulated clusters
   serve *       pgaf serve with 50 simulated clusters, or --clusters N: at rest, and over a week of incidents
   saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav. Needs 5 GB in the temporary folder
@@ -110,6 +112,7 @@ try {
       )),
     );
   if (wanted.includes('upgrade')) measures.push(...(await begin('upgrade', measureUpgrade)));
+  if (wanted.includes('throughput')) measures.push(...(await begin('throughput', measurePoolReset)));
   if (wanted.includes('scale')) measures.push(...(await begin('scale', measureScale)));
   if (wanted.includes('clusters')) measures.push(...(await begin('clusters', measureClusters)));
   if (wanted.includes('serve'))

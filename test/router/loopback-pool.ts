@@ -39,7 +39,7 @@ async function routerRoot(): Promise<string> {
 }
 
 /** A real PostgreSQL behind the programs of the router's image, on loopback. It needs no lab. */
-export async function loopbackPool(place: 'on a VM' | 'beside the application') {
+export async function loopbackPool(place: 'on a VM' | 'beside the application', size = poolSize) {
   await installPackages(() => undefined, [['/usr/lib/postgresql/15/bin/initdb', 'postgresql-15']]);
   const root = await routerRoot();
   const database = await startPrimary(serverPrograms() ?? '', {...shopper, user: 'docker'});
@@ -64,7 +64,7 @@ export async function loopbackPool(place: 'on a VM' | 'beside the application') 
 
   const isOnVm = place === 'on a VM';
   const ports = {port: await freePort(), readPort: await freePort()};
-  const pool = {port: await freePort(), size: poolSize, usesTls: true, looksUpRoles: isOnVm};
+  const pool = {port: await freePort(), size, usesTls: true, looksUpRoles: isOnVm};
   const nodes = [{name: 'a', address: '127.0.0.1', port: server.port, way: 'direct' as const}];
   const router: Router = {...ports, listens: '127.0.0.1', admits: ['127.0.0.0/8'], nodes, pool};
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-pool-'));
@@ -105,6 +105,11 @@ export async function loopbackPool(place: 'on a VM' | 'beside the application') 
     asSuperuser,
     sees,
     log: () => log,
+    /** Runs a command in PgBouncer's own console, which admits only the user that it runs as. */
+    async tellPool(command: string) {
+      const nobody = ['setpriv', '--reuid', '65534', '--regid', '65534', '--clear-groups'];
+      await must([...nobody, 'psql', '-X', '-h', folder, '-p', `${pool.port}`, '-U', 'pgbouncer', '-c', command]);
+    },
     /** Keeps PostgreSQL down until `work` has ended. */
     async whileDown(work: () => Promise<unknown>) {
       const startAgain = await server.stop();

@@ -3,14 +3,14 @@ import {ended, spawnPgaf} from '../../commands/run-pgaf.ts';
 import {primaryOf} from '../../lab/clients/witness.ts';
 import {movePrimary} from '../../lab/faults/move-primary.ts';
 import type {Lab} from '../../lab/lab.ts';
-import {pooledLab, poolPort} from '../../router/pooled-lab.ts';
+import {pooledLab} from '../../router/pooled-lab.ts';
 import type {Measure} from '../report.ts';
 import {median, worst} from '../statistics.ts';
 
 type Pooled = ReturnType<typeof pooledLab>;
 type Writers = Awaited<ReturnType<Pooled['load']>>;
 
-const parts = {waits, throughput, 'dirty-buffers': dirtyBuffers, faults};
+const parts = {waits, 'dirty-buffers': dirtyBuffers, faults};
 export const switchoverParts: readonly string[] = Object.keys(parts);
 
 /** Adds routers with pools to the lab, and measures what their clients notice. */
@@ -58,54 +58,6 @@ function waits(pooled: Pooled): Promise<Measure[]> {
       },
     ];
   });
-}
-
-/** The rate of the pool with and without its reset after each transaction. */
-async function throughput(pooled: Pooled, lab: Lab): Promise<Measure[]> {
-  const {host, container} = await primaryOf(lab);
-  const {user, password, database} = pooled.login;
-  const address = pooled.addressOf(host);
-  const pgbench = async (port: number, ...words: string[]) => {
-    const argv = [
-      'env',
-      `PGPASSWORD=${password}`,
-      'pgbench',
-      '-h',
-      address,
-      '-p',
-      `${port}`,
-      '-U',
-      user,
-      ...words,
-      database,
-    ];
-    const {stdout, stderr} = await lab.dockerExec(host, container, argv, {timeout: 300_000});
-    if (stderr.includes('error')) throw new Error(stderr);
-    return Number(/^tps = ([\d.]+)/m.exec(stdout)?.[1]);
-  };
-  await pgbench(5000, '-i', '-q', '-s', '2');
-  const resets = (value: 0 | 1) =>
-    pooled.inRouter(
-      host,
-      `PGOPTIONS= psql -h /tmp -p ${poolPort} -U pgbouncer -d pgbouncer -c 'set server_reset_query_always = ${value}'`,
-    );
-  const measures: Measure[] = [];
-  for (const [what, words] of Object.entries({
-    '-S': ['-S'],
-    '-S -M prepared': ['-S', '-M', 'prepared'],
-    '-N': ['-N'],
-  })) {
-    const rates: [number[], number[]] = [[], []];
-    for (let round = 0; round < 5; round++)
-      for (const value of [0, 1] as const) {
-        await resets(value);
-        rates[value].push(await pgbench(poolPort, ...words, '-n', '-c', '8', '-T', '3'));
-      }
-    const [without = 0, ours = 0] = rates.map(median);
-    const note = `${Math.round(ours)} and ${Math.round(without)} a second`;
-    measures.push({what: `pgbench ${what}: the reset costs`, unit: '%', console: 100 * (1 - ours / without), note});
-  }
-  return measures;
 }
 
 /** One row in each of 131,072 pages changes, and nothing writes those pages before the switchover. */
