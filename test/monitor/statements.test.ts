@@ -44,6 +44,7 @@ const confirmed: Readonly<Record<string, RegExp>> = {
   'bootstrap/plan/failover-steps.ts': /^$/,
   'bootstrap/plan/monitor-rebuild.ts': /^remove_node$/,
   'bootstrap/plan/plan.ts': /^$|^set_/,
+  'upgrade/continue-upgrade.ts': /^remove_node$/,
   'upgrade/scripts/new-monitor.ts': /^create_formation$/,
   'bootstrap/plan/server-steps.ts': /^create_formation$/,
 };
