@@ -1,4 +1,4 @@
-import type {Action, ActionKind, StepTools} from '../../actions/action.ts';
+import type {Action, ActionKind, Parts, StepTools} from '../../actions/action.ts';
 import {available} from '../../actions/checks/availability.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -93,4 +93,20 @@ export function backupInConsole(
       }),
     ),
   );
+}
+
+/** The backup with which a bootstrap or an upgrade ends, so that undo works from then on. An archive gets its own. A failure is only reported. */
+export async function closingBackup(
+  cluster: ClusterConfiguration,
+  ask: Ask,
+  perform: Parts['perform'],
+): Promise<readonly string[]> {
+  if (cluster.backup?.archive !== undefined) return [];
+  const action = backupInConsole(cluster, {directory: undefined, rate: undefined}, ask);
+  const {kind, message} = action.ok ? await perform(action.value) : {kind: 'failed', message: action.problem.message};
+  return [
+    kind === 'done'
+      ? `A new backup is ${message.split('\n')[0]}.`
+      : `The new backup has failed: ${message}. Type \`pgaf backup\`.`,
+  ];
 }

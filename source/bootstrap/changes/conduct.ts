@@ -1,8 +1,10 @@
 import type {Action, ActionOutcome, Parts} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
+import {closingBackup} from '../../backup/work/backup-action.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
+import type {Ask} from '../../ssh/ask.ts';
 import {type Inspection, inspectWithProgress} from '../apply/inspect-hosts.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
@@ -27,6 +29,8 @@ export type Confirmed = {
   /** A person has read the plan, so the hosts may have changed since. */
   wasRead: boolean;
   agrees: Agrees;
+  /** Set if the bootstrap ends with a backup, which has connections of its own. */
+  backupAsks?: Ask;
 };
 
 /** Ends a bootstrap early. */
@@ -115,7 +119,14 @@ export async function conductBootstrap(
     if (stop !== undefined) return {...stop, message: lastFirst([...done, stop.message]).join('\n')};
   }
   const messages = done.length === 0 ? ['nothing had to be changed'] : lastFirst(done);
-  return {kind: 'done', message: [...messages, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n')};
+  const backup =
+    confirmed.backupAsks && !signal.aborted
+      ? await closingBackup(work.configuration, confirmed.backupAsks, perform)
+      : [];
+  return {
+    kind: 'done',
+    message: [...messages, ...backup, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n'),
+  };
 }
 
 /** The last message says how the cluster is now, so it leads. */

@@ -5,6 +5,7 @@ import {markInUse} from '../../backup/in-use.ts';
 import {restoreWork} from '../../cluster/planned-work.ts';
 import {current} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
+import type {Ask} from '../../ssh/ask.ts';
 import type {Inspection} from '../apply/inspect-hosts.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
@@ -64,11 +65,22 @@ export function movedNodes(proposed: Proposed): readonly string[] {
   return changesNothing(proposed) ? moved.filter(each => proposed.coming.includes(each)) : [];
 }
 
-/** How a bootstrap is started. `warn` gets a problem that does not stop it. */
-type Start = Pick<Confirmed, 'forced' | 'wasRead' | 'agrees'> & {title?: string | undefined; warn(line: string): void};
+/** How a bootstrap is started. `warn` gets a problem that does not stop it. A simulated cluster has no data, and no `ask` for a backup. */
+type Start = Pick<Confirmed, 'forced' | 'wasRead' | 'agrees'> & {
+  title?: string | undefined;
+  warn(line: string): void;
+  ask: Ask | undefined;
+};
+
+/** Whether a bootstrap creates an empty cluster without an archive. */
+function needsBackup({work, options, found}: Proposed): boolean {
+  const isNew = found.plan.steps.some(step => step.kind === 'database' && step.later !== true);
+  return isNew && options.restore === undefined && work.archive === undefined;
+}
 
 /** The action that the user confirms. It shows all parts together, and runs them one after the other. */
-export function wholeBootstrap(proposed: Proposed, {title, warn, ...start}: Start): Action {
+export function wholeBootstrap(proposed: Proposed, {title, warn, ask, ...start}: Start): Action {
+  const backup = ask !== undefined && needsBackup(proposed) ? {backupAsks: ask} : undefined;
   const {work, options, found, forgetting, changes} = proposed;
   const given = givenOptions(options);
   const parts = [...(forgetting === undefined ? [] : [forgetting]), ...changes];
@@ -81,14 +93,15 @@ export function wholeBootstrap(proposed: Proposed, {title, warn, ...start}: Star
           ...check,
           absolute: true,
         })),
-      plan: situation => wholePlan(proposed, situation),
+      plan: situation => wholePlan(proposed, situation, backup !== undefined),
       verify: () => ({state: 'pending', waitingFor: 'its parts'}),
       identity: () => '',
       async conduct(tools) {
         // The schedule of backups must not delete the backup while it is restored.
-        const {backup} = work;
-        const release = backup && 'folder' in backup ? await markInUse(backup.folder, thisWriter(), warn) : undefined;
-        return conductBootstrap({...proposed, ...start}, tools).finally(release);
+        const restored = work.backup;
+        const release =
+          restored && 'folder' in restored ? await markInUse(restored.folder, thisWriter(), warn) : undefined;
+        return conductBootstrap({...proposed, ...start, ...backup}, tools).finally(release);
       },
     },
     // `pgaf serve` knows a restore by this name in the lock.
@@ -97,7 +110,7 @@ export function wholeBootstrap(proposed: Proposed, {title, warn, ...start}: Star
   return {...action, request: {options: given}};
 }
 
-function wholePlan(proposed: Proposed, situation: Situation): Plan {
+function wholePlan(proposed: Proposed, situation: Situation, backsUp: boolean): Plan {
   const {found, forgetting, changes, coming} = proposed;
   const {cluster, plan, checks} = found;
   const hosts = inOrder(hostsOf(cluster));
@@ -121,6 +134,7 @@ function wholePlan(proposed: Proposed, situation: Situation): Plan {
       ...(before?.meaning ?? []),
       ...(changesNothing(proposed) ? [idle] : planSentences(plan, hosts)),
       ...after.flatMap(each => each.meaning),
+      ...(backsUp ? ['Copy a first backup to this machine, so that undo works.'] : []),
     ],
     later: laterSentences(proposed.options.rolling ? {...plan, renewals: []} : plan),
     details: [...checkLines(checks, hosts), '', ...bootstrapPlanLines(plan)],

@@ -29,6 +29,7 @@ import {outcomeLine, type ProgressEntry} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
 import {configurationStatus, unreachableStatus} from '../command-line/exit-status.ts';
 import {connectLines} from '../connect.ts';
+import {isDemoFile} from '../demo/demo-access.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
 import {complain} from '../io/endings.ts';
@@ -47,6 +48,8 @@ export type BootstrapOptions = BootstrapOrder & {
   force: boolean;
   readOnly: boolean;
   json: boolean;
+  /** The configuration file that the user has named. */
+  config?: string | undefined;
 };
 
 type Connected = {collector: Collector; situation(): Situation; record: ActRecord; io: CommandIo};
@@ -108,7 +111,8 @@ async function confirmAndRun(proposed: Proposed, options: BootstrapOptions, conn
     return isAgreed ? good(undefined) : bad('cancelled', 'the additional changes were not confirmed');
   };
   const warn = (line: string) => io.stderr(`${line}\n`);
-  const action = wholeBootstrap(proposed, {title, warn, agrees, forced: options.force, wasRead: !yes && !isIdle});
+  const ask = isDemoFile(options.config ?? '') ? undefined : io.ask;
+  const action = wholeBootstrap(proposed, {title, warn, ask, agrees, forced: options.force, wasRead: !yes && !isIdle});
   const opened = openAction(action, situation(), options.force);
   const refuse = (reason: string) => {
     if (!options.plan) record.record(refusedRun(opened, `${reason}; nothing was changed`));

@@ -19,6 +19,7 @@ export type ChangeProgram = {
   readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
   /** The configuration file that the user has named. */
   file?: string | undefined;
+  isSimulated: boolean;
   adaptersOn?: typeof adaptersOn;
 };
 
@@ -55,7 +56,8 @@ export async function prepareChange(
       ? good(undefined)
       : bad('cancelled', `the nodes are up, but the plan did not show this: ${unseen}`);
   };
-  const action = wholeBootstrap(proposed, {title: order.title, warn, agrees, forced: false, wasRead: true});
+  const ask = program.isSimulated ? undefined : preparing.ask;
+  const action = wholeBootstrap(proposed, {title: order.title, warn, ask, agrees, forced: false, wasRead: true});
   return good({...action, preflight: now => [...refusalsOf(proposed, now), ...action.preflight(now)]});
 }
 

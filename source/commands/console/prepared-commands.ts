@@ -11,7 +11,7 @@ import {upgradeCommand} from '../command-line/upgrade-command.ts';
 import type {ChangeProgram} from './prepare-change.ts';
 
 /** The commands of the console that look at the hosts before they ask: the bootstrap, its changes, and the backup. Their code is loaded on first use. */
-export function preparedCommands(program: ChangeProgram & {isSimulated: boolean}): readonly PreparedCommand[] {
+export function preparedCommands(program: ChangeProgram): readonly PreparedCommand[] {
   const change =
     (order: (words: readonly string[]) => Outcome<BootstrapOrder>): PreparedCommand['prepare'] =>
     async (words, preparing) => {

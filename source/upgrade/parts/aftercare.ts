@@ -1,11 +1,11 @@
 import type {ActionOutcome, Parts, Step} from '../../actions/action.ts';
 import {monitorOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
-import {backupInConsole} from '../../backup/work/backup-action.ts';
+import {closingBackup} from '../../backup/work/backup-action.ts';
 import {imageOfRouter} from '../../bootstrap/files/router/cluster-routers.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
 import {fewNames} from '../../text/words.ts';
 import {aftercareScript} from '../scripts/aftercare.ts';
-import {type UpgradeWork, upgradePart} from '../upgrade-work.ts';
+import {upgradePart} from '../upgrade-work.ts';
 import {inServer, scriptStep} from './host-scripts.ts';
 import {recordStep} from './notes.ts';
 import {lostHosts, type Site} from './site.ts';
@@ -43,7 +43,7 @@ export async function conductAftercare(
   const tended = await parts.perform(
     upgradePart({name: cluster.name, title: 'Aftercare of the upgrade', steps, message: ''}),
   );
-  const backup = parts.signal.aborted ? [] : await takeNewBackup(site.work, parts);
+  const backup = parts.signal.aborted ? [] : await closingBackup(site.work.configuration, site.work.ask, parts.perform);
   const runs = `the cluster runs PostgreSQL ${major}${isForward ? '' : ' again'}`;
   if (tended.kind !== 'done') {
     const lines = [
@@ -81,16 +81,4 @@ export function choicesAfter({phase, old, new: newer}: UpgradeRecord): readonly 
     : [
         `Each node keeps its data of PostgreSQL ${newer.major} in ~/upgrade/left. To delete it: \`pgaf upgrade --delete-old\``,
       ];
-}
-
-/** With an archive, the bootstrap has taken it. A backup that fails does not hold up the end. */
-async function takeNewBackup({configuration, ask}: UpgradeWork, {perform}: Parts): Promise<readonly string[]> {
-  if (configuration.backup?.archive !== undefined) return [];
-  const action = backupInConsole(configuration, {directory: undefined, rate: undefined}, ask);
-  const {kind, message} = action.ok ? await perform(action.value) : {kind: 'failed', message: action.problem.message};
-  return [
-    kind === 'done'
-      ? `A new backup is ${message.split('\n')[0]}.`
-      : `The new backup has failed: ${message}. Type \`pgaf backup\`.`,
-  ];
 }
