@@ -13,7 +13,7 @@ import {
 import {partyWords, type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
-import {faultCauses, faultRemedy, unknownCause} from '../../remedies/error-remedies.ts';
+import {clientRemedy, faultCauses, faultRemedy} from '../../remedies/error-remedies.ts';
 import {latest} from '../../sample.ts';
 import type {Commits} from '../../writes/commits.ts';
 
@@ -77,7 +77,7 @@ function unusualFinding(served: Served, error: LoggedError, commits: Commits): F
     ...harmOf(error, commits),
     title: titleOf(served.node.name, error, commits),
     evidence: evidenceOf(served, error),
-    remedy: unknownCause(error, served.node),
+    remedy: clientRemedy(error, served.node),
     causedBy: [
       'lock-waits',
       'connections',
@@ -193,6 +193,7 @@ export const errorCodes = [
     effect: 'These statements fail. The first line says whether other writes get through.',
     whatToDo: [
       'Read the statements that fail: press `l` on the row of the primary',
+      'If a table or a column does not exist, see whether somebody has dropped it, and bring it back: press `U`',
       'Take back what has changed at that time: a release of the application, a migration, a privilege or a parameter',
     ],
     avoid: ['Do not start a switchover for this: the standbys have the same tables and privileges'],
