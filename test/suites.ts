@@ -86,7 +86,12 @@ const rows: readonly Row[] = [
   ['**/*-embedded', 'programs', 'local', 'test'],
   ['{screens/rows-fit,terminal/terminal,advice/host-dies,actions/run/host-dies}', 'programs', 'local', 'test'],
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'local', 'test'],
-  ['{postgres/{write-probe,client-errors},shell/shellcheck,triage/reach,undo/list}', 'programs', 'local', 'test'],
+  [
+    '{postgres/{write-probe,client-errors},shell/shellcheck,triage/reach,undo/{list,invented,cases}}',
+    'programs',
+    'local',
+    'test',
+  ],
   ['logs/sources/{postgres-files,damaged-log,tar-archive}', 'programs', 'local', 'test'],
   ['{commands/console/prepare-change,commands/act/act-cut-off,actions/run/run-steps}', 'programs', 'local', 'test'],
   [

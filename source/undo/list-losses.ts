@@ -37,7 +37,9 @@ export async function listLosses(work: UndoWork, ways: Ways): Promise<Outcome<Lo
     : upgraded;
   const doubt =
     unread === 0 ? cut : `pgaf could not read ${counted(unread, 'change')} of the catalogs, so a line may be missing`;
-  return good({since: reachOf(ways), losses: read.value.losses(), doubt});
+  const since = reachOf(ways);
+  const listedSince = isCut ? (read.value.beganAt() ?? Number.POSITIVE_INFINITY) : since;
+  return good({since, listedSince, losses: read.value.losses(), tables: read.value.tables(), doubt});
 }
 
 function longestStretch({wals}: Ways, {stanza}: ArchiveWay): Stretch | undefined {

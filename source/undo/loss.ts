@@ -1,43 +1,110 @@
 import type {Lsn} from '../cluster/lsn.ts';
-import {fewNames} from '../text/words.ts';
+import {counted, fewNames} from '../text/words.ts';
 
-export const changeKinds = ['DROP DATABASE', 'DROP SCHEMA', 'DROP', 'TRUNCATE', 'DELETE', 'UPDATE'] as const;
+export const changeKinds = [
+  'DROP DATABASE',
+  'DROP SCHEMA',
+  'DROP',
+  'DROP COLUMN',
+  'TRUNCATE',
+  'ALTER TYPE',
+  'DELETE',
+  'UPDATE',
+] as const;
 
-/** What a transaction did to one table, schema or database. `name` is as SQL takes it. Only `DELETE` and `UPDATE` have a number of rows. */
+/**
+ * What happened to one table, column, schema or database. `name` is as SQL takes it. `oid` is that of the table for a column. Only `DELETE` and `UPDATE`
+ * have a number of rows.
+ */
 export type Change = {kind: (typeof changeKinds)[number]; oid: number; name: string; rows?: number};
 
-/** A committed transaction that destroyed data. Its worst change comes first. */
-export type Loss = {
-  transaction: number;
+/** A committed transaction. Its worst change comes first. One that only changes the schema may have none. */
+export type Commit = {
+  /** Its own ID, and those of its subtransactions. */
+  transactions: readonly number[];
   /** The time of the commit by the primary's clock, in milliseconds since 1970. */
   at: number;
   /** The position of the commit in the WAL. */
   lsn: Lsn;
+  /** The last position at which its database was whole. A DROP DATABASE does its work before it commits. */
+  whole: Lsn;
+  changes: readonly Change[];
+};
+
+/** An accident: the commits in one database that belong together, and have destroyed data. The other fields are those of the first commit. */
+export type Loss = Pick<Commit, 'at' | 'lsn'> & {
+  transaction: number;
   database: string;
+  commits: readonly [Commit, ...Commit[]];
+  /** Those of all commits. */
   changes: readonly Change[];
   /** How many earlier transactions did about the same, and are not listed. */
   alike: number;
 };
 
+/** A table that a database has had at some time. It has several `oids` if it was created again. */
+export type KnownTable = {database: string; schema: string; ownName: string; oids: readonly number[]};
+
 export type Losses = {
   /** The end of the oldest backup whose WAL a node still has, in milliseconds since 1970. */
   since: number;
+  /** The list has every accident from this time on. */
+  listedSince: number;
   /** The newest comes first. */
   losses: readonly Loss[];
+  tables: readonly KnownTable[];
   /** Why the list may lack something. */
   doubt: string | undefined;
 };
 
+/** Adds up the changes of the same kind and table. The worst comes first. */
+export function mergedChanges(changes: readonly Change[]): readonly Change[] {
+  const sums = [...Map.groupBy(changes, ({kind, name}) => `${kind} ${name}`).values()].flatMap(([first, ...others]) =>
+    first?.rows === undefined
+      ? (first ?? [])
+      : {...first, rows: others.reduce((sum, {rows = 0}) => sum + rows, first.rows)},
+  );
+  const order = ({kind}: Change) => changeKinds.indexOf(kind);
+  return sums.toSorted((one, other) => order(one) - order(other) || (other.rows ?? 0) - (one.rows ?? 0));
+}
+
+/** Undefined without a commit. */
+export function lossOf(database: string, unsorted: readonly Commit[], alike = 0): Loss | undefined {
+  const [first, ...rest] = unsorted.toSorted((one, other) => Number(one.lsn - other.lsn));
+  if (first === undefined) return undefined;
+  const {
+    at,
+    lsn,
+    transactions: [transaction = 0],
+  } = first;
+  return {
+    transaction,
+    at,
+    lsn,
+    database,
+    commits: [first, ...rest],
+    changes: mergedChanges(unsorted.flatMap(({changes}) => changes)),
+    alike,
+  };
+}
+
 /** The cells of a loss in a list. */
-export function lossCells({changes, alike}: Loss): {what: string; rows: string; names: string} {
+export function lossCells({changes, commits, alike}: Loss): {what: string; rows: string; names: string} {
   const kind = changes[0]?.kind ?? '';
   const own = changes.filter(change => change.kind === kind);
   const rows = own.reduce((sum, change) => sum + (change.rows ?? 0), 0);
   const others = changes.slice(own.length).map(change => `${change.kind} ${change.name}`);
   const names = fewNames([...own.map(({name}) => name), ...others]);
+  const notes = [
+    ...(commits.length === 1 ? [] : [counted(commits.length, 'commit')]),
+    ...(alike === 0 ? [] : [`and ${alike.toLocaleString('en')} earlier like it`]),
+  ];
   return {
     what: kind,
     rows: rows === 0 ? '' : rows.toLocaleString('en'),
-    names: alike === 0 ? names : `${names} (and ${alike.toLocaleString('en')} earlier like it)`,
+    names: notes.length === 0 ? names : `${names} (${notes.join(', ')})`,
   };
 }
+
+export const noLoss =
+  'The WAL shows no DROP, no TRUNCATE, and no unusual DELETE or UPDATE. If you know the time of the accident, type: pgaf undo --at TIME --database NAME --table NAME';

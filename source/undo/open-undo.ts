@@ -9,10 +9,11 @@ import {utcText} from '../text/utc-text.ts';
 import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
-import {type Copy, type Moment, openCopy} from './copy/open-copy.ts';
+import {type Copy, openCopy} from './copy/open-copy.ts';
 import {endOf, findWays, formerBackupAt, reachOf, type Ways} from './find-ways.ts';
 import {firstCommitAfter, listLosses} from './list-losses.ts';
 import type {Losses} from './loss.ts';
+import type {Moment} from './moment.ts';
 import type {UndoWork} from './undo-work.ts';
 
 /** The steps of an undo, for the command and for the console. Each of them asks the nodes again for their WAL. */
@@ -21,7 +22,7 @@ export type Undo = {
   /** The first commit after a time. */
   after(time: number, tools: StepTools): Promise<Outcome<Moment['lsn']>>;
   /** The copy lives until its signal aborts, its action has run, or `close`. */
-  copy(moment: Moment, tools: StepTools): Promise<Outcome<Copy>>;
+  copy(moment: Moment, tools: StepTools, isWhole?: boolean): Promise<Outcome<Copy>>;
   close(): Promise<void>;
 };
 
@@ -45,8 +46,8 @@ export function openUndo(cluster: ClusterConfiguration, collector: Collector): U
           ? bad('configuration', `undo reaches back to ${utcText(reach)}, and not to ${utcText(time)}`)
           : firstCommitAfter(work, ways, time);
       }),
-    copy(moment, tools) {
-      const copy = withWays(tools, (work, ways) => openCopy(work, ways, moment));
+    copy(moment, tools, isWhole) {
+      const copy = withWays(tools, (work, ways) => openCopy(work, ways, moment, isWhole));
       copies.push(copy);
       return copy;
     },

@@ -44,6 +44,15 @@ const settings = {
   IntervalStyle: 'postgres',
   extra_float_digits: '3',
   client_min_messages: 'warning',
+  // A value has to read the same in the copies and on the primary.
+  TimeZone: 'UTC',
+  bytea_output: 'hex',
+  lc_monetary: 'C',
+  standard_conforming_strings: 'on',
+  xmloption: 'content',
+  row_security: 'off',
+  check_function_bodies: 'off',
+  default_transaction_isolation: 'read\\ committed',
 };
 
 /** The argv of a client program in a database. The name is not an argument, where `=` would turn it into a connection string. */

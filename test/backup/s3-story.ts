@@ -152,7 +152,7 @@ export function archivesInS3(suite: SuiteName): void {
         {changes: [{kind: 'DROP', name: 'gone'}]},
         {changes: [{kind: 'DELETE', name: 'gone', rows: 400}]},
       ]);
-      await done('undo', `${losses[1].id}`, '--yes');
+      for (const {id} of losses.slice(0, 2)) await done('undo', `${id}`, '--yes');
       expect(await sql('select count(*) from gone')).toBe('500');
       const {text} = await done(
         'undo',

@@ -129,8 +129,12 @@ describe.each([
     fc.assert(
       fc.property(seconds, fc.integer({min: 0, max: 80_000}), (second, age) => {
         const [at, later] = [second * 1000, (second + age) * 1000];
-        const loss = {transaction: 7, at, lsn, database: 'shop', changes: [], alike: 0};
-        const [, row = ''] = lossLines({since: at, losses: [loss], doubt: undefined}, machineZone);
+        const commits = [{transactions: [7], at, lsn, whole: lsn, changes: []}] as const;
+        const loss = {transaction: 7, at, lsn, database: 'shop', commits, changes: [], alike: 0};
+        const [, row = ''] = lossLines(
+          {since: at, listedSince: at, tables: [], losses: [loss], doubt: undefined},
+          machineZone,
+        );
         const [, day, time = ''] = row.trim().split(/ +/);
         const printed = [utcText(at), dayTime(at), zonedText(at, machineZone), momentText(at, later, machineZone)];
         for (const text of [...printed, `${day} ${time}`, time, clockTime(at), new Date(at).toISOString()])

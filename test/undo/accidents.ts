@@ -1,3 +1,4 @@
+import {readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {killed} from '../bootstrap/bare-lab.ts';
 import {primaryOf, witness} from '../lab/clients/witness.ts';
@@ -27,22 +28,16 @@ export function undoesAccidents(lab: () => Lab): void {
   const it = (title: string, run: () => Promise<void>) => test(title, run, patience);
   const newName = (printed: string) => /(\S+) is back with/.exec(printed)?.[1] ?? printed;
 
-  it('a dropped table comes back with its rows, indexes, owner, grants and sequence, and no later row is lost', async () => {
+  it('a dropped table comes back with its rows, its view and all its parts, and no later row is lost', async () => {
     await sql("insert into orders (note) values ('after the backup')");
-    const shape = `select relowner::regrole, relacl, (select string_agg(indexdef, ';' order by 1) from pg_indexes where tablename = 'orders') from pg_class where relname = 'orders'`;
+    const shape = `select relowner::regrole, relacl, (select string_agg(indexdef, ';' order by indexdef) from pg_indexes where tablename = 'orders'),
+      (select count(*) from pg_constraint where conrelid = pg_class.oid and convalidated) from pg_class where relname = 'orders'`;
     const before = [await checksum('orders'), await sql(shape)];
     await sql("drop table orders cascade; insert into customers (note) values ('after the accident')");
     const later = await checksum('customers');
     const testimony = await witness(lab(), async () => {
       const printed = await undo([{kind: 'DROP', name: 'orders'}]);
-      expect(printed).toMatch(/orders +1,001 +gone +under its own name/);
-      expect(printed).toMatch(/does not come back: the foreign key orders_customer_fkey .*the view public.big_orders/);
-      await sql(
-        printed
-          .split('\n')
-          .filter(line => /^\s*(alter table|create view) /.test(line))
-          .join('\n'),
-      );
+      expect(printed).toMatch(/orders +1,001\n[\s\S]*the last comparison finds no difference/);
     });
     expect(testimony).toMatchObject({touched: [], lostRows: 0});
     expect([await checksum('big_orders'), await sql(shape), await checksum('customers')]).toEqual([...before, later]);
@@ -50,37 +45,36 @@ export function undoesAccidents(lab: () => Lab): void {
     expect((await pgaf('audit')).stdout).toMatch(/undo/i);
   });
 
-  it('a dropped schema comes back whole, and under a new name once its own is in use', async () => {
+  it('a dropped schema comes back whole, also after somebody has created it again', async () => {
     const before = await checksum('sales.all_sums');
     await sql('drop schema sales cascade; create schema sales');
-    const changes = [
+    await undo([
       {kind: 'DROP SCHEMA', name: 'sales'},
       {kind: 'DROP', name: 'sales.sums'},
-    ];
-    await undo(changes);
+    ]);
     expect(await checksum('sales.all_sums')).toBe(before);
-    expect(await checksum(newName(await undo(changes)))).toBe(before);
   });
 
-  it('after a TRUNCATE the missing rows come back, a new row stays, and the sequence does not repeat a key', async () => {
+  it('after a TRUNCATE a newcomer keeps its key, and the status and a file name the row that stays out', async () => {
     const before = await checksum('(select * from emptied where id > 1)');
     await sql("truncate emptied restart identity; insert into emptied (note) values ('new')");
-    expect(await undo([{kind: 'TRUNCATE', name: 'emptied'}])).toContain('999 rows are back in emptied');
+    const {exitCode, stderr} = await pgaf('undo', `${(await newest()).id}`, '--yes');
+    expect([exitCode, stderr]).toEqual([
+      1,
+      expect.stringMatching(/not everything is back[\s\S]*1 row of emptied: its key belongs to another row/),
+    ]);
+    expect(await sql(readFileSync(/read (\S+\.sql)/.exec(stderr)?.[1] ?? stderr, 'utf8'))).toMatch(/^1\|/);
     expect(await checksum('(select * from emptied where id > 1)')).toBe(before);
     expect(await sql('select note from emptied where id = 1; insert into emptied default values returning id')).toBe(
       'new\n1001',
     );
   });
 
-  it('a DELETE comes back with what it has cascaded to, and never without the rows that it refers to', async () => {
+  it('the batches of a script come back together, with what they have cascaded to', async () => {
     const before = [await checksum('parents'), await checksum('children')];
-    await sql('delete from parents');
-    const alone = await pgaf('undo', `${(await newest()).id}`, '--table', 'children', '--yes');
-    expect(alone).toMatchObject({
-      exitCode: 1,
-      stderr: expect.stringMatching(/public.parents no longer has; nothing was changed/),
-    });
-    expect(await sql('select count(*) from children')).toBe('0');
+    await sql(
+      `select 'delete from parents where id between ' || n || ' and ' || n + 99 from generate_series(1, 1000, 100) n \\gexec`,
+    );
     await undo([
       {kind: 'DELETE', rows: 1000},
       {kind: 'DELETE', rows: 1000},
@@ -88,14 +82,26 @@ export function undoesAccidents(lab: () => Lab): void {
     expect([await checksum('parents'), await checksum('children')]).toEqual(before);
   });
 
-  it('the rows before an UPDATE come back under a new name, and only once', async () => {
+  it('an UPDATE goes back, and so does its undo', async () => {
     const before = await checksum('changed');
     await sql("update changed set note = 'oops'");
     const after = await checksum('changed');
-    const printed = await undo([{kind: 'UPDATE', name: 'changed', rows: 1000}]);
-    expect([await checksum(newName(printed)), await checksum('changed')]).toEqual([before, after]);
-    const again = await pgaf('undo', `${(await newest()).id}`, '--yes');
-    expect(again).toMatchObject({exitCode: 4, stderr: expect.stringContaining('exists already')});
+    const changes = [{kind: 'UPDATE', name: 'changed', rows: 1000}];
+    await undo(changes);
+    expect(await checksum('changed')).toBe(before);
+    await undo(changes);
+    expect(await checksum('changed')).toBe(after);
+  });
+
+  it('a dropped database comes back under its own name', async () => {
+    await sql('create database lost owner undo_owner', 'postgres');
+    await sql(`set role undo_owner; ${filled('kept')}`, 'lost');
+    await sql('drop database lost', 'postgres');
+    const {losses} = JSON.parse((await pgaf('undo', '--list', '--json', '--database', 'lost')).stdout);
+    const {exitCode, stderr} = await pgaf('undo', `${losses[0].id}`, '--yes');
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('the database lost is back with 1,000 rows')]);
+    expect(await sql('select count(*) from kept', 'lost')).toBe('1000');
+    await sql('drop database lost', 'postgres');
   });
 
   it('a partitioned table comes back after a DELETE, beside itself, and after a DROP', async () => {
@@ -111,20 +117,22 @@ export function undoesAccidents(lab: () => Lab): void {
 
   it('a name with quotes and blanks comes back', async () => {
     const before = await checksum(odd);
-    await sql(`delete from ${odd}`);
-    await undo([{kind: 'DELETE', name: odd}]);
     await sql(`drop table ${odd}`);
     await undo([{kind: 'DROP', name: odd}]);
     expect(await checksum(odd)).toBe(before);
   });
 
-  it('a time gives a table as it was then, and a time before the backup is refused', async () => {
+  it('a time brings a dropped column back, and a wrong name or a time before the backup is refused', async () => {
     const before = await checksum('timed');
     const time = await sql(`select to_char(now() at time zone 'UTC', 'YYYY-MM-DD HH24:MI:SS.MS'), pg_sleep(0.01)`);
-    await sql('alter table timed drop column note');
-    const at = (time: string) => pgaf('undo', '--at', time, '--database', 'undone', '--table', 'timed', '--yes');
-    const {stderr} = await at(time.replace('|', 'Z'));
-    expect(await checksum(newName(stderr))).toBe(before);
+    await sql('alter table timed drop column share');
+    const at = (time: string, table = 'TIMED') =>
+      pgaf('undo', '--at', time, '--database', 'undone', '--table', table, '--yes');
+    const wrong = await at(time.replace('|', 'Z'), 'timer');
+    expect([wrong.exitCode, wrong.stderr]).toEqual([4, expect.stringContaining('it had timed')]);
+    expect(wrong.stderr).not.toContain('replaying');
+    const {exitCode, stderr} = await at(time.replace('|', 'Z'));
+    expect([exitCode, await checksum('timed')], stderr).toEqual([0, before]);
     expect(await at('2d')).toMatchObject({exitCode: 4, stderr: expect.stringContaining('undo reaches back to')});
   });
 

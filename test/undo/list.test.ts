@@ -48,9 +48,12 @@ describe.skipIf(programs === undefined)('the list of losses, from the WAL of a r
       `${filled('saved')} begin; savepoint a; delete from saved where id <= 10; release a; savepoint b; delete from saved; drop table saved; rollback to b; commit`,
       ['DELETE 10 saved'],
     ],
+    ['no rewrite', 'vacuum full kept; cluster kept using kept_pkey; reindex table kept', []],
+    ['a changed type', 'alter table kept alter id type bigint', ['ALTER TYPE kept.id']],
+    ['a dropped column', 'alter table kept drop column note', ['DROP COLUMN kept.note']],
     [
-      'no rewrite',
-      'vacuum full kept; cluster kept using kept_pkey; reindex table kept; alter table kept alter id type bigint',
+      'no new column, and no new name of one',
+      'alter table kept add extra int; alter table kept rename extra to more',
       [],
     ],
     [
@@ -86,11 +89,47 @@ describe.skipIf(programs === undefined)('the list of losses, from the WAL of a r
       ['DELETE 2 busy (and 29 earlier like it)', 'UPDATE 940 busy'],
     ],
   ])('shows %s', async (_, statements, expected) => {
-    const {shown, unread} = await server.list(statements);
+    const {shown, unread} = await server.list(statements, {pauseMs: 60_000});
     expect([shown.map(line => line.split(', ').sort()), unread]).toEqual([
       expected.map(line => line.split(', ').sort()),
       0,
     ]);
+  });
+
+  const inBatches = (table: string) =>
+    `select 'delete from ${table} where id in (select id from ${table} limit 60)' from generate_series(1, 17) \\gexec\n`;
+
+  test.each([
+    [
+      'the batches of a script',
+      filled('purged', 1000),
+      `${inBatches('purged')}select`,
+      /^DELETE 1,000 purged \(17 commits\)$/,
+    ],
+    [
+      'a migration',
+      `${filled('users')} ${filled('posts')}`,
+      'alter table users drop column note; alter table posts add title text; update posts set title = note; drop table users',
+      /^DROP users, DROP COLUMN users.note, UPDATE posts \(4 commits\)$/,
+    ],
+    [
+      'a pg_restore --clean',
+      `${filled('first')} ${filled('second')}\n\\! pg_dump -Fc -t first -t second -f old.dump\nselect`,
+      '\\! pg_restore --clean -d shop old.dump\nselect',
+      /^DROP (?:first, second|second, first) \(\d+ commits\)$/,
+    ],
+  ])('shows %s as one line', async (_, before, statements, line) => {
+    await server.list(before);
+    const {shown} = await server.list(statements, {pauseMs: 100});
+    expect(shown).toEqual([expect.stringMatching(line)]);
+  });
+
+  test('leaves the single rows of an application out of a script that runs beside it', async () => {
+    await server.list(`${filled('trimmed', 1000)} ${filled('visits')} select`);
+    const statements = `select 'delete from trimmed where id in (select id from trimmed limit 60)', 'update visits set note = 1 where id = ' || n
+      from generate_series(1, 5) n \\gexec\nselect`;
+    const {shown} = await server.list(statements, {pauseMs: 100});
+    expect(shown).toContain('DELETE 300 trimmed (5 commits)');
   });
 
   test('names the database and the time, also of a database that is younger than the backup', async () => {
@@ -108,7 +147,7 @@ describe.skipIf(programs === undefined)('the list of losses, from the WAL of a r
   test('finds the first commit after a time', async () => {
     const {losses} = await server.list(`${filled('timed')} select pg_sleep(0.01); drop table timed`);
     const {lines} = await server
-      .list('select', (losses[0]?.at ?? 0) - 1)
+      .list('select', {until: (losses[0]?.at ?? 0) - 1})
       .catch(({stdout}) => ({lines: stdout.split('\n')}));
     const found = lines.find((line: string) => line.startsWith('first ')).split(/[ /]/);
     expect((BigInt(`0x${found[1]}`) << 32n) + BigInt(`0x${found[2]}`)).toBe(losses[0]?.lsn);

@@ -36,8 +36,8 @@ export async function listedServer(programs: string, before: string) {
   const start = String(await value('select redo_lsn from pg_control_checkpoint()'));
   let end = start;
 
-  /** Runs statements, and lists the losses among them, the oldest first. */
-  async function list(statements: string, until?: number) {
+  /** Runs statements, and lists the losses among them, the oldest first. With `pauseMs`, each commit seems to come that long after the last. */
+  async function list(statements: string, {until, pauseMs}: {until?: number; pauseMs?: number} = {}) {
     const from = end;
     end =
       (
@@ -62,7 +62,12 @@ export async function listedServer(programs: string, before: string) {
       const range = {segmentBytes, start, end: formatLsn(way.end), files: followed, ...(until && {until})};
       const lines = (await run(scanArgv(range), links.join(''))).split('\n');
       const reader = lossReader(catalogs, segmentBytes, way.consistent);
-      for (const line of lines) reader.read(line);
+      const timeOf = (index: number) =>
+        new Date(index * (pauseMs ?? 0)).toISOString().replace('T', ' ').replace('Z', '');
+      let commits = 0;
+      const paced = (line: string) =>
+        line.replace(/^(commit \S+) \S+ \S+/, (_, begin) => `${begin} ${timeOf(++commits)}`);
+      for (const line of lines) reader.read(pauseMs === undefined ? line : paced(line));
       files = catalogs.files;
       if (files.size > followed.length) continue;
       const losses = reader.losses().toReversed();

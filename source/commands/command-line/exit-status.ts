@@ -119,8 +119,8 @@ export const exitMeanings = {
     badConfiguration,
   ],
   undo: [
-    [0, 'listed, or brought back'],
-    [1, 'failed'],
+    [0, 'listed, or brought back: the last comparison finds no difference'],
+    [1, 'failed, or not everything is back: the message says what is still lost'],
     [3, 'unknown: it was interrupted'],
     [refusedStatus, 'refused, not confirmed, or no backup reaches that moment: nothing was changed'],
     [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],

@@ -2,10 +2,9 @@ import {formatLsn} from '../../cluster/lsn.ts';
 import {momentText, zonedText} from '../../text/moment-text.ts';
 import {aligned} from '../../text/words.ts';
 import type {Zone} from '../../text/zone.ts';
-import type {Choice} from '../../undo/bring-back/return-plan.ts';
-import {lookLines} from '../../undo/bring-back/return-words.ts';
+import {lookLines} from '../../undo/copy/copy-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
-import {type Losses, lossCells} from '../../undo/loss.ts';
+import {type Losses, lossCells, noLoss} from '../../undo/loss.ts';
 
 /** The newest loss comes last, beside the prompt. */
 export function lossLines({since, losses, doubt}: Losses, zone: Zone): readonly string[] {
@@ -15,9 +14,7 @@ export function lossLines({since, losses, doubt}: Losses, zone: Zone): readonly 
   });
   const header = ['ID', 'TIME', 'DATABASE', 'WHAT', 'ROWS', 'TABLE'];
   return [
-    ...(rows.length === 0
-      ? ['The WAL shows no DROP, no TRUNCATE, and no unusual DELETE or UPDATE.']
-      : aligned([header, ...rows], [true, false, false, false, true])),
+    ...(rows.length === 0 ? [noLoss] : aligned([header, ...rows], [true, false, false, false, true])),
     ...(doubt === undefined ? [] : [`warning: ${doubt}`]),
     `Undo reaches back to ${zonedText(since, zone)}.`,
   ];
@@ -27,22 +24,24 @@ export function lossesDocument({since, losses, doubt}: Losses): object {
   return {
     since: new Date(since).toISOString(),
     doubt: doubt ?? null,
-    losses: losses.map(({transaction, at, lsn, database, changes, alike}) => ({
+    losses: losses.map(({transaction, at, lsn, database, commits, changes, alike}) => ({
       id: transaction,
       at: new Date(at).toISOString(),
       lsn: formatLsn(lsn),
       database,
       changes: changes.map(({kind, name, rows = null}) => ({kind, name, rows})),
       alike,
+      commits: commits.length,
     })),
   };
 }
 
-export function copyLines({moment, look, plan}: Copy, choice: Choice, now: number, zone: Zone): readonly string[] {
+export function copyLines(copy: Copy, now: number, zone: Zone): readonly string[] {
+  const {moment} = copy;
   return [
     '',
     `A copy of ${moment.database} from just before ${momentText(moment.at, now, zone)}:`,
-    ...lookLines(look, plan(choice)).map(line => `  ${line}`),
+    ...lookLines(copy).map(line => `  ${line}`.trimEnd()),
     '',
   ];
 }

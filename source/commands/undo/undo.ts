@@ -7,7 +7,8 @@ import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {machineZone} from '../../text/zone.ts';
-import type {Moment} from '../../undo/copy/open-copy.ts';
+import {isAsBefore} from '../../undo/bring-back/return-words.ts';
+import {lossAfter, type Moment, momentOfLoss, momentOfTime, oidsOf} from '../../undo/moment.ts';
 import {openUndo, type Undo} from '../../undo/open-undo.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {type ActOptions, act, actionStatus, type Chosen} from '../act/act.ts';
@@ -24,15 +25,16 @@ import {copyLines, lossesDocument, lossLines} from './undo-text.ts';
 export type UndoOptions = ActOptions & {
   list: boolean;
   newName: boolean;
+  newDatabase: boolean;
   at: string | undefined;
   database: string | undefined;
   table: string | undefined;
 };
 
 /** What the user has asked for: a line of the list, or a table at a time. */
-type Asked = {transaction: string | undefined} | {time: TypedMoment; database: string; table: string};
+type Asked = {transaction: string | undefined} | {time: TypedMoment; database: string; table: string | undefined};
 
-/** `pgaf undo [ID]`: lists what destroyed data, shows a copy from before it, and brings the tables back. */
+/** `pgaf undo [ID]`: lists what destroyed data, shows the difference, and changes it back. */
 export async function undoCommand(
   cluster: ClusterConfiguration,
   transaction: string | undefined,
@@ -51,21 +53,30 @@ export async function undoCommand(
     const moment = await findMoment(undo, asked.value, {...options, isAsking}, tools, io);
     if (!moment.ok) return refusal(moment.problem);
     if (moment.value === undefined) return {lines: [], status: 0};
-    const copy = await undo.copy(moment.value, tools);
+    const copy = await undo.copy(moment.value, tools, options.newDatabase);
     if (!copy.ok) return refusal(copy.problem);
+    if (options.newDatabase) return {action: copy.value.action('new database')};
     const given = options.newName ? 'new name' : 'usual';
-    for (const line of copyLines(copy.value, given, Date.now(), machineZone)) tools.note(line);
+    for (const line of copyLines(copy.value, Date.now(), machineZone)) tools.note(line);
     const {place, program} = copy.value.psql;
     const host = collector.host(place.host);
     const psql = async () => host && onTerminal(cluster, host, place, program, record.recordExec);
     const choice = isAsking ? await chooseWay(given, psql) : given;
     if (choice === undefined) return {lines: ['nothing was changed'], status: actionStatus.refused};
+    const {compared} = copy.value;
+    if (choice === 'usual' && compared.ok && isAsBefore(compared.value.preview) && !options.json)
+      return {lines: [], status: 0};
     return {action: copy.value.action(choice)};
   };
   return act(cluster, {choose, end: async () => undo?.close(), onlyLooks: options.list}, options, io, record);
 }
 
-function askedFor(transaction: string | undefined, {at, database, table, list}: UndoOptions): Outcome<Asked> {
+function askedFor(
+  transaction: string | undefined,
+  {at, database, table, list, newName, newDatabase}: UndoOptions,
+): Outcome<Asked> {
+  if (newDatabase && (newName || table !== undefined))
+    return wrongUsage('--new-database brings back every table, so it takes neither --table nor --new-name');
   if (list && (transaction ?? at) !== undefined) return wrongUsage('--list takes neither an ID nor a time');
   if (at === undefined) {
     const isId = transaction === undefined || /^\d+$/.test(transaction);
@@ -73,7 +84,8 @@ function askedFor(transaction: string | undefined, {at, database, table, list}: 
   }
   const example = 'for example: pgaf undo --at 03:12 --database shop --table orders';
   if (transaction !== undefined) return wrongUsage('give an ID or a time, not both', example);
-  if (database === undefined || table === undefined) return wrongUsage('--at needs --database and --table', example);
+  if (database === undefined || (table === undefined && !newDatabase))
+    return wrongUsage('--at needs --database and --table', example);
   const time = typedMoment('--at', at, Date.now());
   return time.ok ? good({time: time.value, database, table}) : time;
 }
@@ -82,16 +94,13 @@ function askedFor(transaction: string | undefined, {at, database, table, list}: 
 async function findMoment(
   undo: Undo,
   asked: Asked,
-  {list, json, table, database, isAsking}: UndoOptions & {isAsking: boolean},
+  {list, json, table, database, newName, isAsking}: UndoOptions & {isAsking: boolean},
   tools: StepTools,
   io: CommandIo,
 ): Promise<Outcome<Moment | undefined>> {
   if ('time' in asked) {
     tools.note(`--at is ${asked.time.shown}`);
-    const lsn = await undo.after(asked.time.at, tools);
-    return lsn.ok
-      ? good({lsn: lsn.value, at: asked.time.at, database: asked.database, changes: [], names: [asked.table]})
-      : lsn;
+    return momentAt(undo, asked, newName, tools);
   }
   const listed = await undo.list(tools);
   if (!listed.ok) return listed;
@@ -105,10 +114,34 @@ async function findMoment(
   const asks = isAsking && !list && !json && losses.length > 0;
   const id = asked.transaction ?? (asks ? await askLine('Type an ID to look at the data from before it: ') : '');
   if (id === undefined || id === '') return good(undefined);
-  const loss = losses.find(({transaction}) => `${transaction}` === id);
+  const loss = losses.find(({commits}) => commits.some(({transactions}) => `${transactions[0]}` === id));
   if (loss === undefined)
     return bad('configuration', `the list has no ID ${id}`, {remedy: '`pgaf undo --list` shows the IDs'});
-  return good({...loss, names: table === undefined ? [] : [table]});
+  const known = table === undefined ? good([]) : oidsOf(listed.value, loss.database, table);
+  return known.ok ? good(momentOfLoss(loss, table)) : known;
+}
+
+/** The accidents of a table since a time. A copy under a new name has the data of that time itself. */
+async function momentAt(
+  undo: Undo,
+  {time: {at}, database, table}: Extract<Asked, {time: TypedMoment}>,
+  isCopy: boolean,
+  tools: StepTools,
+): Promise<Outcome<Moment>> {
+  const lsn = await undo.after(at, tools);
+  if (!lsn.ok) return lsn;
+  const plain = good(momentOfTime(at, lsn.value, database, table));
+  const listed = await undo.list(tools);
+  if (!listed.ok || at < listed.value.listedSince) return plain;
+  const oids = table === undefined ? good([]) : oidsOf(listed.value, database, table);
+  if (!oids.ok) return oids;
+  const loss = lossAfter(listed.value, at, database, oids.value);
+  const moment = loss && momentOfLoss(loss, table);
+  // The first commit after the time may be that of a DROP DATABASE, which has done its work by then.
+  const isTooLate =
+    moment?.isDropped === true && (lsn.value === undefined || moment.lsn === undefined || moment.lsn <= lsn.value);
+  if (moment === undefined || isTooLate) return moment === undefined ? plain : good(moment);
+  return isCopy || moment.isDropped ? plain : good(moment);
 }
 
 function refusal(problem: Problem): Chosen {

@@ -2,6 +2,7 @@ import type {StepTools} from '../../actions/action.ts';
 import {followTransfer} from '../../actions/run/transfer.ts';
 import {bad, errorText, type Outcome} from '../../outcome/outcome.ts';
 import type {Loss} from '../../undo/loss.ts';
+import {momentOfLoss} from '../../undo/moment.ts';
 import type {Undo} from '../../undo/open-undo.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {Screen} from '../screen.ts';
@@ -78,7 +79,7 @@ export function controlUndo({store, set, show, notify, environment, ask, now}: C
       show({name: 'undo-copy', loss, copy: {note: 'starting a temporary container'}, scroll: 0});
       void follow(
         'undo-copy',
-        (undo, tools) => undo.copy({...loss, names: []}, tools),
+        (undo, tools) => undo.copy(momentOfLoss(loss), tools),
         (screen, copy) => (screen.name === 'undo-copy' ? {...screen, copy} : screen),
       );
     },

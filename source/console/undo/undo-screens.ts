@@ -1,8 +1,7 @@
 import {momentText} from '../../text/moment-text.ts';
-import {sentence} from '../../text/words.ts';
 import {machineZone} from '../../text/zone.ts';
-import type {Choice} from '../../undo/bring-back/return-plan.ts';
-import {leftLines, lookLines} from '../../undo/bring-back/return-words.ts';
+import type {Choice} from '../../undo/bring-back/choices.ts';
+import {lookLines} from '../../undo/copy/copy-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
 import type {Loss, Losses} from '../../undo/loss.ts';
 import {weights} from '../keys/hint.ts';
@@ -89,7 +88,7 @@ export const undoCopyScreen: ScreenRecord<'undo-copy'> = {
         'bring-back',
         'U',
         'bring it back',
-        'bring the tables back as shown; a dialog asks first',
+        'change the accident back as shown; a dialog asks first',
         bringBack('usual'),
       ),
       group: 'change',
@@ -98,9 +97,19 @@ export const undoCopyScreen: ScreenRecord<'undo-copy'> = {
       ...copyKey(
         'new-name',
         'N',
-        'under a new name',
-        'bring them back under new names; a dialog asks first',
+        'new name',
+        'create the tables as they were, under new names; a dialog asks first',
         bringBack('new name'),
+      ),
+      group: 'change',
+    },
+    {
+      ...copyKey(
+        'new-database',
+        'W',
+        'whole database',
+        'create the whole database as it was, under a new name; a dialog asks first',
+        bringBack('new database'),
       ),
       group: 'change',
     },
@@ -111,17 +120,7 @@ export const undoCopyScreen: ScreenRecord<'undo-copy'> = {
     const when = [`Just before ${momentText(loss.at, now, machineZone)}`, ''];
     const copy = resultOf(coming);
     if (copy === undefined) return {title, lines: [...when, statusOf(coming), '', 'Nothing in the cluster changes.']};
-    const plan = copy.plan('usual');
     const place = `This is a copy in a temporary container on ${copy.psql.place.host}. Nothing has changed yet.`;
-    return {
-      title,
-      lines: [
-        ...when,
-        ...lookLines(copy.look, plan),
-        '',
-        ...leftLines(plan).flatMap(line => [`${sentence(line)}.`, '']),
-        place,
-      ],
-    };
+    return {title, lines: [...when, ...lookLines(copy), '', place]};
   },
 };

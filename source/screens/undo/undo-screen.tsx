@@ -5,16 +5,14 @@ import type {ScreenNamed} from '../../console/screen.ts';
 import {resultOf, statusOf} from '../../console/undo/coming.ts';
 import type {Column} from '../../terminal/columns.ts';
 import {widestOf} from '../../terminal/span.ts';
-import {type Loss, lossCells} from '../../undo/loss.ts';
+import {type Loss, lossCells, noLoss} from '../../undo/loss.ts';
 import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {Paragraph} from '../../widgets/paragraph.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
 import {useReports} from '../hooks.tsx';
 
-const nothing = 'The WAL shows no DROP, no TRUNCATE, and no unusual DELETE or UPDATE.';
-
-/** The transactions that destroyed data, the newest first. */
+/** The accidents that destroyed data, the newest first. */
 export function UndoScreen({screen: {list, row}}: {screen: ScreenNamed<'undo'>}): ReactNode {
   const found = resultOf(list);
   const rows = useRows();
@@ -29,7 +27,7 @@ export function UndoScreen({screen: {list, row}}: {screen: ScreenNamed<'undo'>})
       <Area rows={rows - 2}>
         {found === undefined || found.losses.length === 0 ? (
           <Paragraph left={1} right={1} tone={'problem' in list && 'warning'}>
-            {found === undefined ? statusOf(list) : (found.doubt ?? nothing)}
+            {found === undefined ? statusOf(list) : [noLoss, found.doubt ?? []].flat().join('. ')}
           </Paragraph>
         ) : (
           <List losses={found.losses} selected={row} doubt={found.doubt} />

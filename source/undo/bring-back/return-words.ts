@@ -1,84 +1,176 @@
 import {plainIdentifier} from '../../text/quoting.ts';
-import {aligned, fewNames} from '../../text/words.ts';
-import type {Look} from '../copy/look.ts';
-import type {ReturnPlan, TableReturn} from './return-plan.ts';
-import type {Inserted} from './send-back.ts';
+import {aligned, counted, fewNames} from '../../text/words.ts';
+import {rowsInConflict, type Tally} from '../rows/tally.ts';
+import type {SchemaObject} from '../schema/objects.ts';
+import type {SchemaChange} from '../schema/schema-plan.ts';
+import {isComplete, type Returned} from './bring-back.ts';
+import type {Preview} from './preview.ts';
 
-function shownName(schema: string, name: string): string {
-  return (schema === 'public' ? [name] : [schema, name]).map(plainIdentifier).join('.');
+function rowsText(rows: number): string {
+  return rows === 0 ? '' : rows.toLocaleString('en');
 }
 
-export function oldName({table}: TableReturn): string {
-  return shownName(table.schema, table.name);
+export function countedRows(rows: number): string {
+  return `${rows.toLocaleString('en')} ${rows === 1 ? 'row' : 'rows'}`;
 }
 
-/** The table that has the rows afterwards. */
-export function newName(each: TableReturn): string {
-  const {schema, name, newName: renamed} = each.table;
-  if (each.way === 'missing rows') return each.into.name.replace(/^public\./, '');
-  return shownName(each.way === 'with its schema' ? each.schema : schema, each.way === 'new name' ? renamed : name);
+/** The objects that a person knows by their names. The others, such as indexes and grants, are only counted. */
+function namesOf(objects: readonly Pick<SchemaObject, 'label'>[]): string {
+  const isMain = ({label}: Pick<SchemaObject, 'label'>) =>
+    !/^(?:grants on|comment on|owner of|default|not null|sequence owned by|index|constraint|table attach) /.test(label);
+  const main = objects.some(isMain) ? objects.filter(isMain) : objects;
+  const rest = objects.length - main.length;
+  return `${fewNames(main.map(({label}) => label))}${rest === 0 ? '' : `, with ${counted(rest, 'further part')} such as indexes and grants`}`;
 }
 
-function rowsText(rows: number | undefined): string {
-  return rows === undefined ? '?' : rows.toLocaleString('en');
-}
-
-function wayWords(each: TableReturn): string {
-  if (each.table.isUnlogged) return 'no row: it was unlogged';
-  if (each.way === 'missing rows') return 'the rows whose key is missing';
-  return newName(each) === oldName(each) ? 'under its own name' : `as ${newName(each)}`;
-}
-
-/** The table that the user sees before anything changes. */
-export function lookLines({rowsThen, rowsNow, present}: Look, {tables}: ReturnPlan): readonly string[] {
-  const rows = tables.map(each => {
-    const {oid} = each.table;
-    const now = present.tables[oid] === undefined ? 'gone' : rowsText(rowsNow.get(oid));
-    return [oldName(each), rowsText(rowsThen.get(oid)), now, wayWords(each)];
-  });
-  return aligned([['TABLE', 'ROWS THEN', 'ROWS NOW', 'COMES BACK'], ...rows], [false, true, true]);
-}
-
-/** What the plan does, one sentence in a line. */
-export function meaningLines({tables, schemas}: ReturnPlan): readonly string[] {
-  const names = (way: TableReturn['way'], name = newName) =>
-    fewNames(tables.filter(each => each.way === way).map(name));
-  const line = (way: TableReturn['way'], words: (names: string) => string) =>
-    names(way) === '' ? [] : [words(names(way))];
+function schemaLines({schema: {changes, conflicts}, sequences, unlogged}: Preview): readonly string[] {
+  const line = (words: string, objects: readonly SchemaObject[]) => {
+    const keys = new Set(objects.map(({key}) => key));
+    const wholes = objects.filter(({partOf = ''}) => !keys.has(partOf));
+    return wholes.length === 0 ? [] : [`${words} ${namesOf(wholes)}`];
+  };
+  const objectsOf = (verb: SchemaChange['verb']) =>
+    changes.flatMap(each => (each.verb === verb && each.ways.length > 0 ? each.objects : []));
   return [
-    ...schemas.map(({name}) => `creates the schema ${plainIdentifier(name)} with all that it had`),
-    ...line('own name', all => `creates ${all} with rows, indexes, owner, grants and sequences`),
-    ...line('new name', all => `creates ${all} with the old rows, without foreign keys and triggers`),
+    ...line('creates', objectsOf('create')),
+    ...line('changes back', objectsOf('change back')),
+    ...line('removes what the accident added:', objectsOf('remove')),
+    ...(sequences === 0 ? [] : [`moves ${counted(sequences, 'sequence')} past the old keys`]),
+    ...line('leaves what was changed or used since:', conflicts),
     ...line(
-      'missing rows',
-      all =>
-        `inserts into ${all} the rows whose key is missing, also those that were deleted later on purpose; no trigger fires`,
+      'cannot change back',
+      changes.flatMap(({ways, objects}) => (ways.length === 0 ? objects : [])),
     ),
-    'it overwrites nothing, and the application keeps writing',
+    ...(unlogged.length === 0 ? [] : [`cannot bring back the rows of the unlogged ${fewNames(unlogged)}`]),
   ];
 }
 
-export function leftLines({left}: ReturnPlan): readonly string[] {
-  const names = left.map(({kind, name}) => `the ${kind === 'parent' ? 'tie to its parent' : kind} ${name}`);
-  return names.length === 0 ? [] : [`does not come back: ${fewNames(names)}`];
+function isIdle(tally: Tally): boolean {
+  return tally.insert + tally.update + tally.delete + rowsInConflict(tally) === 0;
 }
 
-/** The SQL with which a person creates what does not come back. */
-export function leftStatements({left}: ReturnPlan): readonly string[] {
-  const statements = left.map(({statement}) => `${statement.replaceAll(/\n\s*/g, ' ')};`);
-  return left.length === 0 ? [] : ['To create what did not come back, in psql:', ...statements];
+/** Whether an undo would change nothing, and find no conflict. */
+export function isAsBefore(preview: Preview): boolean {
+  return preview.tallies.every(isIdle) && schemaLines(preview).length === 0;
 }
 
-export function resultText({rowsThen}: Look, {tables}: ReturnPlan, inserted: Inserted): string {
-  const parts = tables.flatMap(each => {
-    const {oid, isUnlogged} = each.table;
-    if (each.way === 'not at all') return [];
-    const counts = inserted.get(oid);
-    if (counts === undefined)
-      return `${newName(each)} is back with ${rowsText(isUnlogged ? 0 : rowsThen.get(oid))} rows`;
-    const refused = counts.missing - counts.inserted;
-    const rest = refused === 0 ? '' : `, and ${rowsText(refused)} stay out because a unique value of theirs is in use`;
-    return `${rowsText(counts.inserted)} rows are back in ${newName(each)}${rest}`;
-  });
-  return fewNames(parts);
+/** The difference that the user sees before anything changes. */
+export function previewLines(preview: Preview): readonly string[] {
+  if (isAsBefore(preview)) return ['Nothing differs: all that the accident changed is as before.'];
+  const tallies = preview.tallies.filter(tally => !isIdle(tally));
+  const rows = tallies.map(tally => [
+    tally.name,
+    ...[tally.insert, tally.update, tally.delete].map(rowsText),
+    tally.conflicts === undefined ? '?' : rowsText(rowsInConflict(tally)),
+  ]);
+  const table = aligned(
+    [['TABLE', 'INSERT', 'CHANGE BACK', 'DELETE', 'CONFLICT'], ...rows],
+    [false, true, true, true, true],
+  );
+  const sections = [
+    rows.length === 0 ? [] : table,
+    tallies.some(({conflicts}) => conflicts === undefined)
+      ? ['?: these rows are too many to look for conflicts before you confirm.']
+      : [],
+    schemaLines(preview).map(line => `It ${line}.`),
+    ...tallies.map(({name, examples}) => (examples.length === 0 ? [] : [name, ...examples.map(each => `  ${each}`)])),
+  ];
+  return sections.filter(lines => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
+}
+
+function sumOf(
+  tallies: readonly Tally[],
+  count: (tally: Tally) => number,
+  words: (rows: string, names: string) => string,
+): readonly string[] {
+  const own = tallies.filter(tally => count(tally) > 0);
+  const rows = own.reduce((sum, tally) => sum + count(tally), 0);
+  return rows === 0 ? [] : [words(countedRows(rows), fewNames(own.map(({name}) => name)))];
+}
+
+/** What an undo does, one sentence in a line. */
+export function meaningLines(preview: Preview): readonly string[] {
+  const {tallies} = preview;
+  return [
+    ...sumOf(
+      tallies,
+      each => each.insert,
+      (rows, names) => `inserts ${rows} into ${names}`,
+    ),
+    ...sumOf(
+      tallies,
+      each => each.update,
+      (rows, names) => `changes ${rows} of ${names} back`,
+    ),
+    ...sumOf(
+      tallies,
+      each => each.delete,
+      (rows, names) => `deletes ${rows} that the accident added to ${names}`,
+    ),
+    ...sumOf(
+      tallies,
+      rowsInConflict,
+      (rows, names) => `leaves ${rows} of ${names} in conflict, and saves the old values`,
+    ),
+    ...schemaLines(preview),
+    'it saves what it overwrites; no trigger fires, and the application keeps writing',
+  ];
+}
+
+/** The result of the last comparison. `next` are the sentences for an undo that is not complete. */
+export function resultLines(returned: Returned, sideSchema: string, next: readonly string[]): readonly string[] {
+  const {tallies, objects, leftovers, reordered} = returned;
+  const back = [
+    ...tallies.flatMap(({name, insert, update}) =>
+      insert + update === 0
+        ? []
+        : `${countedRows(insert + update)} ${insert + update === 1 ? 'is' : 'are'} back in ${name}`,
+    ),
+    ...sumOf(
+      tallies,
+      each => each.delete,
+      (rows, names) => `deleted from ${names}: ${rows} of the accident`,
+    ),
+  ];
+  const done = [
+    ...(back.length === 0 ? [] : [`${fewNames(back)}.`]),
+    ...(objects.length === 0 ? [] : [`As before again: ${namesOf(objects.map(label => ({label})))}.`]),
+    ...(reordered.length === 0
+      ? []
+      : [`The columns of ${fewNames(reordered)} are in another order: PostgreSQL adds a column only at the end.`]),
+    ...(tallies.some(({update, delete: deleted}) => update + deleted > 0)
+      ? [`What it has overwritten is in the schema ${plainIdentifier(sideSchema)}.`]
+      : []),
+  ];
+  if (isComplete(returned)) return ['the last comparison finds no difference', ...done];
+  const lost = [
+    ...tallies.flatMap(({name, conflicts = [], conflictsIn}) =>
+      conflicts.map(({reason, rows}) => `- ${countedRows(rows)} of ${name}: ${reason}; see ${conflictsIn}`),
+    ),
+    ...leftovers.map(({label, reason}) => `- ${label}: ${reason}`),
+  ];
+  const shown =
+    lost.length > mostLost
+      ? [...lost.slice(0, mostLost - 1), `- and ${lost.length - mostLost + 1} more, which the file names`]
+      : lost;
+  return ['not everything is back', ...shown, ...next, ...done];
+}
+
+const mostLost = 6;
+
+/** The file for the user: the queries that show the conflicts, and the statements that have not run. A name from the database cannot end a comment. */
+export function leftoverFile({tallies, leftovers}: Returned, database: string): string {
+  const comment = (text: string) => `-- ${text.replaceAll(/[\r\n]/g, ' ')}\n`;
+  const parts = [
+    comment(
+      `What an undo has left in the database ${database}. Read each part before you run it: it may drop data, or make the application wait.`,
+    ),
+    ...tallies.flatMap(({name, conflicts = [], conflictsIn}) =>
+      conflicts.length === 0
+        ? []
+        : `${conflicts.map(({reason, rows}) => comment(`${countedRows(rows)} of ${name}: ${reason}`)).join('')}select * from ${conflictsIn};\n`,
+    ),
+    ...leftovers.map(({label, reason, statements}) => `${comment(`${label}: ${reason}`)}${statements}`),
+  ];
+  return parts.join('\n');
 }

@@ -7,18 +7,26 @@ import {good, type Outcome} from '../../outcome/outcome.ts';
 import {size} from '../../text/size.ts';
 import {fewNames} from '../../text/words.ts';
 import {primaryStep, type StartCommand} from './primary-step.ts';
-import type {ReturnPlan} from './return-plan.ts';
-import {leftLines, leftStatements, meaningLines, oldName} from './return-words.ts';
 
-type Order = {database: string; before: string; plan: ReturnPlan};
+/** One way to bring data back. */
+export type UndoOrder = {
+  title: string;
+  /** For the audit log. */
+  value: string;
+  /** The database in which psql starts. */
+  database: string;
+  stepTitle: string;
+  meaning: readonly string[];
+  /** How much it writes on each node, at most. */
+  bytes: number;
+  /** Why it cannot run, and what to do. */
+  obstacle: {fault: string; remedy: string} | undefined;
+  work(tools: StepTools, start: StartCommand): Promise<Outcome<{isComplete: boolean; message: string}>>;
+};
 
-/** The action that brings tables back. `work` returns the message for its end. */
-export function undoAction(
-  {database, before, plan}: Order,
-  work: (tools: StepTools, start: StartCommand) => Promise<Outcome<string>>,
-): Action {
-  let message = '';
-  const names = fewNames(plan.tables.map(oldName));
+/** The action is done only if its work has compared the result, and found no difference. */
+export function undoAction(order: UndoOrder): Action {
+  let result = {isComplete: false, message: ''};
   const kind: ActionKind = {
     id: 'undo',
     usage: 'undo',
@@ -29,18 +37,18 @@ export function undoAction(
   };
   const action: Action = {
     kind,
-    request: {value: `${database}: ${names}, before ${before}`},
-    title: `Undo in ${database}`,
+    request: {value: order.value},
+    title: order.title,
     tier: 'reversible',
     available: mayChange,
-    preflight: situation => checksOf(situation, plan),
+    preflight: situation => checksOf(situation, order),
     plan: situation => ({
-      meaning: [...meaningLines(plan), ...leftLines(plan)],
+      meaning: order.meaning,
       steps: [
-        primaryStep(situation, {title: `bring back ${names} in one transaction`, database}, async (tools, start) => {
-          const ended = await work(tools, start);
+        primaryStep(situation, {title: order.stepTitle, database: order.database}, async (tools, start) => {
+          const ended = await order.work(tools, start);
           if (!ended.ok) return ended;
-          message = [ended.value, ...leftStatements(plan)].join('\n');
+          result = ended.value;
           return good(undefined);
         }),
       ],
@@ -51,39 +59,34 @@ export function undoAction(
     }),
     verify(_before, _now, steps) {
       const progress = byExitStatus(steps);
-      return progress.state === 'done' ? {...progress, message} : progress;
+      return progress.state === 'done'
+        ? {state: result.isComplete ? 'done' : 'unchanged', message: result.message}
+        : progress;
     },
     identity: () => '',
   };
   return action;
 }
 
-function checksOf(situation: Situation, plan: ReturnPlan): readonly Check[] {
-  const {writable, summary} = situation.assessment.verdict;
-  const returning = plan.tables.filter(({way}) => way !== 'not at all');
-  const taken = fewNames(plan.taken.slice(0, 1));
+function checksOf(situation: Situation, {obstacle, bytes}: UndoOrder): readonly Check[] {
+  // The accident itself may be why the application cannot write.
+  const primary = situation.assessment.nodes.find(({writable}) => writable !== false);
+  const {summary} = situation.assessment.verdict;
   return [
-    check('writable', writable !== false, 'the primary accepts writes', summary, {
+    check('writable', primary !== undefined, 'the primary accepts writes', summary, {
       fault: `nobody can write: ${summary}`,
     }),
     {
-      ...check('logged', returning.length > 0, 'the WAL has the rows', '', {
-        fault: 'no backup and no WAL has the rows of an unlogged table',
-      }),
+      ...check(
+        'name-free',
+        obstacle === undefined,
+        'nothing is in the way',
+        obstacle?.fault ?? '',
+        obstacle ?? {fault: ''},
+      ),
       absolute: true,
     },
-    {
-      ...check('name-free', taken === '', 'the names are free', taken, {
-        fault: `${taken} exists already`,
-        remedy: 'an earlier undo may have created it: use it, or drop it first',
-      }),
-      absolute: true,
-    },
-    // Each node stores the tables and their WAL. Missing rows pass through a temporary table.
-    roomCheck(
-      situation,
-      returning.reduce((sum, {table, way}) => sum + table.bytes * (way === 'missing rows' ? 3 : 2), 0),
-    ),
+    roomCheck(situation, bytes),
   ];
 }
 

@@ -11,8 +11,8 @@ import type {NodeWal} from '../reach.ts';
 import {placeOf, startProgram, type UndoWork} from '../undo-work.ts';
 
 /**
- * What a copy consists of: a backup, and WAL files in a `folder` that the node of `wal` has below its PGDATA. `target` are the lines that end the replay.
- * `image` replaces that of the node.
+ * What a copy consists of: a backup, and WAL files in a `folder` that the node of `wal` has below its PGDATA. `target` are the lines that end the replay,
+ * and `laterTarget` those of a second copy. `image` replaces that of the node.
  */
 export type BackupCopy = {
   backup: StoredBackup;
@@ -20,6 +20,7 @@ export type BackupCopy = {
   folder: string;
   files: readonly string[];
   target: string;
+  laterTarget?: string;
   image?: string;
 };
 
@@ -33,7 +34,7 @@ const listScript = `cd "$PGDATA/${keptDataFolder}" 2>/dev/null && grep -qx "$1" 
 /** A time counts as that of a backup if it is typed to the second. */
 const exactMs = 1000;
 
-/** The copy for a time before an upgrade. The standbys have the WAL of that version until the upgrade is confirmed. Afterwards only the backup is left. */
+/** The copy for a time before an upgrade. The standbys have the WAL of that version until its old data is deleted. Afterwards only the backup is left. */
 export async function formerCopy(
   work: UndoWork,
   wals: readonly NodeWal[],

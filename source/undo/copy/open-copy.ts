@@ -1,82 +1,116 @@
+import * as z from 'zod';
 import type {Action} from '../../actions/action.ts';
 import {copyFolder} from '../../backup/check/temporary-container.ts';
-import type {Lsn} from '../../cluster/lsn.ts';
+import type {NodePlace} from '../../backup/node-session.ts';
+import {interrupted} from '../../backup/program.ts';
 import type {ExecContainer, ExecProgram} from '../../exec/container-exec.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
-import {type Choice, type ReturnPlan, returnPlan} from '../bring-back/return-plan.ts';
-import {resultText} from '../bring-back/return-words.ts';
-import {sendBack} from '../bring-back/send-back.ts';
+import {literal, plainIdentifier} from '../../text/quoting.ts';
+import {fewNames} from '../../text/words.ts';
+import {findAccident, psqlProgram} from '../bring-back/accident.ts';
+import {type Choice, type Look, orderFor, type Servers, suffixOf} from '../bring-back/choices.ts';
+import {newTablesOf} from '../bring-back/new-tables.ts';
+import {previewOf} from '../bring-back/preview.ts';
 import {undoAction} from '../bring-back/undo-action.ts';
 import type {Ways} from '../find-ways.ts';
-import type {Change} from '../loss.ts';
-import type {UndoWork} from '../undo-work.ts';
-import {type Look, lookAt} from './look.ts';
-import {replayBefore} from './replay.ts';
+import type {Moment} from '../moment.ts';
+import {type Database, orProblem, withPsql} from '../psql.ts';
+import {readTables, shownName} from '../rows/table-facts.ts';
+import {inDatabase, primaryPlace, startProgram, type UndoWork} from '../undo-work.ts';
+import {laterCopy, replayAround} from './replay.ts';
 
-/** A commit to go back before. `names` are tables that the user has typed. They count in place of those of the changes. */
-export type Moment = {
-  /** Undefined for a time that only the archive or a former version has. */
-  lsn: Lsn | undefined;
-  at: number;
-  database: string;
-  changes: readonly Change[];
-  names: readonly string[];
-};
-
-/** The cluster's data of a past moment, in a temporary container. Its action renames tables in it, so only one may run. */
-export type Copy = {
-  moment: Moment;
-  look: Look;
-  plan(choice: Choice): ReturnPlan;
+/** The cluster's data from before an accident, in a temporary container. An action uses it up, so only one may run. */
+export type Copy = Look & {
   action(choice: Choice): Action;
   psql: {place: ExecContainer; program: ExecProgram};
   remove(): Promise<void>;
 };
 
-/** `work.signal` ends the copy too. */
-export async function openCopy(work: UndoWork, ways: Ways, moment: Moment): Promise<Outcome<Copy>> {
-  const {database, changes, names} = moment;
-  if (changes.some(({kind}) => kind === 'DROP DATABASE'))
-    return bad('configuration', 'undo brings back tables and schemas, but no whole database', {
-      remedy: '`pgaf restore` creates another cluster from a backup, and pg_dump copies the database from there',
-    });
-  const replayed = await replayBefore(work, ways, moment);
+function databaseAt(place: NodePlace, name: string, signal: AbortSignal): Database {
+  return argv => startProgram(place, inDatabase(name, argv), signal);
+}
+
+/** `work.signal` ends the copy too. With `isWhole`, the user wants only the whole database, so nothing is compared. */
+export async function openCopy(work: UndoWork, ways: Ways, moment: Moment, isWhole = false): Promise<Outcome<Copy>> {
+  const replayed = await replayAround(work, ways, isWhole ? {...moment, end: undefined} : moment);
   if (!replayed.ok) return replayed;
   const {place, remove} = replayed.value;
-  const oids = (isSchema: boolean) =>
-    names.length > 0 ? [] : changes.filter(({kind}) => isSchema === (kind === 'DROP SCHEMA')).map(({oid}) => oid);
-  const before = new Date(moment.at).toISOString();
-  const suffix = `_${before.slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '_')}`;
-  const wanted = {tables: oids(false), schemas: oids(true), names};
-  const looked = await lookAt(work, place, {database, wanted, suffix});
-  if (!looked.ok || looked.value.tables.length < Math.max(1, new Set(names).size)) {
+  const servers: Servers = {
+    copy: (name, signal) => databaseAt(place, name, signal),
+    primary: (name, signal) => async argv => {
+      const primary = await primaryPlace(work);
+      return primary.ok ? databaseAt(primary.value, name, signal)(argv) : primary;
+    },
+  };
+  const look = await lookAt(work, place, servers, moment, isWhole);
+  if (!look.ok || work.signal.aborted) {
     await remove();
-    if (!looked.ok) return looked;
-    return bad('configuration', `${database} did not have ${names.join(' and ') || 'these tables'} at that moment`, {
-      remedy: 'write a table as in SQL, with its schema unless that is public',
-    });
+    return look.ok ? interrupted : look;
   }
-  const look = looked.value;
-  const plan = (choice: Choice) => returnPlan(look, changes, choice);
   const {container, host, port} = place.node;
   return good({
-    moment,
-    look,
-    plan,
-    action: choice =>
-      undoAction({database, before, plan: plan(choice)}, async (tools, start) => {
-        const sent = await sendBack({...work, ...tools}, place, start, {
-          database,
-          plan: plan(choice),
-          present: look.present,
-        });
-        await remove();
-        return sent.ok ? good(resultText(look, plan(choice), sent.value)) : sent;
-      }),
+    ...look.value,
+    action(choice) {
+      const order = orderFor(choice, look.value, servers, work);
+      return undoAction({...order, work: (...given) => order.work(...given).finally(remove)});
+    },
     psql: {
-      place: {container, host, port, docker: place.docker, role: 'node', pgdata: copyFolder, database},
+      place: {container, host, port, docker: place.docker, role: 'node', pgdata: copyFolder, database: moment.database},
       program: {kind: 'psql', write: false, words: ['-v', 'PROMPT1=[copy] %/%R%x%# ']},
     },
     remove,
   });
+}
+
+async function lookAt(
+  work: UndoWork,
+  place: NodePlace,
+  servers: Servers,
+  moment: Moment,
+  isWhole: boolean,
+): Promise<Outcome<Look>> {
+  const {signal, note} = work;
+  const {database, table, span, isDropped} = moment;
+  const query = `select json_object_agg(datname, case when datname = ${literal(database)} then pg_database_size(oid) else 0 end) from pg_database`;
+  const sizesIn = (server: Database) =>
+    withPsql(server(psqlProgram), psql => psql.json(z.record(z.string(), z.number()), query));
+  const sizes = await orProblem(() =>
+    Promise.all([servers.copy, servers.primary].map(server => sizesIn(server('postgres', signal)))),
+  );
+  if (!sizes.ok) return sizes;
+  const [then = {}, now = {}] = sizes.value;
+  if (!Object.hasOwn(then, database))
+    return bad('configuration', `there was no database ${plainIdentifier(database)} at that moment`, {
+      remedy: `there were ${fewNames(Object.keys(then))}`,
+    });
+  const known = {moment, bytes: then[database] ?? 0, databases: Object.keys(now)};
+  if (isWhole || isDropped || !known.databases.includes(database))
+    return good({
+      ...known,
+      compared: bad('configuration', isWhole ? 'only the whole database is wanted' : 'the database was dropped'),
+    });
+  const later = {
+    ...place,
+    node: {...place.node, port: laterCopy.port},
+    owner: {...place.owner, pgdata: laterCopy.folder},
+  };
+  const primary = servers.primary(database, signal);
+  const compared = await orProblem(async () => {
+    const after = span && {database: databaseAt(later, database, signal), span};
+    const accident = await findAccident({before: servers.copy(database, signal), after, folder: '/tmp'}, table, note);
+    note('comparing with the primary');
+    const preview = await previewOf(accident, primary);
+    const names = [...(await withPsql(primary(psqlProgram), readTables)).values()].map(shownName);
+    return {
+      accident,
+      preview,
+      taken: newTablesOf(accident, suffixOf(moment.at))
+        .map(shownName)
+        .filter(name => names.includes(name)),
+    };
+  });
+  // A wrong name is the user's to correct.
+  return !compared.ok && compared.problem.kind === 'configuration' && table !== undefined
+    ? compared
+    : good({...known, compared});
 }

@@ -1,6 +1,7 @@
 /** The catalogs that give names to the numbers in the WAL, by their OIDs. Until a `VACUUM FULL`, the file of each has the same number. */
 export const catalogOids = new Map<number, Catalog>([
   [1259, 'relation'],
+  [1249, 'column'],
   [2615, 'schema'],
   [2611, 'parent'],
   [1262, 'database'],
@@ -18,6 +19,8 @@ export type Relation = {
   /** An application's table, plain or partitioned, that is not temporary. */
   isTable: boolean;
   isPartition: boolean;
+  isIndex: boolean;
+  isTemporary: boolean;
   /** The table that `VACUUM FULL`, `CLUSTER` or `ALTER TABLE` copies into this one; 0 otherwise. */
   rewrites: number;
 };
@@ -25,15 +28,20 @@ export type Relation = {
 export type CatalogRow =
   | Relation
   | {of: 'schema' | 'database'; oid: number; name: string}
-  | {of: 'parent'; oid: number; parent: number};
+  | {of: 'parent'; oid: number; parent: number}
+  /** `oid` is that of the table. `type` has the type and its modifier, and begins with 0 once the column is dropped. */
+  | {of: 'column'; oid: number; name: string; type: string};
 
 export const firstUserOid = 16_384;
 
-/** Reads the first columns of a row of `pg_class`, `pg_namespace`, `pg_inherits` or `pg_database`. They have a fixed width. */
+/** Reads the first columns of a row of `pg_class`, `pg_attribute`, `pg_namespace`, `pg_inherits` or `pg_database`. They have a fixed width. */
 export function catalogRow(of: Catalog, columns: Buffer, major: number): CatalogRow {
   const oid = columns.readUInt32LE(0);
   if (of === 'parent') return {of, oid, parent: columns.readUInt32LE(4)};
   const name = columns.toString('utf8', 4, columns.indexOf(0, 4));
+  // The columns between the type and its modifier have become fewer with PostgreSQL 16 and 18.
+  const modifierAt = major < 16 ? 88 : major < 18 ? 80 : 76;
+  if (of === 'column') return {of, oid, name, type: `${columns.readUInt32LE(68)} ${columns.readInt32LE(modifierAt)}`};
   if (of !== 'relation') return {of, oid, name};
   // PostgreSQL 18 has one more column before these.
   const flags = columns.subarray(major < 18 ? 114 : 118);
@@ -45,6 +53,8 @@ export function catalogRow(of: Catalog, columns: Buffer, major: number): Catalog
     file: columns.readUInt32LE(88),
     tablespace: columns.readUInt32LE(92),
     isTable: oid >= firstUserOid && /^[pu][rp]$/.test(flags.toString('latin1', 0, 2)),
+    isIndex: /^.[iI]$/.test(flags.toString('latin1', 0, 2)),
+    isTemporary: flags.toString('latin1', 0, 1) === 't',
     isPartition: flags.readUInt8(13) === 1,
     rewrites: flags.readUInt32LE(14),
   };

@@ -1,5 +1,6 @@
+import type {KnownTable} from '../loss.ts';
 import {type Catalog, type CatalogRow, catalogOids, catalogRow, mappedFiles, type Relation} from './catalog-rows.ts';
-import {heapChange, type TuplePlace, tuplesIn} from './heap.ts';
+import {heapChange, insertedTuples, type TuplePlace, tuplesIn} from './heap.ts';
 import type {Block, WalRecord} from './record.ts';
 
 /** A change of a catalog row. An insert has no `before`, and a delete has no `after`. */
@@ -19,6 +20,9 @@ export class Catalogs {
   readonly #pages = new Map<string, Map<number, Buffer>>();
   readonly #rows = new Map<string, CatalogRow>();
   readonly #tableOfFile = new Map<string, number>();
+  /** Every name that a table has had, and the last name of every schema and database. */
+  readonly #tables = new Map<string, {database: number; row: Relation}>();
+  readonly #lastNames = new Map<string, string>();
   /** The earliest version of each row that a page in the WAL has shown. */
   readonly #earliest = new Map<string, {database: number; row: CatalogRow}>();
 
@@ -37,6 +41,8 @@ export class Catalogs {
     if (catalog === undefined) return;
     const tuples = tuplesIn(page);
     this.#pages.set(pageKey(place), new Map(tuples.map(({offset, columns}) => [offset, columns])));
+    // A column has no OID, and matters only when it changes.
+    if (catalog === 'column') return;
     const rows = tuples.map(({columns, isDead}) => ({row: catalogRow(catalog, columns, this.#major), isDead}));
     if (from === 'wal')
       for (const {row} of rows.toSorted((one, other) => Number(one.isDead) - Number(other.isDead)))
@@ -52,15 +58,14 @@ export class Catalogs {
   readRecord(record: WalRecord): RowChange | undefined {
     if (record.manager === mapManager) this.readMap(record.data.subarray(12));
     for (const block of record.blocks) if (block.isMain && block.page) this.readPage(block, block.page, 'wal');
+    const [first] = record.blocks;
+    for (const {offset, columns} of insertedTuples(record)) if (first !== undefined) this.#keep(first, offset, columns);
     const {from, to} = heapChange(record) ?? {};
     const block = (to ?? from)?.block;
     const catalog = block && this.files.get(block.file);
     if (block === undefined || catalog === undefined) return undefined;
     const columns = to?.columns(from && this.#columnsAt(from));
-    if (to !== undefined && columns !== undefined) {
-      const page = this.#pages.get(pageKey(block)) ?? new Map<number, Buffer>();
-      this.#pages.set(pageKey(block), page.set(to.offset, columns));
-    }
+    if (to !== undefined && columns !== undefined) this.#keep(block, to.offset, columns);
     const [before, after] = [from, to].map(place => place && catalogRow(catalog, this.#columnsAt(place), this.#major));
     for (const row of [before, after]) if (row !== undefined) this.#noteEarliest(block.database, row);
     return {database: block.database, before, after};
@@ -72,6 +77,7 @@ export class Catalogs {
   }
 
   commit({database, before, after}: RowChange): void {
+    if ((before ?? after)?.of === 'column') return;
     if (before !== undefined) this.#rows.delete(rowKey(database, before));
     if (before?.of === 'relation' && this.#tableOfFile.get(`${database}/${before.file}`) === before.oid)
       this.#tableOfFile.delete(`${database}/${before.file}`);
@@ -93,6 +99,20 @@ export class Catalogs {
     return row?.of === 'parent' ? this.relation(database, row.parent) : undefined;
   }
 
+  /** The tables that have existed at any position so far. */
+  knownTables(): readonly KnownTable[] {
+    const all = [...this.#tables.values()].map(({database, row}) => ({
+      database: this.databaseName(database),
+      schema: this.schemaName(database, row.schema),
+      ownName: row.name,
+      oids: [row.oid],
+    }));
+    const named = Map.groupBy(all, ({database, schema, ownName}) => JSON.stringify([database, schema, ownName]));
+    return [...named.values()].flatMap(([first, ...others]) =>
+      first ? {...first, oids: [first, ...others].flatMap(({oids}) => oids)} : [],
+    );
+  }
+
   schemaName(database: number, oid: number): string {
     return this.#nameOf(database, 'schema', oid) ?? (oid === publicSchema ? 'public' : `${oid}`);
   }
@@ -102,8 +122,12 @@ export class Catalogs {
   }
 
   #nameOf(database: number, of: Catalog, oid: number): string | undefined {
-    const row = this.#rows.get(rowKey(database, {of, oid}));
-    return row?.of === 'parent' ? undefined : row?.name;
+    return this.#lastNames.get(rowKey(database, {of, oid}));
+  }
+
+  #keep(block: Block, offset: number, columns: Buffer): void {
+    const page = this.#pages.get(pageKey(block)) ?? new Map<number, Buffer>();
+    this.#pages.set(pageKey(block), page.set(offset, columns));
   }
 
   #columnsAt({block, offset}: TuplePlace): Buffer {
@@ -113,13 +137,17 @@ export class Catalogs {
   }
 
   #set(database: number, row: CatalogRow): void {
+    if (row.of === 'relation' && row.isTable && row.rewrites === 0)
+      this.#tables.set(`${database}/${row.oid}/${row.schema}/${row.name}`, {database, row});
+    if (row.of === 'schema' || row.of === 'database') this.#lastNames.set(rowKey(database, row), row.name);
     this.#rows.set(rowKey(database, row), row);
     this.#noteRow(database, row);
   }
 
   #noteEarliest(database: number, row: CatalogRow): void {
     const key = rowKey(database, row);
-    if (!this.#earliest.has(key) && (row.of !== 'relation' || row.isTable)) this.#earliest.set(key, {database, row});
+    if (!this.#earliest.has(key) && row.of !== 'column' && (row.of !== 'relation' || row.isTable))
+      this.#earliest.set(key, {database, row});
   }
 
   #noteRow(database: number, row: CatalogRow): void {

@@ -1,5 +1,6 @@
 import {plainIdentifier} from '../../text/quoting.ts';
-import {type Change, changeKinds} from '../loss.ts';
+import {type Change, mergedChanges} from '../loss.ts';
+import type {SchemaWork} from './bursts.ts';
 import {firstUserOid, type Relation} from './catalog-rows.ts';
 import type {Catalogs, RowChange} from './catalogs.ts';
 
@@ -14,7 +15,7 @@ export function changesOf(
   counts: readonly Count[],
 ): readonly Change[] {
   const created = rows.flatMap(({before, after}) =>
-    before === undefined && after?.of !== 'parent' ? (after ?? []) : [],
+    before === undefined && after?.of !== 'parent' && after?.of !== 'column' ? (after ?? []) : [],
   );
   const isNew = new Set(created.map(({oid}) => oid));
   const isRewritten = new Set(created.map(row => (row.of === 'relation' ? row.rewrites : 0)));
@@ -38,7 +39,7 @@ export function changesOf(
       ? oldTable(catalogs.relation(database, before.oid))
       : [],
   );
-  return merged([
+  return mergedChanges([
     ...deleted.flatMap(row => {
       if (row.of === 'database' && row.oid >= firstUserOid) return named('DROP DATABASE', row);
       return row.of === 'schema' && hadTables.has(row.oid) ? named('DROP SCHEMA', row) : [];
@@ -48,6 +49,13 @@ export function changesOf(
     ...[...Map.groupBy(emptied, rootOf)].map(([root, [first = root, second]]) =>
       change('TRUNCATE', second === undefined ? first : root),
     ),
+    ...rows.flatMap(({before, after}) => {
+      if (before?.of !== 'column' || after?.of !== 'column' || before.type === after.type) return [];
+      return oldTable(catalogs.relation(database, before.oid)).map(table => {
+        const whole = change(after.type.startsWith('0 ') ? 'DROP COLUMN' : 'ALTER TYPE', rootOf(table));
+        return {...whole, name: `${whole.name}.${plainIdentifier(before.name)}`};
+      });
+    }),
     ...counts.flatMap(({kind, file, rows}) =>
       oldTable(catalogs.tableIn(database, file)).map(table => ({...change(kind, rootOf(table)), rows})),
     ),
@@ -62,12 +70,21 @@ function hasNewFile(before: Relation, after: Relation): boolean {
   return before.file !== after.file && before.tablespace === after.tablespace;
 }
 
-function merged(changes: readonly Change[]): readonly Change[] {
-  const sums = [...Map.groupBy(changes, ({kind, oid}) => `${kind} ${oid}`).values()].flatMap(([first, ...others]) =>
-    first?.rows === undefined
-      ? (first ?? [])
-      : {...first, rows: others.reduce((sum, {rows = 0}) => sum + rows, first.rows)},
+/** The file of pg_depend, which loses rows with almost everything that is dropped. */
+const dependencies = 2608;
+
+/** What a transaction does to the schema. Temporary tables do not count. */
+export function schemaWorkOf(rows: readonly RowChange[], counts: readonly Count[]): SchemaWork {
+  const relations = rows.flatMap(({before, after}) =>
+    [before, after].flatMap(row => (row?.of === 'relation' ? row : [])),
   );
-  const order = ({kind}: Change) => changeKinds.indexOf(kind);
-  return sums.toSorted((one, other) => order(one) - order(other) || (other.rows ?? 0) - (one.rows ?? 0));
+  const indexes = (side: 'before' | 'after', other: 'before' | 'after') =>
+    rows.flatMap(({[side]: row, [other]: absent}) =>
+      row?.of === 'relation' && row.isIndex && absent === undefined ? row.name : [],
+    );
+  const drops = counts.some(({kind, file}) => kind === 'DELETE' && file === dependencies);
+  const creates = rows.some(({before}) => before === undefined);
+  const isPassing = relations.length > 0 && relations.every(({isTemporary}) => isTemporary);
+  const kind = isPassing || (rows.length === 0 && !drops) ? undefined : drops && !creates ? 'removes' : 'changes';
+  return {kind, created: indexes('after', 'before'), dropped: indexes('before', 'after')};
 }

@@ -54,3 +54,18 @@ function newColumns(data: Buffer, flags: number, old: Buffer = Buffer.alloc(0)):
   const changed = data.subarray(header + 5 + data.readUInt8(header + 4) - 23);
   return Buffer.concat([old.subarray(0, prefix), changed, old.subarray(old.length - suffix)]);
 }
+
+const [heap2Manager, multiInsert, initializesPage] = [9, 0x50, 0x80];
+
+/** The rows that a `MULTI_INSERT` writes, as PostgreSQL does for the columns of a new table. Empty for any other record, and if the page is in the record. */
+export function insertedTuples({manager, info, blocks: [block], data}: WalRecord): readonly Omit<Tuple, 'isDead'>[] {
+  if (manager !== heap2Manager || (info & 0x70) !== multiInsert || block === undefined || block.data.length === 0)
+    return [];
+  let at = 0;
+  return Array.from({length: data.readUInt16LE(2)}, (_, index) => {
+    const header = at + (at % 2);
+    at = header + 7 + block.data.readUInt16LE(header);
+    const columns = block.data.subarray(header + 7 + block.data.readUInt8(header + 6) - 23, at);
+    return {offset: info & initializesPage ? index + 1 : data.readUInt16LE(4 + 2 * index), columns};
+  });
+}

@@ -1,26 +1,28 @@
 import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
-import type {Change, Loss} from '../loss.ts';
+import type {KnownTable, Loss} from '../loss.ts';
+import {collectBursts} from './bursts.ts';
 import type {Catalogs, RowChange} from './catalogs.ts';
-import {type Count, changesOf} from './changes.ts';
+import {type Count, changesOf, schemaWorkOf} from './changes.ts';
 import {parseRecord} from './record.ts';
-import {usualCount} from './scan-script.ts';
 
-/** Collects the losses from the lines of `scanScript`. It keeps a few of each kind, so its memory does not grow with the WAL. */
+/** Collects the losses from the lines of `scanScript`. */
 export type LossReader = {
   read(line: string): void;
   losses(): readonly Loss[];
+  tables(): readonly KnownTable[];
+  /** The time of the first commit that it has read. */
+  beganAt(): number | undefined;
   /** How many records of the catalogs it could not follow. */
   unread(): number;
   /** The position of the first checkpoint that has begun there or later. */
   checkpointFrom(start: Lsn): Lsn | undefined;
 };
 
-type Kind = {count: number; newest: readonly Loss[]; isSingleRow: boolean};
-
 /** Commits before `from` are not listed. They keep the names current, and show what is usual. */
 export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn): LossReader {
   const open = new Map<string, {lsn: Lsn; change: RowChange}[]>();
-  const kinds = new Map<string, Kind>();
+  const bursts = collectBursts(from);
+  let beganAt: number | undefined;
   let unread = 0;
   const checkpoints: Lsn[] = [];
 
@@ -38,33 +40,28 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
     }
   }
 
-  function finish(transactions: string): readonly RowChange[] {
+  function finish(transactions: string): readonly {lsn: Lsn; change: RowChange}[] {
     const changes = [...new Set(transactions.split(','))].flatMap(each => open.get(each) ?? []);
     for (const each of transactions.split(',')) open.delete(each);
-    return changes.sort((one, other) => Number(one.lsn - other.lsn)).map(({change}) => change);
+    return changes.sort((one, other) => Number(one.lsn - other.lsn));
   }
 
-  function commit(lsn: Lsn, [date, time, transactions = '', ...words]: readonly string[]): void {
-    const rows = finish(transactions);
+  function commit(lsn: Lsn, [date, time, ids = '', ...words]: readonly string[]): void {
+    const records = finish(ids);
+    const rows = records.map(({change}) => change);
     const counts = words.map(countOf);
     const database = [...rows, ...counts].find(each => each.database !== 0)?.database ?? 0;
     const changes = changesOf(catalogs, database, rows, counts);
-    const [worst] = changes;
-    if (worst !== undefined) {
-      const name = catalogs.databaseName(worst.kind === 'DROP DATABASE' ? worst.oid : database);
-      const at = Date.parse(`${date}T${time}Z`);
-      keep({transaction: Number.parseInt(transactions, 10), at, lsn, database: name, changes, alike: 0});
+    const schema = schemaWorkOf(rows, counts);
+    const at = Date.parse(`${date}T${time}Z`);
+    beganAt ??= at;
+    const dropped = changes.find(({kind}) => kind === 'DROP DATABASE');
+    if (changes.length > 0 || schema.kind !== undefined) {
+      const whole = dropped === undefined ? lsn : (records[0]?.lsn ?? lsn);
+      const name = catalogs.databaseName(dropped?.oid ?? database);
+      bursts.add({transactions: ids.split(',').map(Number), at, lsn, whole, database: name, changes, schema});
     }
     for (const row of rows) catalogs.commit(row);
-  }
-
-  function keep(loss: Loss): void {
-    for (const change of loss.changes) {
-      const key = kindOf(loss, change);
-      const {count = 0, newest = []} = kinds.get(key) ?? {};
-      const kept = count < usualCount ? newest : [];
-      kinds.set(key, {count: count + 1, newest: [...kept, loss], isSingleRow: change.rows === 1});
-    }
   }
 
   return {
@@ -76,13 +73,9 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
       else if (word === 'record' && lsn !== undefined) readRecord(lsn, rest[0] ?? '');
       else if (word === 'commit' && lsn !== undefined) commit(lsn, rest);
     },
-    losses() {
-      const listed = new Map<Loss, number>();
-      for (const {count, newest, isSingleRow} of kinds.values())
-        for (const loss of isSingleRow && count > usualCount ? [] : newest)
-          if (loss.lsn >= from) listed.set(loss, Math.min(listed.get(loss) ?? count, count - newest.length));
-      return [...listed].map(([loss, alike]) => ({...loss, alike})).sort((one, other) => Number(other.lsn - one.lsn));
-    },
+    losses: bursts.losses,
+    tables: () => catalogs.knownTables(),
+    beganAt: () => beganAt,
     unread: () => unread,
     checkpointFrom: start => checkpoints.find(lsn => lsn >= start),
   };
@@ -96,9 +89,4 @@ function countOf(word: string): Count {
     file: Number(file),
     rows: Number(rows),
   };
-}
-
-/** Two changes are of one kind if they do the same to one table, and their numbers of rows are between the same powers of four. */
-function kindOf({database}: Loss, {kind, name, rows = 0}: Change): string {
-  return JSON.stringify([database, kind, name, rows < 2 ? rows : 2 + Math.floor(Math.log2(rows) / 2)]);
 }

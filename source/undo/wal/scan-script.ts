@@ -1,18 +1,18 @@
 /** More transactions of one kind and size than this are the usual work of an application. */
-export const usualCount = 10;
+export const mostCommits = 20_000;
 
 /**
  * Reduces the output of pg_waldump to psql commands, which print these lines:
  *
  * - `record LSN BYTES` for each record that changes a catalog
  * - `commit LSN DATE TIME XID,XID… KIND/DATABASE/FILE/ROWS…` for each transaction that has changed a catalog or rows. The IDs are its own, and those
- *   of its subtransactions that have changed a catalog. Changes of one row are left out once they are usual
+ *   of its subtransactions. Changes of one row are left out once they are usual
  * - `abort XID,XID…`, `position LSN`, `checkpoint LSN`, and `first LSN` for the first commit after the time `until`
  */
 const reduction = String.raw`
 function say(text) { print "\\echo " text }
 function finish(xid, isKept,    keys, count, at) {
-  if (xid in inCatalog) { xids = xids "," xid; delete inCatalog[xid]; isTold = 1 }
+  if (xid in inCatalog) { delete inCatalog[xid]; isTold = 1 }
   if (!(xid in touched)) return
   count = split(touched[xid], keys, " ")
   for (at = 1; at <= count; at++) {
@@ -38,9 +38,9 @@ operation == "COMM" || operation == "ABOR" {
   if (from = index($0, "subxacts: ")) {
     rest = substr($0, from + 10) ";"
     total = split(substr(rest, 1, index(rest, ";") - 1), parts, " ")
-    for (part = 1; part <= total; part++) finish(parts[part], operation == "COMM")
+    for (part = 1; part <= total; part++) { finish(parts[part], operation == "COMM"); xids = xids "," parts[part] }
   }
-  for (key in sums) if (sums[key] > 1 || singles[key]++ <= ${usualCount}) counts = counts " " key "/" sums[key]
+  for (key in sums) if (sums[key] > 1 || singles[key]++ <= ${mostCommits}) counts = counts " " key "/" sums[key]
   split("", sums)
   if (operation == "ABOR") { if (isTold) say("abort " xid xids) }
   else if (isTold || counts != "") say("commit " substr($3, 6) " " time " " xid xids counts)

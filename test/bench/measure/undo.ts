@@ -53,6 +53,26 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
     await waitUntil('the standbys have replayed the WAL', patience, async () => (await sql(lagging)) === '0');
     return end;
   }
+  /** Changes 200,000 rows back while a writer updates them. Returns its longest statement in milliseconds; an error ends the measurement. */
+  async function writerDuringUndo(): Promise<number> {
+    await sql('alter table sold_2 add seen int; create table waits (ms float8)');
+    await sql("update sold_2 set note = 'oops' where id <= 200000");
+    const writing = sql(`do $$ declare began timestamptz; longest interval = '0'; begin
+      while not exists (select from waits) loop
+        began = clock_timestamp();
+        update sold_2 set seen = 1 where id = (select (random() * 200000)::int);
+        commit;
+        longest = greatest(longest, clock_timestamp() - began);
+        perform pg_sleep(0.02);
+      end loop;
+      update waits set ms = 1000 * extract(epoch from longest); end $$`);
+    const {stdout} = await ended(spawnPgaf(home, '--config', lab.configFile, 'undo', '--list', '--json'));
+    const losses: {id: number; changes: {rows: number}[]}[] = JSON.parse(stdout).losses;
+    const id = losses.find(({changes}) => changes[0]?.rows === 200_000)?.id;
+    const stop = () => sql('insert into waits default values');
+    await Promise.all([writing, pgaf('undo', `${id}`, '--yes').then(stop, error => stop().then(() => Promise.reject(error)))]);
+    return Number(await sql('select ms from waits'));
+  }
   try {
     for (let table = 0; table < 10; table++) await fill(`sold_${table}`);
     const size = await sql("select pg_size_pretty(pg_database_size('postgres'))");
@@ -75,11 +95,12 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
     const word = () => /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '';
     const back = await timed(async () => {
       await part('list', () => robot.press('U'), /DROP +sold_0/);
-      await part('copy', () => robot.press('enter'), /440,000 +gone/);
-      await part('checks', () => robot.press('U'), /creates sold_0[\s\S]*and press enter/);
-      await part('return', () => confirm(robot, word()), /sold_0 is back with 440,000/);
+      await part('copy', () => robot.press('enter'), /sold_0 +440,000/);
+      await part('checks', () => robot.press('U'), /creates table sold_0[\s\S]*and press enter/);
+      await part('return', () => confirm(robot, word()), /440,000 rows are back in sold_0/);
     });
     await robot.close();
+    const longestWait = await writerDuringUndo();
     const littleMemory = await pgaf('undo', '--list');
     const written = async () => Number(await sql(`select pg_current_wal_lsn() - '${start}'`));
     await sql('delete from sold_1');
@@ -102,6 +123,13 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
         budget: 120_000,
         console: back,
         note: `a database of ${size}: ${parts.join(', ')}`,
+      },
+      {
+        what: 'undo: longest wait of a writer',
+        unit: 'ms',
+        budget: 2000,
+        console: longestWait,
+        note: '200,000 rows go back',
       },
       {
         what: 'undo: the list for 1 GB of WAL',

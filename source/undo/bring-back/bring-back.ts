@@ -1,0 +1,167 @@
+import type {Database, Psql} from '../psql.ts';
+import {referencesOf} from '../rows/conflicts.ts';
+import {savingConflicts, sideTable} from '../rows/side-tables.ts';
+import {followTypes, type Staged, stagedOf, stageRows} from '../rows/staged.ts';
+import {readTables, shownName, type Tables} from '../rows/table-facts.ts';
+import {rowsInConflict, type Tally, tallyOf} from '../rows/tally.ts';
+import {tryFunction} from '../rows/write-rows.ts';
+import {changeSchema, type Failure, type Patience} from '../schema/change-schema.ts';
+import {readSchema, type SchemaObject} from '../schema/objects.ts';
+import {differingKeys, type SchemaChange, wholesOf} from '../schema/schema-plan.ts';
+import {advancingStatements, readSequences, turnedBack} from '../schema/sequences.ts';
+import {unquoted} from '../schema/table-text.ts';
+import type {Accident} from './accident.ts';
+import {type Present, readPresent, sessionOnPrimary} from './present.ts';
+import {comingOf} from './preview.ts';
+import {fillingStatements, type RowsOrder, returnRelatedRows, returnValues} from './return-rows.ts';
+
+export type ReturnOrder = {
+  accident: Accident;
+  primary: Database;
+  sideSchema: string;
+  patience: Patience;
+  note(line: string): void;
+  sent(bytes: number): void;
+};
+
+/** Something of the schema that is not as before the accident. `statements` would change it back. */
+export type Leftover = {label: string; reason: string; statements: string};
+
+/** What the last comparison has found. The undo is done if no table has a conflict, and nothing is left over. */
+export type Returned = {
+  tallies: readonly (Tally & {conflictsIn: string})[];
+  /** The labels of the objects that are as before again. */
+  objects: readonly string[];
+  leftovers: readonly Leftover[];
+  /** The tables whose columns are in another order than before. PostgreSQL adds a column only at the end. */
+  reordered: readonly string[];
+};
+
+export function isComplete({tallies, leftovers}: Returned): boolean {
+  return leftovers.length === 0 && tallies.every(tally => rowsInConflict(tally) === 0);
+}
+
+/** Changes back what the accident has changed, and nobody has changed since. It compares again first, so a second run completes an interrupted one. */
+export async function bringBack(psql: Psql, order: ReturnOrder): Promise<Returned> {
+  const {accident, primary, sideSchema, patience, note} = order;
+  await psql.run(sessionOnPrimary, tryFunction);
+  await stageRows(psql, accident.copy, accident.differences, order.sent);
+  const present = await readPresent(accident, psql, primary, sideSchema);
+  const inPhase = (phase: SchemaChange['phase']) => present.plan.changes.filter(change => change.phase === phase);
+  const advancing = advancingStatements(accident.sequences);
+
+  note('changing the schema back');
+  const early = await changeSchema(psql, inPhase('early'), patience);
+  await psql.attempt(advancing);
+
+  note('bringing the rows back');
+  const creations = inPhase('with rows');
+  const [now, coming] = [await readTables(psql), comingOf(creations)];
+  const tables = accident.differences.map(each => stagedOf(each, now, coming));
+  for (const table of tables) await followTypes(psql, table);
+  const references = referencesOf(tables, accident.tables, now);
+  const rows: RowsOrder = {
+    tables,
+    references,
+    coming,
+    creations,
+    advancing,
+    sideSchema,
+    lastTransaction: accident.lastTransaction,
+  };
+  const withRows = await returnRelatedRows(psql, rows);
+  let compared = 0;
+  await returnValues(psql, rows, count => {
+    compared += count;
+    note(`changing the values back: ${compared.toLocaleString('en')} rows`);
+  });
+  await psql.attempt(tables.flatMap(table => fillingStatements(table, returnedColumns(present, table))));
+  await psql.runAll(tables.map(table => savingConflicts(sideSchema, table)));
+
+  note('creating the constraints and indexes');
+  const failures = await changeSchema(psql, [...early.keys(), ...withRows.keys(), ...inPhase('late')], patience);
+  await psql.attempt([...advancing, ...refreshing(present), ...creations.flatMap(analyzing)]);
+
+  note('comparing again');
+  const tallies = await Promise.all(
+    tables.map(async table => ({
+      ...(await tallyOf(psql, table)),
+      conflictsIn: shownName(sideTable(sideSchema, table.before, 'conflicts')),
+    })),
+  );
+  return {tallies, ...(await compareAgain(psql, order, present, failures))};
+}
+
+function created({plan}: Present, kind: string): readonly SchemaObject[] {
+  return plan.changes.flatMap(({verb, objects: [object]}) => (verb === 'create' && object.kind === kind ? object : []));
+}
+
+function returnedColumns(present: Present, {before}: Staged): readonly string[] {
+  return created(present, 'COLUMN').flatMap(({table}) =>
+    table?.name === before.name && table.column?.generated === '' ? unquoted(table.column.name) : [],
+  );
+}
+
+/** pg_dump creates a materialized view without its rows. */
+function refreshing(present: Present): readonly string[] {
+  return created(present, 'MATERIALIZED VIEW').map(({drop}) => drop.replace(/^DROP/, 'REFRESH'));
+}
+
+function analyzing({objects: [{kind, table}]}: SchemaChange): readonly string[] {
+  return kind === 'TABLE' && table !== undefined ? [`analyze ${table.name}`] : [];
+}
+
+/** Reads the schema again, and names each object of the accident that is not as before. */
+async function compareAgain(
+  psql: Psql,
+  {accident, primary}: ReturnOrder,
+  {states, plan}: Present,
+  failures: ReadonlyMap<SchemaChange, Failure>,
+): Promise<Omit<Returned, 'tallies'>> {
+  const [now, tables, sequences] = await Promise.all([readSchema(primary), readTables(psql), readSequences(psql)]);
+  const keys = new Set(differingKeys({...states, now}, accident.table));
+  const leftovers = wholesOf(states, keys).map(({key, label}): Leftover => {
+    const change = plan.changes.find(({objects}) => objects.some(each => each.key === key));
+    const failure = change && failures.get(change);
+    const reason =
+      failure?.message ??
+      (change
+        ? 'it is not as before'
+        : `${states.before.has(key) ? 'it was changed' : 'the accident added it, and it was used'} since`);
+    const [old, present] = [states.before.get(key), now.get(key)];
+    return {
+      label,
+      reason,
+      statements: (change?.verb !== 'remove' && failure?.rest) || `${present?.drop ?? ''}${old?.create ?? ''}`,
+    };
+  });
+  const behind = [...turnedBack(accident.sequences, sequences)].filter(([, {key}]) => now.has(key));
+  return {
+    objects: wholesOf(states, new Set(differingKeys(states, accident.table).filter(key => !keys.has(key)))).map(
+      ({label}) => label,
+    ),
+    leftovers: [
+      ...leftovers,
+      ...behind.map(each => ({
+        label: `sequence ${each[0]}`,
+        reason: 'it would give old keys again',
+        statements: `${advancingStatements(new Map([each]))};\n`,
+      })),
+      ...accident.unlogged.map(table => ({
+        label: `the rows of ${shownName(table)}`,
+        reason: 'no backup has the rows of an unlogged table',
+        statements: '',
+      })),
+    ],
+    reordered: reorderedIn(accident, tables),
+  };
+}
+
+function reorderedIn({tables: before}: Accident, now: Tables): readonly string[] {
+  return [...before.values()].flatMap(old => {
+    const present = now.get(old.name)?.columns.map(({name}) => name) ?? [];
+    const names = old.columns.map(({name}) => name).filter(name => present.includes(name));
+    const isMoved = present.filter(name => names.includes(name)).some((name, index) => name !== names[index]);
+    return isMoved ? shownName(old) : [];
+  });
+}

@@ -1,0 +1,184 @@
+import {join} from 'node:path';
+import type {StepTools} from '../../actions/action.ts';
+import {replaceFile, stateFolder} from '../../config/own-files.ts';
+import {type Outcome, problemLine} from '../../outcome/outcome.ts';
+import {plainIdentifier} from '../../text/quoting.ts';
+import {fewNames} from '../../text/words.ts';
+import type {Moment} from '../moment.ts';
+import {type Database, orProblem, type Psql, withPsql} from '../psql.ts';
+import {withSuffix} from '../rows/side-tables.ts';
+import {shownName} from '../rows/table-facts.ts';
+import {usualPatience} from '../schema/change-schema.ts';
+import {sideSchemaPrefix} from '../schema/objects.ts';
+import type {UndoWork} from '../undo-work.ts';
+import type {Accident} from './accident.ts';
+import {bringBack, isComplete} from './bring-back.ts';
+import {createTables, newTablesOf} from './new-tables.ts';
+import type {Preview} from './preview.ts';
+import {leftoverFile, meaningLines, resultLines} from './return-words.ts';
+import type {UndoOrder} from './undo-action.ts';
+import {createDatabase} from './whole-database.ts';
+
+/** `usual` changes the accident back. The others change nothing that exists. */
+export type Choice = 'usual' | 'new name' | 'new database';
+
+/** What pgaf knows when the user chooses. `compared` has a problem if only the whole database can come back. */
+export type Look = {
+  moment: Moment;
+  compared: Outcome<{accident: Accident; preview: Preview; taken: readonly string[]}>;
+  /** The size of the database in the copy, and the names of the primary's databases. */
+  bytes: number;
+  databases: readonly string[];
+};
+
+/** The databases of the copy and of the primary. */
+export type Servers = {
+  copy(database: string, signal: AbortSignal): Database;
+  primary(database: string, signal: AbortSignal): Database;
+};
+
+/** The end of the names that an undo gives: `_20261220_031107`, in UTC. */
+export function suffixOf(time: number): string {
+  return `_${new Date(time).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '_')}`;
+}
+
+/** The way out of every failure. */
+export const wayOut = 'the whole database comes back under a new name with the key W, or with `--new-database`';
+
+/** Whether the database can come back under its own name. */
+export function isGone({moment, databases}: Look): boolean {
+  return !databases.includes(moment.database);
+}
+
+export function orderFor(
+  choice: Choice,
+  look: Look,
+  servers: Servers,
+  work: Pick<UndoWork, 'cluster' | 'collector'>,
+): UndoOrder {
+  const {moment, compared} = look;
+  const {database} = moment;
+  const suffix = suffixOf(moment.at);
+  const base = {title: `Undo in ${database}`, database, obstacle: undefined};
+  const value = (names: readonly string[]) =>
+    `${database}: ${fewNames(names)}, before ${new Date(moment.at).toISOString()}`;
+  const sending = ({transferred}: StepTools) => {
+    let bytes = 0;
+    return (more: number) => {
+      bytes += more;
+      transferred({what: 'sent to the primary', bytes, totalBytes: undefined});
+    };
+  };
+  /** `remedy` is what to do after a failure. */
+  const inSession =
+    (
+      remedy: string,
+      use: (psql: Psql, tools: StepTools) => Promise<{isComplete: boolean; message: string}>,
+    ): UndoOrder['work'] =>
+    async (tools, start) => {
+      const ended = await orProblem(() => withPsql(start(work.collector.host), psql => use(psql, tools)));
+      return ended.ok ? ended : {ok: false, problem: {...ended.problem, remedy}};
+    };
+  const existing = (name: string | undefined) =>
+    name === undefined
+      ? undefined
+      : {fault: `${name} exists already`, remedy: 'an earlier undo may have created it: use it, or drop it first'};
+
+  if (choice === 'new database' || (choice === 'usual' && !compared.ok && (moment.isDropped || isGone(look)))) {
+    const name = withSuffix(database, suffix);
+    const takesOldName = isGone(look) && choice === 'usual';
+    const shown = plainIdentifier(takesOldName ? database : name);
+    return {
+      ...base,
+      database: database === 'postgres' ? 'template1' : 'postgres',
+      value: value([`the whole database as ${shown}`]),
+      stepTitle: `create the database ${shown}`,
+      meaning: [
+        `creates the database ${shown} with all that ${plainIdentifier(database)} had`,
+        'it changes no other database, and the application keeps writing',
+      ],
+      bytes: 2 * look.bytes,
+      obstacle: existing(look.databases.find(each => each === name)),
+      work: inSession('`pgaf restore` creates another cluster from the backup', async (psql, tools) => {
+        const {note, signal} = tools;
+        // The primary has to drop half a database also after an interruption.
+        const primary = (of: string) => servers.primary(of, signal.aborted ? AbortSignal.timeout(30_000) : signal);
+        const order = {
+          copy: (of: string) => servers.copy(of, signal),
+          primary,
+          old: database,
+          name,
+          takesOldName,
+          note,
+          sent: sending(tools),
+        };
+        return {isComplete: true, message: await createDatabase(psql, order)};
+      }),
+    };
+  }
+  if (!compared.ok) {
+    const obstacle = {fault: `pgaf cannot compare the tables: ${problemLine(compared.problem)}`, remedy: wayOut};
+    return {
+      ...base,
+      value: value([]),
+      stepTitle: 'nothing',
+      meaning: [],
+      bytes: 0,
+      obstacle,
+      work: async () => compared,
+    };
+  }
+  const {accident, preview, taken} = compared.value;
+  if (choice === 'new name') {
+    const tables = newTablesOf(accident, suffix);
+    const names = tables.map(shownName);
+    const none = {fault: 'the accident has changed no row that a backup has', remedy: 'name a table with --table'};
+    return {
+      ...base,
+      value: value(names),
+      stepTitle: `create ${fewNames(names)} in one transaction`,
+      meaning: [
+        `creates ${fewNames(names)} with the old rows, without foreign keys, triggers and grants`,
+        'it overwrites nothing, and the application keeps writing',
+      ],
+      bytes: 2 * tables.reduce((sum, {old}) => sum + old.bytes, 0),
+      obstacle: tables.length === 0 ? none : existing(names.find(name => taken.includes(name))),
+      work: inSession(wayOut, async (psql, tools) => {
+        const sentences = await createTables(psql, servers.copy(database, tools.signal), tables, sending(tools));
+        return {isComplete: true, message: fewNames(sentences)};
+      }),
+    };
+  }
+  const names = accident.differences.map(({before}) => shownName(before));
+  return {
+    ...base,
+    value: value(names.length > 0 ? names : ['the schema']),
+    stepTitle: 'change the accident back',
+    meaning: meaningLines(preview),
+    // The rows pass through two temporary tables, and then go to the table and to the WAL.
+    bytes: 5 * preview.bytes,
+    obstacle: undefined,
+    work: inSession(`what is back stays, and the same undo continues. Or ${wayOut}`, async (psql, tools) => {
+      const stamp = suffixOf(Date.now()).slice(1);
+      const sideSchema = `${sideSchemaPrefix}${stamp}`;
+      const {note, signal} = tools;
+      const returned = await bringBack(psql, {
+        accident: {...accident, copy: servers.copy(database, signal)},
+        primary: servers.primary(database, signal),
+        sideSchema,
+        patience: usualPatience,
+        note,
+        sent: sending(tools),
+      });
+      const file = join(stateFolder(process.env), 'undo', `${encodeURIComponent(work.cluster.name)}-${stamp}.sql`);
+      const unwritten = isComplete(returned) ? undefined : replaceFile(file, leftoverFile(returned, database));
+      const next = [
+        unwritten === undefined
+          ? `Next, read ${file}: it has the SQL for each line.`
+          : `The SQL for them cannot be saved: ${unwritten}.`,
+        `To compare by hand, ${wayOut}.`,
+      ];
+      return {isComplete: isComplete(returned), message: resultLines(returned, sideSchema, next).join('\n')};
+    }),
+  };
+}

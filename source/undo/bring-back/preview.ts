@@ -1,0 +1,78 @@
+import {type Database, withPsql} from '../psql.ts';
+import {markConflicts, referencesOf} from '../rows/conflicts.ts';
+import {type Coming, decidingStatement, stagedOf, stageRows} from '../rows/staged.ts';
+import {shownName} from '../rows/table-facts.ts';
+import {type Tally, tallyInCopy, tallyOf} from '../rows/tally.ts';
+import {sideSchemaPrefix} from '../schema/objects.ts';
+import type {SchemaChange, SchemaPlan} from '../schema/schema-plan.ts';
+import {readSequences, turnedBack} from '../schema/sequences.ts';
+import {unquoted} from '../schema/table-text.ts';
+import {type Accident, psqlProgram} from './accident.ts';
+import {readPresent, sessionOnPrimary} from './present.ts';
+
+/** What an undo would do now. `bytes` is the size of the rows that it sends to the primary. */
+export type Preview = {
+  tallies: readonly Tally[];
+  schema: SchemaPlan;
+  sequences: number;
+  unlogged: readonly string[];
+  bytes: number;
+};
+
+/** Nobody has confirmed anything yet, so the primary gets no more rows than this. */
+const mostBytes = 64 * 1024 ** 2;
+
+/** The schema after some changes. */
+export function comingOf(changes: readonly SchemaChange[]): Coming {
+  const has = (verb: SchemaChange['verb'], kind: string, table: string, column?: string) =>
+    changes.some(
+      change =>
+        change.verb === verb &&
+        change.objects.some(
+          each =>
+            each.kind === kind &&
+            each.table?.name === table &&
+            (each.table.column && unquoted(each.table.column.name)) === column,
+        ),
+    );
+  return {
+    hasTable: table => has('create', 'TABLE', table),
+    hasColumn: (table, name) => has('create', 'COLUMN', table, name),
+    losesColumn: (table, name) => has('remove', 'COLUMN', table, name),
+  };
+}
+
+/** Compares the accident with the primary. It writes only to temporary tables there, and locks no row. */
+export function previewOf(accident: Accident, primary: Database): Promise<Preview> {
+  return withPsql(primary(psqlProgram), async psql => {
+    await psql.run(sessionOnPrimary, 'set synchronous_commit = local');
+    const {tables, plan} = await readPresent(accident, psql, primary, sideSchemaPrefix);
+    let bytes = 0;
+    const small = accident.differences
+      .toSorted((one, other) => one.counts.bytes - other.counts.bytes)
+      .filter(({counts}) => {
+        bytes += counts.bytes;
+        return bytes <= mostBytes;
+      });
+    const large = accident.differences.filter(each => !small.includes(each));
+    await stageRows(psql, accident.copy, small, () => undefined);
+    const coming = comingOf(plan.changes);
+    const staged = small.map(each => stagedOf(each, tables, coming));
+    await psql.runAll(staged.map(each => decidingStatement(each, coming)));
+    const references = referencesOf(
+      staged,
+      accident.tables,
+      tables,
+      large.map(({before}) => before.name),
+    );
+    await markConflicts(psql, staged, references, accident.lastTransaction);
+    const tallies = [...(await Promise.all(staged.map(each => tallyOf(psql, each)))), ...large.map(tallyInCopy)];
+    return {
+      tallies: tallies.toSorted((one, other) => one.name.localeCompare(other.name, 'en')),
+      schema: plan,
+      sequences: turnedBack(accident.sequences, await readSequences(psql)).size,
+      unlogged: accident.unlogged.map(shownName),
+      bytes,
+    };
+  });
+}

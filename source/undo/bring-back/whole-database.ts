@@ -1,0 +1,86 @@
+import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
+import {fewNames} from '../../text/words.ts';
+import {type Database, giveUp, must, type Psql, withPsql} from '../psql.ts';
+import {fingerprintQuery, readTables, shownName} from '../rows/table-facts.ts';
+import {readSchema, sideSchemaPrefix} from '../schema/objects.ts';
+import {endPrepared, psqlProgram} from './accident.ts';
+import {countedRows} from './return-words.ts';
+
+/** The servers of the copy and of the primary, and the names of a database: its old one, and the one under which it is created. */
+export type DatabaseOrder = {
+  copy(database: string): Database;
+  primary(database: string): Database;
+  old: string;
+  name: string;
+  /** It gets its old name at the end, because no database has that. */
+  takesOldName: boolean;
+  note(line: string): void;
+  sent(bytes: number): void;
+};
+
+/** Creates a database as it was, with its settings and grants, and compares it with the copy. `psql` is in another database of the primary. Returns a sentence. */
+export async function createDatabase(psql: Psql, order: DatabaseOrder): Promise<string> {
+  const {copy, primary, old, name, takesOldName, note, sent} = order;
+  await withPsql(copy(old)(psqlProgram), endPrepared);
+  // pg_dump then writes the new name wherever it belongs.
+  const elsewhere = old === 'postgres' ? 'template1' : 'postgres';
+  await withPsql(copy(elsewhere)(psqlProgram), past =>
+    past.run(
+      `select pg_terminate_backend(pid, 5000) from pg_stat_activity where datname = ${literal(old)}`,
+      `alter database ${identifier(old)} rename to ${identifier(name)}`,
+    ),
+  );
+  if ((await psql.run(`select count(*) from pg_database where datname = ${literal(name)}`))[0] !== '0')
+    giveUp(`the database ${plainIdentifier(name)} exists already; nothing was changed`);
+  try {
+    const dump = [
+      'pg_dump',
+      '--create',
+      '--no-subscriptions',
+      '--no-tablespaces',
+      `--exclude-schema=${sideSchemaPrefix}differences`,
+    ];
+    await psql.feed('', must(await copy(name)(dump)), sent);
+    await psql.close();
+    note('comparing the new database with the copy');
+    const tables = await compare(copy(name), primary(name));
+    if (takesOldName)
+      await withPsql(primary(elsewhere)(psqlProgram), last =>
+        last.run(`alter database ${identifier(name)} rename to ${identifier(old)}`),
+      );
+    return `the database ${plainIdentifier(takesOldName ? old : name)} is back with ${tables}`;
+  } catch (error) {
+    await psql.close();
+    // Half a database would look like a whole one.
+    await withPsql(primary(elsewhere)(psqlProgram), last =>
+      last.attempt([`drop database if exists ${identifier(name)} with (force)`]),
+    );
+    throw error;
+  }
+}
+
+/** Gives up unless both have the same objects, and every table has the same rows. Returns how many. */
+async function compare(copy: Database, primary: Database): Promise<string> {
+  const [then, now] = await Promise.all([readSchema(copy), readSchema(primary)]);
+  // PostgreSQL may write an expression differently after it has read it again, so the texts of the objects do not count.
+  const missing = [...then.values()].filter(({key}) => !now.has(key)).map(({label}) => label);
+  if (missing.length > 0) giveUp(`the new database lacks ${fewNames(missing)}, so pgaf has dropped it`);
+  return withPsql(copy(psqlProgram), past =>
+    withPsql(primary(psqlProgram), async present => {
+      const tables = [...(await readTables(past)).values()];
+      const queries = tables.map(table =>
+        fingerprintQuery(
+          table,
+          table.columns.map(({name}) => name),
+        ),
+      );
+      const [old, fresh] = await Promise.all([past.runAll(queries), present.runAll([...queries, 'analyze'])]);
+      const differing = tables.filter((_, index) => old[index] !== fresh[index]).map(shownName);
+      if (differing.length > 0)
+        giveUp(`the new database has other rows in ${fewNames(differing)}, so pgaf has dropped it`);
+      const rows = old.reduce((sum, each) => sum + Number.parseInt(each, 10), 0);
+      const unlogged = tables.filter(({isUnlogged}) => isUnlogged).map(shownName);
+      return `${countedRows(rows)}${unlogged.length === 0 ? '' : `; no backup has the rows of the unlogged ${fewNames(unlogged)}`}`;
+    }),
+  );
+}

@@ -1,0 +1,20 @@
+import {problemLine} from '../../outcome/outcome.ts';
+import {plainIdentifier} from '../../text/quoting.ts';
+import {size} from '../../text/size.ts';
+import {sentence} from '../../text/words.ts';
+import {isGone, type Look, wayOut} from '../bring-back/choices.ts';
+import {previewLines} from '../bring-back/return-words.ts';
+
+/** What the user sees of a copy before choosing. */
+export function lookLines(look: Look): readonly string[] {
+  const {compared, moment, bytes} = look;
+  if (compared.ok) {
+    const unknown =
+      'The WAL shows no accident here. So only what is missing comes back, and a row that differs is a conflict.';
+    return [...(moment.span === undefined ? [unknown, ''] : []), ...previewLines(compared.value.preview)];
+  }
+  const whole = `The database ${plainIdentifier(moment.database)} had ${size(bytes)}.`;
+  if (isGone(look)) return [`${whole} It comes back whole, under its own name.`];
+  if (moment.isDropped) return [`${whole} Another one has its name now, so it comes back whole under a new name.`];
+  return [`pgaf cannot compare the tables: ${problemLine(compared.problem)}.`, `${sentence(wayOut)}.`];
+}

@@ -1,0 +1,74 @@
+import type {Psql} from '../psql.ts';
+import type {SchemaChange} from './schema-plan.ts';
+import type {Way} from './ways.ts';
+
+/** How long an undo may make a writer wait: in the queue behind its request for a lock, and while it holds that lock. */
+export type Patience = {lockMs: number; statementMs: number};
+
+export const usualPatience: Patience = {lockMs: 400, statementMs: 1500};
+
+/** Why a change has failed. `rest` are the statements that have not run. */
+export type Failure = {message: string; rest: string; mayPass: boolean};
+
+/** The SQLSTATEs of a lock that was not free, a statement that took too long, and a deadlock. */
+export function mayPass(state: string): boolean {
+  return state === '55P03' || state === '57014' || state === '40P01';
+}
+
+const mostRounds = 8;
+
+/** Makes each change in a transaction of its own. It tries again while others succeed, because one may need another, or while a lock is in the way. */
+export async function changeSchema(
+  psql: Psql,
+  changes: readonly SchemaChange[],
+  patience: Patience,
+): Promise<ReadonlyMap<SchemaChange, Failure>> {
+  const failures = new Map<SchemaChange, Failure>();
+  let left = changes;
+  for (let round = 0; round < mostRounds && left.length > 0; round++) {
+    const again: SchemaChange[] = [];
+    for (const change of left) {
+      const {failure, isBegun} = await tryWays(psql, change.ways, patience);
+      if (failure === undefined) failures.delete(change);
+      else failures.set(change, failure);
+      if (failure !== undefined && !isBegun) again.push(change);
+    }
+    left = again.length < left.length ? again : again.filter(change => failures.get(change)?.mayPass === true);
+  }
+  await psql.run(`set statement_timeout = 0; set lock_timeout = ${patience.lockMs}`);
+  return failures;
+}
+
+/** A way that has begun and left its first change in place is not followed by another. */
+async function tryWays(
+  psql: Psql,
+  ways: readonly Way[],
+  patience: Patience,
+): Promise<{failure?: Failure; isBegun: boolean}> {
+  let failure: Failure = {message: 'pgaf knows no statement that changes it back', rest: '', mayPass: false};
+  for (const [position, {statements, cleanUp}] of ways.entries()) {
+    const {done, error} = await runStatements(psql, statements, patience);
+    if (error === undefined) return {isBegun: true};
+    const rest = statements
+      .slice(done)
+      .map(({text}) => text)
+      .join('');
+    const isTimeout = mayPass(error.state);
+    const message = isTimeout ? 'it would make the application wait for a lock' : error.message;
+    if (position === 0 || done > 0) failure = {message, rest, mayPass: error.state !== '57014' && isTimeout};
+    if (cleanUp !== undefined) await runStatements(psql, [{text: cleanUp}], patience);
+    if (done > 0) return {failure, isBegun: true};
+  }
+  return {failure, isBegun: false};
+}
+
+async function runStatements(psql: Psql, statements: Way['statements'], {lockMs, statementMs}: Patience) {
+  for (const [done, {text, isPatient}] of statements.entries()) {
+    const limits = isPatient
+      ? "set statement_timeout = 0; set lock_timeout = '1min'"
+      : `set statement_timeout = ${statementMs}; set lock_timeout = ${lockMs}`;
+    const [, answer] = await psql.attempt([limits, text]);
+    if (answer?.error !== undefined) return {done, error: answer.error};
+  }
+  return {done: statements.length, error: undefined};
+}

@@ -1,0 +1,222 @@
+import fc from 'fast-check';
+import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
+import {psqlProgram} from '../../source/undo/bring-back/accident.ts';
+import {createTables, newTablesOf} from '../../source/undo/bring-back/new-tables.ts';
+import {leftoverFile, previewLines, resultLines} from '../../source/undo/bring-back/return-words.ts';
+import {createDatabase} from '../../source/undo/bring-back/whole-database.ts';
+import {orProblem, outputOf, withPsql} from '../../source/undo/psql.ts';
+import {parseArchive} from '../../source/undo/schema/archive.ts';
+import {serverPrograms} from '../connect/postgres-pair.ts';
+import {type PlainServer, plainServer} from './plain-server.ts';
+
+const programs = serverPrograms();
+const shop = `
+  create table customers (id serial primary key, name text, city text);
+  create table invoices (id serial primary key, customer int not null references customers, total int);
+  insert into customers (name, city) select 'old ' || n, 'Oslo' from generate_series(1, 10) n;
+  insert into invoices (customer, total) select 1 + n % 10, n from generate_series(1, 30) n;`;
+
+describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
+  let server: PlainServer;
+  beforeAll(async () => {
+    server = await plainServer(programs ?? '');
+  }, 300_000);
+  afterAll(() => server.close());
+
+  const live = (statements: string) => server.sql('live', statements);
+  const checksum = (table: string, database = 'live') =>
+    server.sql(database, `select count(*), md5(string_agg(t::text, '' order by t::text)) from ${table} t`);
+  async function happens(before: string, accident: string, later = '') {
+    await server.copy('live');
+    await live(before);
+    const span = await server.accident(accident);
+    await live(later);
+    return span;
+  }
+
+  test('newcomers keep their keys, and get no invoice of an old customer', async () => {
+    const later = "insert into customers (name) values ('new'), ('new'), ('new')";
+    const {preview, undo} = await server.compare(
+      await happens(shop, 'truncate customers restart identity cascade', later),
+    );
+    const before = await checksum('customers');
+    expect(previewLines(await preview()).join('\n')).toMatch(
+      /customers +7 +3\ninvoices +21 +9\n[\s\S]*! id 1: its key belongs/,
+    );
+    expect(await checksum('customers')).toBe(before);
+
+    const returned = await undo();
+    expect(
+      await live("select count(*) from invoices join customers on customers.id = customer where name = 'new'"),
+    ).toBe('0');
+    expect(await live('select count(*) from customers union all select count(*) from invoices')).toBe('10\n21');
+    expect(resultLines(returned, 'pgaf_undo_1', []).slice(0, 3)).toEqual([
+      'not everything is back',
+      '- 3 rows of customers: its key belongs to another row now; see pgaf_undo_1.customers_conflicts',
+      '- 9 rows of invoices: its row in customers cannot come back; see pgaf_undo_1.invoices_conflicts',
+    ]);
+    expect((await live(leftoverFile(returned, 'live'))).split('\n')).toHaveLength(12);
+    expect(await live("insert into customers (name) values ('next') returning id")).toBe('11');
+  });
+
+  test('a value that was changed since stays, the others go back, and what is overwritten is saved', async () => {
+    const later =
+      "update customers set city = 'Bergen' where id = 1; update customers set name = 'renamed' where id = 2";
+    const {undo} = await server.compare(await happens(shop, "update customers set city = 'oops'", later));
+    expect(await undo()).toMatchObject({isComplete: false, tallies: [{update: 9, conflicts: [{rows: 1}]}]});
+    expect(await live('select name, city from customers where id <= 3 order by id')).toBe(
+      'old 1|Bergen\nrenamed|Oslo\nold 3|Oslo',
+    );
+    expect(await live("select count(*) from pgaf_undo_1.customers_replaced where city = 'oops'")).toBe('9');
+  });
+
+  test('a second undo changes nothing', async () => {
+    const {undo, preview} = await server.compare(
+      await happens(shop, 'drop table customers cascade; delete from invoices where id > 5'),
+    );
+    expect(await undo()).toMatchObject({isComplete: true});
+    expect(previewLines(await preview())).toEqual(['Nothing differs: all that the accident changed is as before.']);
+    expect(await undo()).toMatchObject({isComplete: true});
+    for (const table of ['customers', 'invoices']) expect(await checksum(table)).toBe(await checksum(table, 'before'));
+  });
+
+  test('what the application has written between the commits of an accident stays', async () => {
+    await server.copy('live');
+    await live(shop);
+    await server.copy('before', 'live');
+    const commit = async (statement: string) =>
+      Number(await live(`begin; ${statement}; select txid_current(); commit`));
+    const first = await commit('update invoices set total = 0 where id <= 10');
+    await live(
+      'insert into invoices (customer, total) values (1, 777); update invoices set total = 888 where id = 30; update customers set city = null',
+    );
+    const last = await commit('update invoices set total = 0 where id between 11 and 20');
+    await server.copy('after', 'live');
+    const tables = [Number(await live("select 'invoices'::regclass::oid"))];
+    await (
+      await server.compare({
+        transactions: [
+          [first, first],
+          [last, last],
+        ],
+        isOneCommit: false,
+        tables,
+      })
+    ).undo();
+    expect(await live('select id, total from invoices where total <> id order by id')).toBe('30|888\n31|777');
+    expect(await live('select count(city) from customers')).toBe('0');
+  });
+
+  test('with only a time, what is missing comes back, and a row that differs is a conflict', async () => {
+    await happens(
+      shop,
+      "delete from invoices where id > 20; update invoices set total = 0 where id = 1; update customers set city = ''",
+    );
+    expect(await (await server.compare(undefined, 'Invoices')).undo()).toMatchObject({
+      isComplete: false,
+      tallies: [{name: 'invoices', insert: 10, update: 0, conflicts: [{rows: 1}]}],
+    });
+  });
+
+  test('the rows of an unlogged table are named as lost', async () => {
+    const {undo} = await server.compare(
+      await happens('create unlogged table cache as select 1 as id', 'drop table cache'),
+    );
+    expect(await undo()).toMatchObject({isComplete: false, leftovers: [{label: 'the rows of cache'}]});
+  });
+
+  test('a lock that stays is named with its statement, and holds back nothing else', async () => {
+    const {undo} = await server.compare(
+      await happens(shop, 'alter table customers drop column city; delete from invoices'),
+    );
+    const reader = await server.client('live');
+    onTestFinished(() => reader.end());
+    await reader.query('begin; select from customers');
+    const returned = await undo({lockMs: 20, statementMs: 60_000});
+    expect(returned.leftovers).toMatchObject([
+      {label: 'column customers city', statements: expect.stringContaining('ADD COLUMN')},
+    ]);
+    expect(await live('select count(*) from invoices')).toBe('30');
+    await reader.query('commit');
+    expect(await undo()).toMatchObject({isComplete: true});
+    expect(await checksum('customers')).toBe(await checksum('customers', 'before'));
+  });
+
+  test('a writer gets no error and loses no commit while rows come back, and one row of a large table is sent alone', async () => {
+    const large =
+      'create table events (id serial primary key, note text, seen int default 0); insert into events (note) select md5(n::text) from generate_series(1, 6000) n';
+    const many = await server.compare(
+      await happens(large, "delete from events where id > 3000; update events set note = 'oops'"),
+    );
+    const writer = await server.client('live');
+    onTestFinished(() => writer.end());
+    let [isOver, commits] = [false, 0];
+    const undoing = many.undo().finally(() => (isOver = true));
+    for (; !isOver; commits++)
+      await writer.query(
+        'with new as (insert into events (note) values (null)) update events set seen = seen + 1 where id = $1',
+        [1 + ((commits * 97) % 3000)],
+      );
+    expect(await undoing).toMatchObject({isComplete: true});
+    expect(
+      await live('select count(*) filter (where note = md5(id::text)), sum(seen), count(*) - count(note) from events'),
+    ).toBe(`6000|${commits}|${commits}`);
+
+    const one = await server.compare(await server.accident('delete from events where id = 7'));
+    expect(await one.undo()).toMatchObject({
+      isComplete: true,
+      tallies: [{insert: 1}],
+      bytes: expect.toSatisfy(bytes => bytes < 200),
+    });
+  });
+
+  test('a table comes back under a new name, also if its type is gone', async () => {
+    const before =
+      'create type mood as enum (\'calm\'); create table "User" (id int primary key, mood mood); insert into "User" values (1, \'calm\')';
+    const {accident} = await server.compare(await happens(before, 'drop type mood cascade'));
+    const create = () =>
+      withPsql(server.database('live')(psqlProgram), psql =>
+        createTables(psql, accident.copy, newTablesOf(accident, '_old'), () => undefined),
+      );
+    expect(await create()).toEqual(['"User_old" is back with 1 row']);
+    expect(await live('table "User_old"')).toBe('1|calm');
+    expect(await orProblem(create)).toMatchObject({problem: {message: expect.stringContaining('already exists')}});
+  });
+
+  test('a dropped database comes back with its owner, its settings and its rows', async () => {
+    const [past, name] = [await plainServer(programs ?? ''), 'live_then'];
+    onTestFinished(() => past.close());
+    await past.copy('live');
+    await past.sql('live', `${shop} alter database live set work_mem = '7MB'`);
+    const before = await past.sql('live', 'table invoices');
+    await server.sql('postgres', 'drop database if exists live with (force)');
+    const order = {
+      copy: past.database,
+      primary: server.database,
+      old: 'live',
+      name,
+      takesOldName: true,
+      note: () => undefined,
+      sent: () => undefined,
+    };
+    expect(await withPsql(server.database('postgres')(psqlProgram), psql => createDatabase(psql, order))).toBe(
+      'the database live is back with 40 rows',
+    );
+    expect(await live('table invoices; show work_mem; create table more ()')).toBe(`${before}\n7MB`);
+  });
+
+  test('a damaged archive of pg_dump is read or refused', async () => {
+    await happens(shop, 'select');
+    const archive = await outputOf(server.database('live'), ['pg_dump', '--schema-only', '--format=custom']);
+    expect(parseArchive(archive)).toMatchObject({
+      value: expect.arrayContaining([expect.objectContaining({kind: 'TABLE', name: 'invoices'})]),
+    });
+    const place = fc.nat(archive.length - 1);
+    fc.assert(
+      fc.property(place, place, fc.nat(255), (end, changed, byte) => {
+        expect(parseArchive(archive.subarray(0, end)).ok).toBe(false);
+        expect(() => parseArchive(Buffer.from(archive).fill(byte, changed, changed + 1))).not.toThrow();
+      }),
+    );
+  });
+});
