@@ -54,6 +54,7 @@ const rows: readonly Row[] = [
   ['bootstrap/bootstrap.lab', 'own-lab', 'bootstrap'],
   ['bootstrap/interrupted.lab', 'own-lab', 'interrupted'],
   ['bootstrap/update.lab', 'own-lab', 'update'],
+  ['upgrade/proof.lab', 'lab', 'bootstrap', 'test:lab'],
   ['upgrade/story.lab', 'own-lab', 'upgrade', 'test:lab'],
   ['upgrade/lost-vm.lab', 'own-lab', 'upgrade-lost-vm'],
   ['upgrade/upgrade.lab', 'own-lab', 'upgrade'],

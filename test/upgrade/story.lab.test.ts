@@ -2,7 +2,6 @@ import {existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {parseDocument} from 'yaml';
-import {ownContainerScript} from '../../source/upgrade/parts/host-scripts.ts';
 import {startServe} from '../serve/run-serve.ts';
 import {type UpgradeLab, upgradeLab} from './upgrade-lab.ts';
 
@@ -62,29 +61,6 @@ test(
   },
   patience,
 );
-
-test('the proof of a command fails for a container that pgaf did not create on the volume of the node', async () => {
-  const {stdout: volume} = await on.lab.exec('vm2', ['docker', 'volume', 'ls', '--quiet', '--filter', 'name=pg_node2']);
-  await on.lab.exec('vm2', [
-    'docker',
-    'create',
-    '--name',
-    'stranger',
-    '--volume',
-    `${volume.trim()}:/data`,
-    on.lab.image,
-  ]);
-  const proves = async (container: string, storage: string, docker = 'docker') =>
-    (await on.lab.exec('vm2', ['sh', '-c', ownContainerScript, 'pgaf', container, storage, docker])).stdout !== '';
-  expect({
-    own: await proves('pg_node2', volume.trim()),
-    none: await proves('none', volume.trim()),
-    stranger: await proves('stranger', volume.trim()),
-    otherVolume: await proves('pg_node2', 'other'),
-    withoutDocker: await proves('pg_node2', volume.trim(), 'false'),
-  }).toEqual({own: true, none: true, stranger: false, otherVolume: false, withoutDocker: false});
-  await on.lab.exec('vm2', ['docker', 'rm', 'stranger']);
-});
 
 test(
   'the old data is deleted on every host',

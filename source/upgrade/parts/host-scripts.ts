@@ -81,10 +81,10 @@ export function writing({found: {cluster}}: Site, server: DesiredContainer, name
 
 /** Prints `own` unless a container has this name that pgaf did not create on this storage. Arguments: the container, its storage, and docker. */
 export const ownContainerScript = `container=$1 storage=$2; shift 2
-if facts=$("$@" container inspect --format '{{index .Config.Labels "${configurationLabel}"}}:{{range .Mounts}} {{.Name}} {{.Source}}{{end}} ' "$container"); then
+names=$("$@" ps --all --format '{{.Names}}') || exit 0
+if printf '%s\\n' "$names" | grep -qxF -e "$container"; then
+  facts=$("$@" container inspect --format '{{index .Config.Labels "${configurationLabel}"}}:{{range .Mounts}} {{.Name}} {{.Source}}{{end}} ' "$container")
   case $facts in [0-9a-f]*:*" $storage "*) ;; *) exit 0 ;; esac
-else
-  "$@" version >/dev/null || exit 0
 fi
 echo "${identityMark} own"`;
 
