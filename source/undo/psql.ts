@@ -1,6 +1,6 @@
 import {randomBytes} from 'node:crypto';
+import {once} from 'node:events';
 import {buffer} from 'node:stream/consumers';
-import {pipeline} from 'node:stream/promises';
 import type * as z from 'zod';
 import {type Program, readLines} from '../backup/program.ts';
 import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
@@ -127,18 +127,25 @@ function psqlOn(program: Program): Psql {
         : giveUp(`PostgreSQL has given an unexpected answer: ${parsed.error.message}`);
     },
     async feed(statement, source, sent) {
-      async function* chunks(): AsyncGenerator<string | Buffer> {
+      async function copying(): Promise<void> {
         // After an error, psql would take the rest of the rows for statements.
-        yield `\\set ON_ERROR_STOP on\n${statement}\n`;
+        program.stdin.write(`\\set ON_ERROR_STOP on\n${statement}\n`);
         for await (const chunk of source.stdout) {
           sent(chunk.length);
-          yield chunk;
+          if (!program.stdin.write(chunk)) await once(program.stdin, 'drain').catch(() => early);
         }
       }
       source.stdin.end();
       try {
-        await Promise.race([pipeline(chunks(), program.stdin, {end: false}).catch(() => early), early]);
+        const isWhole = await Promise.race([
+          early,
+          copying().then(
+            () => true,
+            () => false,
+          ),
+        ]);
         must(await source.ended);
+        if (!isWhole) giveUp('the rows from the copy were cut off');
       } catch (error) {
         // The end of the input would count as the end of the rows.
         for (const each of [program, source]) each.close();

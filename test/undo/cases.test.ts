@@ -149,7 +149,6 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
       await happens(large, "delete from events where id > 3000; update events set note = 'oops'"),
     );
     const writer = await server.client('live');
-    onTestFinished(() => writer.end());
     let [isOver, commits] = [false, 0];
     const undoing = many.undo().finally(() => (isOver = true));
     for (; !isOver; commits++)
@@ -157,6 +156,7 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
         'with new as (insert into events (note) values (null)) update events set seen = seen + 1 where id = $1',
         [1 + ((commits * 97) % 3000)],
       );
+    await writer.end();
     expect(await undoing).toMatchObject({isComplete: true});
     expect(
       await live('select count(*) filter (where note = md5(id::text)), sum(seen), count(*) - count(note) from events'),

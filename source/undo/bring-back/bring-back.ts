@@ -1,3 +1,4 @@
+import {literal} from '../../text/quoting.ts';
 import type {Database, Psql} from '../psql.ts';
 import {referencesOf} from '../rows/conflicts.ts';
 import {savingConflicts, sideTable} from '../rows/side-tables.ts';
@@ -35,6 +36,8 @@ export type Returned = {
   leftovers: readonly Leftover[];
   /** The tables whose columns are in another order than before. PostgreSQL adds a column only at the end. */
   reordered: readonly string[];
+  /** It has overwritten something, which the side tables have now. */
+  hasSaved: boolean;
 };
 
 export function isComplete({tallies, leftovers}: Returned): boolean {
@@ -89,7 +92,10 @@ export async function bringBack(psql: Psql, order: ReturnOrder): Promise<Returne
       conflictsIn: shownName(sideTable(sideSchema, table.before, 'conflicts')),
     })),
   );
-  return {tallies, ...(await compareAgain(psql, order, present, failures))};
+  const [saved] = await psql.run(
+    `select exists (select from pg_tables where schemaname = ${literal(sideSchema)} and tablename !~ '_conflicts$')`,
+  );
+  return {tallies, hasSaved: saved === 't', ...(await compareAgain(psql, order, present, failures))};
 }
 
 function created({plan}: Present, kind: string): readonly SchemaObject[] {
@@ -117,7 +123,7 @@ async function compareAgain(
   {accident, primary}: ReturnOrder,
   {states, plan}: Present,
   failures: ReadonlyMap<SchemaChange, Failure>,
-): Promise<Omit<Returned, 'tallies'>> {
+): Promise<Omit<Returned, 'tallies' | 'hasSaved'>> {
   const [now, tables, sequences] = await Promise.all([readSchema(primary), readTables(psql), readSequences(psql)]);
   const keys = new Set(differingKeys({...states, now}, accident.table));
   const leftovers = wholesOf(states, keys).map(({key, label}): Leftover => {

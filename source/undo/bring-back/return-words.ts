@@ -20,7 +20,7 @@ function namesOf(objects: readonly Pick<SchemaObject, 'label'>[]): string {
     !/^(?:grants on|comment on|owner of|default|not null|sequence owned by|index|constraint|table attach) /.test(label);
   const main = objects.some(isMain) ? objects.filter(isMain) : objects;
   const rest = objects.length - main.length;
-  return `${fewNames(main.map(({label}) => label))}${rest === 0 ? '' : `, with ${counted(rest, 'further part')} such as indexes and grants`}`;
+  return `${fewNames(main.map(({label}) => label))}${rest === 0 ? '' : `, with ${counted(rest, 'smaller part')}`}`;
 }
 
 function schemaLines({schema: {changes, conflicts}, sequences, unlogged}: Preview): readonly string[] {
@@ -119,28 +119,23 @@ export function meaningLines(preview: Preview): readonly string[] {
 
 /** The result of the last comparison. `next` are the sentences for an undo that is not complete. */
 export function resultLines(returned: Returned, sideSchema: string, next: readonly string[]): readonly string[] {
-  const {tallies, objects, leftovers, reordered} = returned;
-  const back = [
-    ...tallies.flatMap(({name, insert, update}) =>
-      insert + update === 0
-        ? []
-        : `${countedRows(insert + update)} ${insert + update === 1 ? 'is' : 'are'} back in ${name}`,
+  const {tallies, objects, leftovers, reordered, hasSaved} = returned;
+  const done = [
+    ...sumOf(
+      tallies,
+      each => each.insert + each.update,
+      (rows, names) => `${rows} ${rows === '1 row' ? 'is' : 'are'} back in ${names}.`,
     ),
     ...sumOf(
       tallies,
       each => each.delete,
-      (rows, names) => `deleted from ${names}: ${rows} of the accident`,
+      (rows, names) => `It has deleted ${rows} that the accident had added to ${names}.`,
     ),
-  ];
-  const done = [
-    ...(back.length === 0 ? [] : [`${fewNames(back)}.`]),
     ...(objects.length === 0 ? [] : [`As before again: ${namesOf(objects.map(label => ({label})))}.`]),
     ...(reordered.length === 0
       ? []
       : [`The columns of ${fewNames(reordered)} are in another order: PostgreSQL adds a column only at the end.`]),
-    ...(tallies.some(({update, delete: deleted}) => update + deleted > 0)
-      ? [`What it has overwritten is in the schema ${plainIdentifier(sideSchema)}.`]
-      : []),
+    ...(hasSaved ? [`What it has overwritten is in the schema ${plainIdentifier(sideSchema)}.`] : []),
   ];
   if (isComplete(returned)) return ['the last comparison finds no difference', ...done];
   const lost = [
