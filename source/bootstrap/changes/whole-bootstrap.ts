@@ -7,6 +7,7 @@ import {current} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import type {Ask} from '../../ssh/ask.ts';
 import type {Inspection} from '../apply/inspect-hosts.ts';
+import {hasNoData} from '../checks/backup-check.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
 import {hostsOf} from '../files/desired-cluster.ts';
@@ -74,7 +75,7 @@ type Start = Pick<Confirmed, 'forced' | 'wasRead' | 'agrees'> & {
 
 /** Whether a bootstrap creates an empty cluster without an archive. */
 function needsBackup({work, options, found}: Proposed): boolean {
-  const isNew = found.plan.steps.some(step => step.kind === 'database' && step.later !== true);
+  const isNew = hasNoData(found.surveys) || found.plan.steps.some(step => step.kind === 'database' && step.later !== true);
   return isNew && options.restore === undefined && work.archive === undefined;
 }
 
