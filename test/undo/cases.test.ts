@@ -51,7 +51,7 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
     ).toBe('0');
     expect(await live('select count(*) from customers union all select count(*) from invoices')).toBe('10\n21');
     expect(resultLines(returned, 'pgaf_undo_1', []).slice(0, 3)).toEqual([
-      'not everything is back',
+      'not everything is back; 28 rows are back in customers, invoices',
       '- 3 rows of customers: its key belongs to another row now; see pgaf_undo_1.customers_conflicts',
       '- 9 rows of invoices: its row in customers cannot come back; see pgaf_undo_1.invoices_conflicts',
     ]);

@@ -113,19 +113,19 @@ export function meaningLines(preview: Preview): readonly string[] {
       (rows, names) => `leaves ${rows} of ${names} in conflict, and saves the old values`,
     ),
     ...schemaLines(preview),
-    'it saves what it overwrites; no trigger fires, and the application keeps writing',
+    'saves what it overwrites; no trigger fires, and the application keeps writing',
   ];
 }
 
 /** The result of the last comparison. `next` are the sentences for an undo that is not complete. */
 export function resultLines(returned: Returned, sideSchema: string, next: readonly string[]): readonly string[] {
   const {tallies, objects, leftovers, reordered, hasSaved} = returned;
+  const back = sumOf(
+    tallies,
+    each => each.insert + each.update,
+    (rows, names) => `${rows} ${rows === '1 row' ? 'is' : 'are'} back in ${names}`,
+  );
   const done = [
-    ...sumOf(
-      tallies,
-      each => each.insert + each.update,
-      (rows, names) => `${rows} ${rows === '1 row' ? 'is' : 'are'} back in ${names}.`,
-    ),
     ...sumOf(
       tallies,
       each => each.delete,
@@ -137,7 +137,7 @@ export function resultLines(returned: Returned, sideSchema: string, next: readon
       : [`The columns of ${fewNames(reordered)} are in another order: PostgreSQL adds a column only at the end.`]),
     ...(hasSaved ? [`What it has overwritten is in the schema ${plainIdentifier(sideSchema)}.`] : []),
   ];
-  if (isComplete(returned)) return ['the last comparison finds no difference', ...done];
+  if (isComplete(returned)) return [[...back, 'the last comparison finds no difference'].join('; '), ...done];
   const lost = [
     ...tallies.flatMap(({name, conflicts = [], conflictsIn}) =>
       conflicts.map(({reason, rows}) => `- ${countedRows(rows)} of ${name}: ${reason}; see ${conflictsIn}`),
@@ -148,7 +148,7 @@ export function resultLines(returned: Returned, sideSchema: string, next: readon
     lost.length > mostLost
       ? [...lost.slice(0, mostLost - 1), `- and ${lost.length - mostLost + 1} more, which the file names`]
       : lost;
-  return ['not everything is back', ...shown, ...next, ...done];
+  return [['not everything is back', ...back].join('; '), ...shown, ...next, ...done];
 }
 
 const mostLost = 6;
