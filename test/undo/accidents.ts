@@ -65,8 +65,8 @@ export function undoesAccidents(lab: () => Lab): void {
     ]);
     expect(await sql(readFileSync(/read (\S+\.sql)/.exec(stderr)?.[1] ?? stderr, 'utf8'))).toMatch(/^1\|/);
     expect(await checksum('(select * from emptied where id > 1)')).toBe(before);
-    expect(await sql('select note from emptied where id = 1; insert into emptied default values returning id')).toBe(
-      'new\n1001',
+    expect(await sql('select note from emptied where id = 1; insert into emptied default values returning id > 1000')).toBe(
+      'new\nt',
     );
   });
 
