@@ -103,7 +103,7 @@ describe('an error that no rule knows', () => {
   test.each([
     [missingColumn, 'press U'],
     [loggedError('relation "orders" does not exist'), 'press U'],
-    [loggedError('relation "orders" does not exist', {sqlState: 'P0001'}), 'The cause is not known'],
+    [loggedError('function total() does not exist', {sqlState: '42883'}), 'The cause is not known'],
     [loggedError('permission denied for table orders', {sqlState: '42501'}), 'The cause is not known'],
   ])('offers undo only for something that does not exist: %#', (error, words) => {
     expect(judged({errors: [error]}).first?.remedy).toContain(words);
