@@ -33,6 +33,8 @@ const schema = z.object({
   scheduledAs: z.string().optional(),
   /** The schedule took it between its times, because the WAL since the last one was about to go. */
   isExtra: z.boolean().optional(),
+  /** A bootstrap took it of a cluster that was still empty. It is the start of an undo, and no copy of anybody's data. */
+  isFirst: z.boolean().optional(),
 });
 
 /** The content of `backup.json`. Times are UTC. */

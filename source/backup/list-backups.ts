@@ -37,9 +37,10 @@ export function isInFuture({description}: Scheduled, now: number): boolean {
   return [startedAt, endedAt, verifiedAt].some(time => time !== null && Date.parse(time) > now);
 }
 
-/** The newest of these backups that has neither failed its trial nor a date in the future; undefined if there is none. */
+/** The newest of these backups that has neither failed its trial nor a date in the future; undefined if there is none. An empty one comes last. */
 export function newestBackup(backups: readonly StoredBackup[], now: number): StoredBackup | undefined {
-  return newestFirst(backups).find(backup => backup.trial?.result !== 'failed' && !isInFuture(backup, now));
+  const usable = newestFirst(backups).filter(backup => backup.trial?.result !== 'failed' && !isInFuture(backup, now));
+  return usable.find(({description}) => description.isFirst !== true) ?? usable[0];
 }
 
 /** One sentence for each folder that may hold the newest backup, although pgaf cannot choose it. */

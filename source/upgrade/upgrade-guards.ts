@@ -139,6 +139,7 @@ export async function backedUpCheck({work, found}: Site, {systemIdentifier}: Pri
   const isHere = backups.some(
     backup =>
       backup.description.systemIdentifier === systemIdentifier &&
+      backup.description.isFirst !== true &&
       isChecked(backup) &&
       now - Date.parse(backup.description.startedAt) < validMs.backup,
   );

@@ -16,7 +16,7 @@ import {backupName, backupsFolder} from '../../source/backup/backups-folder.ts';
 import {findBackup} from '../../source/backup/find-backup.ts';
 import {listBackups, newestBackup} from '../../source/backup/list-backups.ts';
 import {beginPartial, removeLeftovers, roomFor} from '../../source/backup/partial-backup.ts';
-import {newestKnown} from '../../source/backup/work/newest-backup.ts';
+import {newestKnown, newestWithData} from '../../source/backup/work/newest-backup.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {listCommand} from '../../source/commands/backup/backup.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
@@ -34,13 +34,21 @@ beforeEach(() => {
   onTestFinished(() => rmSync(join(folder, '..'), {recursive: true}));
 });
 
-async function store(name: string, startedAt: string, cluster = 'orders') {
+async function store(name: string, startedAt: string, cluster = 'orders', marks = {}) {
   const partial = await beginPartial(folder, name, writer);
   if (!partial.ok) throw new Error(partial.problem.message);
-  return partial.value.finish({...description, startedAt, cluster});
+  return partial.value.finish({...description, startedAt, cluster, ...marks});
 }
 
 describe('a backup', () => {
+  test('of a cluster that was still empty is no copy of its data, and hides no older one', async () => {
+    const cluster = {...recordedConfiguration(snapshot()), name: 'orders', backup: {folder}};
+    await store('first', '2026-01-20T00:00:00.000Z', 'orders', {isFirst: true});
+    expect([await newestKnown(cluster), await newestWithData(cluster)]).toMatchObject([{isEmpty: true}, undefined]);
+    await store('real', '2026-01-10T00:00:00.000Z');
+    expect(await findBackup('latest', folder, 'orders', finder)).toMatchObject({value: {name: 'real'}});
+  });
+
   test('gets its name when it is complete, in a folder that only its owner may read', async () => {
     const partial = await beginPartial(folder, 'one', writer);
     expect((await listBackups(folder)).backups).toEqual([]);

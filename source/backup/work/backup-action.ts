@@ -74,6 +74,7 @@ export function backupInConsole(
   cluster: ClusterConfiguration,
   options: {directory: string | undefined; rate: string | undefined},
   ask: Ask,
+  by: 'person' | 'bootstrap' = 'person',
 ): Outcome<Action> {
   const rate = rateOf(cluster, options.rate);
   if (!rate.ok) return rate;
@@ -86,7 +87,7 @@ export function backupInConsole(
   return good(
     backupAction(cluster, {title: copyTitle, meaning}, tools =>
       whileConnected(cluster, {ask, signal: tools.signal}, async collector => {
-        const stored = await storeBackup({...tools, cluster, collector, rate: rate.value}, folder, 'person');
+        const stored = await storeBackup({...tools, cluster, collector, rate: rate.value}, folder, by);
         if (!stored.ok) return stored;
         const {backup, verification} = stored.value;
         return good([`stored in ${backup.folder}`, ...outcomeLines(backup.description, verification)].join('\n'));
@@ -100,9 +101,10 @@ export async function closingBackup(
   cluster: ClusterConfiguration,
   ask: Ask,
   perform: Parts['perform'],
+  by: 'person' | 'bootstrap',
 ): Promise<readonly string[]> {
   if (cluster.backup?.archive !== undefined) return [];
-  const action = backupInConsole(cluster, {directory: undefined, rate: undefined}, ask);
+  const action = backupInConsole(cluster, {directory: undefined, rate: undefined}, ask, by);
   const {kind, message} = action.ok ? await perform(action.value) : {kind: 'failed', message: action.problem.message};
   return [
     kind === 'done'

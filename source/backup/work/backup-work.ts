@@ -67,7 +67,7 @@ function progressOf({transferred}: BackupWork, what: string): (bytes: number, to
 export async function storeBackup(
   work: BackupWork,
   parent: string,
-  by: 'person' | 'schedule' | 'extra',
+  by: 'person' | 'bootstrap' | 'schedule' | 'extra',
 ): Promise<Outcome<{backup: StoredBackup; verification: Verification}>> {
   const {cluster, collector, rate, note} = work;
   const source = sourceOf(work);
@@ -106,7 +106,12 @@ export async function storeBackup(
     const verification = await verifyBackup(partial.folder, taken.value, [from, ...others], checking);
     if (verification.kind === 'damaged') return {ok: false, problem: verification.problem};
     const verifiedAt = verification.kind === 'sound' ? new Date().toISOString() : null;
-    const marks = {...(by !== 'person' && {scheduledAs: name}), ...(by === 'extra' && {isExtra: true})};
+    const marks = {
+      person: {},
+      bootstrap: {isFirst: true},
+      schedule: {scheduledAs: name},
+      extra: {scheduledAs: name, isExtra: true},
+    }[by];
     const description = {...taken.value, verifiedAt, ...marks};
     const finished = await partial.finish(description);
     return finished.ok ? good({backup: {name, folder: finished.value, description}, verification}) : finished;

@@ -21,14 +21,20 @@ export function folderOf(cluster: ClusterConfiguration, directory = cluster.back
 export async function newestKnown(
   cluster: ClusterConfiguration,
   doubt?: (sentence: string) => void,
-): Promise<(KnownBackup & {local: LocalBackups}) | undefined> {
+): Promise<(KnownBackup & {local: LocalBackups; isEmpty: boolean}) | undefined> {
   const {backups, unread} = await listBackups(folderOf(cluster));
   const now = Date.now();
   const own = backups.filter(({description}) => description.cluster === cluster.name);
   for (const sentence of doubtsAbout(own, unread, now)) doubt?.(sentence);
   const newest = newestBackup(own, now);
   const local = localBackups(own.filter(backup => !isInFuture(backup, now)));
-  return newest && {at: takenAt(newest), place: newest.folder, local};
+  return newest && {at: takenAt(newest), place: newest.folder, local, isEmpty: newest.description.isFirst === true};
+}
+
+/** The same, but the backup of a cluster that was still empty does not count. */
+export async function newestWithData(cluster: ClusterConfiguration): Promise<KnownBackup | undefined> {
+  const newest = await newestKnown(cluster);
+  return newest?.isEmpty === true ? undefined : newest;
 }
 
 /** Summarizes the backups on this machine. `backups` must be sorted with the newest first. */
@@ -61,5 +67,7 @@ function takenAt({description}: StoredBackup): number {
 
 /** Adds the time of the newest local backup when no host has a container of the cluster. A backup shows that the cluster is lost, not new. */
 export async function withFormerBackup(cluster: ClusterConfiguration, snapshot: Snapshot): Promise<Snapshot> {
-  return isNothingCreated(snapshot) ? {...snapshot, newestBackup: (await newestKnown(cluster))?.at ?? null} : snapshot;
+  return isNothingCreated(snapshot)
+    ? {...snapshot, newestBackup: (await newestWithData(cluster))?.at ?? null}
+    : snapshot;
 }

@@ -121,7 +121,7 @@ export async function conductBootstrap(
   const messages = done.length === 0 ? ['nothing had to be changed'] : lastFirst(done);
   const backup =
     confirmed.backupAsks && !signal.aborted
-      ? await closingBackup(work.configuration, confirmed.backupAsks, perform)
+      ? await closingBackup(work.configuration, confirmed.backupAsks, perform, 'bootstrap')
       : [];
   return {
     kind: 'done',

@@ -1,6 +1,6 @@
 import {randomBytes} from 'node:crypto';
 import {findBackup} from '../../backup/find-backup.ts';
-import {folderOf, newestKnown} from '../../backup/work/newest-backup.ts';
+import {folderOf, newestWithData} from '../../backup/work/newest-backup.ts';
 import type {WorkAdapters} from '../../bootstrap/apply/inspect-hosts.ts';
 import type {ChangingWork} from '../../bootstrap/changes/asked-changes.ts';
 import {desiredArchive, isStanzaOf} from '../../bootstrap/files/archive-files.ts';
@@ -129,7 +129,7 @@ export function adaptersOn(
     snapshot,
     refresh,
     ownDocker: ownDocker(process.env),
-    lastBackup: () => newestKnown(configuration),
+    lastBackup: () => newestWithData(configuration),
     random: randomBytes,
     now: Date.now,
   };

@@ -1,6 +1,6 @@
 import type {Action} from '../../actions/action.ts';
 import {mayRun, openAction, refusedRun} from '../../actions/run/action-run.ts';
-import {newestKnown} from '../../backup/work/newest-backup.ts';
+import {newestWithData} from '../../backup/work/newest-backup.ts';
 import {type Copies, leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {type Remains, remainsOn} from '../../bootstrap/survey/host/remains.ts';
@@ -115,7 +115,7 @@ async function readCopies(
   collector: Collector,
   signal: AbortSignal,
 ): Promise<Copies> {
-  const backup = await newestKnown(configuration);
+  const backup = await newestWithData(configuration);
   const primary = configuration.hosts.find(({name}) => name === archivingPrimary(collector.snapshot())?.name);
   const connection = primary && collector.host(primary.name);
   if (primary?.node !== undefined && connection !== undefined)

@@ -43,7 +43,9 @@ export async function conductAftercare(
   const tended = await parts.perform(
     upgradePart({name: cluster.name, title: 'Aftercare of the upgrade', steps, message: ''}),
   );
-  const backup = parts.signal.aborted ? [] : await closingBackup(site.work.configuration, site.work.ask, parts.perform);
+  const backup = parts.signal.aborted
+    ? []
+    : await closingBackup(site.work.configuration, site.work.ask, parts.perform, 'person');
   const runs = `the cluster runs PostgreSQL ${major}${isForward ? '' : ' again'}`;
   if (tended.kind !== 'done') {
     const lines = [
