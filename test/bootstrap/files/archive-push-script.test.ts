@@ -17,7 +17,9 @@ function archive(file: string, {local = [file], archived = [''], state = 'ready'
   write('pushed', '');
   write(
     'listed',
-    archived.map(name => (name.endsWith('.history') ? `15-1/${name}\n` : `15-1/0/${name}-ab.gz\n`)).join(''),
+    archived
+      .map(name => (name.endsWith('.history') ? `15-1/${name}\n` : `15-1/0/${name}-${'ab'.repeat(20)}.gz\n`))
+      .join(''),
   );
   write(
     'pgbackrest',
