@@ -7,7 +7,7 @@ export type AskArchive = (script: string, ...words: readonly string[]) => Promis
 /** The most that such a script may print. That is enough to list 40 TB of WAL. */
 export const mostArchiveBytes = 64 * 1024 ** 2;
 
-/** The name of a complete WAL file in an archive. In a folder, an interrupted copy leaves a file whose name goes on with `.pgbackrest.tmp`. */
+/** The name of a complete WAL file in an archive. In a folder, an interrupted copy leaves a file whose name ends in `.pgbackrest.tmp`. */
 export const storedWalPattern = '[0-9A-F]{24}-[0-9a-f]{40}([.][a-z0-9]+)?';
 
 /** Prints a history file, and the WAL files. Arguments: the folder of the WAL, the first file that matters, and the name of the history. */

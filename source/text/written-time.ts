@@ -39,7 +39,7 @@ export function writtenTimeIn(given: string): WrittenTime | undefined {
   const after = text.slice(end + (time?.[0].length ?? 0));
   const [named = '', zone] = zoneAtStart.exec(after) ?? [];
   const [before, rest] = [text.slice(0, end).replace(/(?:(?<=\d)T|,? (?:at )?|^at )$/i, ''), after.slice(named.length)];
-  // A complete time needs nothing from the rest of its line, unless that goes on with a zone or with PM.
+  // A complete time needs nothing from the rest of its line, unless a zone or PM follows.
   const isLine =
     /^\d{4}-/.test(before) && time?.[3] !== undefined && zone !== undefined && !/^ ?(?:[+-]\d|[ap]m\b)/i.test(rest);
   const date = `${before}${isLine ? '' : rest}`.trim();

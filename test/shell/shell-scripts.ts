@@ -8,7 +8,7 @@ export type ShellScript = {place: string; text: string; shell: string; isWhole: 
 const shellSigns =
   /^#!\/bin\/|"\$[\w{@(]|\$\([a-z(]|; (?:then|do)$|; (?:then|do) .*; (?:fi|done)|>\s?\/dev\/null|>&2|\|\| (?:exit|true|return)\b|^set -[eu]|^rm -r?f /m;
 
-/** The words of a command, or a list of files, which have scripts among them. Each of those is found by itself. */
+/** The words of a command, or a list of files, which have scripts among them. Each of those is found separately. */
 const otherList = /^(?:-\S*|sh)$|\n#!\//m;
 
 const looksLikeScript = (text: string) => shellSigns.test(text) && !otherList.test(text);

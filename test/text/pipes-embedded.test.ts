@@ -82,10 +82,10 @@ test.each([
 ])('the search for such pipes finds in `%s`: %i', (line, count) => expect(blindPipes(line)).toHaveLength(count));
 
 test.each([
-  ['cat', 'tr a b', 0, 'b\ngoes on\n'],
+  ['cat', 'tr a b', 0, 'b\ncontinued\n'],
   ['sh -c "cat; exit 3"', 'cat', 1, 'a\n'],
   ['cat', 'sh -c "cat; exit 3"', 3, 'a\n'],
 ])('a checked pipe from `%s` to `%s` ends a script with %i', (from, to, status, stdout) => {
-  const script = `${checkedPipe(from, to)}\necho goes on`;
+  const script = `${checkedPipe(from, to)}\necho continued`;
   expect(spawnSync('sh', ['-ec', script], {input: 'a\n', encoding: 'utf8'})).toMatchObject({status, stdout});
 });
