@@ -31,9 +31,12 @@ for word in $(printf %s "$command" | tr -d "\\"'"); do
 done`;
 }
 
-/** Where the primary writes, and then which files it has yet to archive. In this order, every file before both is one that it counts as archived. */
+/**
+ * Where the primary writes, and then which files it has yet to archive. In this order, every file before both is one that it counts as archived. At the
+ * very start of a file, `pg_walfile_name` of PostgreSQL 16 and older names the one before.
+ */
 const positionQueries = [
-  "select 'writes', pg_walfile_name(pg_current_wal_flush_lsn()), pg_size_bytes(current_setting('wal_segment_size')) where not pg_is_in_recovery()",
+  "select 'writes', pg_walfile_name(pg_current_wal_flush_lsn() + 1), pg_size_bytes(current_setting('wal_segment_size')) where not pg_is_in_recovery()",
   "select 'waits', extract(epoch from now() - min(modification))::int, min(substr(name, 9)) filter (where name ~ '^[0-9A-F]{24}'), bool_or(name ~ 'history') from pg_ls_archive_statusdir() where name ~ 'ready'",
 ];
 
