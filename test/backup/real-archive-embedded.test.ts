@@ -99,6 +99,16 @@ describe.skipIf(programs === undefined || !hasPgBackRest)('an archive of a real 
     expect(await soldAt(time)).toBe('1');
   });
 
+  test('the newest file is missed at once, although the primary has written nothing after it', async () => {
+    await primary.sql('select txid_current()');
+    const lost = await primary.archive();
+    const path = archive.stored(lost);
+    renameSync(path, `${path}.pgbackrest.tmp`);
+    const reading = await walReading();
+    renameSync(`${path}.pgbackrest.tmp`, path);
+    expect(reading).toMatchObject({hole: {first: lost, files: 1}});
+  });
+
   test('a new primary archives a file of which the old one has left half a copy', async () => {
     const standby = await primary.standby('second');
     const folder = dirname(archive.stored(await primary.archive()));
