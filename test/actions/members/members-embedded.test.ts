@@ -103,6 +103,12 @@ it('says that a node whose data went another way has to be copied anew, and that
   world.faults.heal();
   world.advance(60_000);
   await operator.sees('silent, and writes', isLost('pg_node1'));
+  await operator.sees('its container has stopped', now =>
+    drop
+      .of({node: 'pg_node1', options: ['lost']})
+      .preflight(now)
+      .every(({id, result}) => id !== 'lost' || result === 'pass'),
+  );
   expect(outcomeOf(await operator.act(drop, {node: 'pg_node1', options: ['lost']}))).toEqual(done);
   const run = await operator.act(rejoin, {node: 'pg_node1'});
   expect(outcomeOf(run)).toMatchObject({kind: 'failed', said: expect.stringContaining(':reclone pg_node1')});
