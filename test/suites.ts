@@ -82,13 +82,18 @@ const rows: readonly Row[] = [
   ['install/documented-commands', 'programs', 'install'],
   ['**/*.robot', 'robot', 'local', 'test'],
   // The longest files start first, so that no worker is left with one at the end.
-  ['{simulator/troubled-life,advice/advice,screens/hold-still,simulator/embedded/bare}', 'programs', 'local', 'test'],
+  [
+    '{simulator/troubled-life,advice/advice,screens/hold-still,simulator/embedded/bare,undo/invented}',
+    'programs',
+    'local',
+    'test',
+  ],
   ['{ssh,install,robot,simulator/embedded,simulator/host-server}/**/*', 'programs', 'local', 'test'],
   ['**/*-embedded', 'programs', 'local', 'test'],
   ['{screens/rows-fit,terminal/terminal,advice/host-dies,actions/run/host-dies}', 'programs', 'local', 'test'],
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'local', 'test'],
   [
-    '{postgres/{write-probe,client-errors},shell/shellcheck,triage/reach,undo/{list,invented,cases}}',
+    '{postgres/{write-probe,client-errors},shell/shellcheck,triage/reach,undo/{list,cases}}',
     'programs',
     'local',
     'test',

@@ -1,10 +1,12 @@
 import {readFileSync} from 'node:fs';
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test} from 'vitest';
 import {killed} from '../bootstrap/bare-lab.ts';
 import {primaryOf, witness} from '../lab/clients/witness.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import type {Lab} from '../lab/lab.ts';
 import {waitUntil} from '../lab/wait.ts';
+import {labStage} from './invented/on-lab.ts';
+import {playSeed} from './invented/play.ts';
 import {filled, patience, undoStory} from './undo-story.ts';
 
 const odd = `"Odd ""one"" 'x' $$ \\q"`;
@@ -24,7 +26,8 @@ insert into events (note) select generate_series(1, 1000);`;
 
 /** Every kind of accident, on the PostgreSQL of a lab. */
 export function undoesAccidents(lab: () => Lab): void {
-  const {pgaf, start, sql, checksum, undo, newest, copies, untilNoCopy} = undoStory(lab, tables);
+  const story = undoStory(lab, tables);
+  const {pgaf, start, sql, checksum, undo, newest, copies, untilNoCopy} = story;
   const it = (title: string, run: () => Promise<void>) => test(title, run, patience);
   const newName = (printed: string) => /(\S+) is back with/.exec(printed)?.[1] ?? printed;
 
@@ -65,9 +68,9 @@ export function undoesAccidents(lab: () => Lab): void {
     ]);
     expect(await sql(readFileSync(/read (\S+\.sql)/.exec(stderr)?.[1] ?? stderr, 'utf8'))).toMatch(/^1\|/);
     expect(await checksum('(select * from emptied where id > 1)')).toBe(before);
-    expect(await sql('select note from emptied where id = 1; insert into emptied default values returning id > 1000')).toBe(
-      'new\nt',
-    );
+    expect(
+      await sql('select note from emptied where id = 1; insert into emptied default values returning id > 1000'),
+    ).toBe('new\nt');
   });
 
   it('the batches of a script come back together, with what they have cascaded to', async () => {
@@ -135,6 +138,14 @@ export function undoesAccidents(lab: () => Lab): void {
     expect([exitCode, await checksum('timed')], stderr).toEqual([0, before]);
     expect(await at('2d')).toMatchObject({exitCode: 4, stderr: expect.stringContaining('undo reaches back to')});
   });
+
+  // These seeds drop a type, drop and create a table, and free keys that are then used again.
+  for (const seed of [27, 26, 38])
+    it(`the invented accident ${seed} ends as its oracle, or undo names the difference`, async () => {
+      const stage = await labStage(lab(), story);
+      onTestFinished(async () => void (await stage.clear()));
+      await playSeed(seed, stage);
+    });
 
   it('an accident before a failover comes back, and an undo that is killed leaves nothing', async () => {
     await sql(filled('younger'));

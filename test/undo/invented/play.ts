@@ -1,0 +1,90 @@
+import type pg from 'pg';
+import {expect, onTestFinished} from 'vitest';
+import {inventAccident} from './accident.ts';
+import {contentsOf, differences, laterValues, strays} from './contents.ts';
+import {diceOf} from './dice.ts';
+import {doLaterWork} from './later-work.ts';
+import {inventSchema, rowsInTable} from './schema.ts';
+
+/** What an undo has told its user. `leftovers` name what is not as before, besides rows. */
+type Told = {isComplete: boolean; isReordered: boolean; leftovers: readonly string[]; told: string};
+
+/** A server with the databases `live` and `oracle`. */
+export type Stage = {
+  /** Gives both the schema, and only `live` the mistakes. Returns the undo of these. */
+  prepare(schema: string, mistakes: string): Promise<() => Promise<Told>>;
+  client(database: string): Promise<pg.Client>;
+  run(database: string, argv: readonly string[]): Promise<string>;
+};
+
+/** The tables and the tags of the rows that undo has kept in side tables. */
+async function conflictsIn(live: pg.Client, names: readonly string[]): Promise<string[][]> {
+  const query =
+    "select format('%I.%I', schemaname, tablename) as side from pg_tables where schemaname ~ '^pgaf_undo_' and tablename = $1";
+  const named: string[][] = [];
+  for (const name of names)
+    for (const {side} of (await live.query(query, [`${name.replaceAll('"', '')}_conflicts`])).rows)
+      named.push(...(await live.query(`select tag from ${side}`)).rows.map(({tag}) => [name, tag]));
+  return named;
+}
+
+/** Plays the accident of a seed, and compares the result with a database that got the later work without it. */
+export async function playSeed(seed: number, stage: Stage): Promise<void> {
+  /** The lines of pg_dump. A column that came back is the last of its table. */
+  async function schemaOf(database: string, isReordered: boolean): Promise<string[]> {
+    const dump = await stage.run(database, ['pg_dump', '--schema-only', '--exclude-schema=pgaf_undo_*']);
+    const lines = dump.split('\n').filter(line => !/^\\(?:un)?restrict/.test(line));
+    return isReordered ? lines.map(line => line.replace(/,$/, '')).sort() : lines;
+  }
+
+  const dice = diceOf(seed);
+  const {tables, statements} = inventSchema(dice);
+  const mistakes = inventAccident(dice, tables);
+  const names = [...tables.map(({name}) => name), 'log'];
+  const undo = await stage.prepare(statements, mistakes);
+  const [live, oracle] = await Promise.all([stage.client('live'), stage.client('oracle')]);
+  onTestFinished(async () => void (await Promise.all([live.end(), oracle.end()])));
+  const [before, after] = await Promise.all([contentsOf(oracle, names), contentsOf(live, names)]);
+  const commits = await doLaterWork(dice, tables, live, oracle);
+  const [wanted, present] = await Promise.all([contentsOf(oracle, names), contentsOf(live, names)]);
+
+  const {isComplete, isReordered, leftovers, told} = await undo();
+  const result = await contentsOf(live, names);
+  const story = [statements, mistakes, ...commits.map(each => JSON.stringify(each)), told].join('\n');
+  const isIn = (list: readonly (readonly string[])[]) => (row: readonly string[]) =>
+    list.some(each => each.join() === row.join());
+
+  expect(laterValues(result), `a later commit is lost\n${story}`).toEqual(expect.arrayContaining(laterValues(present)));
+  const count = (contents: typeof result, [table, tag]: readonly [string, string]) =>
+    contents.get(table)?.get(tag)?.length ?? 0;
+  const changed = differences(present, result);
+  const doubled = changed.filter(
+    row =>
+      count(result, row) >
+      Math.max(count(present, row), count(wanted, row), count(after, row) === 0 ? count(before, row) : 0),
+  );
+  expect(doubled, `a row is doubled, or back after the application has deleted it\n${story}`).toEqual([]);
+  expect(strays(present, tables), `a row has another parent\n${story}`).toEqual(
+    expect.arrayContaining(strays(result, tables)),
+  );
+
+  const wrong = differences(result, wanted);
+  if (leftovers.length === 0)
+    expect(await schemaOf('live', isReordered), story).toEqual(await schemaOf('oracle', isReordered));
+  if (commits.length === 0) expect(isComplete, `nothing was in the way\n${story}`).toBe(true);
+  if (isComplete) expect(wrong, `done with a difference\n${story}`).toEqual([]);
+
+  // A row of the accident that is not as in the oracle is in a side table, or a part of its table is named.
+  const named = await conflictsIn(live, names);
+  const isLeftOver = (name: string) =>
+    leftovers.some(label => label.includes(tables.find(each => each.name === name)?.ownName ?? name));
+  const unnamed = wrong
+    .filter(isIn(differences(before, after)))
+    .filter(row => !isIn(named)(row) && !isLeftOver(row[0]) && row[0] !== 'log');
+  expect(unnamed, `a difference is not named\n${story}`).toEqual([]);
+
+  for (const {name} of isComplete ? tables.filter(({hasSequence}) => hasSequence) : []) {
+    const query = `select nextval(pg_get_serial_sequence($1, 'id')) > ${rowsInTable} as is_new`;
+    expect((await live.query(query, [name])).rows, `the sequence gives an old key\n${story}`).toEqual([{is_new: true}]);
+  }
+}
