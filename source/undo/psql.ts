@@ -93,6 +93,7 @@ function psqlOn(program: Program): Psql {
     must(outcome);
     return giveUp('psql has ended early');
   });
+  // Each statement races with `early`, and so gets its problem. After `close`, no statement waits for it.
   early.catch(() => undefined);
   // The status of psql says why its input was closed.
   program.stdin.on('error', () => undefined);

@@ -75,7 +75,7 @@ export function guard(condition: string, message: string): string {
 /** These hold data, so they are never dropped to make room for another object. */
 const holdsData = /^(?:TABLE|COLUMN|SEQUENCE|MATERIALIZED VIEW|EXTENSION|SCHEMA|TABLE ATTACH)$/;
 
-/** The ways to give an object its old definition. `wanted` is what another object is to be in the end; undefined if it goes. */
+/** The ways to give an object its old definition. `wanted` returns the final form of a dependent object; undefined if undo drops it. */
 export function waysToReplace(
   {old, present}: {old: SchemaObject; present: SchemaObject},
   now: Schema,
