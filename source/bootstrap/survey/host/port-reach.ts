@@ -73,6 +73,7 @@ async function listen(host: Host, port: number): Promise<(() => Promise<unknown>
   if (!started.ok) return undefined;
   const {stdout, stderr, ended} = started.value;
   stderr.resume();
+  // This only waits until the program listens or has failed. The connection that follows is the test.
   await Promise.race([once(stdout, 'data').catch(() => undefined), ended]);
   return () => {
     started.value.write('\n');
