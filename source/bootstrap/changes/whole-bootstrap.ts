@@ -75,7 +75,8 @@ type Start = Pick<Confirmed, 'forced' | 'wasRead' | 'agrees'> & {
 
 /** Whether a bootstrap creates an empty cluster without an archive. */
 function needsBackup({work, options, found}: Proposed): boolean {
-  const isNew = hasNoData(found.surveys) || found.plan.steps.some(step => step.kind === 'database' && step.later !== true);
+  const isNew =
+    hasNoData(found.surveys) || found.plan.steps.some(step => step.kind === 'database' && step.later !== true);
   return isNew && options.restore === undefined && work.archive === undefined;
 }
 

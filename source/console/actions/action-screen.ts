@@ -124,7 +124,11 @@ function undoKey(ended: ActionRun): readonly DialogKey[] {
 
 function outputKey({action, steps}: ActionRun): DialogKey {
   const title = `${action.title}: what it has done so far`;
-  return {key: 'tab', label: 'all output', run: ({showPage}) => showPage({title, lines: joinedSteps(steps).flatMap(doneLines)})};
+  return {
+    key: 'tab',
+    label: 'all output',
+    run: ({showPage}) => showPage({title, lines: joinedSteps(steps).flatMap(doneLines)}),
+  };
 }
 
 function copyKey({steps}: ActionRun, label: string): DialogKey {

@@ -18,7 +18,9 @@ const marks: Readonly<Record<StepRun['state'], Span>> = {
 /** The progress of a long plan: the steps that have begun, and below the newest one what it does or has printed. */
 export function StepList({run}: {run: ActionRun}): ReactNode {
   const rows = useRows();
-  const begun = joinedSteps(run.steps).filter(({state}) => state !== 'waiting').slice(-rows);
+  const begun = joinedSteps(run.steps)
+    .filter(({state}) => state !== 'waiting')
+    .slice(-rows);
   const newest = begun.at(-1);
   const isOver = newest?.state === 'succeeded' || newest?.state === 'skipped';
   const below =

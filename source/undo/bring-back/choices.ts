@@ -43,7 +43,8 @@ export function suffixOf(time: number): string {
 }
 
 /** The way out of every failure. */
-export const wayOut = 'the whole database comes back under a new name with `--new-database`, or with W on the page of the copy';
+export const wayOut =
+  'the whole database comes back under a new name with `--new-database`, or with W on the page of the copy';
 
 /** Whether the database can come back under its own name. */
 export function isGone({moment, databases}: Look): boolean {

@@ -100,7 +100,10 @@ describe('the pg_autoctl of a primary', () => {
     ['3.0', ['known-version'], ['known-version'], 1],
   ])('of version %s gets only the signals whose effect is known', (version, ofAutoctl, ofPostgres, steps) => {
     const stale = withKeeper('started 1 0 0');
-    const seen = {...stale, monitor: {at, source: 'monitor', value: monitorReading(current(stale.monitor)?.nodes, {version})}};
+    const seen = {
+      ...stale,
+      monitor: {at, source: 'monitor', value: monitorReading(current(stale.monitor)?.nodes, {version})},
+    };
     const forced = openAction(restartAutoctl.of(request), situationOf(seen), true);
     expect([checksOf(restartAutoctl, request, seen).failed, mayRun(forced)]).toEqual([ofAutoctl, version === '2.2']);
     expect(checksOf(restart, request, seen).failed).toEqual(ofPostgres);

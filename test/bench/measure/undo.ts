@@ -70,7 +70,10 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
     const losses: {id: number; changes: {rows: number}[]}[] = JSON.parse(stdout).losses;
     const id = losses.find(({changes}) => changes[0]?.rows === 200_000)?.id;
     const stop = () => sql('insert into waits default values');
-    await Promise.all([writing, pgaf('undo', `${id}`, '--yes').then(stop, error => stop().then(() => Promise.reject(error)))]);
+    await Promise.all([
+      writing,
+      pgaf('undo', `${id}`, '--yes').then(stop, error => stop().then(() => Promise.reject(error))),
+    ]);
     return Number(await sql('select ms from waits'));
   }
   try {
