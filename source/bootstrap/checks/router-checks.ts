@@ -1,3 +1,4 @@
+import {getsMonitor} from '../survey/router-access.ts';
 import {ruleText} from '../../cluster/setup/access-rules.ts';
 import {linePlaceWords} from '../../cluster/setup/flaw.ts';
 import {portsOf, type RouterSettings, routerAddressMistake} from '../../config/router-settings.ts';
@@ -111,8 +112,7 @@ function hostMistake(cluster: DesiredCluster, router: RouterSettings, survey: Ho
       'choose other ports: `bootstrap.router: {port: 5100, readPort: 5101}`' +
         (router.pool === undefined ? '' : ', with `pool: {port: 5102}`'),
     ];
-  const getsMonitor = survey.host === cluster.monitor.host && !survey.containers.has(cluster.monitor.container);
-  if (getsMonitor && own.length > 0 && cluster.access?.mayStopRouters !== true)
+  if (getsMonitor(cluster, survey) && own.length > 0 && cluster.access?.mayStopRouters !== true)
     return ['the monitor moves to a VM whose router has to be recreated for that', 'add `--rolling` to the command'];
   if (lacks.length === 0) return undefined;
   return [

@@ -12,7 +12,7 @@ export function withFoundAccess(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  choices: Pick<BootstrapChoices, 'rolling' | 'removeAccess'>,
+  choices: Pick<BootstrapChoices, 'rolling' | 'removeAccess' | 'isUpgrading'>,
 ): DesiredCluster {
   const {nodes, settings} = cluster;
   const {rolling, removeAccess} = choices;

@@ -12,7 +12,7 @@ export function routerAccess(
   cluster: DesiredCluster,
   {kept}: FoundAccess,
   surveys: readonly HostSurvey[],
-  {rolling, removeAccess = false}: Pick<BootstrapChoices, 'rolling' | 'removeAccess'>,
+  {rolling, removeAccess = false, isUpgrading}: Pick<BootstrapChoices, 'rolling' | 'removeAccess' | 'isUpgrading'>,
 ): Pick<FoundAccess, 'routed' | 'hostsWithIPv6' | 'routerLines' | 'mayStopRouters'> {
   const {router} = cluster.settings;
   if (router === undefined) {
@@ -39,8 +39,15 @@ export function routerAccess(
   return {
     routed: [...new Set(routed)].sort((a, b) => a.localeCompare(b, 'en')),
     hostsWithIPv6: surveys.filter(({addresses}) => addresses.some(isRoutedIPv6)).map(({host}) => host),
-    mayStopRouters: rolling || removeAccess,
+    // An upgrade moves the monitor only while writes are stopped anyway.
+    mayStopRouters: rolling || removeAccess || (isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
   };
+}
+
+/** Whether the monitor moves to this host. An upgrade may have removed only its container: the volume and the forwarding router are then still there. */
+export function getsMonitor({monitor}: DesiredCluster, {host, containers, volumes, router}: HostSurvey): boolean {
+  const hasHadIt = volumes.get(monitor.container)?.exists === true && router?.forwards === true;
+  return host === monitor.host && !containers.has(monitor.container) && !hasHadIt;
 }
 
 /** Whether clients can reach this address by IPv6. Every interface has a link-local address, also in a network without IPv6. */

@@ -93,6 +93,8 @@ export type RouterSurvey = {
   login: string | undefined;
   /** The ports in the router's present haproxy.cfg. */
   ports: readonly number[];
+  /** That file sends clients to the routers of other VMs, as it does beside the monitor. */
+  forwards?: boolean;
 };
 
 /** A container that the configuration does not name. The system identifier of its data tells apart clusters that have the same name. */

@@ -49,6 +49,7 @@ export async function surveyRouter(
     lacks: checked?.ok === true ? checked.value.stdout.split('\n').filter(line => line !== '') : [],
     login: typeof login === 'string' ? login : undefined,
     ports: [...configured.matchAll(/^(?: +bind \S*:|listen_port = )(\d+)/gm)].map(([, port]) => Number(port)),
+    forwards: /^ +server \S+ \S+ check /m.test(configured),
   };
   return {router: survey};
 }
