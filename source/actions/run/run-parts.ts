@@ -1,9 +1,10 @@
+import {problemOf} from '../../cluster/sample.ts';
 import {noLock} from '../../monitor/kept-lock.ts';
 import {errorText} from '../../outcome/outcome.ts';
 import type {Action, ActionOutcome} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
 import {type ActionRun, openAction} from './action-run.ts';
-import {clockOf} from './state-changes.ts';
+import {clockOf, measureWrites} from './state-changes.ts';
 
 type RunOne = (
   opened: ActionRun,
@@ -23,9 +24,13 @@ export async function runParts(
   const {situation} = adapters;
   const signal = AbortSignal.any([signals.stop, signals.leave].filter(each => each !== undefined));
   const ended: ActionRun[] = [];
+  const before = situation();
+  // Writes may also be stopped between two parts.
+  const writes = measureWrites(before);
   let shown: ActionRun = {...whole, steps: []};
   const show = (run: ActionRun) => {
     shown = {...run, startedAt: whole.startedAt};
+    writes(situation());
     adapters.onChange(shown);
   };
   const ofPart: ActionAdapters = {
@@ -45,7 +50,10 @@ export async function runParts(
   const outcome = await conduct({perform, waitFor: waitingFor => show({...shown, waitingFor}), signal}).catch(
     (error): ActionOutcome => ({kind: 'failed', message: `an error in pgaf: ${errorText(error)}`}),
   );
-  const gaps = ended.flatMap(({withoutWritesSeconds}) => withoutWritesSeconds ?? []);
+  // A node on a host that does not answer may accept writes, so pgaf is then sure of only a part of the time without them.
+  const hasGap =
+    before.snapshot.hosts.every(({link}) => problemOf(link) === undefined) &&
+    ended.some(({withoutWritesSeconds}) => withoutWritesSeconds !== null);
   show({
     ...shown,
     action: whole.action,
@@ -53,7 +61,7 @@ export async function runParts(
     outcome,
     endedAt: clockOf(situation()),
     waitingFor: undefined,
-    withoutWritesSeconds: gaps.length === 0 ? null : gaps.reduce((sum, each) => sum + each),
+    withoutWritesSeconds: hasGap ? writes(situation()) : null,
   });
   // The parts have their own entries in the audit log.
   if (ended.length === 0 && outcome.kind === 'refused') adapters.record(shown);
