@@ -1,5 +1,6 @@
 import type {Situation, Step, Transfer} from '../../actions/action.ts';
 import {monitorOf} from '../../actions/checks/cluster-facts.ts';
+import {refusedNodes} from '../../cluster/analysis/health-check.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
@@ -26,7 +27,9 @@ export function nodeComes(waits: Waits, container: string, goal: 'is up' | 'is r
   const {nodes, settings} = waits.cluster;
   return waitStep(waits, `${container} ${goal}`, 3600, reading => {
     const node = nodeOf(reading, container);
-    const isThere = goal === 'is up' && settings.network === 'host' ? serves(node) : node !== undefined;
+    // A node refuses a monitor that has moved, until the next step has written its pg_hba.conf.
+    const isUp = serves(node) || (reading !== undefined && refusedNodes(reading).some(each => each === node));
+    const isThere = goal === 'is up' && settings.network === 'host' ? isUp : node !== undefined;
     return isThere ? [] : nodes.filter(each => each.container === container);
   });
 }
