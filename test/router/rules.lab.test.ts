@@ -28,6 +28,12 @@ test('writes go to the primary, reads to each standby in turn, and pgaf reads th
   expect(router.log()).not.toMatch(/WARNING|ALERT|error/);
 });
 
+test('a router that is restarted after a node has left its files still serves the others', async () => {
+  const router = await stagedRouter(healthy, {former: 'b'});
+  await router.sees('a=primary c=standby');
+  expect(await router.open().ask()).toBe('a');
+});
+
 test.each([
   ['::/0', 'closed', 'a'],
   ['::ffff:127.0.0.0/104', 'closed', 'closed'],

@@ -69,12 +69,17 @@ export function runRouter(router: Router, folder: string, login: object = {}) {
   return {sees, status, log: () => log};
 }
 
-type Stage = Partial<Pick<Router, 'admits' | 'listens'>> & {addresses?: Record<string, string>; holdSeconds?: number};
+type Stage = Partial<Pick<Router, 'admits' | 'listens'>> & {
+  addresses?: Record<string, string>;
+  holdSeconds?: number;
+  /** A node that only the variables of the container still name. */
+  former?: string;
+};
 
 /** A router on loopback, in front of servers that answer with their names. `cancelled` lists the servers that got a request to cancel. It holds no connection, unless the test wants that. */
 export async function stagedRouter(
   first: Record<string, string>,
-  {addresses = {}, holdSeconds = 0, ...more}: Stage = {},
+  {addresses = {}, holdSeconds = 0, former, ...more}: Stage = {},
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-router-'));
   const cancelled: string[] = [];
@@ -101,7 +106,9 @@ export async function stagedRouter(
   say(first);
   const ports = {port: await freePort(), readPort: await freePort()};
   writeFileSync(join(folder, 'psql'), psql, {mode: 0o755});
-  const running = runRouter({...ports, listens: '127.0.0.1', admits: ['127.0.0.1'], nodes, ...more}, folder, {
+  const router = {...ports, listens: '127.0.0.1', admits: ['127.0.0.1'], nodes, ...more};
+  const running = runRouter({...router, nodes: nodes.filter(({name}) => name !== former)}, folder, {
+    PGAF_NODES: routerService(router, 'router').environment.PGAF_NODES,
     PGAF_HOLD_SECONDS: `${holdSeconds}`,
   });
   const sockets: Socket[] = [];

@@ -267,6 +267,10 @@ local function report()
 end
 
 core.register_task(function()
+  -- A container that is restarted keeps its list of nodes, and reads files that may no longer have one of them.
+  for place = #nodes, 1, -1 do
+    if not serverOf('writes', nodes[place]) then table.remove(nodes, place) end
+  end
   while true do
     local isDone, problem = pcall(function() if decide(uptime()) then report() end end)
     if not isDone then sayOnce('script', 'error', tostring(problem)) end
