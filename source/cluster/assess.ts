@@ -6,9 +6,9 @@ import {assessRouter} from './analysis/routers.ts';
 import {type GroupSituation, situationsOf} from './analysis/situation.ts';
 import {writeProof} from './analysis/writable.ts';
 import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assessment.ts';
-import {findingsOf} from './findings/findings.ts';
+import {observations} from './findings/findings.ts';
+import {rootCauses} from './findings/root-causes.ts';
 import {unexplainedFindings} from './findings/unexplained-findings.ts';
-import {withUpgrade} from './findings/upgrade-findings.ts';
 import {withSilentHosts} from './readings/silent-part.ts';
 import {withoutDivergedNode, withoutGoneMachine} from './remedies/bring-back.ts';
 import {asSentence, type Move, movesOf, remedyText} from './remedies/remedy.ts';
@@ -17,6 +17,7 @@ import {withTypedDocker} from './remedies/typed-docker.ts';
 import {problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
 import {agreeingWith, assessMonitor, conditionOf} from './verdict/condition.ts';
+import {duringUpgrade} from './verdict/during-upgrade.ts';
 import {orNothingCreated} from './verdict/nothing-created.ts';
 import {remarkOf} from './verdict/remark.ts';
 import {verdictOf} from './verdict/verdict.ts';
@@ -41,7 +42,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const situationOf = new Map(situations.flatMap(each => each.group.nodes.map(node => [node.name, each])));
   const nodes = byGroup(evidence.nodes, situations).map(node => assessNode(situationOf.get(node.name), node));
   yield;
-  const found = yield* findingsOf(evidence, situations);
+  const found = rootCauses(yield* observations(evidence, situations));
   yield;
   const typable = typableRemedy(nodes, snapshot.hosts);
   const typed = withTypedDocker(snapshot.hosts);
@@ -61,7 +62,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
     ...(machines.length > 0 && {machines}),
     findings: [...unexplained, ...findings],
   };
-  return withUpgrade(snapshot, orNothingCreated(snapshot, assessment, now));
+  return duringUpgrade(snapshot, assessment) ?? orNothingCreated(snapshot, assessment, now);
 }
 
 /** Sorts the nodes by group if the formation has several groups. Otherwise the nodes keep the order of the configuration. */
@@ -126,7 +127,7 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
 }
 
 /** Turns a finding into its final text. Findings quote messages and names from servers, so control characters are replaced. */
-function written({title, evidence, remedy, causedBy: _causes, ...found}: Found): Finding {
+function written({title, evidence, remedy, kind: _kind, hosts: _hosts, isGuess: _isGuess, ...found}: Found): Finding {
   const moves = movesOf(remedy);
   return {
     ...found,

@@ -1,5 +1,6 @@
 import type {Problem} from '../outcome/outcome.ts';
 import type {FindingCode} from './codes/finding-code.ts';
+import type {FindingKind} from './codes/finding-kind.ts';
 import type {Lsn} from './lsn.ts';
 import type {RouterAssessment} from './readings/router-reading.ts';
 import type {WorkRates} from './readings/server-readings.ts';
@@ -107,8 +108,11 @@ export type Finding = {
 /** A finding as a rule returns it. `assess` turns the remedy into text. */
 export type Found = Omit<Finding, 'remedy' | 'moves'> & {
   remedy: Remedy;
-  /** The findings that would explain this one. If its node has one of them, that takes its place. */
-  causedBy?: readonly FindingCode[];
+  kind?: FindingKind;
+  /** The hosts that it concerns. A rule names them only if they are not the host of its node. */
+  hosts?: readonly string[];
+  /** What the rule has seen is a fault only if it explains another finding. */
+  isGuess?: true;
 };
 
 /** The health of a server in at most eleven characters. `doubtful` means that the server may work, but something about it is wrong or hidden. */

@@ -102,10 +102,7 @@ test.each<[string, string, Seen]>([
   expect(verdict).toMatchObject({level: 'down', writable: false, summary: first?.title});
 });
 
-test.each([
-  [5, 'slow-writes'],
-  [1, 'lock-waits'],
-])('of %i writes behind an advisory lock, none is ended for the lock timeouts of others', (count, code) => {
+test.each([5, 1])('of %i writes behind an advisory lock, none is ended for the lock timeouts of others', count => {
   const holder = {...blocker, state: 'idle'};
   const {first} = judged({
     activity: {oldestTransactionSeconds: 60},
@@ -113,7 +110,7 @@ test.each([
     oldest: {...blocker, pid: 8, state: 'active'},
     messages: [{...message('lock-timeout', 'canceling statement due to lock timeout'), lastMinute: 42}],
   });
-  expect(first).toMatchObject({code, remedy: expect.stringContaining(':terminate pg_node1 7')});
+  expect(first).toMatchObject({code: 'lock-waits', remedy: expect.stringContaining(':terminate pg_node1 7')});
 });
 
 test('a full primary is named first, although its pg_autoctl gets no connection either and is silent', () => {

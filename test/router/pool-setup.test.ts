@@ -27,14 +27,14 @@ test('the usual pools on three VMs and beside the application are no finding', (
 test('pools with the old files are named, each kind with its own remedy', () => {
   expect(findingsWith([...onVms('pgaf-pool').slice(1), beside('pgaf-pool')])).toMatchObject([
     {
+      title: expect.stringContaining('beside the application on 10.0.5.7'),
+      remedy: expect.stringMatching(/`pgaf connect --pool`.*--force-recreate/),
+    },
+    {
       code: 'pool-shares-sessions',
       severity: 'warning',
       title: expect.stringMatching(/^the pool on 10.0.0.12.*10.0.0.13 hands/),
       remedy: expect.stringContaining('`pgaf apply --rolling`'),
-    },
-    {
-      title: expect.stringContaining('beside the application on 10.0.5.7'),
-      remedy: expect.stringMatching(/`pgaf connect --pool`.*--force-recreate/),
     },
   ]);
 });

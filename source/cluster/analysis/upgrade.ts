@@ -26,3 +26,10 @@ export function hostsLeftBehind(snapshot: Snapshot): readonly string[] {
     return note && newest && isLeftBehind(note, newest) ? name : [];
   });
 }
+
+export function upgradeWords({phase}: UpgradeNote): string {
+  return phase.endsWith('back') ? 'the way back of an upgrade' : 'an upgrade';
+}
+
+export const upgradeRemedy =
+  'If `pgaf upgrade` runs somewhere, wait for its end. Otherwise type `pgaf upgrade`: it continues, also without a lost VM';

@@ -6,7 +6,7 @@ export function forApplication(verdict: Verdict, findings: readonly Finding[]): 
   // A failure of the whole cluster, or a change that is under way, takes precedence over a finding about the application.
   const isExplained =
     verdict.writable !== true && !(finding?.stops === 'all' && ['unknown', 'down'].includes(verdict.level));
-  if (finding === undefined || isExplained || findings.some(({code}) => code === 'R29')) return verdict;
+  if (finding === undefined || isExplained) return verdict;
   const withFinding = {...verdict, summary: finding.title, sinceSeconds: null};
   return finding.stops === 'all'
     ? {...withFinding, level: 'down', writable: false, toleratesFailures: 0}

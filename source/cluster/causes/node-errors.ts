@@ -25,3 +25,9 @@ export function errorsOf(
   if (sample === undefined || lines.length === 0 || age > currentForSeconds) return undefined;
   return {source: `${sample.source}${readAge(age)}`, lines};
 }
+
+/** The newest error in the log of a node, as a line of evidence. */
+export function lastErrorLine(evidence: Evidence, node: NodeEvidence): readonly string[] {
+  const errors = errorsOf(evidence, node);
+  return errors === undefined ? [] : [`${errors.source}: ${errors.lines.at(-1)}`];
+}

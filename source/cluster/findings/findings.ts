@@ -1,8 +1,7 @@
 import type {Steps} from '../../scheduling/steps.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
-import type {Found, Severity} from '../assessment.ts';
-import type {FindingCode} from '../codes/finding-code.ts';
+import type {Found} from '../assessment.ts';
 import {alertFindings} from './alert-findings.ts';
 import {applicationFindings} from './application/application-findings.ts';
 import {backupFindings} from './backup-findings.ts';
@@ -15,7 +14,7 @@ import {monitorFindings} from './monitor/monitor-findings.ts';
 import {noReportFindings} from './monitor/no-report-findings.ts';
 import {identityFindings, wrongClusterFindings} from './nodes/identity-findings.ts';
 import {nodeFindings} from './nodes/node-findings.ts';
-import {withReasons} from './nodes/reason-findings.ts';
+import {reasonFindings} from './nodes/reason-findings.ts';
 import {serverFindings} from './nodes/server-findings.ts';
 import {pastFindings} from './past-findings.ts';
 import {leftBehindFindings} from './replication/left-behind-findings.ts';
@@ -25,89 +24,58 @@ import {openRouterFindings} from './routers/open-router-findings.ts';
 import {poolSetupFindings} from './routers/pool-findings.ts';
 import {routerFindings} from './routers/router-findings.ts';
 import {settingsFindings} from './settings-findings.ts';
-import {acuteFlawFindings, isExplainedPause, latentFlawFindings, monitorFlawFindings} from './setup/flaw-findings.ts';
+import {flawFindings, monitorFlawFindings} from './setup/flaw-findings.ts';
 import {libraryFindings} from './setup/library-findings.ts';
 import {setupFindings} from './setup/setup-findings.ts';
 import {standingFindings} from './standing-findings.ts';
-import {withoutSymptoms} from './symptoms.ts';
-
-const rank: Record<Severity, number> = {critical: 0, warning: 1, info: 2};
+import {upgradeFindings} from './upgrade-findings.ts';
 
 type Rule = (evidence: Evidence, situations: readonly GroupSituation[]) => readonly Found[];
 
-/** Findings of equal severity appear in the order of these rules: replication, elections, hosts, nodes. */
+/** A rule reports what it sees, and knows no other finding. `rootCauses` decides which of them are shown, so this order means nothing. */
 const rules: readonly Rule[] = [
-  ofGroups(acuteFlawFindings),
-  (evidence, all) => ofGroups(replicationFindings)(evidence, all).filter(found => !isExplainedPause(found, all)),
-  ofGroups(electionFindings),
-  monitorFindings,
-  ofNodes(diskFindings),
   ofGroups(applicationFindings),
-  ofNodes(machineFindings),
-  ofNodes(slotFindings),
-  ofNodes(serverFindings),
-  ofNodes(reachFindings),
-  ofNodes(hostFindings),
-  ofNodes(wrongClusterFindings),
-  ofNodes(identityFindings),
+  ofGroups(electionFindings),
+  ofGroups(flawFindings),
+  ofGroups(leftBehindFindings),
+  ofGroups(libraryFindings),
   ofGroups(nodeFindings),
-  routerFindings,
+  ofGroups(pastFindings),
+  ofGroups(replicationFindings),
+  ofGroups(settingsFindings),
+  ofNodes(diskFindings),
+  ofNodes(hostFindings),
+  ofNodes(identityFindings),
+  ofNodes(machineFindings),
+  ofNodes(reachFindings),
+  ofNodes(reasonFindings),
+  ofNodes(serverFindings),
+  ofNodes(setupFindings),
+  ofNodes(slotFindings),
+  ofNodes(standingFindings),
+  ofNodes(wrongClusterFindings),
+  alertFindings,
+  backupFindings,
+  monitorFindings,
+  monitorFlawFindings,
+  noReportFindings,
   openRouterFindings,
   poolSetupFindings,
-  ofGroups(latentFlawFindings),
-  monitorFlawFindings,
-  ofGroups(libraryFindings),
-  ofGroups(leftBehindFindings),
-  ofGroups(pastFindings),
-  ofGroups(settingsFindings),
+  routerFindings,
+  upgradeFindings,
 ];
 
-/** Findings that blame a node for its silence, or pgaf's own connection to the monitor. They would mislead while the monitor refuses everybody. */
-const ofSilentNodes: readonly FindingCode[] = ['R11', 'R27', 'node-silent', 'next-failover-blocks', 'monitor-unseen'];
-
-/** Runs all rules, and returns the findings, worst first. */
-export function* findingsOf(evidence: Evidence, situations: readonly GroupSituation[]): Steps<readonly Found[]> {
-  const found = [...noReportFindings(evidence)];
-  const misleading = found.length === 0 ? [] : ofSilentNodes;
+/** Runs all rules, and returns what they see. */
+export function* observations(evidence: Evidence, situations: readonly GroupSituation[]): Steps<readonly Found[]> {
+  const hostsOf = new Map<string | null, readonly string[]>(
+    evidence.nodes.map(({name, host}) => [name, host === undefined ? [] : [host.name]]),
+  );
+  const found: Found[] = [];
   for (const rule of rules) {
-    found.push(...rule(evidence, situations).filter(({code}) => !misleading.includes(code)));
+    found.push(...rule(evidence, situations).map(each => ({hosts: hostsOf.get(each.node) ?? [], ...each})));
     yield;
   }
-  const hasNoIncident = found.every(({severity}) => severity === 'info');
-  // If clients already reject a node's certificate, the finding about its expiry date adds nothing.
-  const isNew = ({code, node}: Found) =>
-    code !== 'certificate-expires' || !found.some(each => each.code === code && each.node === node);
-  const standing = [
-    ...withGroups(
-      [...standingFindings(evidence, hasNoIncident).filter(isNew), ...setupFindings(evidence, hasNoIncident)],
-      situations,
-    ),
-    ...backupFindings(evidence),
-    ...alertFindings(evidence),
-  ];
-  const later = consequences(evidence);
-  const place = ({severity, code, stops}: Found) =>
-    rank[severity] - (stops === 'some' ? 0.25 : 0) + (later.includes(code) ? 0.5 : 0);
-  return withReasons(evidence, situations, withoutSymptoms([...found, ...standing])).toSorted(
-    (a, b) => place(a) - place(b),
-  );
-}
-
-/** The codes of findings that result from another finding. At equal severity they come after their cause, which says what to repair. */
-function consequences({snapshot, nodes, nodeOn}: Evidence): readonly FindingCode[] {
-  const host = snapshot.hosts.find(each => each.monitor !== undefined);
-  const isGone = host !== undefined && (nodeOn(host)?.gone ?? null) !== null;
-  const isMachineGone = snapshot.hosts.some(each => (nodeOn(each)?.gone ?? null) !== null);
-  const dropped = nodes.filter(({row, identified}) => row === undefined && identified);
-  // A dropped node in a restart loop has another finding that says why. A dropped node that has exited has only `not-registered`.
-  const hasExited = dropped.some(({container}) => container?.state === 'exited');
-  const always: readonly FindingCode[] = [
-    ...(['next-failover-blocks', 'lagging'] as const),
-    ...(hasExited ? [] : (['not-registered'] as const)),
-    ...(dropped.length > 0 ? (['single'] as const) : []),
-    ...(isMachineGone ? (['not-fenced'] as const) : []),
-  ];
-  return isGone ? [...always, 'monitor-unseen', 'R18'] : always;
+  return found;
 }
 
 function ofGroups(rule: (evidence: Evidence, situation: GroupSituation) => readonly Found[]): Rule {

@@ -13,19 +13,17 @@ const large = {rows: 1_000_000, bytes: 1024 ** 3};
 const expiry = {soon: 30, urgent: 7};
 const day = 86_400;
 
-/**
- * Reports risks that do no harm today but make the next incident worse. Only an expiring certificate that clients check lowers the verdict. During an
- * incident (`hasNoIncident` is false), only the risks that could lead the user into a mistake are reported.
- */
-export function standingFindings(evidence: Evidence, hasNoIncident: boolean): readonly Found[] {
+/** Reports risks that do no harm today but make the next incident worse. Only an expiring certificate that clients check lowers the verdict. */
+export function standingFindings(evidence: Evidence): readonly Found[] {
   const {hosts} = evidence.snapshot;
   const all = hosts.flatMap(host => containersOf(evidence, host));
   return [
     ...all.flatMap(each => certificate(evidence, each)),
     ...all.flatMap(lostState),
-    ...(hasNoIncident
-      ? [...all.flatMap(keptPidfile), ...sharedMachine(evidence), ...eventTable(evidence), ...versionFindings(evidence)]
-      : []),
+    ...all.flatMap(keptPidfile),
+    ...sharedMachine(evidence),
+    ...eventTable(evidence),
+    ...versionFindings(evidence),
   ];
 }
 
@@ -103,6 +101,7 @@ function lostState({name, node, host, reading}: Watched): readonly Found[] {
   return [
     {
       code: 'R16',
+      kind: 'state-in-container',
       severity: 'info',
       node,
       title: `pg_autoctl of ${name} keeps its configuration in the container, not on a volume`,
@@ -155,6 +154,7 @@ function certificate({now}: Evidence, {name, node, certificate: shown}: Watched)
   return [
     {
       code: 'certificate-expires',
+      kind: 'expiry-date',
       severity: !isSelfSigned && left < expiry.urgent * day ? 'warning' : 'info',
       node,
       title: `the TLS certificate of ${name} ${left < 0 ? 'has expired' : `expires in ${duration(left)}`}`,

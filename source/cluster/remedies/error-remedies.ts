@@ -3,25 +3,9 @@ import type {NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {LoggedError, ServerFault} from '../application/logged-error.ts';
 import {type Served, sqlOn} from '../application/served.ts';
-import type {FindingCode} from '../codes/finding-code.ts';
 import {current} from '../sample.ts';
 import {postgresLogWords} from './exec-command.ts';
 import {actionMove, advice, inCase, inspectMove, type Remedy} from './remedy.ts';
-
-/** The findings that know more about a fault than its error does. */
-export const faultCauses: Readonly<Record<ServerFault, readonly FindingCode[]>> = {
-  space: ['R32'],
-  memory: ['out-of-memory'],
-  processes: ['near-limit'],
-  'open-files': ['near-limit'],
-  'shared-memory': ['near-limit'],
-  'lock-table': [],
-  device: [],
-  index: [],
-  data: [],
-  file: ['would-not-start'],
-  other: ['R32', 'out-of-memory'],
-};
 
 /** The remedy for a fault of the server. Each one is given only if its precondition holds. */
 export function faultRemedy(fault: ServerFault, error: LoggedError, served: Served, situation: GroupSituation): Remedy {

@@ -24,8 +24,8 @@ export type Flaw = {
   isDoubtful?: true;
   evidence: readonly string[];
   remedy: Remedy;
-  /** The findings that show this flaw once it does harm. */
-  causedBy?: readonly FindingCode[];
+  /** Who could not log in again: the check of a router, or another role. */
+  locksOut?: 'router' | 'role';
 };
 
 /** A container with the last reading of its setup. */

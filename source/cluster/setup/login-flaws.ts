@@ -39,7 +39,7 @@ function closedFlaw({snapshot}: Evidence, primary: Server, login: ClosedLogin): 
     remedy: isRouter
       ? advice`Let it in again, ${open}`
       : advice`If that is not intended, let it in again, ${inCase(open)}`,
-    causedBy: [isRouter ? 'no-router' : 'logins-refused'],
+    locksOut: isRouter ? 'router' : 'role',
   };
 }
 
@@ -81,7 +81,7 @@ function refusedRouters({snapshot}: Evidence, primary: Server, servers: readonly
       cause: `the check of the router on ${refusal?.host} could not log in again`,
       evidence: [`a new login from that router: ${refusal?.text}`],
       remedy: 'Give the routers their role, its password and its lines in pg_hba.conf again: `pgaf apply`',
-      causedBy: ['no-router'],
+      locksOut: 'router',
     };
   });
 }
@@ -99,7 +99,7 @@ function refusedApplication({snapshot}: Evidence, {name, setup}: Server): readon
       cause: `the application could not log in again as ${party?.role}`,
       evidence: [`login from this machine: ${text}`],
       remedy: 'Give the application the current password of its role',
-      causedBy: ['application-fails', 'logins-refused'],
+      locksOut: 'role',
     },
   ];
 }

@@ -47,10 +47,11 @@ function withCommits(verdict: Verdict, commits: Commits): Verdict {
 /** The verdict for a formation of several groups: the worst group's verdict, with the number of other groups that are not healthy. */
 function formationVerdict(situations: readonly GroupSituation[], findings: readonly Finding[]): Verdict {
   const findingsOf = Map.groupBy(findings, finding => finding.group);
+  const ofAll = findingsOf.get(undefined)?.filter(({stops}) => stops !== undefined) ?? [];
   const judged = situations.map(situation => {
     const {nodes, number} = situation.group;
     const hosts = nodes.flatMap(node => node.host ?? []);
-    const verdict = groupVerdict(situation, findingsOf.get(number) ?? [], blindSpotsOf(nodes, hosts));
+    const verdict = groupVerdict(situation, [...ofAll, ...(findingsOf.get(number) ?? [])], blindSpotsOf(nodes, hosts));
     return {number, verdict};
   });
   const worst = judged.reduce((one, other) => (rank(other.verdict) < rank(one.verdict) ? other : one));

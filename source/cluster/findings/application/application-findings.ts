@@ -4,7 +4,7 @@ import {type Served, servedBy, stopsSome} from '../../application/served.ts';
 import {standbyRefusalFindings, withRefusalsOf} from '../../application/standby-refusals.ts';
 import type {Found} from '../../assessment.ts';
 import {commitsOf} from '../../writes/commits.ts';
-import {loginAttemptFindings, loginOf, probeFindings} from './attempt-findings.ts';
+import {loginAttemptFindings, loginOf, probeFindings, withoutOwnRefusal} from './attempt-findings.ts';
 import {certificateFindings} from './certificate-findings.ts';
 import {connectFindings} from './connect-findings.ts';
 import {connectionFindings} from './connection-findings.ts';
@@ -32,44 +32,41 @@ export function applicationFindings(evidence: Evidence, situation: GroupSituatio
   ]);
 }
 
-/** The application findings for the primary. Causes come before effects: for example, a queue for a lock uses up the connections. */
 function ofPrimary(
   evidence: Evidence,
   situation: GroupSituation,
   served: Served,
   standbys: readonly Served[],
 ): readonly Found[] {
-  const {group, blocked} = situation;
-  // While commits wait for a standby, locks and connections pile up behind them.
-  if (blocked !== undefined) return [];
+  const {group} = situation;
   const atLogin = [
     ...connectionFindings(served, true),
     ...certificateFindings(served, evidence.now),
-    ...loginFindings(withRefusalsOf(standbys, served)),
+    ...loginFindings(withRefusalsOf(standbys, withoutOwnRefusal(evidence, served))),
     ...standbys.flatMap(standby => standbyRefusalFindings(standby, served, evidence.now)),
   ];
-  const readOnly = readOnlyFindings(served);
   const works = loginOf(evidence, served)?.result === 'writable';
   const commits = commitsOf(evidence, group);
-  const causes = [
+  // An attempt or a pause says something about the application only if the primary accepts writes.
+  const ofAttempts =
+    group.primary?.proof.writable === true
+      ? [
+          ...loginAttemptFindings(evidence, served),
+          ...probeFindings(evidence, served),
+          ...connectFindings(evidence, served, commits),
+          ...trafficFindings(served, commits),
+        ]
+      : [];
+  return [
     ...wraparoundFindings(served),
     ...lockFindings(served),
     ...slowWriteFindings(served, commits),
     // If pgaf has just logged in as the application, a finding can stop only some of the application's writes.
-    ...[...readOnly, ...atLogin].map(each => (works && each.stops === 'all' ? {...each, ...stopsSome} : each)),
+    ...[...readOnlyFindings(served), ...atLogin].map(each =>
+      works && each.stops === 'all' ? {...each, ...stopsSome} : each,
+    ),
     ...sequenceFindings(served, group.nodes, evidence.now),
     ...errorFindings(served, situation, commits),
-  ];
-  if (group.primary?.proof.writable !== true || causes.some(({stops}) => stops === 'all')) return causes;
-  const attempts = loginAttemptFindings(evidence, served);
-  // The server log also shows pgaf's own refused login. That must not become a second finding.
-  const isOwn = ({code, node}: Found) =>
-    code === 'logins-refused' && node === served.node.name && attempts.some(({severity}) => severity === 'info');
-  return [
-    ...attempts,
-    ...probeFindings(evidence, served),
-    ...causes.filter(each => !isOwn(each)),
-    ...connectFindings(evidence, served, commits),
-    ...trafficFindings(served, commits),
+    ...ofAttempts,
   ];
 }

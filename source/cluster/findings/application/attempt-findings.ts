@@ -18,6 +18,15 @@ export function loginOf({snapshot, now}: Evidence, {node}: Served): LoginAttempt
     : undefined;
 }
 
+/** The server also logs that pg_hba.conf has refused pgaf's own login. That is no refusal of an application that is connected. */
+export function withoutOwnRefusal(evidence: Evidence, served: Served): Served {
+  const {party = {}, text = ''} = loginOf(evidence, served) ?? {};
+  const {messages = [], sessions = []} = served.clients;
+  if (!sessions.some(each => overlaps(party, each))) return served;
+  const others = messages.filter(({kind, address}) => kind !== 'access' || !text.includes(`"${address}"`));
+  return {...served, clients: {...served.clients, messages: others}};
+}
+
 const words: Readonly<Record<Exclude<LoginAttempt['result'], 'writable'>, {title: string; remedy: string}>> = {
   'read-only': {
     title: 'a session of the application is read-only',
@@ -61,6 +70,7 @@ export function loginAttemptFindings(evidence: Evidence, served: Served): readon
   return [
     {
       code: 'application-fails',
+      ...(result !== 'refused' && result !== 'read-only' && {kind: 'wrong-address'}),
       node: served.node.name,
       ...words[result],
       ...(result === 'untried' ? {severity: 'info'} : harm),
@@ -77,7 +87,7 @@ export function loginAttemptFindings(evidence: Evidence, served: Served): readon
 /** The probe has to fail for this long before pgaf reports it. A single commit may fail while a standby reconnects. */
 const lastingSeconds = 2;
 
-/** Reports that the commits of `:probe` fail, when no other finding explains the failure. */
+/** Reports that the commits of `:probe` fail. */
 export function probeFindings({snapshot: {probe}, now}: Evidence, {node}: Served): readonly Found[] {
   const seconds =
     probe?.node === node.name ? Math.min((now - probe.since) / 1000, node.stateAge ?? Number.POSITIVE_INFINITY) : 0;

@@ -27,7 +27,6 @@ function newSessionFindings({node, clients}: Served, commits: Commits): readonly
       title: `no new session can start on ${node.name}: ${error}`,
       evidence: [`psql in its container failed ${failures} times in a row; open sessions work`],
       remedy: advice`Correct what this error names. Do not restart the node: that would end the open sessions too. Its log may say more: ${postgresLogWords(node)}`,
-      causedBy: ['connections', 'server-error', 'would-not-start', 'would-lock-out', 'near-limit', 'R32'],
     },
   ];
 }

@@ -13,7 +13,8 @@ import {
 import {partyWords, type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
-import {clientRemedy, faultCauses, faultRemedy} from '../../remedies/error-remedies.ts';
+import type {FindingKind} from '../../codes/finding-kind.ts';
+import {clientRemedy, faultRemedy} from '../../remedies/error-remedies.ts';
 import {latest} from '../../sample.ts';
 import type {Commits} from '../../writes/commits.ts';
 
@@ -22,6 +23,16 @@ const muchMore = 10;
 /** A single lack of resources is a warning for this many seconds. Damage does not pass, so it stays one while it is in the log. */
 const passingSeconds = 30;
 const damage: readonly ServerFault[] = ['index', 'data', 'file', 'device'];
+
+const faultKinds: Partial<Record<ServerFault, FindingKind>> = {
+  space: 'lacks-space',
+  memory: 'lacks-memory',
+  processes: 'meets-limit',
+  'open-files': 'meets-limit',
+  'shared-memory': 'meets-limit',
+  file: 'lacks-file',
+  other: 'unknown-fault',
+};
 
 /**
  * Reports the errors in a node's log that have no rule of their own: the worst fault of the server, or else the most frequent unusual error. `commits`
@@ -52,6 +63,7 @@ function faultFinding(
   commits: Commits | undefined,
 ): Found {
   const {name} = served.node;
+  const kind = faultKinds[fault];
   const wasRepeated = isRepeated(error) || error.count >= 5;
   const lasts = error.agoSeconds <= passingSeconds || damage.includes(fault);
   const isOver = wasRepeated ? !goesOn(error) && (isRepeated(error) || error.agoSeconds > passingSeconds) : !lasts;
@@ -66,7 +78,7 @@ function faultFinding(
     remedy: isOver
       ? 'If you have repaired it, do nothing. Otherwise it may come again: :explain server-error'
       : faultRemedy(fault, error, served, situation),
-    causedBy: faultCauses[fault],
+    ...(kind && {kind}),
   };
 }
 
@@ -78,17 +90,6 @@ function unusualFinding(served: Served, error: LoggedError, commits: Commits): F
     title: titleOf(served.node.name, error, commits),
     evidence: evidenceOf(served, error),
     remedy: clientRemedy(error, served.node),
-    causedBy: [
-      'lock-waits',
-      'connections',
-      'wraparound',
-      'read-only',
-      'logins-refused',
-      'sequence-runs-out',
-      'R32',
-      'no-new-session',
-      'missing-library',
-    ],
   };
 }
 

@@ -18,7 +18,7 @@ export function lockFindings(served: Served): readonly Found[] {
   const {node, clients} = served;
   const {blocker} = clients;
   const waits = node.postgres?.activity?.lockWaits;
-  // A young transaction cannot have caused a long wait. A transaction that waits for a standby has its own finding.
+  // A young transaction cannot have caused a long wait. One that waits for a standby is not to blame.
   const isInnocent =
     blocker?.kind === 'session' && (blocker.transactionSeconds < longSeconds / 2 || blocker.waitsForStandby);
   if (waits === undefined || waits.longestSeconds < longSeconds || isInnocent) return timeouts(served);
@@ -76,7 +76,6 @@ function timeouts(served: Served): readonly Found[] {
           `${node.name} itself: ${culpritName(holder)} has a lock for which writes wait; ${culpritState(holder)}`,
         ],
         remedy: endCulprit(node.name, holder),
-        causedBy: ['slow-writes'],
       },
     ];
   return [

@@ -82,7 +82,7 @@ export function refusals(served: Served, kind: LoggedMessage['kind'], seconds?: 
 function byAccessRules(served: Served): readonly Found[] {
   const {node} = served;
   return refusals(served, 'access')
-    .filter(({isBeforeReload}) => !isBeforeReload)
+    .filter(({isBeforeReload, role = ''}) => !isBeforeReload && !isClusterRole(role))
     .map(refusal => ({
       code: 'logins-refused',
       node: node.name,
@@ -142,7 +142,7 @@ function byPassword(served: Served): readonly Found[] {
   });
 }
 
-/** A grant is advised only for a role that the catalogs keep out. The check of the routers has a finding of its own. */
+/** A grant is advised only for a role that the catalogs keep out. */
 function byPrivilege(served: Served): readonly Found[] {
   const {node, application, clients} = served;
   const server = current(node.host?.nodeSetup)?.server;

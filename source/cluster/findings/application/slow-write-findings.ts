@@ -40,7 +40,6 @@ export function slowWriteFindings({node, clients: {slowWrites}}: Served, {quietS
         `${node.name} itself: ${counted(count, 'write')} under way, the oldest for ${duration(longestSeconds)}; ${isQuiet ? 'none commits' : 'others commit'}`,
       ],
       remedy: remedyOf(node.name, slowWrites),
-      causedBy: holder === undefined ? ['lock-waits', 'server-error', 'R32'] : ['server-error', 'R32'],
     },
   ];
 }

@@ -30,7 +30,6 @@ function rollbackFindings({node}: Served, {rolledBack, quietSeconds = 0}: Commit
       title: `most writes on ${node.name} are rolled back`,
       evidence: [`${node.name} itself: ${Math.round(rolledBack.fraction * 100)} % of the last transactions that wrote`],
       remedy: advice`The cause is not known. If the log of the application has no error, read that of PostgreSQL: ${postgresLogWords(node)}`,
-      causedBy: ['server-error', 'unusual-errors', 'lock-waits', 'sequence-runs-out', 'R32'],
     },
   ];
 }
@@ -53,19 +52,6 @@ function pauseFindings({node, clients: {sessions = []}}: Served, {quietSeconds =
         connected === 0 ? 'no client is connected' : `sessions of clients: ${connected}`,
       ],
       remedy: `If nobody has stopped it on purpose, read the log of the application${connected === 0 ? ', and check its network' : '. :sessions shows what its sessions do'}`,
-      causedBy: [
-        'server-error',
-        'unusual-errors',
-        'lock-waits',
-        'slow-writes',
-        'logins-refused',
-        'read-only',
-        'connections',
-        'R32',
-        'address-closed',
-        'no-router',
-        'no-new-session',
-      ],
     },
   ];
 }

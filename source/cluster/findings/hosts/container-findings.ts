@@ -11,6 +11,7 @@ import {monitorReachability} from '../../analysis/monitor-reachability.ts';
 import {isBack, loopWords, restartLoop} from '../../analysis/restart-loop.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {Found} from '../../assessment.ts';
+import {lastErrorLine} from '../../causes/node-errors.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {recreateRemedy} from '../../remedies/recreate.ts';
 import {advice, onHost, type Remedy} from '../../remedies/remedy.ts';
@@ -32,6 +33,8 @@ export function monitorContainer(evidence: Evidence, host: HostSnapshot): readon
   return [
     {
       code: container.stalePidfile === undefined ? 'R37' : 'R36',
+      kind: 'monitor-container',
+      hosts: [host.name],
       severity:
         container.stalePidfile !== undefined ? 'critical' : answers && isBack(evidence, seen) ? 'info' : 'warning',
       node: null,
@@ -53,8 +56,10 @@ function noMonitorContainer(
   const answers = evidence.monitor?.current === true;
   return {
     code: 'container-missing',
+    kind: 'monitor-container',
     severity: answers ? 'info' : 'warning',
     node: null,
+    hosts: [host.name],
     title: answers
       ? `Docker on ${host.name} has no container ${name}, although the monitor answers`
       : `no container ${name} on ${host.name}: the monitor is not there`,
@@ -96,30 +101,40 @@ export function stoppedFinding(
 ): Found {
   const {container} = node;
   const {state, stalePidfile} = container;
-  const reachability = monitorReachability(evidence.snapshot, evidence.nodeOn);
-  const monitorDown = evidence.monitor?.current !== true && reachability.state === 'down';
   const loops = state === 'restarting';
+  const code = stalePidfile !== undefined ? 'R36' : loops && isMonitorDown(evidence) ? 'R59' : loops ? 'R12' : 'R37';
+  // In a container that serves again, the last error is one that was repaired.
+  const isOver = severity === 'info';
+  const quoted = isOver || code === 'R36' || code === 'R59' ? [] : lastErrorLine(evidence, node);
   return {
-    code: stalePidfile !== undefined ? 'R36' : loops && monitorDown ? 'R59' : loops ? 'R12' : 'R37',
+    code,
+    ...(isOver && {kind: 'past-loop'}),
     severity,
     node: node.name,
     title: `container ${container.name} on ${host.name} ${loopWords(container) ?? containerState(container)}${pidfileWords(container)}`,
-    evidence: [...containerEvidence(host, container), ...reportLine(node)],
-    remedy: reachability.isAllStopped ? startAll : stoppedRemedy(host, node, {monitorDown, situation}),
+    evidence: [...quoted, ...containerEvidence(host, container), ...reportLine(node)],
+    remedy: stoppedRemedy(evidence, host, node, situation),
   };
+}
+
+function isMonitorDown({monitor, snapshot, nodeOn}: Evidence): boolean {
+  return monitor?.current !== true && monitorReachability(snapshot, nodeOn).state === 'down';
 }
 
 function pidfileWords({stalePidfile}: Container): string {
   return stalePidfile === undefined ? '' : ': an old pidfile keeps pg_autoctl from starting';
 }
 
-function stoppedRemedy(
+/** How to start the container of a node that does not run. */
+export function stoppedRemedy(
+  evidence: Evidence,
   host: HostSnapshot,
   node: StoppedNode,
-  {monitorDown, situation}: {monitorDown: boolean; situation: GroupSituation | undefined},
+  situation: GroupSituation | undefined,
 ): Remedy {
   const {container} = node;
-  if (monitorDown && container.stalePidfile === undefined) {
+  if (monitorReachability(evidence.snapshot, evidence.nodeOn).isAllStopped) return startAll;
+  if (isMonitorDown(evidence) && container.stalePidfile === undefined) {
     return container.state === 'restarting'
       ? 'Start the monitor: this node cannot start without it, and starts automatically afterwards'
       : 'Start the monitor first: this node does not start without it';
@@ -142,7 +157,6 @@ function containerEvidence(host: HostSnapshot, container: Container): readonly s
       ? ''
       : ` at ${new Date(finished).toISOString()} (clock of ${host.name})`;
   const restarts = container.restarts > 0 ? [`${container.restarts} restarts`] : [];
-  // Quote the last error only for the monitor. The last error of a node has a finding of its own.
   const error = container.name === host.monitor?.container ? (container.lastWords ?? []).slice(-1) : [];
   return [
     `docker on ${host.name}: ${containerWords(container)}${when}`,

@@ -96,13 +96,6 @@ function severityOf({filesystem, age}: Disk): Severity | undefined {
   return free < low.warning || left < soon.warning ? 'warning' : undefined;
 }
 
-/** Whether the node's PostgreSQL has stopped and its disk is full, by the last reading or by the forecast. */
-export function hasFullDisk(evidence: Evidence, node: NodeEvidence): boolean {
-  const {host, problem} = node;
-  if (host === undefined || problem?.kind !== 'postgres-down') return false;
-  return disksOf(evidence, host).some(disk => disk.node === node && isFull(disk));
-}
-
 function isFull({filesystem, age}: Disk): boolean {
   return filesystem.freeBytes < fullBytes || (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age < 1;
 }
@@ -113,6 +106,7 @@ function finding(host: HostSnapshot, disk: Disk, judgement: Pick<Found, 'severit
   const {mount, totalBytes, usedBytes, freeBytes} = filesystem;
   return {
     code: 'R32',
+    ...(isFull(disk) && {kind: 'full-disk'}),
     severity: judgement.severity,
     node: node?.name ?? null,
     title: `${filesystem.holds === 'WAL' ? 'the WAL disk' : 'the disk'} of ${holders} on ${host.name} is ${fullness(disk)}`,

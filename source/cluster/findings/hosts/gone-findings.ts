@@ -21,6 +21,7 @@ export function goneFinding(
   const holds = [node.name, ...(host.monitor === undefined ? [] : ['the monitor'])].join(' and ');
   return {
     code: 'host-unreachable',
+    kind: 'gone-machine',
     severity: stopsWrites ? 'critical' : 'warning',
     node: node.name,
     title: `${host.name} is gone: power or network`,

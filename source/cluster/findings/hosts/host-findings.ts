@@ -1,11 +1,8 @@
 import type {Problem} from '../../../outcome/outcome.ts';
 import {type Evidence, type NodeEvidence, problemSince} from '../../analysis/evidence.ts';
-import {unheardBy} from '../../analysis/network-partition.ts';
 import {isBack, restartLoop} from '../../analysis/restart-loop.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {Found} from '../../assessment.ts';
-import {errorsOf} from '../../causes/node-errors.ts';
-import {startFailureAmong} from '../../causes/start-failure.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {FindingCode} from '../../codes/finding-code.ts';
 import {current} from '../../sample.ts';
@@ -13,7 +10,6 @@ import type {HostSnapshot} from '../../snapshot.ts';
 import {lastSeen, problemDetailLines, reportLine} from '../../verdict/node-facts.ts';
 import {silentPostgres} from '../nodes/silent-postgres-findings.ts';
 import {monitorContainer, noNodeContainer, stoppedFinding} from './container-findings.ts';
-import {hasFullDisk} from './disk-findings.ts';
 import {stillThere} from './reach-findings.ts';
 
 /** Reports a Docker daemon that does not answer, containers that do not run, and failures of psql. */
@@ -21,8 +17,6 @@ export function hostFindings(evidence: Evidence, situations: readonly GroupSitua
   return evidence.snapshot.hosts.flatMap(host => {
     // Without an SSH connection to the host, a failed command is not Docker's fault.
     if (current(host.link) === undefined) return [];
-    // A machine that is gone has one finding of its own, which covers Docker, the containers and psql.
-    if ((evidence.nodeOn(host)?.gone ?? null) !== null) return [];
     const docker = problemSince(host, host.containers);
     if (docker !== undefined) return [dockerFinding(evidence, host, docker)];
     return [...monitorContainer(evidence, host), ...nodeContainer(evidence, situations, host)];
@@ -34,6 +28,7 @@ function dockerFinding(evidence: Evidence, host: HostSnapshot, problem: Problem)
     code: dockerCode(problem),
     severity: 'warning',
     node: evidence.nodeOn(host)?.name ?? null,
+    hosts: [host.name],
     title: problem.message.includes(host.name) ? problem.message : `Docker on ${host.name}: ${problem.message}`,
     evidence: [...problemDetailLines(problem), ...lastSeen(evidence, host.containers), ...stillThere(evidence, host)],
     remedy: problem.remedy ?? `Look at Docker on ${host.name}: systemctl status docker`,
@@ -63,15 +58,6 @@ function nodeContainer(
   }
   // Report nothing until pgaf knows whether SSH, Docker or PostgreSQL is silent.
   if (problem === undefined || node.silent === 'unknown') return [];
-  // A server without free connections has a finding of its own.
-  if (problem.kind === 'no-free-connection' && situation !== undefined) return [];
-  const member = situation?.group.nodes.find(each => each.name === node.name);
-  const hasStartFailure = startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
-  // A full disk and a cut network each have a finding of their own.
-  const isExplained =
-    hasFullDisk(evidence, node) ||
-    (member !== undefined && unheardBy(member, evidence) !== undefined && !hasStartFailure);
-  if (problem.kind === 'postgres-down' && isExplained) return [];
   const primary = situation?.group.primary?.name === node.name;
   const severity =
     (primary || wasPrimary(node, situation)) && node.postgres === undefined && node.container?.state !== 'running'

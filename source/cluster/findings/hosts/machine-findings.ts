@@ -44,7 +44,7 @@ function memoryFindings(
   const {totalBytes, availableBytes, killedAt} = memory;
   const killedFor = killedAt === undefined ? undefined : (evidence.now - killedAt) / 1000;
   const isLow = availableBytes < totalBytes * littleMemory;
-  // The machine's counter includes processes that were killed at a container's memory limit. Those have a finding of their own.
+  // The machine's counter includes processes that were killed at a container's memory limit. The machine did not lack memory then.
   const isKilled = killedFor !== undefined && killedFor < reportedForSeconds && containerMemory?.killedAt !== killedAt;
   if (!isLow && !isKilled) return [];
   return [
@@ -75,7 +75,9 @@ function inodeFindings(
     return [
       {
         code: 'R32',
-        severity: inodes.free < inodes.total * fewFiles.critical ? 'critical' : 'warning',
+        ...(inodes.free < inodes.total * fewFiles.critical
+          ? {kind: 'full-disk', severity: 'critical'}
+          : {severity: 'warning'}),
         node: evidence.nodeOn(host)?.name ?? null,
         title: `the disk of ${host.name} has room for only ${inodes.free} more files: PostgreSQL stops when it cannot create one`,
         evidence: [`${source}: ${inodes.total - inodes.free} of ${inodes.total} inodes are in use on ${mount}`],

@@ -47,6 +47,7 @@ function jumpFinding(
     code: 'jump-host-unreachable',
     severity: all || behind.some(({host}) => host.monitor !== undefined) ? 'critical' : 'warning',
     node: null,
+    hosts: hidden.map(({host}) => host.name),
     title: all
       ? `pgaf cannot reach ${jump}, and every host lies behind it: it sees nothing of the cluster`
       : `pgaf cannot reach ${jump}, and ${names} ${behind.length === 1 ? 'lies' : 'lie'} behind it`,
@@ -73,6 +74,7 @@ function hostFinding(evidence: Evidence, host: HostSnapshot, problem: Problem): 
     code: 'host-unreachable',
     severity: 'warning',
     node: node?.name ?? null,
+    hosts: [host.name],
     title:
       problem.brief === undefined
         ? `pgaf cannot reach ${host.name}: ${problem.message}`

@@ -146,7 +146,7 @@ function waitsForItself(evidence: Evidence, candidate: GroupNode): Found {
 
 /** Reports a silent primary that the monitor cannot replace (R27). */
 function noFailover(evidence: Evidence, {group, silence}: GroupSituation): readonly Found[] {
-  // If only the keeper is silent and PostgreSQL runs, the finding R11 covers that.
+  // A primary to which the monitor still connects is not silent. Only its pg_autoctl is.
   if (silence?.hindrance === undefined || onlyKeeperIsSilent(silence.node)) return [];
   const {node, hindrance, obstacle} = silence;
   // On a busy machine pg_autoctl reports late now and then.
@@ -158,7 +158,6 @@ function noFailover(evidence: Evidence, {group, silence}: GroupSituation): reado
       severity: 'critical',
       node: node.name,
       title: `${node.name} is silent, and there will be no failover: ${hindrance}`,
-      ...(node.problem?.kind === 'no-free-connection' && {causedBy: ['connections']}),
       evidence: [...nodeFacts(evidence, node), ...(obstacle?.nodes ?? []).flatMap(each => nodeFacts(evidence, each))],
       remedy: isBlockedByPriority(group)
         ? letTakeOver(group, node, silence.seconds)

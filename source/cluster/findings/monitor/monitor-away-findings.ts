@@ -28,7 +28,8 @@ export function monitorAwayFindings(evidence: Evidence, situations: readonly Gro
     reachability.state === 'down'
       ? downFinding(evidence, situations, reachability)
       : unseenFinding(evidence, reachability);
-  return [...fencingFinding(evidence, situations, reachability), ...away];
+  const hosts = reachability.host === undefined ? [] : [reachability.host.name];
+  return [...fencingFinding(evidence, situations, reachability), ...away.map(found => ({...found, hosts}))];
 }
 
 /** R18: the monitor is down. No failover can happen, and a node that is started now does not come up. */
@@ -77,8 +78,6 @@ function nodesAreLost({nodes}: Evidence, situations: readonly GroupSituation[]):
 const withoutMonitor = 'Only if the data of the monitor is lost for good: :explain R60';
 
 function unseenFinding(evidence: Evidence, {problem, host}: MonitorReachability): readonly Found[] {
-  // The finding about the monitor's jump host or machine already says what to do.
-  if (problem?.jumpHost !== undefined) return [];
   const where = host === undefined ? '' : ` on ${host.name}`;
   const answers = problemOf(evidence.snapshot.monitor)?.answers;
   return [
@@ -119,6 +118,7 @@ function fencingFinding(
   return [
     {
       code: 'R19',
+      kind: 'lone-primary',
       severity: 'critical',
       node: primary.name,
       title:

@@ -53,6 +53,7 @@ function isAnyLate({nodes}: Evidence): boolean {
 function fullFinding(evidence: Evidence, seen: string): Found {
   return {
     code: 'connections',
+    kind: 'full-monitor',
     severity: 'warning',
     node: null,
     title: 'the monitor has no free connection: it refuses the nodes, so there is no failover',

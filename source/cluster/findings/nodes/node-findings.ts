@@ -8,14 +8,13 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import {isPossible, knowsEdgesOf} from '../../analysis/fsm-edges.ts';
 import {type GroupNode, reports} from '../../analysis/group.ts';
 import {refusesHealthCheck, stoppedByDesign} from '../../analysis/health-check.ts';
-import {registeredElsewhere} from '../../analysis/lag.ts';
 import {cutOffFrom, unheardBy} from '../../analysis/network-partition.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
-import {isLost} from '../../analysis/synchronous.ts';
 import {isConnected, isSoundStandby} from '../../analysis/tolerance.ts';
 import {refusesSessions} from '../../analysis/writable.ts';
 import type {Found} from '../../assessment.ts';
 import {whyNoStream} from '../../causes/no-stream.ts';
+import {lastErrorLine} from '../../causes/node-errors.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {bringBack} from '../../remedies/bring-back.ts';
 import {execCommand, readLogRemedy} from '../../remedies/exec-command.ts';
@@ -30,19 +29,15 @@ type Rule = (
   situation: GroupSituation,
 ) => (Omit<Found, 'node' | 'evidence'> & {evidence?: readonly string[]}) | undefined;
 
-/** Reports what the monitor's rows show to be wrong with the nodes. Each node gets the finding of the first rule that matches. */
+/** Reports what the monitor's rows show to be wrong with the nodes. */
 export function nodeFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
   const {group} = situation;
   if (!group.monitorCurrent) return [];
-  return group.nodes.flatMap(node => {
-    for (const rule of rules) {
-      const found = rule(node, evidence, situation);
-      if (found === undefined) continue;
-      const facts = nodeFacts(evidence, node);
-      return [{...found, node: node.name, evidence: [...(found.evidence ?? []), ...facts]}];
-    }
-    return [];
-  });
+  return group.nodes.flatMap(node =>
+    rules
+      .flatMap(rule => rule(node, evidence, situation) ?? [])
+      .map(found => ({...found, node: node.name, evidence: [...(found.evidence ?? []), ...nodeFacts(evidence, node)]})),
+  );
 }
 
 /** Only a node that has been silent for this long can be called lost for good (R38). */
@@ -102,6 +97,7 @@ const cutOff: Rule = (node, evidence, {starting}) => {
     const ready = `${execCommand(node)} pg_isready -h ${singleQuoteWord(monitorHost.address)} -p ${monitorHost.monitor?.port}`;
     return {
       code: 'node-silent',
+      kind: 'cut-off',
       severity: 'warning',
       title: `${node.name} has not reported for ${duration(node.reportAge ?? 0)}: its container runs, and its PostgreSQL does not`,
       remedy: advice`See whether it reaches the monitor, ${inspectMove(node.host.name, ready)}. If there is no response, repair ${between}. If the monitor accepts connections, pg_autoctl hangs: ${inCase(actionMove('container-restart', node.name))}`,
@@ -109,6 +105,7 @@ const cutOff: Rule = (node, evidence, {starting}) => {
   }
   return {
     code: 'node-silent',
+    kind: 'cut-off',
     severity: 'warning',
     title: `${between} is cut: ${node.name} runs, and has not reached the monitor for ${duration(node.reportAge ?? 0)}`,
     remedy: `Repair ${between}. ${node.name} then joins again automatically`,
@@ -119,9 +116,6 @@ const silent: Rule = (node, _evidence, {group, change, starting}) => {
   if (starting) return undefined;
   if (node.row === undefined || reports(node) || node.reportAge === null) return undefined;
   if (node === group.primary && change === undefined) return undefined;
-  // For a lost node, the finding about its host or its container already gives the reason.
-  if (isLost(node)) return undefined;
-  if (node.problem !== undefined && !['query', 'no-free-connection'].includes(node.problem.kind)) return undefined;
   return {
     code: 'node-silent',
     severity: 'warning',
@@ -144,18 +138,17 @@ const maintenance: Rule = node => {
   };
 };
 
-const catchingUp: Rule = (node, _evidence, {group}) => {
+const catchingUp: Rule = (node, evidence, {group}) => {
   const {row} = node;
   if (row?.assignedState !== 'catchingup' || (node.stateAge ?? 0) <= 60) return undefined;
-  if (registeredElsewhere(node, group.primary)) return undefined;
-  // A node that does not report is not catching up. The cause of its silence has a finding of its own.
+  // A node that does not report is not catching up.
   if (!reports(node)) return undefined;
   const copy = copyProgress(group.primary, node.stateAge ?? 0);
   return {
     code: 'R23',
     severity: 'warning',
     title: `${node.name} has been catching up for ${duration(node.stateAge ?? 0)} (${copy?.title ?? stateWords(node)})`,
-    ...(copy === undefined ? {} : {evidence: [copy.evidence]}),
+    evidence: copy === undefined ? lastErrorLine(evidence, node) : [copy.evidence],
     remedy:
       copy === undefined
         ? advice`If it copies data, wait. Otherwise read its log: ${readLogRemedy(node)}`
@@ -208,11 +201,10 @@ const disconnected: Rule = (node, evidence, situation) => {
     title: `${node.name} receives nothing from ${primary.name}, although the monitor finds it healthy`,
     evidence: [...why.evidence, ...nextStandbyLoss(situation)],
     remedy: why.remedy,
-    causedBy: ['R28'],
   };
 };
 
-const postgresStopped: Rule = node => {
+const postgresStopped: Rule = (node, evidence) => {
   const {row} = node;
   if (row === undefined || row.postgresRunning || !reports(node) || inMaintenance(node)) return undefined;
   if (stoppedByDesign.includes(row.reportedState) || row.reportedState !== row.assignedState) return undefined;
@@ -220,11 +212,12 @@ const postgresStopped: Rule = node => {
     code: 'R34',
     severity: 'warning',
     title: `PostgreSQL does not run on ${node.name}, although pg_autoctl does`,
+    evidence: lastErrorLine(evidence, node),
     remedy: advice`Read its log: ${readLogRemedy(node)}. Read startup.log in PGDATA, too`,
   };
 };
 
-const stuck: Rule = (node, _evidence, {group}) => {
+const stuck: Rule = (node, evidence, {group}) => {
   const {row} = node;
   if (row === undefined || row.reportedState === row.assignedState || !reports(node)) return undefined;
   if ((node.stateAge ?? 0) <= 60 || node === group.primary) return undefined;
@@ -232,6 +225,7 @@ const stuck: Rule = (node, _evidence, {group}) => {
     code: 'stuck-transition',
     severity: 'warning',
     title: `${node.name} has been changing its state for ${duration(node.stateAge ?? 0)} (${stateWords(node)})`,
+    evidence: lastErrorLine(evidence, node),
     remedy: advice`Its log shows what it is doing: ${readLogRemedy(node)}`,
   };
 };

@@ -1,107 +1,67 @@
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {reasonIn, somePrimary} from '../../analysis/log-reasons.ts';
+import {restartLoop} from '../../analysis/restart-loop.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {Found} from '../../assessment.ts';
-import {errorsOf, type NodeErrors} from '../../causes/node-errors.ts';
+import {errorsOf} from '../../causes/node-errors.ts';
 import {startFailureAmong} from '../../causes/start-failure.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {FindingCode} from '../../codes/finding-code.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
+import type {Remedy} from '../../remedies/remedy.ts';
 import {advice, inCase} from '../../remedies/remedy.ts';
 import {reportLine} from '../../verdict/node-facts.ts';
+import {stoppedRemedy} from '../hosts/container-findings.ts';
 
-/** The findings that state only that a node does not start or follow. The node's log may give the reason. */
-const vague: readonly FindingCode[] = [
-  'R12',
-  'R23',
-  'R24',
-  'lagging',
-  'R34',
-  'R37',
-  'not-streaming',
-  'postgres-down',
-  'stuck-transition',
-];
-
-/** For each cause, the findings that merely follow from it. They are left out when the same node has the cause. */
-const consequences: Partial<Record<FindingCode, readonly FindingCode[]>> = {
-  R12: ['R34', 'node-silent', 'stuck-transition', 'unsteady'],
-  R31: ['not-identified', 'not-registered', 'R12'],
-  R40: ['not-registered', 'R12'],
-};
-
-/**
- * Replaces a node's vague findings with the reason that its log gives. If pgaf does not recognize the error in the log, the first vague finding
- * quotes it.
- */
-export function withReasons(
-  evidence: Evidence,
-  situations: readonly GroupSituation[],
-  findings: readonly Found[],
-): readonly Found[] {
-  const explained = new Map<Found, readonly Found[]>();
-  const byNode = Map.groupBy(findings, finding => finding.node);
-  for (const node of evidence.nodes) {
-    const own = byNode.get(node.name) ?? [];
-    // A different timeline (R28) is only a guess at the cause while PostgreSQL fails to start with an error of its own.
-    const hasFailed =
-      own.length > 0 &&
-      node.postgres === undefined &&
-      startFailureAmong(errorsOf(evidence, node)?.lines ?? []).length > 0;
-    const isVague = ({code}: Found) => vague.includes(code) || (code === 'R28' && hasFailed);
-    const [first, ...others] = own.filter(finding => isVague(finding) && !isOver(finding));
-    const errors = first === undefined ? undefined : errorsOf(evidence, node);
-    if (first === undefined || errors === undefined) continue;
-    const primary = situations.find(({group}) => group.nodes.some(({name}) => name === node.name))?.group.primary;
-    const isPrimary = primary?.name === node.name;
-    const failure = startFailure(first, node, isPrimary, errors);
+/** Reports why a node does not start or follow, as far as its log says it. */
+export function reasonFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
+  return evidence.nodes.flatMap((node): readonly Found[] => {
+    const errors = errorsOf(evidence, node);
+    if (errors === undefined) return [];
+    const situation = situations.find(({group}) => group.nodes.some(({name}) => name === node.name));
+    const primary = situation?.group.primary?.name;
+    const isDown = node.problem?.kind === 'postgres-down' || node.problem?.kind === 'container-not-running';
+    const [fatal, ...more] = isDown ? startFailureAmong(errors.lines) : [];
     // Errors that were logged before the fatal one are not why the server is down.
-    const found = reasonIn(failure === undefined ? errors.lines : errors.lines.slice(-1), isPrimary);
-    const quote = `${errors.source}: ${found?.line ?? errors.lines.at(-1)}`;
-    if (found === undefined) {
-      explained.set(first, [failure ?? {...first, evidence: [...new Set([quote, ...first.evidence])]}]);
-      if (failure !== undefined) for (const other of others) explained.set(other, []);
-      continue;
+    const known = reasonIn(fatal === undefined ? errors.lines : errors.lines.slice(-1), primary === node.name);
+    const failure = {kind: 'start-failure', severity: primary === node.name ? 'critical' : 'warning'} as const;
+    if (known !== undefined) {
+      const {reason, found, line} = known;
+      return [
+        {
+          code: reason.code,
+          node: node.name,
+          // The error may be one that was repaired since.
+          ...(fatal === undefined ? {kind: 'logged-reason', severity: 'warning', isGuess: true} : failure),
+          title: reason.title(node.name, found),
+          evidence: [`${errors.source}: ${line}`],
+          remedy: reason.remedy(node, primary ?? somePrimary, found, evidence),
+        },
+      ];
     }
-    const {code, title, remedy} = found.reason;
-    const cause: Found = {
-      ...first,
-      code,
-      severity: first.severity === 'info' ? 'warning' : first.severity,
-      title: title(node.name, found.found),
-      evidence: [...new Set([quote, ...first.evidence])],
-      remedy: remedy(node, primary?.name ?? somePrimary, found.found, evidence),
-    };
-    // Another finding may already name this reason, without the log.
-    explained.set(first, own.some(finding => finding.code === code && !isVague(finding)) ? [] : [cause]);
-    for (const other of others) explained.set(other, []);
-  }
-  const replaced = findings.flatMap(finding => explained.get(finding) ?? [finding]);
-  const causes = Map.groupBy(replaced, finding => finding.node);
-  return replaced.filter(
-    ({code, node}) => !causes.get(node)?.some(cause => consequences[cause.code]?.includes(code) === true),
-  );
+    if (fatal === undefined) return [];
+    return [
+      {
+        code: failureCode(evidence, node),
+        node: node.name,
+        ...failure,
+        title: `PostgreSQL of ${node.name} does not start: ${fatal.replace(/^\w+: /, '')}`,
+        evidence: [`${errors.source}: ${fatal}`, ...more, ...reportLine(node)],
+        remedy: advice`Correct what this error names, in the container ${containerWord(node)} on ${node.host?.name ?? 'its host'}, or in its volume. ${afterCorrection(evidence, node, situation)}`,
+      },
+    ];
+  });
 }
 
-/** Whether a finding is outdated: the container serves again, and the repaired fault is merely the last error in its log. */
-function isOver({code, severity}: Found): boolean {
-  return code === 'R12' && severity === 'info';
+function failureCode(evidence: Evidence, {container}: NodeEvidence): FindingCode {
+  if (restartLoop(evidence, container, false) !== undefined) return 'R12';
+  return container?.state === 'exited' ? 'R37' : 'postgres-down';
 }
 
-/** The finding for a PostgreSQL that does not start. It quotes the fatal error in the log, even if pgaf does not recognize that error. */
-function startFailure(first: Found, node: NodeEvidence, isPrimary: boolean, errors: NodeErrors): Found | undefined {
-  const [fatal, ...more] = startFailureAmong(errors.lines);
-  if (fatal === undefined || node.postgres !== undefined) return undefined;
-  const hasEnded = node.container?.state === 'exited';
-  const then = hasEnded ? advice`Then: ${inCase(first.remedy)}` : 'pg_autoctl then starts PostgreSQL automatically';
-  return {
-    ...first,
-    code: first.code === 'R28' ? 'postgres-down' : first.code,
-    severity: isPrimary || first.severity === 'critical' ? 'critical' : 'warning',
-    title: `PostgreSQL of ${node.name} does not start: ${fatal.replace(/^\w+: /, '')}`,
-    evidence: [`${errors.source}: ${fatal}`, ...more, ...reportLine(node)],
-    remedy: advice`Correct what this error names, in the container ${containerWord(node)} on ${node.host?.name ?? 'its host'}, or in its volume. ${then}`,
-  };
+function afterCorrection(evidence: Evidence, node: NodeEvidence, situation: GroupSituation | undefined): Remedy {
+  const {host, container} = node;
+  if (host === undefined || container?.state !== 'exited') return 'pg_autoctl then starts PostgreSQL automatically';
+  return advice`Then: ${inCase(stoppedRemedy(evidence, host, {...node, container}, situation))}`;
 }
 
 export const reasonCodes = [

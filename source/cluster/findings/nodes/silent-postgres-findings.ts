@@ -6,6 +6,7 @@ import {isSilentForOthers, isUnread} from '../../analysis/writable.ts';
 import {serverFaultOf} from '../../application/logged-error.ts';
 import {stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import {lastErrorLine} from '../../causes/node-errors.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {readLogRemedy} from '../../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
@@ -41,7 +42,12 @@ export function silentPostgres(
     severity: isOnItsWay(node, problem) ? 'info' : 'warning',
     node: node.name,
     title: `${node.name} does not answer psql: ${problem.message}`,
-    evidence: [...problemDetailLines(problem), ...lastSeen(evidence, host.postgres), ...reportLine(node)],
+    evidence: [
+      ...(problem.kind === 'postgres-down' ? lastErrorLine(evidence, node) : []),
+      ...problemDetailLines(problem),
+      ...lastSeen(evidence, host.postgres),
+      ...reportLine(node),
+    ],
     remedy: isOnItsWay(node, problem)
       ? 'Wait: pg_autoctl stops and starts PostgreSQL while the node changes its role'
       : (problem.remedy ?? advice`Read its log: ${readLogRemedy(node)}`),

@@ -26,7 +26,7 @@ export function commitFindings(evidence: Evidence, situation: GroupSituation): r
   const standbys = group.nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
   const green = standbys.filter(node => isSoundStandby(node) && isHeard(node));
   const cut = group.monitorCurrent && green.length > 0 && green.length >= standbys.length - blocked.live;
-  // pg_autoctl also reports no connected standby when its PostgreSQL hangs. That case has a finding of its own.
+  // pg_autoctl also reports no connected standby when its PostgreSQL hangs. That report then proves nothing.
   const hangs = primary.problem?.kind === 'timeout' && current(primary.host?.link) !== undefined;
   if (cut && blocked.source === 'monitor' && hangs) return [];
   const waits = waitingWords(blocked, primary.name);
@@ -35,6 +35,7 @@ export function commitFindings(evidence: Evidence, situation: GroupSituation): r
   return [
     {
       code: why?.cause?.code ?? (cut ? 'R30' : 'R03'),
+      kind: 'commits-wait',
       severity: 'critical',
       node: primary.name,
       title: cut

@@ -16,14 +16,12 @@ const noteworthySeconds = {arriving: 10, replaying: 40};
 const owedForSeconds = 6;
 
 /** Reports standbys that lag by time or by size, and names the slow replication step. R24 means that the lag is too large for a promotion. */
-export function lagFindings(evidence: Evidence, {group, blocked}: GroupSituation): readonly Found[] {
+export function lagFindings(evidence: Evidence, {group}: GroupSituation): readonly Found[] {
   const {primary, settings} = group;
-  // If commits are blocked, the finding about the commits replaces those about lag.
-  if (primary === undefined || blocked !== undefined) return [];
+  if (primary === undefined) return [];
   return group.nodes.flatMap((node): readonly Found[] => {
     const lag = replicationLag(node, primary);
-    // A machine that is gone is not slow, and has a finding of its own.
-    if (lag.bytes === null || node.gone !== null) return [];
+    if (lag.bytes === null) return [];
     const isFar = lag.bytes > settings.promoteWalLogThreshold;
     const step = slowStep(lag);
     const owed = owedSeconds(node, primary);

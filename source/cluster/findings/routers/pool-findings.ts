@@ -42,7 +42,6 @@ export function poolFindings({host, container, port, pool}: RouterAssessment, pr
           evidence,
           remedy:
             'See which transactions keep them: :sessions. If those are usual, raise `bootstrap.router.pool.size`, then: `pgaf apply --rolling`',
-          causedBy: ['lock-waits', 'slow-writes', 'connections', 'R03', 'R30'],
         },
       ];
     case 'starting':

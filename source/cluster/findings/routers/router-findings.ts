@@ -58,7 +58,7 @@ function noRouterFinding(
   const closed = current(group.primary?.host?.nodeSetup)?.server?.closedLogins?.find(
     ({role, database}) => role === routerRole && database === 'postgres',
   );
-  const refusal = flaws.find(flaw => flaw.name === name && flaw.causedBy?.includes('no-router'));
+  const refusal = flaws.find(flaw => flaw.name === name && flaw.locksOut === 'router');
   const cause =
     state === 'refused' || (closed ?? refusal) !== undefined ? `: ${name} refuses the login of their check` : '';
   return {
@@ -86,7 +86,7 @@ function downFinding(
   const {container, port} = router;
   const title = `the router on ${host.name} is down: its clients cannot connect`;
   const who = `this affects an application that connects to ${host.address}:${port}`;
-  const found = {code: 'router-down', node: null, title} as const;
+  const found = {code: 'router-down', node: null, hosts: [host.name], title} as const;
   if ((evidence.nodeOn(host)?.gone ?? null) !== null)
     return {
       ...found,
@@ -125,6 +125,7 @@ function wrongFinding(router: RouterAssessment, reading: RouterReading, primary:
   return {
     code: 'router-disagrees',
     node: null,
+    hosts: [router.host],
     ...stopsSome,
     title: `the router on ${router.host} sends writes to ${reading.writes ?? 'no node'}, but ${primary} is the primary`,
     evidence: [`it sees ${reading.nodes.map(({name, state}) => `${name} as ${state}`).join(', ')}`],

@@ -7,32 +7,10 @@ import {requiredParameters} from '../../setup/compared-parameters.ts';
 import type {Flaw} from '../../setup/flaw.ts';
 import {flawTitle, monitorFlaws} from '../../setup/flaws.ts';
 
-/** Reports the setup flaws that keep a node down or disconnected now. They are the cause of the node's other findings. */
-export function acuteFlawFindings(_evidence: Evidence, situation: GroupSituation): readonly Found[] {
-  const {group, blocked} = situation;
+/** Reports the first flaw in the setup of each node. The next flaw gets the finding once the first one is repaired. */
+export function flawFindings(_evidence: Evidence, {group, flaws, blocked}: GroupSituation): readonly Found[] {
   const hasStopped = blocked !== undefined || group.primary?.proof.writable !== true;
-  return findingsOf(situation, true).map(found => ({...found, severity: hasStopped ? 'critical' : 'warning'}));
-}
-
-/** Whether a too low parameter explains a paused replay. PostgreSQL has then paused itself, and would stop if somebody resumed the replay. */
-export function isExplainedPause({code, node}: Found, situations: readonly GroupSituation[]): boolean {
-  const explains = ({name, parameter = ''}: Flaw) => name === node && requiredParameters.includes(parameter);
-  return code === 'replay-paused' && situations.some(({flaws}) => flaws.some(explains));
-}
-
-/** Faults of the setup that will do harm only at the next restart or failover. */
-export function latentFlawFindings(_evidence: Evidence, situation: GroupSituation): readonly Found[] {
-  return findingsOf(situation, false);
-}
-
-export function monitorFlawFindings(evidence: Evidence): readonly Found[] {
-  const flaws = monitorFlaws(evidence);
-  return flaws.slice(0, 1).map(flaw => ({...findingOf(flaw, flaws, false), node: null}));
-}
-
-/** One finding for each node, about its first flaw. The next flaw gets the finding once the first one is repaired. */
-function findingsOf({group, flaws}: GroupSituation, acute: boolean): readonly Found[] {
-  return [...Map.groupBy(flaws, ({name}) => name)].flatMap(([name, own]) => {
+  return [...Map.groupBy(flaws, ({name}) => name)].flatMap(([name, own]): readonly Found[] => {
     const [flaw] = own;
     const node = group.nodes.find(each => each.name === name);
     if (flaw === undefined || node === undefined) return [];
@@ -41,8 +19,21 @@ function findingsOf({group, flaws}: GroupSituation, acute: boolean): readonly Fo
       (problemOf(node.host?.postgres)?.kind === 'postgres-down' || node.container?.state === 'restarting');
     const isCutOff = node.postgres?.receiverStatus !== 'streaming';
     const isAcute = flaw.kind === 'paused' || (flaw.kind === 'start' && isDown) || (flaw.kind === 'login' && isCutOff);
-    return isAcute === acute ? [findingOf(flaw, own, isDown)] : [];
+    const isPausedByIt =
+      node.postgres?.replayPaused === true && own.some(({parameter = ''}) => requiredParameters.includes(parameter));
+    return [
+      {
+        ...findingOf(flaw, own, isDown),
+        ...(isAcute && {kind: 'acute-flaw', severity: hasStopped ? 'critical' : 'warning'}),
+        ...(isPausedByIt && {kind: 'low-parameter'}),
+      },
+    ];
   });
+}
+
+export function monitorFlawFindings(evidence: Evidence): readonly Found[] {
+  const flaws = monitorFlaws(evidence);
+  return flaws.slice(0, 1).map(flaw => ({...findingOf(flaw, flaws, false), node: null}));
 }
 
 function findingOf(flaw: Flaw, all: readonly Flaw[], isDown: boolean): Found {
@@ -54,7 +45,7 @@ function findingOf(flaw: Flaw, all: readonly Flaw[], isDown: boolean): Found {
     title: flawTitle(flaw, isDown),
     evidence: [...flaw.evidence, ...others],
     remedy: flaw.remedy,
-    ...(flaw.causedBy && {causedBy: flaw.causedBy}),
+    ...(flaw.locksOut && {kind: flaw.locksOut === 'router' ? 'router-lockout' : 'login-lockout'}),
   };
 }
 

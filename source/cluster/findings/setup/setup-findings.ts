@@ -15,17 +15,15 @@ import {timeoutFindings} from './timeout-findings.ts';
 
 const dockerSharedMemory = 64 * 1024 ** 2;
 
-/** Advice on the setup of a working cluster. It never lowers the verdict. During an incident, only changes not yet in effect are reported. */
-export function setupFindings(evidence: Evidence, hasNoIncident: boolean): readonly Found[] {
+/** Advice on the setup of a working cluster. */
+export function setupFindings(evidence: Evidence): readonly Found[] {
   const nodes = evidence.nodes.flatMap(node => serverOf(node) ?? []);
   const all = [...nodes, ...[monitorServer(evidence) ?? []].flat()];
-  const pending = notInEffect(evidence, all);
-  if (!hasNoIncident) return pending;
   const primaries = nodes.filter(({postgres}) => postgres?.inRecovery === false);
   return [
     ...timeoutFindings(evidence, nodes, nodes.every(isCreatedByPgaf)),
     ...timelineFindings(evidence),
-    ...pending,
+    ...notInEffect(evidence, all),
     ...loopbackTrust(evidence, all),
     ...withoutEncoding(primaries),
     ...smallSharedMemory(nodes),

@@ -1,0 +1,250 @@
+import type {FindingCode} from '../codes/finding-code.ts';
+import type {FindingKind} from '../codes/finding-kind.ts';
+
+/** The row of a finding is that of its kind, or else that of its code. */
+export type RowName = FindingCode | FindingKind;
+
+export const scopes = ['node', 'host', 'group'] as const;
+export type Scope = (typeof scopes)[number];
+
+/** The findings that explain another one: on the same node, on the same host, or anywhere in its group. */
+export type Causes = Partial<Record<Scope, readonly RowName[]>>;
+
+export type Row = {
+  /** These causes take the place of the finding. */
+  givesWayTo?: Causes;
+  /** The finding has advice of its own, so it stays, and comes after these causes. */
+  follows?: Causes;
+  /** It takes the place of every other finding there. */
+  replacesAll?: Scope;
+  /** As a note, it is left out while any finding is more than a note. */
+  canWait?: true;
+};
+
+/** The containers and machines that do not run. */
+const stopped = ['gone-machine', 'R12', 'R36', 'R37', 'R59'] as const;
+const ofLog = ['start-failure', 'logged-reason'] as const;
+/** While the monitor refuses every report, no node is to blame for its silence. */
+const deafMonitor = ['no-reports', 'full-monitor'] as const;
+const dockerFailures = ['docker-down', 'docker-failed', 'docker-missing', 'docker-permission'] as const;
+const serverErrors = [
+  'server-error',
+  'lacks-space',
+  'lacks-memory',
+  'lacks-file',
+  'meets-limit',
+  'unknown-fault',
+] as const;
+/** What keeps a write from committing. */
+const writeObstacles = ['commits-wait', 'wraparound', 'lock-waits', 'read-only', 'full-disk', ...serverErrors] as const;
+const loginObstacles = ['connections', 'logins-refused', 'certificate-expires'] as const;
+
+const onNode = (...node: readonly RowName[]): Row => ({givesWayTo: {node}});
+const onGoneMachine: Row = {givesWayTo: {host: ['gone-machine']}};
+const chore: Row = {canWait: true};
+
+/** Says for each finding which others explain it. At equal severity, findings appear in the order of these rows, unless a cause has to come first. */
+export const causeTable: Readonly<Record<RowName, Row>> = {
+  // An upgrade stops, removes and holds containers on purpose, so the usual remedies would fail or do harm.
+  'upgrade-under-way': {replacesAll: 'group'},
+  'left-by-upgrade': {replacesAll: 'host'},
+  'no-reports': {},
+  'full-monitor': {},
+  'acute-flaw': {},
+  'low-parameter': {},
+
+  // Replication
+  R29: {},
+  'not-fenced': {follows: {node: ['gone-machine']}},
+  'commits-wait': {},
+  R03: {},
+  R30: {},
+  R04: {},
+  R21: {},
+  asynchronous: {},
+  single: {follows: {group: ['not-registered', ...ofLog]}},
+  R28: onNode('start-failure'),
+  R24: {givesWayTo: {node: ['gone-machine', ...ofLog], group: ['commits-wait']}},
+  // PostgreSQL has paused itself, and would stop if somebody resumed the replay.
+  'replay-paused': onNode('low-parameter'),
+  'primary-in-recovery': {},
+
+  // Elections and the monitor
+  R05: {},
+  R06: {},
+  R07: {},
+  R08: {},
+  R09: {},
+  R10: {},
+  R27: {givesWayTo: {node: ['connections'], group: deafMonitor}},
+  'lone-primary': {},
+  R18: {follows: {host: ['gone-machine']}},
+  'monitor-unseen': {
+    givesWayTo: {group: ['full-monitor'], host: ['jump-host-unreachable']},
+    follows: {host: ['gone-machine']},
+  },
+  configuration: {},
+  R22: {},
+  'monitor-startup': {},
+  'not-configured': {},
+  R20: {},
+  'not-registered': {givesWayTo: {node: ['R31', 'R40']}, follows: {node: ['R12', 'logged-reason']}},
+  R51: {},
+  'full-disk': {},
+  R32: {},
+
+  // The application
+  'application-fails': onNode(...loginObstacles, 'read-only', 'commits-wait'),
+  'wrong-address': {},
+  'probe-fails': onNode(...writeObstacles, 'slow-writes'),
+  wraparound: {},
+  'lock-waits': onNode('commits-wait'),
+  'slow-writes': onNode('commits-wait', 'lock-waits', 'full-disk', ...serverErrors),
+  'read-only': {},
+  connections: onNode('commits-wait'),
+  'certificate-expires': {},
+  'logins-refused': {},
+  'sequence-runs-out': {},
+  'server-error': {},
+  'lacks-space': onNode('full-disk', 'R32'),
+  'lacks-memory': onNode('out-of-memory'),
+  'lacks-file': onNode('would-not-start', 'acute-flaw'),
+  'meets-limit': onNode('near-limit'),
+  'unknown-fault': onNode('full-disk', 'out-of-memory'),
+  'unusual-errors': onNode(
+    ...writeObstacles,
+    ...loginObstacles,
+    'sequence-runs-out',
+    'no-new-session',
+    'missing-library',
+  ),
+  'no-new-session': onNode(
+    'connections',
+    'full-disk',
+    'near-limit',
+    'would-not-start',
+    'would-lock-out',
+    ...serverErrors,
+  ),
+  'address-closed': {},
+  rollbacks: onNode(...writeObstacles, 'unusual-errors', 'sequence-runs-out'),
+  'writes-stopped': onNode(
+    ...writeObstacles,
+    ...loginObstacles,
+    ...(['unusual-errors', 'slow-writes', 'no-new-session', 'address-closed', 'no-router', 'pool-stopped'] as const),
+  ),
+  crashed: {},
+  'out-of-memory': {},
+  'near-limit': {},
+  R25: {},
+  'slot-keeps-wal': {},
+  'archiving-fails': {},
+  'long-transaction': {},
+
+  // Hosts and containers
+  'gone-machine': {},
+  'jump-host-unreachable': {},
+  'host-unreachable': {},
+  'docker-down': onGoneMachine,
+  'docker-failed': onGoneMachine,
+  'docker-missing': {},
+  'docker-permission': {},
+  'monitor-container': onGoneMachine,
+  'start-failure': onNode('gone-machine', 'full-disk', 'R31', 'R36', 'R59'),
+  'logged-reason': onNode('gone-machine', 'acute-flaw', 'R25', 'R28', 'R31'),
+  'container-missing': onGoneMachine,
+  R36: {...onGoneMachine, canWait: true},
+  R59: onGoneMachine,
+  R12: onNode('gone-machine', 'R31', 'R40', ...ofLog),
+  'past-loop': onNode('R31', 'R40'),
+  R37: onNode('gone-machine', ...ofLog),
+  'postgres-down': onNode('gone-machine', 'full-disk', 'cut-off', ...ofLog),
+  'psql-failed': onNode('gone-machine', 'connections'),
+  R31: {},
+  R40: {},
+  'not-identified': onNode('R31'),
+
+  // What the monitor knows of a node
+  R38: {},
+  R41: onNode('R38'),
+  R11: {givesWayTo: {node: ['R38', 'R41'], group: deafMonitor}},
+  'cut-off': {givesWayTo: {node: ['R38', 'R41'], group: deafMonitor}},
+  'node-silent': {
+    givesWayTo: {
+      node: [
+        ...stopped,
+        ...dockerFailures,
+        ...(['R11', 'R38', 'R41', 'cut-off', 'host-unreachable', 'container-missing', 'configuration'] as const),
+        ...(['postgres-down', 'psql-failed'] as const),
+      ],
+      host: ['jump-host-unreachable'],
+      group: deafMonitor,
+    },
+  },
+  R47: {},
+  R23: onNode('R28', ...ofLog),
+  R39: {},
+  R26: onNode('R23', 'R41'),
+  R46: {},
+  'not-streaming': onNode('R11', 'cut-off', 'R26', 'R28', 'R46', ...ofLog),
+  R34: onNode('R12', 'R23', 'R41', ...ofLog),
+  'stuck-transition': onNode('R12', 'R23', 'R26', 'R41', ...ofLog),
+
+  // Routers
+  'no-router': {},
+  'router-down': {},
+  'router-disagrees': {},
+  'pool-stopped': onNode('commits-wait', 'lock-waits', 'slow-writes', 'connections'),
+  'router-without-password': {},
+  'pool-shares-sessions': {},
+  'pool-too-large': {},
+
+  // What does harm only later
+  'would-not-start': {},
+  'would-lock-out': {},
+  'router-lockout': {givesWayTo: {node: ['no-router'], group: ['left-by-upgrade']}},
+  'login-lockout': onNode('application-fails', 'logins-refused'),
+  'differs-from-primary': {},
+  R15: {},
+  R16: {},
+  R17: {},
+  R33: {},
+  R35: {},
+  R43: {},
+  R44: {},
+  R45: {},
+  'missing-library': {},
+  'left-behind': {},
+  unsteady: onNode('R12'),
+  'was-cut-off': {},
+  R49: {},
+  R50: {},
+  'no-candidate': {},
+  // If clients already reject a certificate, its date adds nothing.
+  'expiry-date': onNode('certificate-expires'),
+  'state-in-container': {},
+  R19: chore,
+  R53: chore,
+  'versions-differ': chore,
+  'old-image': chore,
+  'support-ends': chore,
+  'unsafe-timeouts': chore,
+  'stale-timeline': chore,
+  'not-in-effect': {},
+  'loopback-trust': chore,
+  'sql-ascii': chore,
+  'small-shared-memory': chore,
+  'archive-hole': {},
+  'backup-failed-trial': {},
+  'no-base-backup': {},
+  'no-backup': {},
+  'undo-ends': {},
+  'receiver-fails': {},
+  'no-alerts': {},
+
+  // These say what follows from a fault, and not what to repair.
+  lagging: {givesWayTo: {node: ['gone-machine', ...ofLog], group: ['commits-wait']}},
+  'next-failover-blocks': {givesWayTo: {group: deafMonitor}},
+  wait: {},
+  'no-cause': {},
+};
