@@ -1,5 +1,5 @@
 import {type Lsn, parseLsn} from '../cluster/lsn.ts';
-import {LineSplitter} from '../logs/encoding/line-splitter.ts';
+import {LineSplitter} from '../ssh/line-splitter.ts';
 import type {HeldWal} from './held-wal.ts';
 import {segmentCount} from './wal-range.ts';
 

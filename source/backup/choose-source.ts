@@ -1,19 +1,11 @@
 import type {Assessment, NodeAssessment} from '../cluster/assessment.ts';
 import {current} from '../cluster/sample.ts';
 import type {PostgresReading, Snapshot} from '../cluster/snapshot.ts';
+import type {ServingNode} from '../exec/node-session.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 
-/** A node whose PostgreSQL answers, with its host and container. */
-export type BackupNode = {
-  node: string;
-  host: string;
-  container: string;
-  port: number;
-  role: 'standby' | 'primary';
-};
-
 /** A backup is read from the node `from`. `primary` knows the LSN of the newest commit. `others` are the other healthy standbys. */
-export type BackupSource = {from: BackupNode; primary: BackupNode | undefined; others: readonly BackupNode[]};
+export type BackupSource = {from: ServingNode; primary: ServingNode | undefined; others: readonly ServingNode[]};
 
 /**
  * Chooses the healthy standby with the least lag. A tie goes to the standby that is least likely to be promoted during the backup. The primary is
@@ -30,7 +22,7 @@ export function chooseSource(snapshot: Snapshot, {nodes}: Assessment): Outcome<B
     const reading = current(host?.postgres);
     if (host?.node === undefined || reading === undefined || node.container === null) return [];
     const role = reading.inRecovery ? ('standby' as const) : ('primary' as const);
-    const place: BackupNode = {node: node.name, host: host.name, ...host.node, role};
+    const place: ServingNode = {node: node.name, host: host.name, ...host.node, role};
     return [{place, node, reading}];
   });
   const primary = found.find(({place, node}) => place.role === 'primary' && node.writable !== false)?.place;
@@ -43,7 +35,7 @@ export function chooseSource(snapshot: Snapshot, {nodes}: Assessment): Outcome<B
   });
 }
 
-type Found = {place: BackupNode; node: NodeAssessment};
+type Found = {place: ServingNode; node: NodeAssessment};
 
 function isHealthyStandby({assignedState, reportedState}: NodeAssessment, reading: PostgresReading): boolean {
   const states = [assignedState, reportedState].filter(state => state !== null);

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import {LineSplitter} from '../logs/encoding/line-splitter.ts';
+import {lastWords, type NodePlace, openConnected} from '../exec/node-session.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {postgresProblem} from '../postgres/postgres-problem.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
-import {lastWords, type NodePlace, openConnected} from './node-session.ts';
+import {LineSplitter} from '../ssh/line-splitter.ts';
 
 /** The timeout of a query. Adding up the sizes of very many databases takes a while, and so does waiting for a lagging standby. */
 const answerMinutes = 5;

@@ -1,6 +1,6 @@
+import type {ServingNode} from '../exec/node-session.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
-import type {BackupNode} from './choose-source.ts';
 import type {BackupDescription} from './description.ts';
 
 /** The name under which the host of a container keeps the image of a major version that it has left. The backups of that version need it. */
@@ -19,7 +19,7 @@ export function majorOf({version}: BackupDescription): number {
 export async function keptImageFor(
   host: HostConnection,
   docker: readonly string[],
-  {container}: BackupNode,
+  {container}: ServingNode,
   backup: BackupDescription,
   signal: AbortSignal,
 ): Promise<Outcome<string | undefined>> {

@@ -4,11 +4,11 @@ import {join} from 'node:path';
 import {pipeline} from 'node:stream/promises';
 import {setTimeout} from 'node:timers/promises';
 import {constants, createGzip} from 'node:zlib';
+import {lastWords} from '../exec/node-session.ts';
 import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {HostConnection, ProcessEnd} from '../ssh/host-connection.ts';
 import {checkedPipe} from '../text/checked-pipe.ts';
 import {type BackupDescription, bytesOf, type StoredFile} from './description.ts';
-import {lastWords} from './node-session.ts';
 
 type SendOptions = {
   progress(bytes: number, totalBytes: number): void;

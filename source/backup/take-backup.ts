@@ -1,14 +1,15 @@
 import {join} from 'node:path';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {segmentName} from '../cluster/wal-files.ts';
+import type {ServingNode} from '../exec/node-session.ts';
+import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openConnected} from '../exec/node-session.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
-import type {BackupNode, BackupSource} from './choose-source.ts';
+import type {BackupSource} from './choose-source.ts';
 import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
-import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openConnected} from './node-session.ts';
 import {segmentCount, type WalRange, walRangeIn} from './wal-range.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
@@ -179,7 +180,7 @@ type EndOfCommits = {lsn: Lsn; askedAt: Date | undefined};
 async function endOfCommits(
   held: HeldWal,
   place: NodePlace,
-  primary: BackupNode | undefined,
+  primary: ServingNode | undefined,
   range: WalRange,
   adapters: BackupAdapters,
 ): Promise<Outcome<EndOfCommits>> {
@@ -200,7 +201,7 @@ function waitStatement(lsn: Lsn): string {
   );
 }
 
-async function writtenOn(primary: BackupNode, adapters: BackupAdapters): Promise<Lsn | undefined> {
+async function writtenOn(primary: ServingNode, adapters: BackupAdapters): Promise<Lsn | undefined> {
   const place = await nodePlaceOf(primary, adapters);
   if (!place.ok) return undefined;
   const psql = psqlArgv({statements: ['select pg_current_wal_flush_lsn()']});

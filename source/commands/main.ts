@@ -96,7 +96,7 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
       const {replayCommand} = await import('./console/replay.ts');
       if (file !== undefined) return statusOf(await replayCommand(file, flags));
       const {stateFolder} = await import('../config/own-files.ts');
-      const {recordingFolder} = await import('../triage/recording/recording-files.ts');
+      const {recordingFolder} = await import('../recording/recording-files.ts');
       return withCluster(flags, 'act', async ({name}) =>
         statusOf(await replayCommand(recordingFolder(stateFolder(process.env), name), flags)),
       );

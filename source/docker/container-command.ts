@@ -32,6 +32,28 @@ export function dockerExec(
   ];
 }
 
+/** How a program runs in a container of its own. */
+export type RunInImage = Pick<ExecOptions, 'interactive'> & {
+  /** Without it, the container has no network. */
+  network?: string;
+  /** Further options of `docker run`. */
+  options?: readonly string[];
+  /** The entrypoint of the image starts the program, as in the container of a node. Otherwise the program replaces it. */
+  keepsEntrypoint?: boolean;
+};
+
+/** The argv of a program in a temporary container of an image. Docker removes the container at its end. */
+export function dockerRun(
+  docker: readonly string[],
+  image: string,
+  [program = '', ...words]: readonly string[],
+  {interactive = false, network = 'none', options = [], keepsEntrypoint = false}: RunInImage = {},
+): string[] {
+  const input = interactive ? ['-i'] : [];
+  const start = keepsEntrypoint ? [image, program] : ['--entrypoint', program, image];
+  return [...docker, 'run', '--rm', ...input, '--network', network, ...options, ...start, ...words];
+}
+
 /** A detach sequence that nobody types. Docker holds back its first key, and the default (ctrl-p, ctrl-q) has keys that shells need. */
 const detachKeys = 'ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@,ctrl-^,ctrl-@';
 

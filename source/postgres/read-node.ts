@@ -5,9 +5,9 @@ import type {DiskReading, NodeIdentity, PostgresReading} from '../cluster/snapsh
 import {diskProblem, diskScript, parseDisk} from '../docker/container-disk.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {parseIdentity} from '../docker/node-identity.ts';
-import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import {machineTimer} from '../scheduling/timer.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
+import {LineSplitter} from '../ssh/line-splitter.ts';
 import {parseOwner} from './owner-only.ts';
 import {type PostgresOptions, psqlScript, watchingPsql} from './postgres.ts';
 import {postgresProblem} from './postgres-problem.ts';

@@ -1,11 +1,11 @@
 import {dockerExec} from '../docker/container-command.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {keepRunning} from '../docker/keep-running.ts';
-import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import {good, type Problem} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {Alarm} from '../scheduling/timer.ts';
 import type {HostConnection, RemoteProcess} from '../ssh/host-connection.ts';
+import {LineSplitter} from '../ssh/line-splitter.ts';
 import {postgresProblem} from './postgres-problem.ts';
 import {probeMark, probeScript, probeStatement, readOnlyAnswer} from './probe-script.ts';
 

@@ -1,9 +1,9 @@
 import {archiveOf, type NodeArchive} from '../backup/archive/node-archive.ts';
 import {readStanzas, type Stanza} from '../backup/archive/stanza.ts';
-import type {BackupNode} from '../backup/choose-source.ts';
 import {majorOf} from '../backup/kept-version.ts';
 import {listBackups} from '../backup/list-backups.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
+import type {ServingNode} from '../exec/node-session.ts';
 import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {type NodeWal, parseNodeWal, type Way, walQuery, waysBack} from './reach.ts';
 import {ask, nodesOf, placeOf, type UndoWork} from './undo-work.ts';
@@ -69,7 +69,7 @@ function whyNone(
   return {kind, message: `undo cannot start from the newest backup, ${newest.name}: ${why}`, remedy};
 }
 
-async function readWal(work: UndoWork, node: BackupNode): Promise<Outcome<NodeWal>> {
+async function readWal(work: UndoWork, node: ServingNode): Promise<Outcome<NodeWal>> {
   const place = await placeOf(work, node);
   const lines = place.ok ? await ask(place.value, 'postgres', walQuery, work.signal) : place;
   if (!lines.ok) return lines;

@@ -1,8 +1,8 @@
 import {join} from 'node:path';
 import {dataFile} from '../backup/description.ts';
-import {interrupted, readLines} from '../backup/program.ts';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {walFileName} from '../cluster/wal-files.ts';
+import {interrupted, readLines} from '../exec/program.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {counted} from '../text/words.ts';
 import {type ArchiveWay, endOf, reachOf, type Ways} from './find-ways.ts';

@@ -1,7 +1,7 @@
 import type {StepTools} from '../actions/action.ts';
-import {interrupted} from '../backup/program.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import {interrupted} from '../exec/program.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {untilAborted} from '../scheduling/timer.ts';
 import type {Ask} from '../ssh/ask.ts';

@@ -2,7 +2,7 @@ import {randomBytes} from 'node:crypto';
 import {once} from 'node:events';
 import {buffer} from 'node:stream/consumers';
 import type * as z from 'zod';
-import {type Program, readLines} from '../backup/program.ts';
+import {type Program, readLines} from '../exec/program.ts';
 import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {parseJson} from '../text/json.ts';
 import {literal} from '../text/quoting.ts';

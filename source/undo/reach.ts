@@ -1,12 +1,12 @@
-import type {BackupNode} from '../backup/choose-source.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
 import {type Lsn, lsnAt, parseLsn} from '../cluster/lsn.ts';
 import {fileToReplay, type TimelineEnd, timelinesIn} from '../cluster/wal-files.ts';
+import type {ServingNode} from '../exec/node-session.ts';
 import {number, parseJsonObject, text, texts} from '../text/json.ts';
 
 /** The WAL that a node has. */
 export type NodeWal = {
-  node: BackupNode;
+  node: ServingNode;
   role: string;
   systemIdentifier: string;
   major: number;
@@ -32,7 +32,7 @@ select jsonb_build_object('lsn', lsn, 'timeline', timeline, 'role', current_user
   'isArchiving', current_setting('archive_mode') <> 'off',
   'files', (select json_agg(name) from pg_ls_dir('pg_wal') as name)) from place;`;
 
-export function parseNodeWal(node: BackupNode, line: string): NodeWal | undefined {
+export function parseNodeWal(node: ServingNode, line: string): NodeWal | undefined {
   const row = parseJsonObject(line);
   const end = parseLsn(text(row?.lsn));
   if (row === undefined || end === undefined) return undefined;

@@ -1,10 +1,11 @@
 import {randomBytes} from 'node:crypto';
 import type {StepTools} from '../actions/action.ts';
-import {type BackupNode, type BackupSource, chooseSource} from '../backup/choose-source.ts';
-import {type NodePlace, nodePlaceOf, openConnected} from '../backup/node-session.ts';
-import {type Program, programOf, readLines} from '../backup/program.ts';
+import {type BackupSource, chooseSource} from '../backup/choose-source.ts';
 import {assess} from '../cluster/assess.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {ServingNode} from '../exec/node-session.ts';
+import {type NodePlace, nodePlaceOf, openConnected} from '../exec/node-session.ts';
+import {type Program, programOf, readLines} from '../exec/program.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {Collector} from '../watch/collector.ts';
@@ -21,7 +22,7 @@ export function nodesOf({collector}: UndoWork): Outcome<BackupSource> {
   return chooseSource(snapshot, assess(snapshot, Date.now()));
 }
 
-export function placeOf({cluster, collector}: UndoWork, node: BackupNode): Promise<Outcome<NodePlace>> {
+export function placeOf({cluster, collector}: UndoWork, node: ServingNode): Promise<Outcome<NodePlace>> {
   const docker = (host: string) => cluster.hosts.find(({name}) => name === host)?.docker ?? ['docker'];
   return nodePlaceOf(node, {host: collector.host, docker});
 }

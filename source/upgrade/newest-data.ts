@@ -2,6 +2,7 @@ import {keptImage} from '../backup/kept-version.ts';
 import type {DesiredNode} from '../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
 import {parseLsn} from '../cluster/lsn.ts';
+import {dockerRun} from '../docker/container-command.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {dockerLine, lookInVolume, runScripts} from './parts/host-scripts.ts';
 import {exists, lostHosts, type Site} from './parts/site.ts';
@@ -63,8 +64,8 @@ export async function lostNodesAreSilent(site: Site, from: DesiredNode, image: s
   const scripts = site.found.cluster.nodes
     .filter(({host}) => lost.includes(host))
     .map(node => {
-      const probe = ['pg_isready', image, '--quiet', '--timeout=3', `--host=${node.address}`, `--port=${node.port}`];
-      const run = dockerLine(site, from, 'run', '--rm', '--network', 'host', '--entrypoint', ...probe);
+      const probe = ['pg_isready', '--quiet', '--timeout=3', `--host=${node.address}`, `--port=${node.port}`];
+      const run = dockerLine(site, from, ...dockerRun([], image, probe, {network: 'host'}));
       const read = (line: string) => {
         if (line === 'answers') answering = node;
       };

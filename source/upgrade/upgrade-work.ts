@@ -1,13 +1,14 @@
 import type {Action, Situation, Step} from '../actions/action.ts';
 import {isNotReadOnly} from '../actions/checks/availability.ts';
 import {byExitStatus} from '../actions/run/by-exit-status.ts';
-import {type BackupNode, chooseSource} from '../backup/choose-source.ts';
-import {type NodePlace, nodePlaceOf} from '../backup/node-session.ts';
+import {chooseSource} from '../backup/choose-source.ts';
 import type {ChangingWork} from '../bootstrap/changes/asked-changes.ts';
 import {bootstrapAction} from '../bootstrap/changes/bootstrap-action.ts';
 import {stepwisePlan} from '../bootstrap/changes/plan-action.ts';
 import {type ClusterConfiguration, dockerByHost} from '../config/configuration.ts';
 import {dockerOn} from '../docker/container-command.ts';
+import type {ServingNode} from '../exec/node-session.ts';
+import {type NodePlace, nodePlaceOf} from '../exec/node-session.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {Ask} from '../ssh/ask.ts';
 import {quoteWord} from '../text/quoting.ts';
@@ -46,7 +47,7 @@ export async function primaryPlace(work: UpgradeWork): Promise<Outcome<NodePlace
   return bad('postgres-down', 'no node accepts writes', {remedy: '`pgaf status` shows what is wrong'});
 }
 
-function placeOf({configuration, collector}: UpgradeWork, node: BackupNode): Promise<Outcome<NodePlace>> {
+function placeOf({configuration, collector}: UpgradeWork, node: ServingNode): Promise<Outcome<NodePlace>> {
   return nodePlaceOf(node, {host: collector.host, docker: host => dockerOn(dockerByHost(configuration), host)});
 }
 

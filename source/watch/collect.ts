@@ -12,7 +12,7 @@ import {bad} from '../outcome/outcome.ts';
 import {pollScheduleOf} from '../scheduling/poll-schedule.ts';
 import {poll} from '../scheduling/poller.ts';
 import {connectionSlots} from '../scheduling/slots.ts';
-import {recordingFolder} from '../triage/recording/recording-files.ts';
+import {recordingFolder} from '../recording/recording-files.ts';
 import type {Collector, CollectorEnvironment} from './collector.ts';
 import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';

@@ -10,7 +10,7 @@ import type {PollRound} from '../scheduling/poll-schedule.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
-import type {Timeline} from '../triage/recording/player.ts';
+import type {Timeline} from '../recording/player.ts';
 import type {SessionsWanted} from './host/watch-host-sessions.ts';
 
 /** All watchers of one cluster, and the snapshot that they keep up to date. */

@@ -3,7 +3,7 @@ import {join} from 'node:path';
 import {current, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import {replaceFile} from '../config/own-files.ts';
-import {encodeObservation, ObservationReader} from '../triage/recording/recording.ts';
+import {encodeObservation, ObservationReader} from '../recording/recording.ts';
 
 /** Where the newest reading of the monitor is kept, in the folder with the recordings of the cluster. */
 const fileName = 'last.json';

@@ -6,16 +6,16 @@ import {gunzipSync} from 'node:zlib';
 import {describe, expect, onTestFinished, test, vi} from 'vitest';
 import {backupTotal} from '../../source/backup/backup-total.ts';
 import {verifyBackup, verifyScript} from '../../source/backup/check/verify-backup.ts';
-import type {BackupNode} from '../../source/backup/choose-source.ts';
 import {bytesOf} from '../../source/backup/description.ts';
 import type {HeldWal} from '../../source/backup/held-wal.ts';
 import {type BackupOrder, takeBackup} from '../../source/backup/take-backup.ts';
+import type {ServingNode} from '../../source/exec/node-session.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {description} from './description.ts';
 import {type Answer, mockHost} from './mock-host.ts';
 
-const node = (id: number, role: BackupNode['role']): BackupNode => ({
+const node = (id: number, role: ServingNode['role']): ServingNode => ({
   ...{node: `pg_node${id}`, host: `vm${id}`, container: `pg_node${id}`, port: 5432, role},
 });
 const [primary, standby] = [node(1, 'primary'), node(2, 'standby')];

@@ -2,8 +2,8 @@ import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
-import {encodeObservation} from '../../source/triage/recording/recording.ts';
-import {recordedSince, recordingFolder} from '../../source/triage/recording/recording-files.ts';
+import {encodeObservation} from '../../source/recording/recording.ts';
+import {recordedSince, recordingFolder} from '../../source/recording/recording-files.ts';
 import {play} from '../cluster/play.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
 import {

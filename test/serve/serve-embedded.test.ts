@@ -1,8 +1,8 @@
 import {appendFileSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {levelOfLine} from '../../source/triage/recording/recording.ts';
-import {recordedSince, recordingFolder} from '../../source/triage/recording/recording-files.ts';
+import {levelOfLine} from '../../source/recording/recording.ts';
+import {recordedSince, recordingFolder} from '../../source/recording/recording-files.ts';
 import {runPgaf} from '../commands/run-pgaf.ts';
 import {temporaryFolder, unreachableConfiguration} from '../robot/driver/console-program.ts';
 import {manyClusters} from '../simulator/many-clusters.ts';

@@ -1,5 +1,5 @@
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
-import {encodeObservation, ObservationReader} from '../../source/triage/recording/recording.ts';
+import {encodeObservation, ObservationReader} from '../../source/recording/recording.ts';
 
 /** The same cluster, in which the monitor calls each node like `n2 $(touch x)`. The containers keep their names. */
 export function withOddNames(snapshot: Snapshot, nameOf = (number: string) => `n${number} $(touch x)`): Snapshot {

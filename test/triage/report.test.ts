@@ -3,7 +3,7 @@ import {measureWrites} from '../../source/actions/run/state-changes.ts';
 import type {AuditEntry} from '../../source/audit/audit-entries.ts';
 import type {AuditLine} from '../../source/audit/audit-line.ts';
 import {good} from '../../source/outcome/outcome.ts';
-import {encodeObservation, isWorthRecording, type Recorded} from '../../source/triage/recording/recording.ts';
+import {encodeObservation, isWorthRecording, type Recorded} from '../../source/recording/recording.ts';
 import {incidentReport} from '../../source/triage/report/incident-report.ts';
 import {readPast} from '../../source/triage/sources/read-past.ts';
 import {storyOf} from '../../source/triage/story/story.ts';

@@ -1,5 +1,6 @@
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
+import {dockerRun} from '../../docker/container-command.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {sentence} from '../../text/words.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';
@@ -172,18 +173,8 @@ export function onFilesOf(situation: Situation, place: Place, network: 'host' | 
   // Steps that use the network run pg_autoctl, which refuses root. The others run as root, because the files may not belong to the image's user.
   const as = network === 'host' ? ownerIn(place)?.user : '0';
   const user = as === undefined ? [] : ['-u', as];
-  const container = [
-    'run',
-    '--rm',
-    '--network',
-    where,
-    '--volumes-from',
-    place.container,
-    ...user,
-    ...environment,
-    image,
-  ];
-  return docker(situation, place, [...container, ...argv]);
+  const options = ['--volumes-from', place.container, ...user, ...environment];
+  return docker(situation, place, dockerRun([], image, argv, {network: where, options, keepsEntrypoint: true}));
 }
 
 /**

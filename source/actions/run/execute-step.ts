@@ -1,10 +1,10 @@
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {type Proof, proofRefusalIn, provenCommand} from '../../docker/proven-command.ts';
 import {couldNotReadConfiguration, readingTries} from '../../docker/unread-configuration.ts';
-import {LineSplitter} from '../../logs/encoding/line-splitter.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection, RunOptions} from '../../ssh/host-connection.ts';
+import {LineSplitter} from '../../ssh/line-splitter.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Step} from '../action.ts';
 

@@ -1,8 +1,9 @@
 import type {StepTools} from '../../actions/action.ts';
+import {dockerRun} from '../../docker/container-command.ts';
+import type {HeldContainer} from '../../exec/held-container.ts';
+import {runProgram} from '../../exec/program.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {closeServerLines, copyVariables, startServerLines} from '../check/closed-server.ts';
-import type {HeldContainer} from '../check/held-container.ts';
-import {runProgram} from '../program.ts';
 import {backrestArgv, type NodeArchive} from './node-archive.ts';
 import {fetchFunction, progressReader, targetLines} from './recovery.ts';
 import type {Recovery} from './stanza.ts';
@@ -40,12 +41,20 @@ export function recoverInto(
     targetLines(recovery),
     wal === 'archive only' ? '/none' : (source.owner.pgdata ?? ''),
   ];
-  const [shell = '', ...script] = backrestArgv(options, recoverScript, words);
-  const argv = [
-    ...[...place.docker, 'run', '--rm', '--name', container, ...limits, '--pid', `container:${held}`],
-    ...['--network', `container:${node}`, '--volumes-from', `${node}:ro`, '--volumes-from', held],
-    ...['--entrypoint', shell, image, ...script],
-  ];
+  const argv = dockerRun(place.docker, image, backrestArgv(options, recoverScript, words), {
+    network: `container:${node}`,
+    options: [
+      '--name',
+      container,
+      ...limits,
+      '--pid',
+      `container:${held}`,
+      '--volumes-from',
+      `${node}:ro`,
+      '--volumes-from',
+      held,
+    ],
+  });
   tools.note(`restoring the backup ${recovery.backup.label} in a temporary container on ${place.node.host}`);
   return runProgram(
     place.host,

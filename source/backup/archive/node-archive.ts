@@ -1,10 +1,10 @@
 import {randomBytes} from 'node:crypto';
 import type {StepTools} from '../../actions/action.ts';
+import {type NodePlace, openConnected} from '../../exec/node-session.ts';
+import {programOf, readLines} from '../../exec/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {archiveOptionLines} from '../../postgres/archive-backups.ts';
 import type {AskArchive} from '../../postgres/archived-wal.ts';
-import {type NodePlace, openConnected} from '../node-session.ts';
-import {programOf, readLines} from '../program.ts';
 import {progressReader} from './recovery.ts';
 import {backrestLines} from './stanza.ts';
 

@@ -1,8 +1,8 @@
 import type {StepTools} from '../../actions/action.ts';
+import {holdContainer} from '../../exec/held-container.ts';
+import type {NodePlace} from '../../exec/node-session.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {askDatabasesFunction, copyVariables, startServerLines} from '../check/closed-server.ts';
-import {holdContainer} from '../check/held-container.ts';
-import type {NodePlace} from '../node-session.ts';
 import type {Trial} from '../trial.ts';
 import {recoverInto} from './archive-copy.ts';
 import {requireArchive} from './node-archive.ts';

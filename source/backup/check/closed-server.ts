@@ -1,12 +1,4 @@
-import {bad, good, type Outcome} from '../../outcome/outcome.ts';
-import type {HostConnection} from '../../ssh/host-connection.ts';
-import {size} from '../../text/size.ts';
-import {copyFolder} from './temporary-container.ts';
-
-const deadlineMs = 30_000;
-const megabyte = 1024 ** 2;
-/** The container may use half of the host's available memory, within these limits. */
-const [leastMemory, mostMemory] = [256 * megabyte, 1024 * megabyte];
+import {copyFolder} from '../../exec/temporary-container.ts';
 
 /**
  * These settings replace all settings of the backup, so that the copy archives nothing, follows no primary, and starts no job or subscription. Without
@@ -64,22 +56,3 @@ export const askDatabasesFunction = `ask_databases() {
   xargs -0 -I '{}' env 'PGDATABASE={}' psql -XAtc "$count" </tmp/databases >/tmp/tables || return 1
   awk '{ tables += $1 } END { print "answered", NR, tables }' /tmp/tables
 }`;
-
-/** The options of `docker run` for a copy. If the host runs short of memory or CPU time, the real node has priority. */
-export function limitedOptions(memoryBytes: number, user: string | undefined): readonly string[] {
-  return [
-    ...['--memory', String(memoryBytes), '--oom-score-adj', '1000', '--cpu-shares', '64'],
-    ...['--no-healthcheck', '--cap-drop', 'ALL', ...(user === undefined ? [] : ['--user', user])],
-  ];
-}
-
-export async function memoryLimit(host: HostConnection, signal: AbortSignal): Promise<Outcome<number>> {
-  const read = await host.run(['cat', '/proc/meminfo'], {deadlineMs, signal});
-  if (!read.ok) return read;
-  const kilobytes = /^MemAvailable: +(\d+) kB$/m.exec(read.value.stdout)?.[1];
-  if (kilobytes === undefined) return bad('command-failed', `${host.name} does not report its available memory`);
-  const available = Number(kilobytes) * 1024;
-  if (available >= 2 * leastMemory) return good(Math.min(mostMemory, available / 2));
-  const message = `${host.name} has ${size(available)} of memory available, a trial needs ${size(2 * leastMemory)}`;
-  return bad('command-failed', message);
-}

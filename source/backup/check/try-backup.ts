@@ -1,18 +1,13 @@
+import type {ServingNode} from '../../exec/node-session.ts';
+import {connectedArgv, nodePlaceOf} from '../../exec/node-session.ts';
+import {copyFolder, limitedOptions, memoryLimit} from '../../exec/temporary-container.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import type {BackupNode} from '../choose-source.ts';
-import {connectedArgv, nodePlaceOf} from '../node-session.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import type {Trial} from '../trial.ts';
-import {askDatabasesFunction, closeServerLines, invalidStatus, limitedOptions, memoryLimit} from './closed-server.ts';
-import {
-  type CheckAdapters,
-  checkInContainer,
-  copyFolder,
-  faultStatus,
-  type Preparation,
-} from './temporary-container.ts';
+import {type CheckAdapters, checkInContainer, faultStatus, type Preparation} from './check-in-container.ts';
+import {askDatabasesFunction, closeServerLines, invalidStatus} from './closed-server.ts';
 
 const deadlineMs = 30_000;
 
@@ -65,11 +60,11 @@ esac`.trim();
  */
 export async function tryBackup(
   {folder, description}: StoredBackup,
-  candidates: readonly BackupNode[],
+  candidates: readonly ServingNode[],
   adapters: CheckAdapters & {now(): Date},
 ): Promise<Outcome<Trial>> {
   let beganAt = adapters.now();
-  const prepare = async (node: BackupNode, host: HostConnection): Promise<Outcome<Preparation>> => {
+  const prepare = async (node: ServingNode, host: HostConnection): Promise<Outcome<Preparation>> => {
     const memory = await memoryLimit(host, adapters.signal);
     if (!memory.ok) return memory;
     const place = await nodePlaceOf(node, adapters);

@@ -1,7 +1,8 @@
+import type {ServingNode} from '../../exec/node-session.ts';
+import {copyFolder} from '../../exec/temporary-container.ts';
 import {bad, type Problem} from '../../outcome/outcome.ts';
-import type {BackupNode} from '../choose-source.ts';
 import type {BackupDescription} from '../description.ts';
-import {type CheckAdapters, checkInContainer, copyFolder, faultStatus} from './temporary-container.ts';
+import {type CheckAdapters, checkInContainer, faultStatus} from './check-in-container.ts';
 
 /** `sound` means that pg_verifybackup found no fault. `not run` means that no host has room for the unpacked files, or no host answers. */
 export type Verification = {kind: 'sound'; host: string} | {kind: 'damaged' | 'not run'; problem: Problem};
@@ -15,7 +16,7 @@ exit 1`;
 export async function verifyBackup(
   folder: string,
   description: BackupDescription,
-  candidates: readonly BackupNode[],
+  candidates: readonly ServingNode[],
   adapters: CheckAdapters,
 ): Promise<Verification> {
   const check = {name: 'verify', script: verifyScript, fault};

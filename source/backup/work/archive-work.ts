@@ -1,11 +1,11 @@
 import {join} from 'node:path';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import type {ServingNode} from '../../exec/node-session.ts';
+import {type NodePlace, nodePlaceOf} from '../../exec/node-session.ts';
 import {bad, type Outcome} from '../../outcome/outcome.ts';
 import {backUpToArchive} from '../archive/node-archive.ts';
 import type {Window} from '../archive/stanza.ts';
 import {tryArchive, windowOf, windowWithHoles} from '../archive/try-archive.ts';
-import type {BackupNode} from '../choose-source.ts';
-import {type NodePlace, nodePlaceOf} from '../node-session.ts';
 import type {Trial} from '../trial.ts';
 import {adaptersOf, type BackupWork, sourceOf, trialSourceOf} from './backup-work.ts';
 import {folderOf} from './newest-backup.ts';
@@ -15,7 +15,7 @@ export function archiveTrialFolder(cluster: ClusterConfiguration): string {
   return join(folderOf(cluster), 'archive');
 }
 
-async function on<T>(work: BackupWork, node: BackupNode, use: (place: NodePlace) => Promise<Outcome<T>>) {
+async function on<T>(work: BackupWork, node: ServingNode, use: (place: NodePlace) => Promise<Outcome<T>>) {
   const place = await nodePlaceOf(node, adaptersOf(work));
   return place.ok ? use(place.value) : place;
 }

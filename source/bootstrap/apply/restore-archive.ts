@@ -3,14 +3,15 @@ import {resumes} from '../../actions/run/why-ended.ts';
 import {exactRecovery} from '../../backup/archive/last-commit.ts';
 import {progressReader, targetLines} from '../../backup/archive/recovery.ts';
 import {backrestLines, readStanzas, readWindow, type Window} from '../../backup/archive/stanza.ts';
-import {runProgram} from '../../backup/program.ts';
+import {dockerRun} from '../../docker/container-command.ts';
+import {runProgram} from '../../exec/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {type AskArchive, mostArchiveBytes} from '../../postgres/archived-wal.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {isStanzaOf} from '../files/archive-files.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {type ArchiveMoment, type ChosenMoment, chooseMoment} from '../plan/archive-restore.ts';
-import {archiveRun, readSettingsLines, settingsInput} from '../plan/archive-steps.ts';
+import {readSettingsLines, seeingArchive, settingsInput} from '../plan/archive-steps.ts';
 import {restoringContainer} from '../plan/restore.ts';
 import type {RestoreStep} from '../plan/step.ts';
 import {passwordStatements, unansweredProblem} from './restore-backup.ts';
@@ -26,16 +27,7 @@ function askOn(cluster: DesiredCluster, {host, docker}: HostWithDocker): AskArch
     if (archive === undefined) return bad('configuration', 'the configuration has no `backup.archive`');
     if (!archive.keys.ok) return archive.keys;
     const whole = [readSettingsLines, backrestLines, script].join('\n');
-    const argv = [
-      ...archiveRun(cluster, docker),
-      '--entrypoint',
-      'sh',
-      image,
-      '-c',
-      whole,
-      'archive',
-      '--io-timeout=15',
-    ];
+    const argv = dockerRun(docker, image, ['sh', '-c', whole, 'archive', '--io-timeout=15'], seeingArchive(cluster));
     const ran = await host.run([...argv, ...words], {
       deadlineMs,
       maxBytes: mostArchiveBytes,

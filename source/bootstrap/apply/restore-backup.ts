@@ -2,7 +2,7 @@ import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
 import {sendBackup} from '../../backup/send-backup.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import {dockerOn} from '../../docker/container-command.ts';
+import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
@@ -10,7 +10,7 @@ import {scramVerifier} from '../files/secrets.ts';
 import {applicationPasswordStatement, firstFileBytes, restoringContainer} from '../plan/restore.ts';
 import {restoredFromFile, unansweredWords} from '../plan/restore-script.ts';
 import type {RestoreStep} from '../plan/step.ts';
-import {runWithVolume} from '../survey/host/storage.ts';
+import {withVolume} from '../survey/host/storage.ts';
 
 const deadlineMs = 60_000;
 
@@ -29,7 +29,7 @@ export async function readRestoredFrom(
   const exists = 'volume' in storage ? [...prefix, 'volume', 'inspect', storage.volume] : ['true'];
   const there = await connection.run(exists, {deadlineMs});
   if (!there.ok || there.value.exitCode !== 0) return undefined;
-  const read = [...runWithVolume(storage, prefix), '--entrypoint', 'cat', image, `/volume/${restoredFromFile}`];
+  const read = dockerRun(prefix, image, ['cat', `/volume/${restoredFromFile}`], withVolume(storage));
   const answer = await connection.run(read, {deadlineMs});
   return answer.ok && answer.value.exitCode === 0 ? answer.value.stdout.trim() : undefined;
 }

@@ -1,7 +1,7 @@
 import type {Action, Step, StepTools} from '../../actions/action.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {dockerByHost} from '../../config/configuration.ts';
-import {dockerOn} from '../../docker/container-command.ts';
+import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {actionSteps} from '../apply/action-steps.ts';
@@ -53,8 +53,7 @@ export function imageUpdate(work: BootstrapWork, {cluster, surveys}: Inspection)
 
   /** Two builds never have the same ID, so those count as equal if they have the same packages. */
   async function compare({signal, note}: StepTools): Promise<Outcome<readonly Step[]>> {
-    const packagesOf = (name: string) =>
-      ask(['run', '--rm', '--network', 'none', '--entrypoint', 'sh', name, '-c', packagesScript], signal);
+    const packagesOf = (name: string) => ask(dockerRun([], name, ['sh', '-c', packagesScript]), signal);
     const [before, after, id] = await Promise.all([
       packagesOf(image),
       packagesOf(fresh),

@@ -1,4 +1,5 @@
-import {dockerOn} from '../../docker/container-command.ts';
+import type {RunInImage} from '../../docker/container-command.ts';
+import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {failedCheck, type HostCheck} from '../checks/host-check.ts';
 import {
   archiveFiles,
@@ -60,10 +61,10 @@ export function archiveChecks(cluster: DesiredCluster, surveys: readonly HostSur
     );
 }
 
-/** The `docker run` of a container that sees the archive, up to the name of the image. */
-export function archiveRun({settings}: DesiredCluster, docker: readonly string[]): readonly string[] {
+/** What a temporary container needs to see the archive, with further options of `docker run`. */
+export function seeingArchive({settings}: DesiredCluster, more: readonly string[] = []): RunInImage {
   const mounts = (settings.mounts ?? []).flatMap(path => ['--mount', `type=bind,source=${path},target=${path}`]);
-  return [...docker, 'run', '--rm', '-i', '--network', 'host', ...mounts];
+  return {interactive: true, network: 'host', options: [...mounts, ...more]};
 }
 
 /** These lines read the settings and the keys from standard input. So they work before any file is on the host, and no argument has a key. */
@@ -104,12 +105,12 @@ export function archiveSteps(cluster: DesiredCluster, {surveys, docker}: Surveye
     ...(secret !== undefined && {secret}),
   });
   const tries = hosts.flatMap(({host}, index) => {
-    const run = archiveRun(cluster, dockerOn(docker, host));
-    const shell = ['--entrypoint', 'sh', image, '-c'];
+    const run = (script: readonly string[], options?: readonly string[]) =>
+      dockerRun(dockerOn(docker, host), image, ['sh', '-c', ...script], seeingArchive(cluster, options));
     const turn = hosts.length === 1 ? 'only' : index === 0 ? 'first' : index === hosts.length - 1 ? 'last' : 'other';
     const summary = `Try ${where} from HOSTS.`;
     const {folder} = archive.place;
-    const owner = [...run, '--user', '0', ...shell, ownScript, 'owner', folder ?? '', home];
+    const owner = run([ownScript, 'owner', folder ?? '', home], ['--user', '0']);
     return [
       ...(index === 0 && folder
         ? [step(host, summary, `give ${folder} to the user of the image if it is empty`, owner)]
@@ -118,7 +119,7 @@ export function archiveSteps(cluster: DesiredCluster, {surveys, docker}: Surveye
         host,
         summary,
         `try ${where}`,
-        [...run, ...shell, tryScript, 'try', `pgaf-try-${projectName(cluster.name)}`, turn],
+        run([tryScript, 'try', `pgaf-try-${projectName(cluster.name)}`, turn]),
         settingsInput(archive),
       ),
     ];

@@ -2,7 +2,7 @@ import {windowText} from '../../backup/archive/stanza.ts';
 import {dataFile, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import {dockerOn} from '../../docker/container-command.ts';
+import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
@@ -19,7 +19,7 @@ import type {HostSurvey} from '../survey/host/facts.ts';
 import {isMember} from '../survey/membership.ts';
 import {keptPassword} from './application-steps.ts';
 import type {ArchiveMoment, ChosenMoment} from './archive-restore.ts';
-import {archiveRun} from './archive-steps.ts';
+import {seeingArchive} from './archive-steps.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {archiveRestoreScript, restoreScript} from './restore-script.ts';
 import type {BootstrapStep} from './step.ts';
@@ -239,26 +239,16 @@ function restoreArgv(
   const source = 'volume' in storage ? storage.volume : storage.path;
   const options = [
     ...['--name', restoringContainer(container), '--volume', `${source}:${home}`],
-    ...['--env', `HOME=${home}`, '--env', `PGDATA=${home}/pgaf`, '--entrypoint', 'sh', cluster.image, '-c'],
+    ...['--env', `HOME=${home}`, '--env', `PGDATA=${home}/pgaf`],
   ];
   if ('id' in backup) {
     const settings = ['--volume', `${folderOn(cluster, host)}${archiveMount.slice(1)}`];
-    return [...archiveRun(cluster, docker), ...settings, ...options, archiveRestoreScript, 'restore', backup.id];
+    const script = ['sh', '-c', archiveRestoreScript, 'restore', backup.id];
+    return dockerRun(docker, cluster.image, script, seeingArchive(cluster, [...settings, ...options]));
   }
   const major = backup.description.version.split('.')[0] ?? '';
-  return [
-    ...docker,
-    'run',
-    '--rm',
-    '-i',
-    '--network',
-    'none',
-    ...options,
-    restoreScript,
-    'restore',
-    backupId(backup),
-    major,
-  ];
+  const script = ['sh', '-c', restoreScript, 'restore', backupId(backup), major];
+  return dockerRun(docker, cluster.image, script, {interactive: true, options});
 }
 
 /** The statement that sets the password of an application's user, if the backup has that user. */

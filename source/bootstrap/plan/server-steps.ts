@@ -1,5 +1,5 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
-import {dockerExec, dockerOn} from '../../docker/container-command.ts';
+import {dockerExec, dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '../files/host-based-access.ts';
@@ -26,11 +26,11 @@ export function folderSteps(cluster: DesiredCluster, {surveys, docker}: Surveyed
   return [cluster.monitor, ...cluster.nodes].flatMap(({host, container, storage}): readonly BootstrapStep[] => {
     const found = surveys.find(survey => survey.host === host)?.volumes.get(container);
     if (!('path' in storage) || found === undefined || (found.exists && (found.isOwn || !found.isEmpty))) return [];
-    const run = [...dockerOn(docker, host), 'run', '--rm', '--network', 'none', '--user', '0'];
     // Docker creates a missing folder, with root as its owner.
-    const argv = [...run, '--volume', `${storage.path}:/volume`, '--entrypoint', 'sh', cluster.image, '-c'];
+    const options = ['--user', '0', '--volume', `${storage.path}:/volume`];
     const owner = 'chown "$(stat -c %u:%g "$1")" /volume && chmod 700 /volume';
-    return [{kind: 'folder', host, path: storage.path, argv: [...argv, owner, 'folder', home]}];
+    const argv = dockerRun(dockerOn(docker, host), cluster.image, ['sh', '-c', owner, 'folder', home], {options});
+    return [{kind: 'folder', host, path: storage.path, argv}];
   });
 }
 

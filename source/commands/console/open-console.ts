@@ -6,7 +6,7 @@ import {stateFolder} from '../../config/own-files.ts';
 import {selectCluster, withSelection} from '../../config/select-cluster.ts';
 import type {PromptCommand} from '../../console/prompt/prompt.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
-import {recordingFolder} from '../../triage/recording/recording-files.ts';
+import {recordingFolder} from '../../recording/recording-files.ts';
 import {auditWriter} from '../audit/audit-writer.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {configPromptCommand} from '../config/config-command.ts';

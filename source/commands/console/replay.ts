@@ -8,9 +8,9 @@ import {
   replayCollector,
 } from '../../console/replay/replay-collector.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {Player} from '../../recording/player.ts';
+import {readRecording} from '../../recording/recording-files.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {Player} from '../../triage/recording/player.ts';
-import {readRecording} from '../../triage/recording/recording-files.ts';
 import {consoleCommand} from './console.ts';
 
 /** `pgaf replay`: opens the console on a recording, a file or a folder of them. */

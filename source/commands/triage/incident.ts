@@ -6,7 +6,7 @@ import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
-import {recordedSince, recordingFolder} from '../../triage/recording/recording-files.ts';
+import {recordedSince, recordingFolder} from '../../recording/recording-files.ts';
 import {type Past, readPast} from '../../triage/sources/read-past.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';

@@ -1,7 +1,7 @@
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import type {Problem} from '../../outcome/outcome.ts';
-import {recordedSince, recordingFolder} from '../../triage/recording/recording-files.ts';
+import {recordedSince, recordingFolder} from '../../recording/recording-files.ts';
 import {secretsWarning} from '../../triage/report/incident-report.ts';
 import {reportArchive, reportText} from '../../triage/report/report-files.ts';
 import {saveReport} from '../../triage/report/save-report.ts';

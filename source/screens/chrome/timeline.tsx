@@ -1,8 +1,8 @@
 import {Box} from 'ink';
 import type {ReactNode} from 'react';
 import type {Level} from '../../cluster/assessment.ts';
+import type {Stretch} from '../../recording/player.ts';
 import type {Span} from '../../terminal/span.ts';
-import type {Stretch} from '../../triage/recording/player.ts';
 import {useColumns} from '../../widgets/area.tsx';
 import {Label, Phrase} from '../../widgets/label.tsx';
 import {useClock, useConsole} from '../hooks.tsx';

@@ -1,6 +1,6 @@
 import {type Readable, Transform} from 'node:stream';
-import {LineSplitter} from '../../logs/encoding/line-splitter.ts';
 import {WakeUp} from '../../scheduling/wake-up.ts';
+import {LineSplitter} from '../../ssh/line-splitter.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
 import {applyKeys, emptyLine, type LineState, shownLine} from './line-editor.ts';
 import type {Output} from './output.ts';

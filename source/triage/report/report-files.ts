@@ -1,8 +1,8 @@
 import {gzipSync} from 'node:zlib';
 import {tar} from '../../install/tar.ts';
+import {encodeObservation} from '../../recording/recording.ts';
 import {escapeControls} from '../../text/safe-line.ts';
 import {possibleActions} from '../possible-actions.ts';
-import {encodeObservation} from '../recording/recording.ts';
 import {eventFiles, type HostFiles} from '../sources/read-files.ts';
 import {triageDocument} from '../triage-document.ts';
 import {incidentReport, type ReportFacts, secretsWarning} from './incident-report.ts';

@@ -1,9 +1,9 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
+import {type Observation, ObservationReader} from '../../recording/recording.ts';
+import type {DamageListener} from '../../recording/recording-files.ts';
 import type {Reach} from '../reach.ts';
-import {type Observation, ObservationReader} from '../recording/recording.ts';
-import type {DamageListener} from '../recording/recording-files.ts';
 import {clocksOf} from '../story/clocks.ts';
 import {lockStory} from '../story/lock-story.ts';
 import {type Story, storyOf} from '../story/story.ts';

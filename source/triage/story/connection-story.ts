@@ -1,6 +1,6 @@
 import {problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
-import type {Observation} from '../recording/recording.ts';
+import type {Observation} from '../../recording/recording.ts';
 import type {StoryFact} from './story-line.ts';
 
 /** Records when a console lost and regained its connection to a host. After a power cut, no other source has that host's history. */

@@ -1,8 +1,8 @@
 import {current} from '../../cluster/sample.ts';
 import {type Culprit, culpritName} from '../../cluster/sessions/culprit.ts';
 import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
+import type {Observation} from '../../recording/recording.ts';
 import {exactDuration} from '../../text/duration.ts';
-import type {Observation} from '../recording/recording.ts';
 import type {StoryFact} from './story-line.ts';
 
 /** The story leaves out lock waits that are shorter than this. */

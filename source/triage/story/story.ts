@@ -1,6 +1,6 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import type {ClusterEvent, HostSnapshot} from '../../cluster/snapshot.ts';
-import type {Observation} from '../recording/recording.ts';
+import type {Observation} from '../../recording/recording.ts';
 import {commitStory} from './commit-story.ts';
 import {connectionStory} from './connection-story.ts';
 import {containerStory, type NamedContainerEvent} from './container-story.ts';

@@ -1,6 +1,6 @@
 import {type Assessed, assess} from '../../cluster/assess.ts';
 import {followWrites, type WriteWatch} from '../../cluster/writes/gaps.ts';
-import type {Observation} from '../recording/recording.ts';
+import type {Observation} from '../../recording/recording.ts';
 
 /** A time without writes, as a console saw it. Times are milliseconds since 1970. */
 export type WriteGap = {

@@ -1,9 +1,9 @@
 import {targetLines} from '../../backup/archive/recovery.ts';
 import {keptDataFolder, keptImageFor, majorOf} from '../../backup/kept-version.ts';
-import {readLines} from '../../backup/program.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import {parseLsn} from '../../cluster/lsn.ts';
 import {segmentName} from '../../cluster/wal-files.ts';
+import {readLines} from '../../exec/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {utcText} from '../../text/utc-text.ts';
 import {endOf} from '../find-ways.ts';

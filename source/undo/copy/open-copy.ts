@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type {Action} from '../../actions/action.ts';
-import {copyFolder} from '../../backup/check/temporary-container.ts';
-import type {NodePlace} from '../../backup/node-session.ts';
-import {interrupted} from '../../backup/program.ts';
 import type {ExecContainer, ExecProgram} from '../../exec/container-exec.ts';
+import type {NodePlace} from '../../exec/node-session.ts';
+import {interrupted} from '../../exec/program.ts';
+import {copyFolder} from '../../exec/temporary-container.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {literal, plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';

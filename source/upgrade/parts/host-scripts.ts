@@ -6,7 +6,7 @@ import {home} from '../../bootstrap/files/compose-file.ts';
 import {configurationLabel} from '../../bootstrap/files/compose-project.ts';
 import {type DesiredContainer, folderOn} from '../../bootstrap/files/desired-cluster.ts';
 import {writeCommand} from '../../bootstrap/files/write-file.ts';
-import {dockerExec} from '../../docker/container-command.ts';
+import {dockerExec, dockerRun} from '../../docker/container-command.ts';
 import {identityMark} from '../../docker/node-identity.ts';
 import type {Proof} from '../../docker/proven-command.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
@@ -44,15 +44,15 @@ export function lookInVolume(
 ): string {
   const options = [
     ...(name === '' ? [] : ['--name', name]),
-    '--rm',
-    '-i',
-    '--network',
-    'none',
     '--no-healthcheck',
     '--volume',
     `${storageOf(server)}:${at}`,
   ];
-  return dockerLine(site, server, 'run', ...options, '--entrypoint', 'sh', image, '-c', script, 'upgrade', ...words);
+  return dockerLine(
+    site,
+    server,
+    ...dockerRun([], image, ['sh', '-c', script, 'upgrade', ...words], {interactive: true, options}),
+  );
 }
 
 /** The same for a script that changes something. It first ends the script of a run that was killed, which may still work there. */

@@ -1,5 +1,5 @@
 import {closeServerLines, copyVariables, startServerLines} from '../../backup/check/closed-server.ts';
-import {copyFolder} from '../../backup/check/temporary-container.ts';
+import {copyFolder} from '../../exec/temporary-container.ts';
 import {quoteWord} from '../../text/quoting.ts';
 import {aftercareScript, checkOrderStatements} from '../scripts/aftercare.ts';
 import {refreshTemplateStatement} from '../scripts/exchange.ts';

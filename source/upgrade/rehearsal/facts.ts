@@ -1,6 +1,6 @@
-import {connectedArgv, type NodePlace} from '../../backup/node-session.ts';
-import {runProgram} from '../../backup/program.ts';
 import {stanzaIn} from '../../bootstrap/files/archive-files.ts';
+import {connectedArgv, type NodePlace} from '../../exec/node-session.ts';
+import {runProgram} from '../../exec/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import {number, parseJsonObject, text, texts} from '../../text/json.ts';

@@ -1,11 +1,11 @@
 import type {StepTools} from '../../actions/action.ts';
-import type {NodePlace} from '../../backup/node-session.ts';
 import {buildImage} from '../../bootstrap/apply/build-image.ts';
 import {handImageOn, imageOn} from '../../bootstrap/apply/hand-image-on.ts';
 import {pullImage} from '../../bootstrap/apply/pull-image.ts';
 import {imageMistake} from '../../bootstrap/checks/software-check.ts';
 import {buildWords, dockerfile, ownImageNamed} from '../../bootstrap/files/own-image.ts';
 import {imageSurveyCommand, surveySoftware} from '../../bootstrap/survey/image/software.ts';
+import type {NodePlace} from '../../exec/node-session.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {UpgradeWork} from '../upgrade-work.ts';

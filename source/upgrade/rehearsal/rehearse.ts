@@ -1,8 +1,8 @@
 import type {Action, ActionOutcome, Step, StepTools} from '../../actions/action.ts';
 import {available} from '../../actions/checks/availability.ts';
-import {type HeldContainer, holdContainer, inHeld} from '../../backup/check/held-container.ts';
-import {connectedArgv, type NodePlace} from '../../backup/node-session.ts';
-import {runProgram} from '../../backup/program.ts';
+import {type HeldContainer, holdContainer, inHeld} from '../../exec/held-container.ts';
+import {connectedArgv, type NodePlace} from '../../exec/node-session.ts';
+import {runProgram} from '../../exec/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {checkedPipe} from '../../text/checked-pipe.ts';
 import {size} from '../../text/size.ts';

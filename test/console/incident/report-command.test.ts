@@ -7,8 +7,8 @@ import {situationOf} from '../../../source/actions/context.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import {reportCommand} from '../../../source/console/incident/triage-page.ts';
 import {bad} from '../../../source/outcome/outcome.ts';
+import {encodeObservation} from '../../../source/recording/recording.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
-import {encodeObservation} from '../../../source/triage/recording/recording.ts';
 import {cluster, now} from '../../cluster/example-cluster.ts';
 import {play} from '../../cluster/play.ts';
 

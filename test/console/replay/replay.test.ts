@@ -8,8 +8,8 @@ import {
   replayCollector,
 } from '../../../source/console/replay/replay-collector.ts';
 import {good} from '../../../source/outcome/outcome.ts';
-import {Player} from '../../../source/triage/recording/player.ts';
-import {encodeObservation} from '../../../source/triage/recording/recording.ts';
+import {Player} from '../../../source/recording/player.ts';
+import {encodeObservation} from '../../../source/recording/recording.ts';
 import {play} from '../../cluster/play.ts';
 
 test('the console shows a recording, moves through it, and starts no action', async () => {

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
+import type {Timeline} from '../../../source/recording/player.ts';
 import {TimelineBar as TimelineRow} from '../../../source/screens/chrome/timeline.tsx';
-import type {Timeline} from '../../../source/triage/recording/player.ts';
 import {healthy} from '../fixtures/assessments.ts';
 import {show} from '../fixtures/show.tsx';
 import {seenWithEvents} from '../fixtures/snapshots.ts';

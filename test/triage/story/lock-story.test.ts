@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {encodeObservation, ObservationReader} from '../../../source/triage/recording/recording.ts';
+import {encodeObservation, ObservationReader} from '../../../source/recording/recording.ts';
 import {lockStory} from '../../../source/triage/story/lock-story.ts';
 import {play} from '../../cluster/play.ts';
 

@@ -1,3 +1,4 @@
+import {dockerRun} from '../../../docker/container-command.ts';
 import {
   type CertificateSurvey,
   certificateFactsScript,
@@ -25,7 +26,7 @@ export async function surveyCertificates(
     const [source = '', target = ''] = mount.split(':');
     return ['--mount', `type=bind,source=${source},target=${target},readonly`];
   });
-  const checkCommand = [...docker, 'run', '--rm', '--network', 'none', ...mounts, '--entrypoint', 'sh', cluster.image];
+  const checkCommand = dockerRun(docker, cluster.image, ['sh'], {options: mounts});
   const address = cluster.settings.ssl === 'verify-full' ? here.address : '';
   const answer = await run([...checkCommand, '-c', certificateFactsScript, 'survey', address], deadlineMs);
   if (!answer.ok) return {mistakes: ['not-seen'], ends: undefined};

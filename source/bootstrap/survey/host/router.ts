@@ -1,4 +1,5 @@
 import {routerContainer} from '../../../config/router-settings.ts';
+import {dockerRun} from '../../../docker/container-command.ts';
 import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import {imageOfRouter} from '../../files/router/cluster-routers.ts';
 import {routerLoginFile} from '../../files/router/router-service.ts';
@@ -40,9 +41,7 @@ export async function surveyRouter(
     router === undefined || imageId === undefined || (container?.imageId === imageId && router.pool === undefined);
   const script = router?.pool === undefined ? lacksScript : `${lacksScript}; ${poolLacksScript}`;
   const configured = ['haproxy.cfg', 'pgbouncer.ini'].map(name => files.get(name) ?? '').join('\n');
-  const checked = isTried
-    ? undefined
-    : await run([...docker, 'run', '--rm', '--network', 'none', '--entrypoint', 'sh', image, '-c', script], 60_000);
+  const checked = isTried ? undefined : await run(dockerRun(docker, image, ['sh', '-c', script]), 60_000);
   const survey: RouterSurvey = {
     container,
     imageId,

@@ -1,4 +1,6 @@
 import type {Storage} from '../../../config/configuration.ts';
+import type {RunInImage} from '../../../docker/container-command.ts';
+import {dockerRun} from '../../../docker/container-command.ts';
 import {saysMissing} from '../../../docker/docker-problem.ts';
 import {home} from '../../files/compose-file.ts';
 import {parseVolumeFacts, type VolumeSurvey, volumeFactsScript} from './facts.ts';
@@ -32,17 +34,17 @@ export async function surveyStorage(
   const users = await run([...docker, 'ps', '--quiet', '--filter', `volume=${place}`]);
   const isInUse = users.ok && users.value.stdout.trim() !== '';
   const answer = await run(
-    [...runWithVolume(storage, docker), '--entrypoint', 'sh', image, '-c', volumeFactsScript, 'survey', 'pgaf', home],
+    dockerRun(docker, image, ['sh', '-c', volumeFactsScript, 'survey', 'pgaf', home], withVolume(storage)),
     deadlineMs,
   );
   if (answer.ok && isMissingSource(answer.value.stderr)) return nothing;
   return {...(answer.ok && answer.value.exitCode === 0 ? parseVolumeFacts(answer.value.stdout) : unknown), isInUse};
 }
 
-/** The start of a `docker run` command for a temporary container with the volume or folder at /volume. The caller appends image and command. */
-export function runWithVolume(storage: Storage, docker: readonly string[]): readonly string[] {
+/** Gives a temporary container the volume or folder at /volume, for reading. */
+export function withVolume(storage: Storage): RunInImage {
   const mount = 'volume' in storage ? `type=volume,source=${storage.volume}` : `type=bind,source=${storage.path}`;
-  return [...docker, 'run', '--rm', '--network', 'none', '--mount', `${mount},target=/volume,readonly`];
+  return {options: ['--mount', `${mount},target=/volume,readonly`]};
 }
 
 /** Whether an error of Docker or podman says that a file or folder to mount does not exist. */

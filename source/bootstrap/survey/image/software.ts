@@ -1,4 +1,4 @@
-import {dockerExec} from '../../../docker/container-command.ts';
+import {dockerExec, dockerRun} from '../../../docker/container-command.ts';
 import {bad, good, type Outcome} from '../../../outcome/outcome.ts';
 import {home} from '../../files/compose-file.ts';
 import type {Run} from '../host/run-on-host.ts';
@@ -43,7 +43,7 @@ export const softwareScript = [
 
 /** The command that runs `softwareScript` in a temporary container of an image. */
 export function imageSurveyCommand(docker: readonly string[], image: string): readonly string[] {
-  return [...docker, 'run', '--rm', '--network', 'none', '--entrypoint', 'sh', image, '-c', softwareScript, 'software'];
+  return dockerRun(docker, image, ['sh', '-c', softwareScript, 'software']);
 }
 
 export function containerSurveyCommand(docker: readonly string[], container: string): readonly string[] {

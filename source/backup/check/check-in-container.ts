@@ -1,8 +1,9 @@
+import {dockerRun} from '../../docker/container-command.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import type {ServingNode} from '../../exec/node-session.ts';
+import {copyFolder, imageWithRoom, isDiskLow} from '../../exec/temporary-container.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {size} from '../../text/size.ts';
-import type {BackupNode} from '../choose-source.ts';
 import {type BackupDescription, bytesOf, dataFile} from '../description.ts';
 import {keptImageFor} from '../kept-version.ts';
 import {sendBackup, unpackFunction} from '../send-backup.ts';
@@ -25,7 +26,7 @@ type Check = {
   /** Turns the output of the script into the problem of a damaged backup. */
   fault(stderr: string): Problem;
   /** Returns the options of `docker run` and the script's arguments for a host, or the reason why the host cannot run the check. */
-  prepare?(node: BackupNode, host: HostConnection): Promise<Outcome<Preparation>>;
+  prepare?(node: ServingNode, host: HostConnection): Promise<Outcome<Preparation>>;
 };
 
 export type Preparation = {options: readonly string[]; argv: readonly string[]};
@@ -36,15 +37,7 @@ export type CheckEnd =
   | {kind: 'damaged'; problem: Problem}
   | {kind: 'not run'; problem: Problem};
 
-export const copyFolder = '/tmp/backup';
 export const faultStatus = 10;
-
-const shortDeadlineMs = 30_000;
-/** The fraction of a host's disk that must stay free, for the WAL of the databases on that disk. As in df, blocks that only root may use do not count. */
-const freePart = 0.1;
-
-/** A shell condition: less than a twentieth of the container's disk is free. */
-export const isDiskLow = `df -Pk /tmp | awk 'NR == 2 && $4 * 20 < $3 + $4 { print "low" }' | grep -q low`;
 
 /**
  * The first process of the container. Arguments: the size of the first file, a script, and its arguments. It unpacks the backup and runs the script.
@@ -74,7 +67,7 @@ wait $!`.trim();
 export async function checkInContainer(
   folder: string,
   description: BackupDescription,
-  candidates: readonly BackupNode[],
+  candidates: readonly ServingNode[],
   check: Check,
   adapters: CheckAdapters,
 ): Promise<CheckEnd> {
@@ -92,11 +85,11 @@ export async function checkInContainer(
     if (!prepared.ok || !image.ok) continue;
     const name = `pgaf-${check.name}-${adapters.mark}`;
     const base = description.files.find(file => file.name === dataFile)?.bytes ?? 0;
-    const argv = [
-      ...[...docker, 'run', '--rm', '-i', '--network', 'none', '--name', name, ...prepared.value.options],
-      ...['--entrypoint', 'sh', image.value, '-c', guardScript, 'guard', String(base), check.script],
-      ...prepared.value.argv,
-    ];
+    const guarded = ['sh', '-c', guardScript, 'guard', String(base), check.script, ...prepared.value.argv];
+    const argv = dockerRun(docker, image.value, guarded, {
+      interactive: true,
+      options: ['--name', name, ...prepared.value.options],
+    });
     const remove = [...docker, 'rm', '--force', '--volumes', name];
     const received = await sendBackup(folder, description, {host, argv, afterLoss: remove}, adapters);
     if (!received.ok) {
@@ -113,31 +106,3 @@ export async function checkInContainer(
 }
 
 const removeDeadlineMs = 5000;
-
-/** Returns the given image or that of a node's container, if the node's host has room for a copy of `bytes`. */
-export async function imageWithRoom(
-  host: HostConnection,
-  docker: readonly string[],
-  {container}: BackupNode,
-  {bytes, image: other}: {bytes: number; image?: string | undefined},
-  signal: AbortSignal,
-): Promise<Outcome<string>> {
-  const run = async (argv: readonly string[]): Promise<Outcome<string>> => {
-    const ran = await host.run([...docker, ...argv], {deadlineMs: shortDeadlineMs, signal});
-    if (!ran.ok) return ran;
-    const {exitCode, stdout, stderr} = ran.value;
-    if (exitCode === 0) return good(stdout.trim());
-    return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
-  };
-  const image = other === undefined ? await run(['inspect', '--format', '{{.Image}}', container]) : good(other);
-  if (!image.ok) return image;
-  const disk = await run(['run', '--rm', '--network', 'none', '--entrypoint', 'df', image.value, '-Pk', '/']);
-  if (!disk.ok) return disk;
-  const [, , used = 0, free = 0] = (disk.value.split('\n').at(-1) ?? '').split(/\s+/).map(word => Number(word) * 1024);
-  const spare = (used + free) * freePart;
-  if (bytes + spare <= free) return image;
-  return bad(
-    'command-failed',
-    `${host.name} has ${size(free)} free for Docker, and needs ${size(bytes + spare)}: ${size(bytes)} for a copy of the data, and a tenth of the disk that stays free`,
-  );
-}

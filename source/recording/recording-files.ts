@@ -2,7 +2,7 @@ import {appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync
 import {join} from 'node:path';
 import {promisify} from 'node:util';
 import {gzip, gzipSync} from 'node:zlib';
-import {bad, errorText, good, isMissing, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {bad, errorText, good, isMissing, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {Lines} from './recording.ts';
 import {lineReader, type StoredLine, storedLines} from './stored-lines.ts';
 

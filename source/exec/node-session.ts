@@ -1,15 +1,23 @@
 import {dockerExec} from '../docker/container-command.ts';
 import {type ContainerOwner, containerOwner} from '../docker/container-owner.ts';
 import {dataScript} from '../docker/data-directory.ts';
-import {endRemains, markVariable} from '../exec/end-remains.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {findServingServer} from '../postgres/serving-server.ts';
 import type {HostConnection, SshSession} from '../ssh/host-connection.ts';
-import type {BackupNode} from './choose-source.ts';
+import {endRemains, markVariable} from './end-remains.ts';
+
+/** A node whose PostgreSQL answers, with its host and container. */
+export type ServingNode = {
+  node: string;
+  host: string;
+  container: string;
+  port: number;
+  role: 'standby' | 'primary';
+};
 
 /** The container of a node, and the connection to its host. */
 export type NodePlace = {
-  node: BackupNode;
+  node: ServingNode;
   host: HostConnection;
   /** The docker command of the node's host. */
   docker: readonly string[];
@@ -19,7 +27,7 @@ export type NodePlace = {
 const startDeadlineMs = 30_000;
 
 export async function nodePlaceOf(
-  node: BackupNode,
+  node: ServingNode,
   adapters: {host(name: string): HostConnection | undefined; docker(host: string): readonly string[]},
 ): Promise<Outcome<NodePlace>> {
   const host = adapters.host(node.host);

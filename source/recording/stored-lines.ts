@@ -1,5 +1,5 @@
 import {constants, gunzipSync} from 'node:zlib';
-import type {Level} from '../../cluster/assessment.ts';
+import type {Level} from '../cluster/assessment.ts';
 import {levelOfLine, timeOfLine} from './recording.ts';
 
 /** Where a line of a recording is, with the facts that choose and sort lines. The text stays packed, because it is forty times as large. */

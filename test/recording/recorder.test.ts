@@ -1,10 +1,10 @@
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
-import {openRecorder} from '../../../source/triage/recording/recorder.ts';
-import {ObservationReader} from '../../../source/triage/recording/recording.ts';
-import {packLinesSoon, readRecording, recordedSince} from '../../../source/triage/recording/recording-files.ts';
-import {play} from '../../cluster/play.ts';
-import {temporaryFolder} from '../../robot/driver/console-program.ts';
+import {openRecorder} from '../../source/recording/recorder.ts';
+import {ObservationReader} from '../../source/recording/recording.ts';
+import {packLinesSoon, readRecording, recordedSince} from '../../source/recording/recording-files.ts';
+import {play} from '../cluster/play.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
 
 const seconds = play(['70 kill pg_node1'], 130);
 

@@ -14,23 +14,23 @@ import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import fc from 'fast-check';
 import {expect, onTestFinished, test} from 'vitest';
-import {assess} from '../../../source/cluster/assess.ts';
-import {tar} from '../../../source/install/tar.ts';
-import {Player} from '../../../source/triage/recording/player.ts';
+import {assess} from '../../source/cluster/assess.ts';
+import {tar} from '../../source/install/tar.ts';
+import {Player} from '../../source/recording/player.ts';
 import {
   encodeObservation,
   isWorthRecording,
   type Observation,
   ObservationReader,
-} from '../../../source/triage/recording/recording.ts';
+} from '../../source/recording/recording.ts';
 import {
   appendRecording,
   packLines,
   pruneRecordings,
   readRecording,
   recordedSince,
-} from '../../../source/triage/recording/recording-files.ts';
-import {play} from '../../cluster/play.ts';
+} from '../../source/recording/recording-files.ts';
+import {play} from '../cluster/play.ts';
 
 /** A minute in which the primary is killed and replaced; an observation each second. */
 const observations: readonly Observation[] = play(['10 kill pg_node1'], 90).map(({snapshot, now}) => ({
@@ -248,7 +248,7 @@ test('a recording that is larger than the heap can be replayed, and read for a s
     const player = Player.of(readRecording(process.argv[1], () => {}).value, 0);
     player.go(Infinity, 0);
     console.log(player.observation.at + ' ' + recordedSince(process.argv[1], player.observation.at - 1).length);`;
-  const source = new URL('../../../source/triage/recording/', import.meta.url).href;
+  const source = new URL('../../source/recording/', import.meta.url).href;
   const argv = ['--max-old-space-size=64', '--input-type=module', '-e', script, folder, source];
   expect(execFileSync(process.execPath, argv, {encoding: 'utf8'})).toBe(`${count * 100} 2\n`);
 });

@@ -1,7 +1,7 @@
 import {setImmediate} from 'node:timers/promises';
-import {type CurveHistory, compacted} from '../../cluster/curves/history.ts';
-import {type Figures, isFigure, type Point} from '../../cluster/curves/point.ts';
-import {number, parseJsonObject, record, text} from '../../text/json.ts';
+import {type CurveHistory, compacted} from '../cluster/curves/history.ts';
+import {type Figures, isFigure, type Point} from '../cluster/curves/point.ts';
+import {number, parseJsonObject, record, text} from '../text/json.ts';
 import {linesByFile} from './recording-files.ts';
 
 /** Reads the point of a recorded line without parsing its snapshot. Returns undefined if it has none, as in older recordings. */

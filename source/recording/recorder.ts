@@ -1,6 +1,6 @@
-import {type CurveHistory, longestStepMs, type Present, withPresent} from '../../cluster/curves/history.ts';
-import {mergedPoint} from '../../cluster/curves/point.ts';
-import {withShortSetups} from '../../cluster/setup/recorded-setups.ts';
+import {type CurveHistory, longestStepMs, type Present, withPresent} from '../cluster/curves/history.ts';
+import {mergedPoint} from '../cluster/curves/point.ts';
+import {withShortSetups} from '../cluster/setup/recorded-setups.ts';
 import {encodeObservation, isWorthRecording, type Observation, type Recorded} from './recording.ts';
 import {appendRecording, packLines, packLinesSoon, pruneRecordings} from './recording-files.ts';
 

@@ -1,7 +1,7 @@
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
-import {LineSplitter} from '../logs/encoding/line-splitter.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection, SshSession} from '../ssh/host-connection.ts';
+import {LineSplitter} from '../ssh/line-splitter.ts';
 import {lastWords} from './node-session.ts';
 
 export const interrupted = bad('cancelled', 'it was interrupted');

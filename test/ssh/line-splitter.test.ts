@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
-import {LineSplitter} from '../../../source/logs/encoding/line-splitter.ts';
+import {LineSplitter} from '../../source/ssh/line-splitter.ts';
 
 function split(
   chunks: readonly Buffer[],

@@ -1,11 +1,10 @@
 import {randomBytes} from 'node:crypto';
-import {dockerExec} from '../../docker/container-command.ts';
-import {good, type Outcome} from '../../outcome/outcome.ts';
-import {withinMs} from '../../scheduling/timer.ts';
-import type {NodePlace} from '../node-session.ts';
-import {programOf, readLines, runProgram} from '../program.ts';
-import {limitedOptions, memoryLimit} from './closed-server.ts';
-import {copyFolder, imageWithRoom, isDiskLow} from './temporary-container.ts';
+import {dockerExec, dockerRun} from '../docker/container-command.ts';
+import {good, type Outcome} from '../outcome/outcome.ts';
+import {withinMs} from '../scheduling/timer.ts';
+import type {NodePlace} from './node-session.ts';
+import {programOf, readLines, runProgram} from './program.ts';
+import {copyFolder, imageWithRoom, isDiskLow, limitedOptions, memoryLimit} from './temporary-container.ts';
 
 /** A temporary container without a network, beside the node `source`. It lives until `remove`, or until its signal aborts. */
 export type HeldContainer = {
@@ -49,10 +48,10 @@ export async function holdContainer(
   const container = `pgaf-${name}-${randomBytes(6).toString('hex')}`;
   const user = other === undefined ? owner.user : undefined;
   const limits = limitedOptions(memory.value, user);
-  const options = ['--rm', '-i', '--network', 'none', '--volume', '/tmp', '--name', container, ...limits];
+  const options = ['--volume', '/tmp', '--name', container, ...limits];
   const removal = [...docker, 'rm', '--force', '--volumes', container];
   const opened = await host.session(
-    [...docker, 'run', ...options, '--entrypoint', 'sh', image.value, '-c', holdScript],
+    dockerRun(docker, image.value, ['sh', '-c', holdScript], {interactive: true, options}),
     {deadlineMs, signal, afterLoss: removal},
   );
   if (!opened.ok) return opened;
