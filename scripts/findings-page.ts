@@ -84,7 +84,7 @@ function onRealCluster(): readonly string[] {
     : [
         `### On a real cluster
 
-\`npm run lab -- truth\` and \`npm run test:all -- truth truth-servers\` measure this on the
+\`npm run lab -- truth\` and \`npm run test:all -- lab/truth\` measure this on the
 [lab](development.md#the-lab), here on two cores and with shorter timeouts of the monitor. An application writes five rows a second
 beside \`pgaf status --watch\`.
 

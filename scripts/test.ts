@@ -6,7 +6,7 @@ import {endWithChildren} from './end-with-children.ts';
 import {mustRunEveryTest, selectTests} from './select-tests.ts';
 
 /**
- * Runs the tests: `node scripts/test.ts COMMAND [files or suites, and options of vitest]`. COMMAND is the name of the npm script. The lab needs root on
+ * Runs the tests: `node scripts/test.ts COMMAND [parts of paths, and options of vitest]`. COMMAND is the name of the npm script. The lab needs root on
  * Debian with network namespaces. Elsewhere `npm test` leaves out its tests and says so; in CI and for the other commands that is a failure.
  */
 const [command = 'test', ...argv] = process.argv.slice(2);

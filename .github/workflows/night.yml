@@ -9,51 +9,21 @@ permissions:
   contents: read
 
 jobs:
-  suite:
+  list:
+    runs-on: ubuntu-latest
+    container: node:24-bookworm
+    outputs:
+      files: ${{ steps.list.outputs.files }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: node scripts/night-jobs.ts >>"$GITHUB_OUTPUT"
+  file:
+    needs: list
     strategy:
       fail-fast: false
       matrix:
-        # The suites of test/suites.ts.
-        suite:
-          - actions
-          - application
-          - archiving
-          - backups
-          - bootstrap
-          - bridge
-          - console
-          - elections-15
-          - elections-17
-          - every-action
-          - examples
-          - foreign
-          - install
-          - interrupted
-          - local
-          - members
-          - mistakes
-          - outages
-          - pool
-          - quick
-          - quick-busy
-          - quick-losses
-          - readings
-          - rebuild
-          - released
-          - routers
-          - s3-15
-          - s3-17
-          - scenarios
-          - serve
-          - truth
-          - truth-servers
-          - two-nodes
-          - undo
-          - undo-17
-          - update
-          - upgrade
-          - upgrade-killed
-          - upgrade-lost-vm
+        file: ${{ fromJSON(needs.list.outputs.files) }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The same container as in test.yml.
@@ -63,10 +33,10 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The suites released and upgrade build released commits.
+          # Some tests build released commits.
           fetch-depth: 0
-      # Debian has no server of S3. A suite fails if a program is missing.
-      - if: startsWith(matrix.suite, 's3-')
+      # Debian has no server of S3. A test fails if a program is missing.
+      - if: contains(matrix.file, '/s3-')
         id: s3
         uses: mamba-org/setup-micromamba@v2
         with:
@@ -74,11 +44,11 @@ jobs:
           create-args: --channel conda-forge seaweedfs=4.18
           init-shell: none
           generate-run-shell: false
-      - if: startsWith(matrix.suite, 's3-')
+      - if: contains(matrix.file, '/s3-')
         run: ln -s "${{ steps.s3.outputs.environment-path }}/bin/weed" /usr/local/bin/weed
-      - run: npm run test:all -- ${{ matrix.suite }}
+      - run: npm run test:all -- ${{ matrix.file }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-${{ matrix.suite }}
+          name: logs-${{ strategy.job-index }}
           path: failed-*.log
