@@ -5,6 +5,7 @@ import {containerStop} from './containers/container-stop.ts';
 import {maintenanceOff, maintenanceOn} from './maintenance/maintenance.ts';
 import {outageBegin, outageEnd} from './maintenance/outage.ts';
 import {reload} from './maintenance/reload.ts';
+import {renewPools} from './maintenance/renew-pools.ts';
 import {restart} from './maintenance/restart.ts';
 import {restartAutoctl} from './maintenance/restart-autoctl.ts';
 import {drop} from './members/drop.ts';
@@ -36,6 +37,7 @@ export const actionKinds: readonly ActionKind[] = [
   restart,
   restartAutoctl,
   reload,
+  renewPools,
   containerRestart,
   containerStart,
   containerStop,

@@ -2,11 +2,11 @@ import type {Problem} from '../outcome/outcome.ts';
 
 /**
  * One observation: its value or its error, its time in milliseconds of the local clock, and its source. A failed sample keeps the last good value, which
- * is always shown as old. The value was true at some moment within `tookMs` before `at`.
+ * is always shown as old. The value was true at some moment within `tookMs` before `at`. `since` is the time of the first of several failures.
  */
 export type Sample<T> =
   | {value: T; at: number; source: string; tookMs?: number}
-  | {error: Problem; at: number; source: string; last?: {value: T; at: number}};
+  | {error: Problem; at: number; source: string; last?: {value: T; at: number}; since?: number};
 
 /** The value of a sample if the last attempt succeeded. Undefined if that attempt failed, or if there was none yet. */
 export function current<T>(sample: Sample<T> | undefined): T | undefined {
@@ -26,5 +26,6 @@ export function problemOf<T>(sample: Sample<T> | undefined): Problem | undefined
 /** Creates the sample for a failed attempt. It keeps the last good value of `before`. */
 export function failed<T>(before: Sample<T> | undefined, error: Problem, at: number, source: string): Sample<T> {
   const last = latest(before);
-  return last === undefined ? {error, at, source} : {error, at, source, last};
+  if (last === undefined) return {error, at, source};
+  return {error, at, source, last, ...(before !== undefined && 'error' in before && {since: before.since ?? before.at})};
 }

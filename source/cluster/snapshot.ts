@@ -4,8 +4,9 @@ import type {ClusterTime} from './cluster-clock.ts';
 import type {Lsn} from './lsn.ts';
 import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
+import type {Delay} from './readings/delays.ts';
 import type {MachineReading} from './readings/machine-reading.ts';
-import type {RouterReading, RouterRefusal} from './readings/router-reading.ts';
+import type {RouterReading, RouterRefusal, RouterTraffic} from './readings/router-reading.ts';
 import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
 import type {UpgradeNote} from './readings/upgrade-note.ts';
 import type {ReplicationState} from './replication-state.ts';
@@ -85,6 +86,10 @@ export type HostSnapshot = {
   routing?: Sample<RouterReading> | undefined;
   /** The nodes that refuse a new login of the host's router. */
   routerRefusals?: Sample<readonly RouterRefusal[]> | undefined;
+  /** The clients of the host's router, and the errors of its pool. */
+  routerTraffic?: Sample<RouterTraffic> | undefined;
+  /** The answers of the last minutes that came late, oldest first. */
+  delays?: readonly Delay[];
   /** The SSH connection to the host. Undefined while the first attempt is still under way. */
   link: Sample<HostLink> | undefined;
   containers: Sample<readonly Container[]> | undefined;

@@ -99,6 +99,7 @@ export function dockerSilent(host: string, docker: readonly string[]): Problem {
   return {
     kind: 'docker-down',
     message: `Docker on ${host} does not answer`,
+    isUnanswered: true,
     remedy: `on ${host}: systemctl status docker; the daemon may hang (${docker.join(' ')} ps)`,
   };
 }

@@ -38,9 +38,11 @@ export function watchRouter(
 ): {close(): void} {
   const source = `${container}@${host.name}`;
   const asking = new Alarm();
+  let sample: Sample<RouterReading> | undefined;
   const report = (outcome: Outcome<RouterReading>) => {
     const at = clock.now();
-    listener(outcome.ok ? {value: outcome.value, at, source} : failed(undefined, outcome.problem, at, source));
+    sample = outcome.ok ? {value: outcome.value, at, source} : failed(sample, outcome.problem, at, source);
+    listener(sample);
   };
   const kept = keepRunning({
     host,
@@ -51,11 +53,14 @@ export function watchRouter(
     argv: async () => good(dockerExec(docker, container, ['sh', '-c', routerStatusScript], {interactive: true})),
     started(process) {
       let rest = '';
+      let withoutStatus = 0;
       process.stdout.on('data', (chunk: Buffer) => {
         const lines = (rest + chunk.toString()).split('\n');
         rest = lines.pop()?.slice(-4096) ?? '';
         const outcome = parseRouterStatus(lines.at(-1) ?? '');
+        withoutStatus = outcome === undefined ? withoutStatus + lines.length : 0;
         if (outcome !== undefined) report(outcome);
+        else if (withoutStatus > hangsSeconds) report(bad('router-hangs', 'HAProxy has not begun to choose nodes'));
       });
       const ask = () => {
         asking.set(1000, ask);

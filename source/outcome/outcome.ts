@@ -14,6 +14,8 @@ export type Problem = {
   jumpHost?: string;
   /** A host of the cluster that still gets answers from the monitor, although pgaf does not. */
   answers?: string;
+  /** No answer came in time, although the kind does not say so. */
+  isUnanswered?: true;
   /** The original error text of the server or program, for a log or a details pane. It may have several lines. */
   detail?: string;
 };

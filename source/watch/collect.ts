@@ -9,15 +9,17 @@ import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
 import type {ProblemKind} from '../outcome/outcome.ts';
 import {bad} from '../outcome/outcome.ts';
+import {recordingFolder} from '../recording/recording-files.ts';
 import {pollScheduleOf} from '../scheduling/poll-schedule.ts';
 import {poll} from '../scheduling/poller.ts';
 import {connectionSlots} from '../scheduling/slots.ts';
-import {recordingFolder} from '../recording/recording-files.ts';
+import {withinMs} from '../scheduling/timer.ts';
 import type {Collector, CollectorEnvironment} from './collector.ts';
 import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';
 import {watchHost} from './host/watch-host.ts';
 import {monitorOptions} from './monitor-options.ts';
+import {noteDelays} from './note-delays.ts';
 import {isIdentified, isSettled, until} from './settled.ts';
 import {addressesOf, watchAddresses} from './watch-addresses.ts';
 import {watchArchive} from './watch-archive.ts';
@@ -54,6 +56,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     urgency ||= urgent;
     pendingNotification ??= setImmediate(notify);
   };
+  const delays = noteDelays(environment.now);
   const changeHost = (place: number, more: Partial<HostSnapshot>) => {
     const before = snapshot.hosts[place];
     if (before === undefined) return;
@@ -63,7 +66,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       'monitorSessions' in more ||
       hasTurned(before.postgres, more.postgres) ||
       hasTurned(before.containers, more.containers);
-    change({hosts: snapshot.hosts.with(place, {...before, ...more})}, urgent);
+    change({hosts: snapshot.hosts.with(place, {...before, ...more, ...delays.ofHost(before, more)})}, urgent);
   };
 
   const withTime = () => {
@@ -114,6 +117,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
         change(
           {
             monitor: reading,
+            hosts: delays.afterMonitor(snapshot, reading),
             ...(isOtherLock ? {lockedBy, lockedFor} : {}),
             events: newEvents.length === 0 ? events : [...events, ...newEvents].slice(-maximumEvents),
             monitorMessages:
@@ -202,6 +206,10 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       monitor?.refresh();
     },
     readSetup: () => Promise.all(hosts.map(host => host.readSetup())),
+    async lookAgain(pauseMs) {
+      await withinMs(over.promise, pauseMs);
+      await Promise.race([over.promise, Promise.all(hosts.map(host => host.lookAgain()))]);
+    },
     readMachines: () => Promise.all(hosts.map(host => host.readMachine())),
     sessions: {
       want(wanted) {

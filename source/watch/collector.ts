@@ -5,12 +5,12 @@ import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {KeptLock} from '../monitor/kept-lock.ts';
 import type {Outcome} from '../outcome/outcome.ts';
+import type {Timeline} from '../recording/player.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {PollRound} from '../scheduling/poll-schedule.ts';
 import type {Slots} from '../scheduling/slots.ts';
 import type {Ask} from '../ssh/ask.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
-import type {Timeline} from '../recording/player.ts';
 import type {SessionsWanted} from './host/watch-host-sessions.ts';
 
 /** All watchers of one cluster, and the snapshot that they keep up to date. */
@@ -32,6 +32,8 @@ export type Collector = {
   refresh(): void;
   /** Resolves when the setup of every container has been read again, or has failed. A replayed recording does not have this method. */
   readSetup?(): Promise<unknown>;
+  /** Resolves after a pause, when the nodes have been read again. A replayed recording does not have this method. */
+  lookAgain?(pauseMs: number): Promise<void>;
   /** Measures the load of every VM, which takes half a second. Only a collector with `once` needs this call. */
   readMachines?(): Promise<unknown>;
   /** Access to the sessions of the servers. Absent in a replayed recording. */

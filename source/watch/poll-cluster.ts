@@ -16,6 +16,7 @@ import {snapshotOfMonitor} from './cluster-summary.ts';
 import {collect} from './collect.ts';
 import {withMeasuredMachines} from './measure-machines.ts';
 import {monitorOptions} from './monitor-options.ts';
+import {takeOneLook} from './one-look.ts';
 import {answerMs} from './settled.ts';
 
 export type PollEnvironment = AdapterClock & {
@@ -174,9 +175,6 @@ function pollHosts(cluster: OpenedCluster, environment: PollEnvironment, see: Se
   });
 }
 
-/** How long to wait for the identities of the nodes. A stopped container is identified from its files, after all other readings. */
-const identityMs = 5000;
-
 /** Reads all hosts of a cluster once, as `pgaf status` does. The signal ends it early. */
 export async function readClusterOnce(
   cluster: ClusterConfiguration,
@@ -190,11 +188,9 @@ export async function readClusterOnce(
   signal.addEventListener('abort', end);
   if (signal.aborted) end();
   try {
-    const giveUpAt = performance.now() + deadlineMs;
-    await collector.settled(deadlineMs);
-    await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
+    const hasTimeLeft = await takeOneLook(collector, deadlineMs);
     const [snapshot, at] = [collector.snapshot(), environment.now()];
-    const measures = measuresMachines && performance.now() < giveUpAt;
+    const measures = measuresMachines && hasTimeLeft;
     return {snapshot: measures ? await withMeasuredMachines(snapshot, collector) : snapshot, at};
   } finally {
     signal.removeEventListener('abort', end);

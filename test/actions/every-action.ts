@@ -207,7 +207,8 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
     }),
   );
 
-  test('the audit log has every action of the registry as done', () => {
-    expect(hands.recordedAsDone()).toEqual(new Set(actionKinds.map(({id}) => id)));
+  // This lab has no pool. test/router/router.lab.test.ts renews one.
+  test('the audit log has every other action of the registry as done', () => {
+    expect(hands.recordedAsDone()).toEqual(new Set(actionKinds.flatMap(({id}) => (id === 'renew-pools' ? [] : id))));
   });
 }

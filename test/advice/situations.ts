@@ -1,3 +1,4 @@
+import {loggedError} from '../cluster/example-clients.ts';
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {
@@ -10,7 +11,7 @@ import type {
 } from '../../source/cluster/snapshot.ts';
 import type {Problem} from '../../source/outcome/outcome.ts';
 import type {World} from '../../source/simulator/model/world.ts';
-import {usualRouting, withRouters} from '../snapshots/routers.ts';
+import {usualRouting, withPoolTraffic, withRouters} from '../snapshots/routers.ts';
 import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
 import {applicationSituations} from './application-situations.ts';
 import type {Staged} from './staged.ts';
@@ -30,6 +31,8 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   },
   'no-router': {steps: [], seen: withRouters({vm1: findsNothing, vm2: findsNothing, vm3: findsNothing})},
   'pool-stopped': {steps: [], seen: withRouters({vm1: {...usualRouting, pool: 'full'}})},
+  'pool-errors': {steps: [], seen: withPoolTraffic({errors: [loggedError('query_wait_timeout', {severity: 'FATAL'})]})},
+  'answers-late': {steps: ['5 kill-keeper pg_node1']},
   'router-without-password': {
     steps: [],
     seen: snapshot =>

@@ -191,6 +191,21 @@ describe('writes that run long without an error', () => {
     expect(judged({slowWrites: slow(9)})).toMatchObject({verdict: {writable: null}, first: {code: 'slow-writes'}});
   });
 
+  test('are never NO WRITES while it is not known whether others commit', () => {
+    const behind = [2, 3].map(id => replicationRow(id, {replayLagBytes: 2_000_000}));
+    const primary = {postgres: sample(primaryReading({replication: behind}))};
+    const {verdict, first} = judged({slowWrites: slow(9), primary});
+    expect([verdict.writable, first?.evidence[0]]).toEqual([
+      null,
+      expect.stringContaining('not known whether others commit'),
+    ]);
+  });
+
+  test('get a switchover for a disk that is slow with WAL, and none for statements that read much', () => {
+    const moves = (event: string) => judged({slowWrites: slow(9, event), work: quiet}).first?.moves;
+    expect([moves('WalSync'), moves('DataFileRead')]).toMatchObject([[{action: 'switchover', use: 'now'}], undefined]);
+  });
+
   test('offer to end the session that holds their advisory lock', () => {
     const holder = {pid: 77, began: 1, state: 'idle', transactionSeconds: 0, waitsForStandby: false};
     const {first} = judged({slowWrites: {...slow(3, 'advisory', 'Lock'), holder}, work: quiet});

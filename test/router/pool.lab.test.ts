@@ -1,4 +1,6 @@
 import {execFile} from 'node:child_process';
+import {once} from 'node:events';
+import {Socket} from 'node:net';
 import {promisify} from 'node:util';
 import {afterAll, afterEach, beforeAll, expect, onTestFinished, test} from 'vitest';
 import {ended, startPgafAt} from '../commands/run-pgaf.ts';
@@ -159,6 +161,24 @@ test(
     await signal('KILL');
     await soon(findings).not.toContain('the pool');
     expect(await routed.reaches('vm1', pool)).toBe('primary');
+  },
+  patience,
+);
+
+test(
+  'a program that leaks its connections to the pool is named',
+  async () => {
+    // A connection that has not logged in counts too, and needs no password.
+    const leaked = Array.from({length: 4000}, () => new Socket().on('error', () => undefined));
+    onTestFinished(() => {
+      for (const socket of leaked) socket.destroy();
+    });
+    for (const socket of leaked) await once(socket.connect(pool, addressOf('vm1')), 'connect');
+    expect(await routed.reaches('vm1', pool)).toContain('no more connections allowed');
+    expect((await routed.status()).findings[0]).toMatchObject({
+      title: 'the pool on vm1 has all of its 4000 clients: it admits no new one',
+      evidence: [expect.stringContaining(`come from ${leaked[0]?.localAddress}`)],
+    });
   },
   patience,
 );

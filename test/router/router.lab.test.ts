@@ -1,3 +1,4 @@
+import {setTimeout} from 'node:timers/promises';
 import {afterAll, expect, onTestFinished, test} from 'vitest';
 import {touchedBy} from '../lab/clients/container-events.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
@@ -78,6 +79,38 @@ test(
     expect([exitCode, [...answers]], stderr).toEqual([0, ['[{"pg_is_in_recovery":false}]']]);
   },
   3 * patience,
+);
+
+test(
+  'renew-pools brings a changed setting to a client that stays connected',
+  async () => {
+    const client = await routed.connected('vm2', poolPort);
+    onTestFinished(() => client.end());
+    const workMemory = async () => (await client.query('show work_mem')).rows[0].work_mem;
+    const before = await workMemory();
+    await routed.asSuperuser(`alter role ${routed.login.user} set work_mem = '7MB'`);
+    expect(await workMemory()).toBe(before);
+    expect(await routed.pgaf('renew-pools', '--yes')).toMatchObject({exitCode: 0});
+    expect(await workMemory()).toBe('7MB');
+  },
+  patience,
+);
+
+test(
+  'an error that only the pool sends is the first finding',
+  async () => {
+    const stop = new AbortController();
+    onTestFinished(() => stop.abort());
+    const withTimeout = {...routed.login, statement_timeout: 1000};
+    const trying = (async () => {
+      while (!stop.signal.aborted) await Promise.all([reaches('vm1', poolPort, withTimeout), setTimeout(200)]);
+    })();
+    const title = expect.stringContaining('of the pool on vm1 fail: unsupported startup parameter');
+    await soon(async () => (await status()).findings[0]).toMatchObject({code: 'pool-errors', title});
+    stop.abort();
+    await trying;
+  },
+  patience,
 );
 
 test(

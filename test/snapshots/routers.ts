@@ -1,4 +1,4 @@
-import type {RouterReading} from '../../source/cluster/readings/router-reading.ts';
+import type {RouterReading, RouterTraffic} from '../../source/cluster/readings/router-reading.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {Container, Snapshot} from '../../source/cluster/snapshot.ts';
 
@@ -33,4 +33,13 @@ export function withRouters(others: Readonly<Record<string, RouterReading | Cont
       };
     }),
   });
+}
+
+/** Adds routers, and gives the pool of the first one these clients and errors. */
+export function withPoolTraffic({clients = [], errors = []}: Partial<RouterTraffic>) {
+  return (snapshot: Snapshot): Snapshot => {
+    const routed = withRouters({vm1: {...usualRouting, pool: 'running'}})(snapshot);
+    const routerTraffic = {value: {clients, errors}, at: snapshot.monitor?.at ?? 0, source: 'router'};
+    return {...routed, hosts: routed.hosts.map((host, place) => (place === 0 ? {...host, routerTraffic} : host))};
+  };
 }

@@ -1,6 +1,6 @@
 import type {ReplicationState} from '../replication-state.ts';
 import {canTakeWrites} from '../replication-state.ts';
-import {current, latest} from '../sample.ts';
+import {current, latest, problemOf} from '../sample.ts';
 import type {NodeEvidence} from './evidence.ts';
 
 /** A disk with less room than this is full. */
@@ -47,10 +47,19 @@ export function writeProof(node: NodeEvidence): WriteProof {
   const stopped = stoppedFor(node);
   if (stopped !== undefined) return {writable: false, reason: stopped, source: 'node'};
   if (row === undefined) return {writable: null, reason: 'no answer yet', source: null};
+  if (isBeingDemoted(row) && wasSeenToStop(node)) return {writable: false, reason: 'it has stopped', source: 'node'};
   if (!node.rowCurrent) return {writable: null, reason: 'not known without the monitor', source: null};
   if (node.silent === 'postgres' && statesTakeWrites(row.reportedState, row.assignedState))
     return {writable: isSilentForOthers(node) ? false : null, reason: 'PostgreSQL does not answer', source: null};
   return proofFromMonitor(node);
+}
+
+/** Whether the last thing that pgaf has seen of a node is that it had stopped. pg_autoctl does not start a replaced primary for writes. */
+function wasSeenToStop({host, container, configured}: NodeEvidence): boolean {
+  if (!configured) return false;
+  if (problemOf(host?.postgres)?.kind === 'postgres-down') return true;
+  const isNewer = (latest(host?.containers)?.at ?? 0) > (latest(host?.postgres)?.at ?? 0);
+  return isNewer && (container?.state === 'exited' || container?.state === 'dead');
 }
 
 /** Whether the old primary of a switchover has reported the end of its writes since psql last answered. */

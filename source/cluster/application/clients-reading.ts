@@ -27,6 +27,8 @@ export type ClientsReading = {
   replayBlocker?: Culprit;
   /** The largest group of sessions. Present only while almost all connections are in use. */
   crowd?: Crowd;
+  /** The temporary files of all statements, and the session that has most of them. */
+  temporary?: {bytes: number; session?: Culprit};
   counters?: readonly Counter[];
   /** The oldest prepared transaction. It belongs to no session. */
   prepared?: {name: string; database: string; seconds: number};

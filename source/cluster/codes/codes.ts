@@ -18,6 +18,7 @@ import {containerCodes} from '../findings/hosts/container-findings.ts';
 import {diskCodes} from '../findings/hosts/disk-findings.ts';
 import {goneCodes} from '../findings/hosts/gone-findings.ts';
 import {hostCodes} from '../findings/hosts/host-findings.ts';
+import {lateCodes} from '../findings/hosts/late-findings.ts';
 import {limitCodes} from '../findings/hosts/limit-findings.ts';
 import {reachCodes} from '../findings/hosts/reach-findings.ts';
 import {electionCodes} from '../findings/monitor/election-findings.ts';
@@ -39,6 +40,7 @@ import {slotCodes} from '../findings/replication/slot-findings.ts';
 import {splitCodes} from '../findings/replication/split-findings.ts';
 import {openRouterCodes} from '../findings/routers/open-router-findings.ts';
 import {poolCodes} from '../findings/routers/pool-findings.ts';
+import {routerClientCodes} from '../findings/routers/router-client-findings.ts';
 import {routerCodes} from '../findings/routers/router-findings.ts';
 import {settingsCodes} from '../findings/settings-findings.ts';
 import {flawCodes} from '../findings/setup/flaw-findings.ts';
@@ -84,6 +86,7 @@ const ofRules = [
   ...hostCodes,
   ...identityCodes,
   ...lagCodes,
+  ...lateCodes,
   ...monitorAwayCodes,
   ...monitorCodes,
   ...noReportCodes,
@@ -96,6 +99,7 @@ const ofRules = [
   ...splitCodes,
   ...replicationCodes,
   ...routerCodes,
+  ...routerClientCodes,
   ...poolCodes,
   ...serverCodes,
   ...settingsCodes,

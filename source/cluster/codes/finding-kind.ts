@@ -10,6 +10,7 @@ export type FindingKind =
   | 'lone-primary'
   | 'monitor-container'
   | 'past-loop'
+  | 'router-limit'
   | 'state-in-container'
   | 'wrong-address'
   // What the log of a node says.

@@ -41,6 +41,8 @@ const loginObstacles = ['connections', 'logins-refused', 'certificate-expires'] 
 
 const onNode = (...node: readonly RowName[]): Row => ({givesWayTo: {node}});
 const onGoneMachine: Row = {givesWayTo: {host: ['gone-machine']}};
+/** A silence that may be only a delay. */
+const late = ['answers-late'] as const;
 const chore: Row = {canWait: true};
 
 /** Says for each finding which others explain it. At equal severity, findings appear in the order of these rows, unless a cause has to come first. */
@@ -48,7 +50,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   // An upgrade stops, removes and holds containers on purpose, so the usual remedies would fail or do harm.
   'upgrade-under-way': {replacesAll: 'group'},
   'left-by-upgrade': {replacesAll: 'host'},
-  'no-reports': {},
+  'no-reports': {givesWayTo: {host: late}},
   'full-monitor': {},
   'acute-flaw': {},
   'low-parameter': {},
@@ -76,11 +78,11 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R08: {},
   R09: {},
   R10: {},
-  R27: {givesWayTo: {node: ['connections'], group: deafMonitor}},
+  R27: {givesWayTo: {node: ['connections'], host: late, group: deafMonitor}},
   'lone-primary': {},
-  R18: {follows: {host: ['gone-machine']}},
+  R18: {givesWayTo: {host: late}, follows: {host: ['gone-machine']}},
   'monitor-unseen': {
-    givesWayTo: {group: ['full-monitor'], host: ['jump-host-unreachable']},
+    givesWayTo: {group: ['full-monitor'], host: ['jump-host-unreachable', ...late]},
     follows: {host: ['gone-machine']},
   },
   configuration: {},
@@ -131,7 +133,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'writes-stopped': onNode(
     ...writeObstacles,
     ...loginObstacles,
-    ...(['unusual-errors', 'slow-writes', 'no-new-session', 'address-closed', 'no-router', 'pool-stopped'] as const),
+    ...(['unusual-errors', 'slow-writes', 'no-new-session', 'address-closed', 'no-router', 'pool-stopped', 'pool-errors'] as const),
   ),
   crashed: {},
   'out-of-memory': {},
@@ -144,9 +146,10 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   // Hosts and containers
   'gone-machine': {},
   'jump-host-unreachable': {},
-  'host-unreachable': {},
-  'docker-down': onGoneMachine,
-  'docker-failed': onGoneMachine,
+  'answers-late': {},
+  'host-unreachable': {givesWayTo: {host: late}},
+  'docker-down': {givesWayTo: {host: ['gone-machine', ...late]}},
+  'docker-failed': {givesWayTo: {host: ['gone-machine', ...late]}},
   'docker-missing': {},
   'docker-permission': {},
   'monitor-container': onGoneMachine,
@@ -159,7 +162,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'past-loop': onNode('R31', 'R40'),
   R37: onNode('gone-machine', ...ofLog),
   'postgres-down': onNode('gone-machine', 'full-disk', 'cut-off', ...ofLog),
-  'psql-failed': onNode('gone-machine', 'connections'),
+  'psql-failed': onNode('gone-machine', 'connections', ...late),
   R31: {},
   R40: {},
   'not-identified': onNode('R31'),
@@ -167,7 +170,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   // What the monitor knows of a node
   R38: {},
   R41: onNode('R38'),
-  R11: {givesWayTo: {node: ['R38', 'R41'], group: deafMonitor}},
+  R11: {givesWayTo: {node: ['R38', 'R41', ...late], group: deafMonitor}},
   'cut-off': {givesWayTo: {node: ['R38', 'R41'], group: deafMonitor}},
   'node-silent': {
     givesWayTo: {
@@ -177,7 +180,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
         ...(['R11', 'R38', 'R41', 'cut-off', 'host-unreachable', 'container-missing', 'configuration'] as const),
         ...(['postgres-down', 'psql-failed'] as const),
       ],
-      host: ['jump-host-unreachable'],
+      host: ['jump-host-unreachable', ...late],
       group: deafMonitor,
     },
   },
@@ -192,7 +195,9 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
 
   // Routers
   'no-router': {},
-  'router-down': {},
+  'router-limit': {},
+  'pool-errors': {givesWayTo: {host: ['router-limit', 'router-disagrees'], node: [...loginObstacles, 'commits-wait', 'no-router', 'pool-stopped']}},
+  'router-down': {givesWayTo: {host: late}},
   'router-disagrees': {},
   'pool-stopped': onNode('commits-wait', 'lock-waits', 'slow-writes', 'connections'),
   'router-without-password': {},
@@ -244,7 +249,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
 
   // These say what follows from a fault, and not what to repair.
   lagging: {givesWayTo: {node: ['gone-machine', ...ofLog], group: ['commits-wait']}},
-  'next-failover-blocks': {givesWayTo: {group: deafMonitor}},
+  'next-failover-blocks': {givesWayTo: {host: late, group: deafMonitor}},
   wait: {},
   'no-cause': {},
 };

@@ -7,6 +7,7 @@ import {applicationFindings} from './application/application-findings.ts';
 import {backupFindings} from './backup-findings.ts';
 import {diskFindings} from './hosts/disk-findings.ts';
 import {hostFindings} from './hosts/host-findings.ts';
+import {lateFindings} from './hosts/late-findings.ts';
 import {machineFindings} from './hosts/machine-findings.ts';
 import {reachFindings} from './hosts/reach-findings.ts';
 import {electionFindings} from './monitor/election-findings.ts';
@@ -22,6 +23,7 @@ import {replicationFindings} from './replication/replication-findings.ts';
 import {slotFindings} from './replication/slot-findings.ts';
 import {openRouterFindings} from './routers/open-router-findings.ts';
 import {poolSetupFindings} from './routers/pool-findings.ts';
+import {routerClientFindings} from './routers/router-client-findings.ts';
 import {routerFindings} from './routers/router-findings.ts';
 import {settingsFindings} from './settings-findings.ts';
 import {flawFindings, monitorFlawFindings} from './setup/flaw-findings.ts';
@@ -46,6 +48,7 @@ const rules: readonly Rule[] = [
   ofNodes(diskFindings),
   ofNodes(hostFindings),
   ofNodes(identityFindings),
+  ofNodes(lateFindings),
   ofNodes(machineFindings),
   ofNodes(reachFindings),
   ofNodes(reasonFindings),
@@ -61,6 +64,7 @@ const rules: readonly Rule[] = [
   noReportFindings,
   openRouterFindings,
   poolSetupFindings,
+  routerClientFindings,
   routerFindings,
   upgradeFindings,
 ];

@@ -1,3 +1,5 @@
+import type {LoggedError} from '../application/logged-error.ts';
+
 /** The name of a router's container, which is the same on every machine. */
 export function routerContainer({name}: {name: string}): string {
   return `${name}_router`;
@@ -74,3 +76,12 @@ export function routerRows(
     isWell: same.every(({writes}) => writes !== null),
   }));
 }
+
+/** HAProxy admits this many clients on its two ports together, and PgBouncer as many again. */
+export const mostRouterClients = 4000;
+
+/** The connections to the ports of a router by client, largest group first, and the errors that its pool has logged in the last minute. */
+export type RouterTraffic = {
+  clients: readonly {port: number; address: string; count: number}[];
+  errors: readonly LoggedError[];
+};

@@ -46,6 +46,7 @@ export const actionForms = {
   reclone: 'reclone NAME',
   rejoin: 'rejoin NAME',
   reload: 'reload NAME',
+  'renew-pools': 'renew-pools',
   restart: 'restart NAME',
   'restart-autoctl': 'restart-autoctl NAME',
   'rolling-restart': 'rolling-restart',

@@ -36,11 +36,13 @@ export function commitsOf(evidence: Evidence, {primary, nodes}: Pick<Group, 'pri
 }
 
 /** The age of the last transaction that a standby has replayed. Its time is that of the primary's clock. A single reading has no other source. */
-function lastReplayed({postgres, row}: NodeEvidence, primary: NodeEvidence): readonly number[] {
+function lastReplayed({postgres, postgresAge, row}: NodeEvidence, primary: NodeEvidence): readonly number[] {
   const link = primary.postgres?.replication.find(({nodeId}) => nodeId !== undefined && nodeId === row?.id);
   if (postgres?.replayAgeSeconds === undefined || (link?.replayLagBytes ?? followingBytes) >= followingBytes) return [];
   const apartSeconds = ((primary.postgres?.serverTime ?? 0) - postgres.serverTime) / 1000;
-  return [Math.max(0, postgres.replayAgeSeconds + apartSeconds)];
+  // A standby that was read before the primary knows nothing of the time in between.
+  const unseenSeconds = Math.max(0, (postgresAge ?? 0) - (primary.postgresAge ?? 0));
+  return [Math.max(0, postgres.replayAgeSeconds + apartSeconds - unseenSeconds)];
 }
 
 /** Whether writes of the application have just been committed. */
@@ -53,9 +55,10 @@ const idleSeconds = 10;
 
 /** How pgaf knows that writes work, such as `412 commits a second`. Undefined while it has not seen enough. */
 export function commitsWords({perSecond, quietSeconds, runningSeconds, rolledBack}: Commits): string | undefined {
+  if (quietSeconds === undefined && perSecond === undefined)
+    return runningSeconds === undefined ? undefined : `a write has run for ${duration(runningSeconds)}`;
   if (runningSeconds !== undefined && (quietSeconds ?? idleSeconds) >= idleSeconds)
     return `a write has run for ${duration(runningSeconds)}, and no other one commits`;
-  if (quietSeconds === undefined && perSecond === undefined) return undefined;
   if ((quietSeconds ?? idleSeconds) >= idleSeconds) return 'the primary accepts writes; no application writes now';
   if (rolledBack.inARow >= (rolledBack.fraction > 0.5 ? 1 : 4)) return 'the last write was rolled back';
   if ((perSecond ?? 0) >= 1.5) return `${Math.round(perSecond ?? 0)} commits a second`;

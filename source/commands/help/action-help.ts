@@ -43,6 +43,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
   restart: {examples: [['pgaf restart pg_node2']]},
   'restart-autoctl': {examples: [['pgaf restart-autoctl pg_node2', 'when the finding stale-timeline says so']]},
   reload: {examples: [['pgaf reload pg_node2']]},
+  'renew-pools': {examples: [['pgaf renew-pools']]},
   'container-restart': {examples: [['pgaf container restart pg_node2']]},
   'container-start': {examples: [['pgaf container start pg_node2']]},
   'container-stop': {examples: [['pgaf container stop pg_node2']]},

@@ -8,14 +8,13 @@ import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
 import {withMeasuredMachines} from '../../watch/measure-machines.ts';
+import {takeOneLook} from '../../watch/one-look.ts';
 import {exitStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
 import {statusText} from './status-text.ts';
 
 const watchMs = 1000;
-/** How long to wait for the node identity of a stopped container. It is read from the container's files, after everything else. */
-const identityMs = 5000;
 
 /** `pgaf status`: one reading, or one a second with `watch`, or one at every change with `changes`. The exit status is that of the last reading (0 healthy … 69 nothing reachable). */
 export async function status(
@@ -48,10 +47,8 @@ export async function status(
     return reachable ? exitStatus(assessment.verdict.level) : 69;
   };
   try {
-    const giveUpAt = performance.now() + options.timeout * 1000;
-    await collector.settled(options.timeout * 1000);
-    await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
-    let last = await print(options.json && !watches && performance.now() < giveUpAt);
+    const hasTimeLeft = await takeOneLook(collector, options.timeout * 1000);
+    let last = await print(options.json && !watches && hasTimeLeft);
     while (watches && !io.signal.aborted) {
       await io.sleep(watchMs);
       if (!io.signal.aborted) last = await print();

@@ -10,6 +10,7 @@ import {recordedSince, recordingFolder} from '../../recording/recording-files.ts
 import {type Past, readPast} from '../../triage/sources/read-past.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
+import {takeOneLook} from '../../watch/one-look.ts';
 import {auditFileOf} from '../audit/audit-writer.ts';
 import type {CommandIo} from '../io/command-io.ts';
 
@@ -26,9 +27,6 @@ type Incident = {
   past(seconds: number, deadlineMs: number): Promise<Past>;
 };
 
-/** How long to wait for the node identity of a stopped container. It is read from the container's files, after everything else. */
-const identityMs = 5000;
-
 /** Connects to a cluster and passes one reading to `use`. Waits at most `timeout` seconds for slow hosts. Closes all connections at the end. */
 export async function withIncident<T>(
   cluster: ClusterConfiguration,
@@ -40,9 +38,7 @@ export async function withIncident<T>(
   const collector = collect(cluster, {...clock, ask: io.ask, readOnly});
   const docker = dockerByHost(cluster);
   try {
-    const giveUpAt = performance.now() + timeout * 1000;
-    await collector.settled(timeout * 1000);
-    await collector.identified(Math.min(identityMs, Math.max(0, giveUpAt - performance.now())));
+    await takeOneLook(collector, timeout * 1000);
     const snapshot = await withFormerBackup(cluster, collector.snapshot());
     const now = Date.now();
     const assessment = assess(snapshot, now);

@@ -153,6 +153,11 @@ select case when not pg_is_in_recovery() then (
     from pg_snapshot_xmax(pg_current_snapshot()) newest, lateral (select newest::text::bigint as next) n,
          generate_series(greatest(3, next - 32, next - next % 32768), next - 1) id) end`;
 
+/** The size of all temporary files, and the session that has most of them. The name of such a file begins with the ID of its process. */
+const temporary = `
+select jsonb_build_object('bytes', t.bytes, 'session', (select ${culprit} from pg_stat_activity a where a.pid::text = t.pid)) from (
+  select substring(name from '[0-9]+') as pid, sum(sum(size)) over () as bytes from pg_ls_tmpdir() group by 1 order by sum(size) desc limit 1) t`;
+
 /** The queries about a server's clients. Each query returns a single value. */
 export const clientsQueries = {
   sessions,
@@ -167,6 +172,7 @@ export const clientsQueries = {
   counters,
   prepared,
   unarchived,
+  temporary,
   outcomes,
   log: messagesQuery,
 } as const;

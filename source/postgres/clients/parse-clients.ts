@@ -31,6 +31,7 @@ export function parseClients(row: JsonObject): ClientsReading {
   const blocker = parseBlocker(record(row.blocker));
   const [oldest, replayBlocker] = [row.oldest, row.replay_blocker].map(each => parseCulprit(record(each)));
   const slowWrites = parseSlowWrites(record(row.slow_writes));
+  const temporary = parseTemporary(record(row.temporary));
   const crowd = parseCrowd(record(row.crowd));
   const [prepared, unarchived] = [record(row.prepared), record(row.unarchived)];
   const [seconds, oldestSeconds] = [number(prepared.age), number(unarchived.age)];
@@ -48,6 +49,7 @@ export function parseClients(row: JsonObject): ClientsReading {
     ...(slowWrites && {slowWrites}),
     ...(replayBlocker && {replayBlocker}),
     ...(crowd && {crowd}),
+    ...(temporary && {temporary}),
     ...(seconds === undefined
       ? {}
       : {prepared: {name: text(prepared.name) ?? '', database: text(prepared.database) ?? '', seconds}}),
@@ -97,6 +99,11 @@ function parseSlowWrites(row: JsonObject): SlowWrites | undefined {
     ...(kind !== undefined && {wait: {kind, event: text(row.event) ?? ''}}),
     ...(holder && {holder}),
   };
+}
+
+function parseTemporary(row: JsonObject): ClientsReading['temporary'] {
+  const [bytes, session] = [number(row.bytes), parseCulprit(record(row.session))];
+  return bytes === undefined ? undefined : {bytes, ...(session && {session})};
 }
 
 function parseCrowd(row: JsonObject): Crowd | undefined {

@@ -4,6 +4,7 @@ import {watchContainers} from '../../docker/docker.ts';
 import {watchMachine} from '../../docker/machine-load.ts';
 import {watchRouterLogins} from '../../docker/router-logins.ts';
 import {watchRouter} from '../../docker/router-status.ts';
+import {watchRouterTraffic} from '../../docker/router-traffic.ts';
 import {searchOwners} from '../../docker/search-owners.ts';
 import {followNames} from './follow-names.ts';
 import {type HostPlace, type HostReading, nodeOn} from './host-reading.ts';
@@ -65,6 +66,20 @@ export const routerLogins: HostReading = {
       close() {
         logins.close();
         report({routerRefusals: undefined});
+      },
+    };
+  },
+};
+
+export const routerTraffic: HostReading = {
+  isWanted: routing.isWanted,
+  start({host, docker, router, clock, report}) {
+    if (router === undefined) return undefined;
+    const traffic = watchRouterTraffic({host, docker}, router, clock, routerTraffic => report({routerTraffic}));
+    return {
+      close() {
+        traffic.close();
+        report({routerTraffic: undefined});
       },
     };
   },

@@ -48,6 +48,8 @@ export type HostWatch = {
   /** Gets each change of the host's snapshot, and the snapshot before it. */
   see?(more: Partial<HostSnapshot>, before: HostSnapshot): void;
   hear?(hint: HostHint): void;
+  /** Only for a source that is read once: resolves when it has been read again. */
+  lookAgain?(): Promise<void>;
   /** Only for a setup: resolves when it has been read again. */
   readSetup?(): Promise<void>;
 };

@@ -1,4 +1,4 @@
-import {containerList, containerNames, machineLoad, routerLogins, routing} from './docker-readings.ts';
+import {containerList, containerNames, machineLoad, routerLogins, routerTraffic, routing} from './docker-readings.ts';
 import type {HostReading} from './host-reading.ts';
 import {monitorDisk, monitorSetup} from './monitor-readings.ts';
 import {identity, nodeDisk, nodeOnce, nodeSetup, postgres, serverErrors, unclearNode} from './node-readings.ts';
@@ -20,5 +20,6 @@ export const hostReadings: readonly HostReading[] = [
   monitorSetup,
   routing,
   routerLogins,
+  routerTraffic,
   machineLoad,
 ];

@@ -1,3 +1,5 @@
+import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
+import {withWork} from '../../cluster/readings/work-rates.ts';
 import {current, failed, problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot, NodeIdentity} from '../../cluster/snapshot.ts';
 import {watchDisk} from '../../docker/container-disk.ts';
@@ -6,6 +8,7 @@ import {watchPostgres} from '../../postgres/postgres.ts';
 import {readNodeOnce} from '../../postgres/read-node.ts';
 import {watchServerErrors} from '../../postgres/server-errors.ts';
 import {watchSetup} from '../../postgres/setup/watch-setup.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import {type HostPlace, type HostReading, type HostWatch, monitorOn, nodeOn} from './host-reading.ts';
 
 type NodePlace = NonNullable<ReturnType<typeof nodeOn>>;
@@ -54,17 +57,39 @@ export const unclearNode: HostReading = {
   },
 };
 
+/** A second look waits this long for a node that did not answer the first. The answers of the others would be too old after a longer wait. */
+const silentAgainMs = 2500;
+
 export const nodeOnce = ofNode(
   ({once}) => once,
-  (node, place) =>
-    readNodeOnce(node, {
-      identity: found => heardIdentity(place, found),
-      postgres: sample => place.report({postgres: sample}),
-      seldom: seldom => place.report({seldom}),
-      setup: sample => place.report({nodeSetup: sample}),
-      errors: sample => place.report({serverErrors: sample}),
-      disk: sample => place.report({nodeDisk: sample}),
-    }),
+  (node, place) => {
+    const readings: {close(): void}[] = [];
+    function read(): Promise<void> {
+      const before = place.seen()?.postgres;
+      const {promise, resolve} = Promise.withResolvers<void>();
+      readings.push(
+        readNodeOnce(node, {
+          identity: found => heardIdentity(place, found),
+          postgres: sample => place.report({postgres: withCommitStall(before, withWork(before, sample))}),
+          seldom: seldom => place.report({seldom}),
+          setup: sample => place.report({nodeSetup: sample}),
+          errors: sample => place.report({serverErrors: sample}),
+          disk(sample) {
+            place.report({nodeDisk: sample});
+            resolve();
+          },
+        }),
+      );
+      return problemOf(before)?.kind === 'timeout' ? withinMs(promise, silentAgainMs) : promise;
+    }
+    void read();
+    return {
+      lookAgain: read,
+      close() {
+        for (const reading of readings) reading.close();
+      },
+    };
+  },
 );
 
 export const postgres = ofNode(whileWatching, (node, place) => {

@@ -20,6 +20,8 @@ type WatchedHost = {
   refresh(): void;
   /** Resolves when the setup of the host's containers has been read again. */
   readSetup(): Promise<unknown>;
+  /** Resolves when the sources that are read only once have been read again. */
+  lookAgain(): Promise<unknown>;
   /** Resolves when the load of the VM has been measured, or that has failed. */
   readMachine(): Promise<void>;
   /** Reads the container's identity again. Call this when the monitor's set of nodes has changed, as the container may be another node now. */
@@ -118,6 +120,7 @@ export function watchHost(
       for (const watch of watches()) watch.refresh?.();
     },
     readSetup: () => Promise.all(watches().map(watch => watch.readSetup?.())),
+    lookAgain: () => Promise.all(current(connection.link()) === undefined ? [] : watches().map(watch => watch.lookAgain?.())),
     async readMachine() {
       if (current(connection.link()) !== undefined)
         await watchMachine(connection, environment, machine => change({machine})).read();

@@ -1,9 +1,11 @@
 import {describe, expect, test} from 'vitest';
+import type {ClientsReading} from '../../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import {fillRate, isFilling, withTrend} from '../../../source/cluster/readings/disk-trend.ts';
 import {current, type Sample} from '../../../source/cluster/sample.ts';
 import type {DiskReading, Filesystem, HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {statusDocument} from '../../../source/cluster/status-document.ts';
+import {loggedError} from '../example-clients.ts';
 import {cluster, failedSample, host, now, primaryReading, sample} from '../example-cluster.ts';
 
 const gigabyte = 1024 ** 3;
@@ -150,5 +152,28 @@ describe('how fast a disk fills', () => {
     expect(isFilling(disk(60))).toBe(false);
     expect(isFilling(disk(20))).toBe(true);
     expect(isFilling(current(looks([60, 46], [0, 45])) ?? disk(60))).toBe(true);
+  });
+});
+
+describe('a switchover away from a disk that fills', () => {
+  const filling = {nodeDisk: looks([60, 12], [30, 9], [0, 6])};
+  const withClients = (more: Partial<ClientsReading>) => ({
+    ...filling,
+    seldom: sample({setupStamp: '', clients: {only: {}, ...more}}),
+  });
+  const session = {pid: 7, began: 1, state: 'active', transactionSeconds: 50, waitsForStandby: false};
+  const noSpace = 'could not write to file "base/pgsql_tmp/pgsql_tmp7.0": No space left on device';
+  const actions = (...hosts: HostSnapshot[]) =>
+    findings(...hosts)[0]?.moves?.map(move => move.kind === 'action' && move.action) ?? [];
+
+  test('is advised if the cause stays behind', () => {
+    expect(actions(host(1, filling))).toEqual(['switchover']);
+  });
+
+  test('is not advised for temporary files, for WAL that waits for the archive, or if a standby fills too', () => {
+    expect(actions(host(1, withClients({temporary: {bytes: 6 * gigabyte, session}})))).toEqual(['terminate']);
+    expect(actions(host(1, withClients({errors: [loggedError(noSpace)]})))).toEqual([]);
+    expect(actions(host(1, withClients({unarchived: {files: 300, oldestSeconds: 30}})))).toEqual([]);
+    expect(actions(host(1, filling), host(2, filling))).toEqual([]);
   });
 });

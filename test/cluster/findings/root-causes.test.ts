@@ -2,62 +2,66 @@ import fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {gatherEvidence} from '../../../source/cluster/analysis/evidence.ts';
 import {situationsOf} from '../../../source/cluster/analysis/situation.ts';
+import {stopsAll, stopsSome} from '../../../source/cluster/application/served.ts';
+import type {Found} from '../../../source/cluster/assessment.ts';
 import {findingCodes} from '../../../source/cluster/codes/codes.ts';
+import type {FindingKind} from '../../../source/cluster/codes/finding-kind.ts';
+import type {RowName} from '../../../source/cluster/findings/cause-table.ts';
 import {causeTable} from '../../../source/cluster/findings/cause-table.ts';
 import {rootCauses} from '../../../source/cluster/findings/root-causes.ts';
 import {verdictOf, worseFirst} from '../../../source/cluster/verdict/verdict.ts';
 import {cluster, now} from '../example-cluster.ts';
 
+type Harm = Pick<Found, 'severity' | 'stops'>;
+
 const severities = ['info', 'warning', 'critical'];
 const effects = [undefined, 'some', 'all'];
-const harms = [
-  {severity: 'info'},
-  {severity: 'warning'},
-  {severity: 'critical'},
-  {severity: 'warning', stops: 'some'},
-  {severity: 'critical', stops: 'all'},
-];
+const harms: readonly Harm[] = [{severity: 'info'}, {severity: 'warning'}, {severity: 'critical'}, stopsSome, stopsAll];
 
-const causesOf = name =>
+const isRow = (name: string): name is RowName => name in causeTable;
+const isKind = (name: RowName): name is FindingKind => !findingCodes.some(code => code === name);
+const rowNames = Object.keys(causeTable).filter(isRow);
+
+const causesOf = (name: RowName): RowName[] =>
   [causeTable[name].givesWayTo, causeTable[name].follows].flatMap(causes => Object.values(causes ?? {}).flat());
 
-function found(name, harm = {severity: 'warning'}, number = 1) {
+function found(name: RowName, harm: Harm = {severity: 'warning'}, number = 1): Found {
   const title = `${name} ${harm.severity} ${harm.stops} ${number}`;
-  const row = findingCodes.includes(name) ? {code: name} : {code: 'no-cause', kind: name};
+  const row = isKind(name) ? ({code: 'no-cause', kind: name} as const) : {code: name};
   return {...row, ...harm, node: `pg_node${number}`, hosts: [`vm${number}`], title, evidence: [title], remedy: 'wait'};
 }
 
-/** Most rows have nothing to do with each other, so a case is made of one row, its causes and theirs. */
-const family = name => [name, ...causesOf(name).flatMap(each => [each, ...causesOf(each)])];
-const anyName = fc.constantFrom(...Object.keys(causeTable));
-const findingOf = names =>
-  fc.tuple(names, fc.constantFrom(...harms), fc.constantFrom(1, 1, 2)).map(parts => found(...parts));
-const findings = anyName.chain(name =>
-  fc.uniqueArray(findingOf(fc.oneof({arbitrary: fc.constantFrom(...family(name)), weight: 5}, anyName)), {
-    selector: ({title}) => title,
-    minLength: 1,
-    maxLength: 8,
-  }),
-);
+/** Most rows have nothing to do with each other, so a case is mostly made of one row, its causes and theirs. */
+const family = (name: RowName) => [name, ...causesOf(name).flatMap(each => [each, ...causesOf(each)])];
+const anyName = fc.constantFrom(...rowNames);
+const findings = anyName.chain(name => {
+  const names = fc.oneof({arbitrary: fc.constantFrom(...family(name)), weight: 5}, anyName);
+  const one = fc.tuple(names, fc.constantFrom(...harms), fc.constantFrom(1, 1, 2)).map(parts => found(...parts));
+  return fc.uniqueArray(one, {selector: ({title}) => title, minLength: 1, maxLength: 8});
+});
 const runs = {numRuns: 1000};
 
 const evidence = gatherEvidence(cluster({}), now);
-const verdictWith = observed => verdictOf(evidence, situationsOf(evidence), rootCauses(observed));
-const worst = (all, field, order) => Math.max(...all.map(each => order.indexOf(each[field])));
+
+function verdictWith(observed: readonly Found[]) {
+  const shown = rootCauses(observed).map(each => ({...each, remedy: 'wait'}));
+  return verdictOf(evidence, situationsOf(evidence), shown);
+}
+
+const worst = (all: readonly Found[], field: keyof Harm, order: readonly unknown[]) =>
+  Math.max(...all.map(each => order.indexOf(each[field])));
 
 test('the table has no circle', () => {
-  const circles = [];
+  const circles: string[] = [];
   const done = new Set();
-  const walk = path => {
-    const name = path.at(-1);
-    if (path.indexOf(name) < path.length - 1) circles.push(path.join(' < '));
-    else if (!done.has(name)) for (const cause of causesOf(name)) walk([...path, cause]);
+  const walk = (name: RowName, path: readonly RowName[]) => {
+    if (path.includes(name)) circles.push([...path, name].join(' < '));
+    else if (!done.has(name)) for (const cause of causesOf(name)) walk(cause, [...path, name]);
     done.add(name);
   };
-  for (const name of Object.keys(causeTable)) walk([name]);
+  for (const name of rowNames) walk(name, []);
   expect(circles).toEqual([]);
-  const sweeping = Object.entries(causeTable).filter(([, row]) => row.replacesAll);
-  expect(sweeping.flatMap(([name]) => causesOf(name))).toEqual([]);
+  expect(rowNames.filter(name => causeTable[name].replacesAll).flatMap(causesOf)).toEqual([]);
 });
 
 test('the order in which the rules report does not matter', () => {
@@ -85,16 +89,16 @@ test('hiding a finding never hides its severity or its effect on writes, and the
     fc.property(findings, all => {
       const shown = rootCauses(all);
       expect(worst(shown, 'stops', effects)).toBe(worst(all, 'stops', effects));
-      expect(severities.indexOf(shown[0].severity)).toBe(worst(all, 'severity', severities));
+      expect(worst(shown.slice(0, 1), 'severity', severities)).toBe(worst(all, 'severity', severities));
     }),
     runs,
   );
 });
 
 test('the effect of a symptom reaches the root of a chain, with its evidence', () => {
-  const chain = [found('slow-writes', harms[4]), found('meets-limit'), found('near-limit')];
+  const chain = [found('slow-writes', stopsAll), found('meets-limit'), found('near-limit')];
   expect(rootCauses(chain)).toMatchObject([
-    {code: 'near-limit', severity: 'critical', stops: 'all', evidence: [chain[2].title, chain[0].title]},
+    {code: 'near-limit', severity: 'critical', stops: 'all', evidence: [chain[2]?.title, chain[0]?.title]},
   ]);
   expect(verdictWith(chain)).toMatchObject({level: 'down', writable: false});
 });
@@ -110,7 +114,7 @@ test('a finding with advice of its own stays, behind its cause', () => {
 });
 
 test('a guess is shown only for a symptom that nothing certain explains', () => {
-  const guess = {...found('logged-reason'), isGuess: true};
-  const kinds = (...others) => rootCauses([guess, ...others]).map(({kind, code}) => kind ?? code);
+  const guess: Found = {...found('logged-reason'), isGuess: true};
+  const kinds = (...others: Found[]) => rootCauses([guess, ...others]).map(({kind, code}) => kind ?? code);
   expect([kinds(), kinds(found('R12')), kinds(found('R12'), found('R40'))]).toEqual([[], ['logged-reason'], ['R40']]);
 });

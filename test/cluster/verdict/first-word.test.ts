@@ -109,9 +109,10 @@ test.each(['vm1', 'vm2', 'vm3'])(
       const [first] = findings.filter(({severity}) => severity !== 'info');
       return {second, words: `${first?.code ?? 'nothing'} ${first?.title ?? ''}`};
     });
-    const isTrue = /^(nothing|no-cause|host-unreachable|monitor-unseen) (?!.*PostgreSQL)/;
+    const isTrue = /^(nothing|no-cause|answers-late|host-unreachable|monitor-unseen) (?!.*PostgreSQL)/;
     for (const {second, words} of blamed) expect(words, `second ${second}`).toMatch(isTrue);
-    for (const {second, words} of blamed.slice(14)) expect(words, `second ${second}`).toContain(host);
+    for (const {second, words} of blamed.slice(14))
+      expect(words, `second ${second}`).toMatch(new RegExp(`^(?!answers-late).*${host}`));
   },
 );
 

@@ -1,4 +1,4 @@
-import {routerRole} from '../../../cluster/readings/router-reading.ts';
+import {mostRouterClients, routerRole} from '../../../cluster/readings/router-reading.ts';
 import {networkText, parseNetwork} from '../../../cluster/setup/network.ts';
 import type {PoolSettings} from '../../../config/router-settings.ts';
 import {signalNames} from '../../../postgres/router-signals.ts';
@@ -12,10 +12,8 @@ type Place = {port: number; listens: string; admits: readonly string[]};
 /** The address at which a pool connects to its router's port for writes. The router recognizes the pool's logins by it. */
 export const poolEntrance = '127.0.0.3';
 
-const mostClients = 4000;
-
 /** The limit of open files in a router with a pool. Docker 29 gives 1,024, and PgBouncer does not raise that. HAProxy needs two for each client. */
-export const poolOpenFiles = 4 * mostClients;
+export const poolOpenFiles = 4 * mostRouterClients;
 
 /**
  * Runs after each transaction, so that the next client finds nothing of the session. PgBouncer hands a connection on even if this fails, unless a
@@ -74,7 +72,7 @@ server_reset_query_always = 1
 default_pool_size = ${size}
 ; All roles of a database share its connections, so a new role needs no room in max_connections.
 max_db_connections = ${size}
-max_client_conn = ${mostClients}
+max_client_conn = ${mostRouterClients}
 max_prepared_statements = 200
 ; As on the router's other ports, a client whose machine is gone is noticed within a minute.
 tcp_keepidle = 30

@@ -1,3 +1,4 @@
+import {mostRouterClients} from '../../../cluster/readings/router-reading.ts';
 import {localSource} from '../../../cluster/setup/open-rules.ts';
 import type {RouterPorts} from '../../../config/router-settings.ts';
 import {uriHost} from '../../../monitor/connection/connection-string.ts';
@@ -75,7 +76,7 @@ global
   lua-load ${folder}/router.lua
   # One thread, so that router.lua can close any session.
   nbthread 1
-  maxconn 4000
+  maxconn ${mostRouterClients}
   # A second router on the same port fails, instead of getting half of the clients.
   noreuseport
 

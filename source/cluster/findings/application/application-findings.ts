@@ -60,7 +60,7 @@ function ofPrimary(
   return [
     ...wraparoundFindings(served),
     ...lockFindings(served),
-    ...slowWriteFindings(served, commits),
+    ...slowWriteFindings(served, situation, commits),
     // If pgaf has just logged in as the application, a finding can stop only some of the application's writes.
     ...[...readOnlyFindings(served), ...atLogin].map(each =>
       works && each.stops === 'all' ? {...each, ...stopsSome} : each,

@@ -70,11 +70,11 @@ function faultFinding(
   return {
     code: 'server-error',
     node: name,
-    ...(isOver ? {severity: 'info'} : harmOf(error, commits)),
+    ...(isOver ? {severity: 'info'} : errorHarm(error, commits)),
     title: isOver
       ? `${name} logged until ${duration(error.agoSeconds)} ago: ${error.text}`
       : titleOf(name, error, commits),
-    evidence: evidenceOf(served, error),
+    evidence: errorEvidence(served.node.name, error),
     remedy: isOver
       ? 'If you have repaired it, do nothing. Otherwise it may come again: :explain server-error'
       : faultRemedy(fault, error, served, situation),
@@ -86,9 +86,9 @@ function unusualFinding(served: Served, error: LoggedError, commits: Commits): F
   return {
     code: 'unusual-errors',
     node: served.node.name,
-    ...harmOf(error, commits),
+    ...errorHarm(error, commits),
     title: titleOf(served.node.name, error, commits),
-    evidence: evidenceOf(served, error),
+    evidence: errorEvidence(served.node.name, error),
     remedy: clientRemedy(error, served.node),
   };
 }
@@ -138,7 +138,7 @@ function nothingCommits({quietSeconds = 0, rolledBack}: Commits): boolean {
 }
 
 /** What an error means for the application. A FATAL error ends or refuses its sessions. */
-function harmOf(error: LoggedError, commits: Commits | undefined): Pick<Found, 'severity' | 'stops'> {
+export function errorHarm(error: LoggedError, commits: Commits | undefined): Pick<Found, 'severity' | 'stops'> {
   if (commits === undefined || !goesOn(error) || !(error.isOfWrite || error.severity !== 'ERROR'))
     return {severity: 'warning'};
   // In a busy application, a few rollbacks in a row are chance.
@@ -149,11 +149,12 @@ function harmOf(error: LoggedError, commits: Commits | undefined): Pick<Found, '
 function titleOf(name: string, error: LoggedError, commits: Commits | undefined): string {
   if (!goesOn(error)) return `${name} reports: ${error.text}`;
   const what = error.severity === 'ERROR' ? (error.isOfWrite ? 'writes' : 'statements') : 'connections';
-  const some = harmOf(error, commits).stops === 'all' ? '' : 'some ';
+  const some = errorHarm(error, commits).stops === 'all' ? '' : 'some ';
   return `${some}${what} fail on ${name}: ${error.text}`;
 }
 
-function evidenceOf({node}: Served, error: LoggedError): readonly string[] {
+/** Quotes an error from the log of a server. */
+export function errorEvidence(server: string, error: LoggedError): readonly string[] {
   const {severity, sqlState, text, detail, hint, count, firstAgoSeconds, agoSeconds, role, database} = error;
   const when =
     count === 1
@@ -161,7 +162,7 @@ function evidenceOf({node}: Served, error: LoggedError): readonly string[] {
       : `${counted(count, 'time')} in the last ${duration(firstAgoSeconds + 1)}`;
   const whose = role === undefined && database === undefined ? '' : `, for ${partyWords(error)}`;
   return [
-    `log of ${node.name}, ${when}${whose}: ${[severity, sqlState ?? []].flat().join(' ')}: ${text}`,
+    `log of ${server}, ${when}${whose}: ${[severity, sqlState ?? []].flat().join(' ')}: ${text}`,
     ...(detail === undefined ? [] : [`detail: ${detail}`]),
     ...(hint === undefined ? [] : [`hint: ${hint}`]),
   ];

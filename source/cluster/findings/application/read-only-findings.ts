@@ -13,7 +13,7 @@ import {
 } from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
-import {advice, inCase} from '../../remedies/remedy.ts';
+import {actionMove, advice, inCase} from '../../remedies/remedy.ts';
 import {canTakeWrites} from '../../replication-state.ts';
 
 const parameter = 'default_transaction_read_only';
@@ -70,7 +70,7 @@ function ofParty(served: Served): readonly Found[] {
         `${node.name} itself: it was set with ALTER ${barrier.role === undefined && barrier.database !== undefined ? 'DATABASE' : 'ROLE'}`,
         ...(refusal === undefined ? [] : [quote(served, refusal)]),
       ],
-      remedy: advice`If nobody needs it read-only, switch it off, ${inCase(sqlOn(node, reset))}. Then restart the application: open sessions stay read-only`,
+      remedy: advice`If nobody needs it read-only, switch it off, ${inCase(sqlOn(node, reset))}${clients.askingPools?.some(({isOnVm}) => isOnVm) ? advice`. Then: ${inCase(actionMove('renew-pools'))}` : ''}. Then restart the application: open sessions stay read-only`,
     },
   ];
 }

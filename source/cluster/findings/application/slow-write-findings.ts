@@ -1,12 +1,14 @@
 import {duration} from '../../../text/duration.ts';
 import {counted} from '../../../text/words.ts';
 import type {NodeEvidence} from '../../analysis/evidence.ts';
+import type {GroupSituation} from '../../analysis/situation.ts';
 import type {SlowWrites} from '../../application/clients-reading.ts';
 import {type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {waitsForReplay} from '../../readings/commit-stall.ts';
 import type {Remedy} from '../../remedies/remedy.ts';
+import {actionMove, advice} from '../../remedies/remedy.ts';
 import {culpritName, culpritState, endCulprit} from '../../sessions/culprit.ts';
 import type {Commits} from '../../writes/commits.ts';
 
@@ -18,12 +20,17 @@ const busyWalBytes = 100_000;
 const quietLimit = 5;
 
 /** Reports writes that pile up on the primary without an error, whatever holds them up. */
-export function slowWriteFindings({node, clients: {slowWrites}}: Served, {quietSeconds}: Commits): readonly Found[] {
+export function slowWriteFindings(
+  {node, clients: {slowWrites}}: Served,
+  situation: GroupSituation,
+  {quietSeconds, perSecond}: Commits,
+): readonly Found[] {
   if (slowWrites === undefined || (node.postgres?.work?.rates?.walBytes ?? 0) >= busyWalBytes) return [];
   const {count, longestSeconds, holder, wait} = slowWrites;
   // This reading is some seconds old, and a standby may have come back since.
   if (wait?.event === 'SyncRep' && node.postgres?.waitingForSyncRep === 0) return [];
-  const isQuiet = (quietSeconds ?? quietLimit) >= quietLimit;
+  const isQuiet = quietSeconds === undefined ? perSecond === 0 : quietSeconds >= quietLimit;
+  const others = quietSeconds === undefined ? 'it is not known whether others commit' : 'others commit';
   // If one commit gets no answer from a standby, the next one gets none either.
   const stopsEvery = isQuiet && (count >= piledUp.many || wait?.event === 'SyncRep');
   if (!stopsEvery && count < (isQuiet ? piledUp.few : piledUp.many)) return [];
@@ -37,9 +44,9 @@ export function slowWriteFindings({node, clients: {slowWrites}}: Served, {quietS
         ...(holder === undefined
           ? []
           : [`${node.name} itself: ${culpritName(holder)} has the lock; ${culpritState(holder)}`]),
-        `${node.name} itself: ${counted(count, 'write')} under way, the oldest for ${duration(longestSeconds)}; ${isQuiet ? 'none commits' : 'others commit'}`,
+        `${node.name} itself: ${counted(count, 'write')} under way, the oldest for ${duration(longestSeconds)}; ${isQuiet ? 'none commits' : others}`,
       ],
-      remedy: remedyOf(node.name, slowWrites),
+      remedy: remedyOf(node.name, slowWrites, situation),
     },
   ];
 }
@@ -56,12 +63,15 @@ function isDisk({kind, event}: NonNullable<SlowWrites['wait']>): boolean {
   return kind === 'IO' || event === 'WALWrite';
 }
 
-function remedyOf(node: string, {wait, holder}: SlowWrites): Remedy {
+function remedyOf(node: string, {wait, holder}: SlowWrites, {tolerates, change}: GroupSituation): Remedy {
   if (holder !== undefined) return endCulprit(node, holder);
   if (wait?.event === 'SyncRep')
     return 'Do not cancel them: the primary has stored them already. See why the standbys are behind: `pgaf triage`';
+  // Little WAL is written, so a wait for it is the fault of this disk. Statements that read much would do so on a standby too.
+  if (wait !== undefined && /^WAL(?:Sync|Write)$/i.test(wait.event) && (tolerates ?? 0) > 0 && change === undefined)
+    return advice`The disk of ${node} is slow, and a standby has a disk of its own. Move the primary there: ${actionMove('switchover')}`;
   return wait !== undefined && isDisk(wait)
-    ? `Look at the disk of ${node}. If it hangs and does not recover: :switchover`
+    ? `Look at the disk of ${node}, and see which statements use it: :sessions`
     : 'The cause is not known. See which statements they are: :sessions. If they belong to a batch job, do nothing';
 }
 

@@ -5,6 +5,7 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import {isSoundStandby} from '../../analysis/tolerance.ts';
 import {fullBytes} from '../../analysis/writable.ts';
 import type {Found, Severity} from '../../assessment.ts';
+import {movingFiller} from '../../causes/disk-filler.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {fillRate, freePart, secondsUntilFull} from '../../readings/disk-trend.ts';
 import {actionMove, advice, joinRemedies, type Remedy} from '../../remedies/remedy.ts';
@@ -27,14 +28,20 @@ export function diskFindings(evidence: Evidence, situations: readonly GroupSitua
   return evidence.snapshot.hosts.flatMap(host =>
     disksOf(evidence, host).flatMap(disk => {
       const severity = severityOf(disk);
-      return severity === undefined
-        ? []
-        : [
-            {
-              ...finding(host, disk, {severity, remedy: remedy(evidence, situations, host, disk)}),
-              ...harmOf(evidence, situations, disk),
-            },
-          ];
+      if (severity === undefined) return [];
+      const filler = disk.node && movingFiller(evidence, disk.node, disk.filesystem);
+      const first = filler === undefined ? switchoverRemedy(evidence, situations, disk) : [filler.remedy];
+      const found = finding(host, disk, {
+        severity,
+        remedy: joinRemedies([...first, ...roomRemedies(evidence, host, disk)], '. '),
+      });
+      return [
+        {
+          ...found,
+          ...harmOf(evidence, situations, disk),
+          evidence: filler === undefined ? found.evidence : [filler.seen, ...found.evidence],
+        },
+      ];
     }),
   );
 }
@@ -151,34 +158,31 @@ function slotLine({name, retainedBytes}: ReplicationSlot): string {
   return `replication slot ${name} keeps ${size(retainedBytes ?? 0)} of WAL, and nothing reads it`;
 }
 
-/** Whether to advise a switchover: the primary's disk will be full before anybody can enlarge it, and another node can take over. */
-function escapes(situations: readonly GroupSituation[], {node, filesystem, age}: Disk): boolean {
-  const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
+/** Advises a switchover if the primary's disk is full, or will be before anybody can enlarge it. The standbys must have room: they have the same data. */
+function switchoverRemedy(
+  evidence: Evidence,
+  situations: readonly GroupSituation[],
+  {node, filesystem, age}: Disk,
+): readonly Remedy[] {
   const situation = situations.find(({group}) => node !== undefined && group.primary?.name === node.name);
-  return left > 0 && left < soon.critical && (situation?.tolerates ?? 0) > 0 && situation?.change === undefined;
-}
-
-/** Whether a running primary has a full disk, and a standby with room can take over. The old primary then cannot stop cleanly. */
-function isTrapped(evidence: Evidence, situations: readonly GroupSituation[], {node, filesystem}: Disk): boolean {
-  const situation = situations.find(({group}) => node?.postgres !== undefined && group.primary?.name === node.name);
+  const standbys = situation?.group.nodes.filter(each => each.name !== node?.name) ?? [];
   const hasRoom = ({host}: NodeEvidence) =>
     host !== undefined && disksOf(evidence, host).every(disk => severityOf(disk) !== 'critical');
-  const standbys = situation?.group.nodes.filter(each => each.name !== node?.name) ?? [];
-  const isReady = standbys.length > 0 && standbys.every(each => isSoundStandby(each) && hasRoom(each));
-  return filesystem.freeBytes < fullBytes && situation?.change === undefined && isReady;
+  if (situation?.change !== undefined || standbys.length === 0 || !standbys.every(hasRoom)) return [];
+  const move = actionMove('switchover');
+  // A primary with a full disk cannot stop cleanly.
+  if (filesystem.freeBytes < fullBytes && node?.postgres !== undefined && standbys.every(isSoundStandby))
+    return [advice`Move the primary to a node with room: ${move}, which can take a minute`];
+  const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
+  const seconds = duration(switchoverSeconds(evidence.snapshot));
+  return left > 0 && left < soon.critical && (situation?.tolerates ?? 0) > 0
+    ? [advice`Move the primary away before the disk is full: ${move}, which takes about ${seconds}`]
+    : [];
 }
 
-function remedy(evidence: Evidence, situations: readonly GroupSituation[], host: HostSnapshot, disk: Disk): Remedy {
-  const {node, reading} = disk;
+function roomRemedies(evidence: Evidence, host: HostSnapshot, {node, reading}: Disk): readonly Remedy[] {
   const [largest] = pinning(node);
-  const steps = [
-    ...(isTrapped(evidence, situations, disk)
-      ? [advice`Move the primary to a node with room: ${actionMove('switchover')}, which can take a minute`]
-      : escapes(situations, disk)
-        ? [
-            advice`Move the primary away before the disk is full: ${actionMove('switchover')}, which takes about ${duration(switchoverSeconds(evidence.snapshot))}`,
-          ]
-        : []),
+  return [
     `Make the disk of ${host.name} larger, or delete old logs on it: those in PGDATA/log and those of Docker`,
     ...(reading.leftovers.length > 0
       ? [`If no base backup is running, delete backup/${reading.leftovers.join(', backup/')}`]
@@ -186,7 +190,6 @@ function remedy(evidence: Evidence, situations: readonly GroupSituation[], host:
     'Never delete files in pg_wal',
     ...(node === undefined || largest === undefined ? [] : [slotRemedy(evidence, node, largest)]),
   ];
-  return joinRemedies(steps, '. ');
 }
 
 export const diskCodes = [

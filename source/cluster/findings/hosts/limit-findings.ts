@@ -6,8 +6,10 @@ import type {Limit} from '../../readings/container-checks.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
 import {advice, inspectMove, onHost, type Remedy} from '../../remedies/remedy.ts';
 
-/** A resource gets a finding when this fraction of its limit is in use. */
-const near = 0.9;
+/** A resource gets a finding when 90 % of it are in use. */
+export function isNearLimit(used: number, limit: number): boolean {
+  return used >= limit * 0.9;
+}
 
 type Resource = {
   of: 'container' | 'machine';
@@ -66,7 +68,7 @@ const resources: Readonly<Record<Limit['resource'], Resource>> = {
 /** Reports each resource of a node's container or machine that is nearly used up. */
 export function limitFindings(node: NodeEvidence, limits: readonly Limit[], source: string): readonly Found[] {
   return limits
-    .filter(({used, limit}) => used >= limit * near)
+    .filter(({used, limit}) => isNearLimit(used, limit))
     .map(({resource, used, limit}) => {
       const {of, what, isBytes, effect, remedy} = resources[resource];
       const amount = (count: number) => (isBytes ? size(count) : `${count}`);
@@ -89,7 +91,7 @@ export const limitCodes = [
     symptoms: ['noLogin', 'writesFail'],
     name: 'a container or its machine is near a limit',
     meaning:
-      'At least 90 % of a resource is in use: the processes, the memory or /dev/shm of a container, or the open files, process IDs or tracked connections of its machine.',
+      'At least 90 % of a resource is in use: the processes, the memory or /dev/shm of a container, the open files, process IDs or tracked connections of its machine, or the clients of a router.',
     effect: 'Writes work until the limit is reached. The finding says what fails then.',
     whatToDo: ['Raise the limit that the finding names', 'If the use is not usual, see who is connected: `:sessions`'],
   },

@@ -1,0 +1,117 @@
+import type {Evidence} from '../../analysis/evidence.ts';
+import type {GroupSituation} from '../../analysis/situation.ts';
+import {goesOn, type LoggedError} from '../../application/logged-error.ts';
+import {overlaps, servedBy, stopsSome} from '../../application/served.ts';
+import type {Found} from '../../assessment.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {mostRouterClients, type RouterTraffic} from '../../readings/router-reading.ts';
+import {advice, inspectMove} from '../../remedies/remedy.ts';
+import {current} from '../../sample.ts';
+import type {HostSnapshot} from '../../snapshot.ts';
+import {commitsOf} from '../../writes/commits.ts';
+import {errorEvidence, errorHarm} from '../application/error-findings.ts';
+import {isNearLimit} from '../hosts/limit-findings.ts';
+
+/** pgaf reads the traffic of a router at least twice a minute. */
+const currentMs = 45_000;
+
+/** Reports routers that have almost as many clients as they admit, and the errors that their pools keep sending to clients. */
+export function routerClientFindings(evidence: Evidence, [situation]: readonly GroupSituation[]): readonly Found[] {
+  return evidence.snapshot.hosts.flatMap(host => {
+    const {router, routerTraffic: sample} = host;
+    const traffic = sample !== undefined && evidence.now - sample.at < currentMs ? current(sample) : undefined;
+    if (router === undefined || traffic === undefined) return [];
+    return [
+      ...crowdFindings(host, 'router', [router.port, router.readPort], traffic),
+      ...crowdFindings(host, 'pool', router.pool === undefined ? [] : [router.pool.port], traffic),
+      ...(situation === undefined ? [] : errorFindings(evidence, situation, host, traffic)),
+    ];
+  });
+}
+
+function crowdFindings(
+  {name}: HostSnapshot,
+  server: 'router' | 'pool',
+  ports: readonly number[],
+  traffic: RouterTraffic,
+): readonly Found[] {
+  const clients = traffic.clients.filter(({port}) => ports.includes(port));
+  const used = clients.reduce((sum, {count}) => sum + count, 0);
+  const [largest] = clients;
+  if (largest === undefined || !isNearLimit(used, mostRouterClients)) return [];
+  const isFull = used >= mostRouterClients;
+  return [
+    {
+      code: 'near-limit',
+      kind: 'router-limit',
+      node: null,
+      hosts: [name],
+      ...(isFull ? stopsSome : {severity: 'warning'}),
+      title: isFull
+        ? `the ${server} on ${name} has all of its ${mostRouterClients} clients: it admits no new one`
+        : `the ${server} on ${name} has ${used} of its ${mostRouterClients} clients: it admits no new one at the limit`,
+      evidence: [`${largest.count} connections to port ${largest.port} come from ${largest.address}`],
+      remedy: `Restart the program on ${largest.address} that keeps them open. To find it, type there: \`sudo ss -tnp dport = :${largest.port}\``,
+    },
+  ];
+}
+
+/** Scanners and typing mistakes cause these. */
+const ofStrangers = /^(?:no such database|bad packet|invalid startup packet|unsupported protocol|no username)/;
+
+function errorFindings(
+  evidence: Evidence,
+  {group}: GroupSituation,
+  host: HostSnapshot,
+  {errors}: RouterTraffic,
+): readonly Found[] {
+  const [error] = errors
+    .filter(each => goesOn(each) && !ofStrangers.test(each.text))
+    .toSorted((one, other) => other.lastMinute - one.lastMinute);
+  // Without a primary, the pool only passes on that it has none.
+  if (error === undefined || group.primary?.proof.writable !== true) return [];
+  const {application = {}} = servedBy(evidence, group.primary);
+  const mayBeStranger = isOfLogin(error) && (error.role === undefined || !overlaps(error, application));
+  const harm = mayBeStranger ? stopsSome : errorHarm(error, commitsOf(evidence, group));
+  const log = inspectMove(host.name, `docker logs --tail 20 ${host.router?.container}`);
+  return [
+    {
+      code: 'pool-errors',
+      node: group.primary.name,
+      hosts: [host.name],
+      ...harm,
+      title: `${harm.stops === 'all' ? '' : 'some '}clients of the pool on ${host.name} fail: ${error.text}`,
+      evidence: errorEvidence(`the pool on ${host.name}`, error),
+      remedy: isOfLogin(error)
+        ? advice`If this is the application, give it the name and the password of its role. The pool admits no superuser. The log names the client, ${log}`
+        : advice`Correct what this error names. Port ${host.router?.port ?? ''} works without the pool. The log names the clients, ${log}`,
+    },
+  ];
+}
+
+function isOfLogin({text}: LoggedError): boolean {
+  return /authentication failed|no such user|login rejected|SSL required/.test(text);
+}
+
+export const routerClientCodes = [
+  {
+    code: 'pool-errors',
+    topic: 'application',
+    symptoms: ['noLogin', 'noRouter'],
+    name: 'a pool keeps sending an error to its clients',
+    meaning:
+      'The log of a router has the same error of PgBouncer again and again. These clients never reach PostgreSQL, so its log has nothing about them.',
+    effect: 'These clients cannot write. The other ports of the router work. No data is lost.',
+    whatToDo: [
+      'Read which clients they are: `pgaf logs router`',
+      'If the error names a startup parameter, set that parameter with `ALTER ROLE … SET`, then: `:renew-pools`',
+    ],
+    avoid: ['Do not restart the router for this: that closes every connection'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    routerClient: typeof routerClientCodes;
+  }
+}

@@ -1,0 +1,103 @@
+import type {LoggedError} from '../cluster/application/logged-error.ts';
+import type {RouterTraffic} from '../cluster/readings/router-reading.ts';
+import type {Sample} from '../cluster/sample.ts';
+import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
+import type {HostSnapshot} from '../cluster/snapshot.ts';
+import {bad, good} from '../outcome/outcome.ts';
+import type {AdapterClock} from '../scheduling/back-off.ts';
+import type {ContainerOnHost} from './container-command.ts';
+import type {SamplePoller} from './poll-samples.ts';
+import {pollSamples} from './poll-samples.ts';
+
+/**
+ * Prints the time, the connections to the ports in `$1` by port and client, and the router's log of the last minute. A router has the network of its
+ * host. The kernel writes ports and addresses in hexadecimal, and 01 means established.
+ */
+export const routerTrafficScript = `ports=$1; shift
+echo "now $(date +%s)"
+awk -v ports="$ports" '$4 == "01" { split($2, here, ":"); split($3, there, ":"); if (index(ports, here[2])) count[here[2] " " there[1]]++ }
+  END { for (each in count) print "clients", each, count[each] }' /proc/net/tcp* 2>/dev/null
+exec "$@" 2>&1`;
+
+/** PgBouncer logs each error that it sends to a client. Docker writes the time before it. */
+const poolError = /^(\S+) .*? WARNING C-\S+ (.*?)\/(.*?)@\S+ pooler error: (.*)$/gm;
+
+/** Parses the output of `routerTrafficScript`. Undefined if it lacks the time. */
+export function parseRouterTraffic(output: string): RouterTraffic | undefined {
+  const now = Number(/^now (\d+)$/m.exec(output)?.[1]);
+  if (!Number.isFinite(now)) return undefined;
+  const clients = [...output.matchAll(/^clients ([\dA-F]{4}) ([\dA-F]{8}|[\dA-F]{32}) (\d+)$/gm)].map(
+    ([, port = '', address = '', count]) => ({
+      port: Number.parseInt(port, 16),
+      address: addressOf(address),
+      count: Number(count),
+    }),
+  );
+  const entries = [...output.matchAll(poolError)].flatMap(([, time = '', database = '', role = '', text = '']) => {
+    const agoSeconds = Math.max(0, now - Math.floor(Date.parse(time) / 1000));
+    return Number.isFinite(agoSeconds) ? {agoSeconds, database, role, text: maskPasswords(text).slice(0, 300)} : [];
+  });
+  const shapes = Map.groupBy(entries, ({text}) => text.slice(0, 100).replaceAll(/\d[\da-f]*/g, ''));
+  return {
+    clients: clients.toSorted((one, other) => other.count - one.count).slice(0, 30),
+    errors: [...shapes].map(([shape, same]) => errorOf(shape, same)).slice(0, 10),
+  };
+}
+
+type Entry = {agoSeconds: number; database: string; role: string; text: string};
+
+function errorOf(shape: string, entries: readonly Entry[]): LoggedError {
+  const {agoSeconds = 0, database = '(nodb)', role = '(nouser)', text = ''} = entries.at(-1) ?? {};
+  return {
+    severity: 'FATAL',
+    text,
+    shape,
+    // A name of no role may be a misplaced password.
+    ...(role !== '(nouser)' && text !== 'no such user' && {role}),
+    ...(database !== '(nodb)' && {database}),
+    isOfWrite: false,
+    count: entries.length,
+    lastMinute: entries.length,
+    busySeconds: new Set(entries.map(each => each.agoSeconds)).size,
+    firstAgoSeconds: entries[0]?.agoSeconds ?? 0,
+    agoSeconds,
+  };
+}
+
+/** The kernel writes each four bytes of an address in reverse order. */
+function addressOf(hexadecimal: string): string {
+  const bytes = Buffer.from(hexadecimal, 'hex').swap32();
+  const text = bytes.toString('hex');
+  if (bytes.length === 4 || text.startsWith('00000000000000000000ffff')) return bytes.subarray(-4).join('.');
+  return new URL(`http://[${text.replaceAll(/(.{4})(?!$)/g, '$1:')}]`).hostname.slice(1, -1);
+}
+
+/** Counts the clients of a router, and reads the errors that its pool has sent them. */
+export function watchRouterTraffic(
+  {host, docker}: Omit<ContainerOnHost, 'container'>,
+  {container, port, readPort, pool}: NonNullable<HostSnapshot['router']>,
+  clock: AdapterClock,
+  listener: (sample: Sample<RouterTraffic>) => void,
+): SamplePoller<RouterTraffic> {
+  const ports = [port, readPort, pool?.port ?? []].flat().map(each => each.toString(16).toUpperCase().padStart(4, '0'));
+  const log =
+    pool === undefined ? ['true'] : [...docker, 'logs', '--timestamps', '--since', '60s', '--tail', '500', container];
+  return pollSamples(
+    {
+      source: `log of ${container}`,
+      clock,
+      async read(signal) {
+        const argv = ['sh', '-c', routerTrafficScript, 'traffic', ports.join(' '), ...log];
+        const ran = await host.run(argv, {deadlineMs: 8000, signal});
+        if (!ran.ok) return ran;
+        const traffic = parseRouterTraffic(ran.value.stdout);
+        return traffic === undefined
+          ? bad('command-failed', `the clients of ${container} were not counted`)
+          : good(traffic);
+      },
+      restMs: () => (pool === undefined ? 30_000 : 5000),
+      backOff: {firstMs: 5000, maxMs: 60_000},
+    },
+    listener,
+  );
+}

@@ -1,0 +1,39 @@
+import {hostDelays, monitorDelays} from '../cluster/analysis/lateness.ts';
+import {type Delay, withDelay} from '../cluster/readings/delays.ts';
+import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
+
+/** Even an idle `pgaf serve` hears something within this time. */
+const longestQuietMs = 4000;
+
+type DelayNotes = {
+  /** The delays of a host after these new samples. Empty if they have not changed. */
+  ofHost(before: HostSnapshot, more: Partial<HostSnapshot>): Pick<HostSnapshot, 'delays'>;
+  /** The hosts with their delays after this reading of the monitor. */
+  afterMonitor(before: Snapshot, reading: Snapshot['monitor']): Snapshot['hosts'];
+};
+
+/** Notes which answers come late. It has to see every sample, because a time without any is a pause of pgaf itself. */
+export function noteDelays(now: () => number): DelayNotes {
+  let heardAt = now();
+  let pause: Delay | undefined;
+  const hear = () => {
+    const at = now();
+    if (at - heardAt > longestQuietMs) pause = {source: 'pgaf', at, seconds: (at - heardAt) / 1000};
+    heardAt = at;
+  };
+  const add = ({delays = []}: HostSnapshot, more: readonly Delay[]) =>
+    more.length === 0 ? {} : {delays: more.reduce((all, delay) => withDelay(all, delay, pause), delays)};
+  return {
+    ofHost(before, more) {
+      hear();
+      return add(before, hostDelays(before, more));
+    },
+    afterMonitor(before, reading) {
+      hear();
+      return monitorDelays(before, reading).reduce((hosts, {place, ...delay}) => {
+        const host = hosts[place];
+        return host === undefined ? hosts : hosts.with(place, {...host, ...add(host, [delay])});
+      }, before.hosts);
+    },
+  };
+}

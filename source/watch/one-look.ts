@@ -1,0 +1,26 @@
+import {assess} from '../cluster/assess.ts';
+import {current} from '../cluster/sample.ts';
+import {withinMs} from '../scheduling/timer.ts';
+import type {Collector} from './collector.ts';
+
+/** How long to wait for the node identity of a stopped container. It is read from the container's files, after everything else. */
+const identityMs = 5000;
+/** Two readings that are this far apart show whether commits get through. */
+const apartMs = 1100;
+
+/**
+ * Waits until the snapshot is good enough for a command that reports once. One reading has no rates, and on a busy machine its parts are seconds apart.
+ * So a cluster that does not look healthy is read a second time. Resolves with whether any of `deadlineMs` is left.
+ */
+export async function takeOneLook(collector: Collector, deadlineMs: number): Promise<boolean> {
+  const giveUpAt = performance.now() + deadlineMs;
+  const leftMs = () => Math.max(0, giveUpAt - performance.now());
+  await collector.settled(deadlineMs);
+  await collector.identified(Math.min(identityMs, leftMs()));
+  const snapshot = collector.snapshot();
+  const {level, isCreated} = assess(snapshot, Date.now()).verdict;
+  const isReached = snapshot.hosts.some(({link}) => current(link) !== undefined);
+  if (level !== 'healthy' && isCreated !== false && isReached && leftMs() > 2 * apartMs)
+    await withinMs(collector.lookAgain?.(apartMs) ?? Promise.resolve(), leftMs());
+  return leftMs() > 0;
+}

@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import {expect, test} from 'vitest';
+import {assess} from '../../../source/cluster/assess.ts';
+import {failed} from '../../../source/cluster/sample.ts';
+import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
+import {dockerSilent} from '../../../source/docker/docker-problem.ts';
+import {noteDelays} from '../../../source/watch/note-delays.ts';
+import {play} from '../play.ts';
+
+type Change = (snapshot: Snapshot, second: number, before: Snapshot) => Snapshot | undefined;
+
+/** Plays a cluster in which `change` makes answers late, and notes the delays as a console does. */
+function watched(change: Change, steps: readonly string[] = [], seconds = 200) {
+  const looks = play(steps, seconds);
+  let {now, snapshot: before} = looks[0] ?? assert.fail();
+  const notes = noteDelays(() => now);
+  return looks.flatMap(look => {
+    now = look.now;
+    const seen = change(look.snapshot, look.second, before);
+    if (seen === undefined) return [];
+    const hosts = notes.afterMonitor(before, seen.monitor).map((host, place) => {
+      const more = seen.hosts[place] ?? {};
+      return {...host, ...more, ...notes.ofHost(host, more)};
+    });
+    before = {...seen, hosts};
+    const {verdict, findings} = assess(before, now);
+    return {second: look.second, verdict, findings: findings.filter(({severity}) => severity !== 'info')};
+  });
+}
+
+/** For how many seconds a source has been silent, if it is for 8 s in each 20 s of the first 100. */
+const silenceAt = (second: number) =>
+  second < 100 && second % 20 >= 10 && second % 20 <= 18 ? (second % 20) - 10 : undefined;
+
+function lateReports(place: number): Change {
+  return (snapshot, second) => {
+    const [age, {monitor}] = [silenceAt(second), snapshot];
+    if (age === undefined || monitor === undefined || !('value' in monitor)) return snapshot;
+    const nodes = monitor.value.nodes.map((row, index) =>
+      index === place ? {...row, reportAgeSeconds: age, healthAgeSeconds: 0, stateAgeSeconds: 600} : row,
+    );
+    return {...snapshot, monitor: {...monitor, value: {...monitor.value, nodes}}};
+  };
+}
+
+function onSecondHost(late: (host: HostSnapshot, before: HostSnapshot, at: number) => Partial<HostSnapshot>): Change {
+  return (snapshot, second, before) => {
+    const [host, old] = [snapshot.hosts[1], before.hosts[1]];
+    if (silenceAt(second) === undefined || host === undefined || old === undefined) return snapshot;
+    return {...snapshot, hosts: snapshot.hosts.with(1, {...host, ...late(host, old, snapshot.monitor?.at ?? 0)})};
+  };
+}
+
+const latePostgres = onSecondHost(({containers}, {postgres}, at) => ({
+  postgres,
+  containers: containers && {...containers, at},
+}));
+const lateDocker = onSecondHost((_host, {containers}, at) => ({
+  containers: failed(containers, dockerSilent('vm2', ['docker']), at, 'docker'),
+}));
+
+test.each([
+  ['pg_autoctl of the primary', 'vm1', lateReports(0)],
+  ['pg_autoctl of a standby', 'vm2', lateReports(1)],
+  ['PostgreSQL of a standby', 'vm2', latePostgres],
+  ['Docker', 'vm2', lateDocker],
+])('when %s is late again and again, one finding stays, advises no change, and ends', (_what, host, change) => {
+  const looks = watched(change);
+  const findings = looks.flatMap(look => look.findings);
+  expect(findings.flatMap(({moves = []}) => moves.filter(({use}) => use !== 'look'))).toEqual([]);
+  expect(looks.filter(({verdict}) => verdict.level === 'down')).toEqual([]);
+  const firsts = looks.filter(({second}) => second > 40 && second < 150).map(look => look.findings[0]?.title);
+  expect(new Set(firsts)).toEqual(new Set([`${host} answers late`]));
+  expect(looks.at(-1)?.verdict.level).toBe('healthy');
+});
+
+test('a pause of pgaf itself is held against no host', () => {
+  const looks = watched((snapshot, second) => (silenceAt(second) === undefined ? snapshot : undefined));
+  expect(looks.flatMap(({findings}) => findings)).toEqual([]);
+});
+
+test('a pg_autoctl that stays silent on a late host is reported after twice the longest delay', () => {
+  const looks = watched(lateReports(0), ['110 kill-keeper pg_node1']);
+  const second = looks.find(({findings}) => findings[0]?.code === 'R11')?.second;
+  expect(second).toBeGreaterThan(120);
+  expect(second).toBeLessThan(130);
+});
+
+test('a primary that is lost on a late host is shown as early as on a punctual one', () => {
+  const shownAt = (change: Change) =>
+    watched(change, ['110 poweroff vm1'], 130).find(({findings}) => findings[0]?.title.includes('vm1 is gone'))
+      ?.second ?? assert.fail();
+  expect(shownAt(lateReports(0))).toBe(shownAt(snapshot => snapshot));
+});
