@@ -74,13 +74,12 @@ async function mayDiffer({before: copy, after}: Copies, before: TableFacts): Pro
   if (after === undefined || later === undefined || isRebuilt(before, later) || isNamed(after.span, before))
     return true;
   if (JSON.stringify(before.columns) !== JSON.stringify(later.columns)) return true;
-  const count = `select count(*) from ${rowsOf(before)} t`;
-  const [[then], [since], [written]] = await Promise.all([
-    after.span.isOneCommit ? copy.psql.run(count) : [],
-    after.span.isOneCommit ? after.psql.run(count) : [],
-    after.psql.run(`select exists (select from ${rowsOf(later)} t where ${isOfSpan(after.span)})`),
+  const [[then = ''], [since = '']] = await Promise.all([
+    after.span.isOneCommit ? copy.psql.run(`select count(*) from ${rowsOf(before)} t`) : [],
+    after.psql.run(`select count(*) || ' ' || count(*) filter (where ${isOfSpan(after.span)}) from ${rowsOf(later)} t`),
   ]);
-  return then !== since || written === 't';
+  const [rows, written] = since.split(' ');
+  return written !== '0' || (after.span.isOneCommit && then !== rows);
 }
 
 function isRebuilt(before: TableFacts, after: TableFacts): boolean {

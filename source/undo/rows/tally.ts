@@ -23,41 +23,44 @@ const example = z.object({
   present: texts,
   target: texts,
 });
-const schema = z.object({
-  acts: z.record(z.string(), z.number()),
-  conflicts: z.array(z.object({reason: z.string(), rows: z.number()})),
-  examples: z.array(example),
-});
+const groupsSchema = z.array(z.object({act: z.string().nullable(), conflict: z.string().nullable(), rows: z.number()}));
 
 const [examplesOfEach, longestValue, mostValues] = [2, 24, 3];
 
 export async function tallyOf(psql: Psql, table: Staged): Promise<Tally> {
-  const {work} = table;
+  const groups = await psql.json(
+    groupsSchema,
+    `select coalesce(json_agg(counted), '[]') from (select act, conflict, count(*) as rows from ${table.work} group by 1, 2) as counted`,
+  );
+  const rowsOf = (same: typeof groups) => same.reduce((sum, {rows}) => sum + rows, 0);
+  const count = (act: string) => rowsOf(groups.filter(each => each.act === act));
+  const conflicts = [...Map.groupBy(groups, ({conflict}) => conflict)]
+    .flatMap(([reason, same]) => (reason === null ? [] : {reason, rows: rowsOf(same)}))
+    .toSorted((one, other) => other.rows - one.rows || one.reason.localeCompare(other.reason, 'en'));
+  const kinds = [
+    ...['insert', 'update', 'delete'].flatMap(act => (count(act) === 0 ? [] : `act = '${act}' and conflict is null`)),
+    ...(conflicts.length === 0 ? [] : ['conflict is not null']),
+  ];
+  return {
+    name: shownName(table.before),
+    insert: count('insert'),
+    update: count('update'),
+    delete: count('delete'),
+    conflicts,
+    examples: kinds.length === 0 ? [] : await examplesOf(psql, table, kinds),
+  };
+}
+
+/** A few rows for each condition: those with the lowest keys among the first thousand. */
+async function examplesOf(psql: Psql, table: Staged, conditions: readonly string[]): Promise<readonly string[]> {
   const cut = (array: string) =>
     `case when ${array} is not null then array(select left(value, ${longestValue + 1}) from unnest(${array}) as value) end as ${array}`;
   const first = `(coalesce(w.was, w.present))[${table.key[0] ?? 1}]`;
   const few = (condition: string) =>
-    `(select act, conflict, ${['was', 'present', 'target'].map(cut).join(', ')} from ${work} w where ${condition} order by length(${first}), ${first} limit ${examplesOfEach})`;
-  const kinds = [
-    ...['insert', 'update', 'delete'].map(act => `act = '${act}' and conflict is null`),
-    'conflict is not null',
-  ];
-  const {acts, conflicts, examples} = await psql.json(
-    schema,
-    `select jsonb_build_object(
-      'acts', (select coalesce(jsonb_object_agg(act, rows), '{}') from (select act, count(*) as rows from ${work} where act is not null group by act) as acts),
-      'conflicts', array(select jsonb_build_object('reason', conflict, 'rows', count(*)) from ${work} where conflict is not null group by conflict order by count(*) desc, conflict),
-      'examples', array(select to_jsonb(example) from (${kinds.map(few).join(' union all ')}) as example))`,
-  );
-  const {insert = 0, update = 0, delete: deleted = 0} = acts;
-  return {
-    name: shownName(table.before),
-    insert,
-    update,
-    delete: deleted,
-    conflicts,
-    examples: examples.map(each => exampleText(table, each)),
-  };
+    `(select act, conflict, ${['was', 'present', 'target'].map(cut).join(', ')} from (select * from ${table.work} where ${condition} limit 1000) as w
+       order by length(${first}), ${first} limit ${examplesOfEach})`;
+  const query = `select coalesce(json_agg(example), '[]') from (${conditions.map(few).join(' union all ')}) as example`;
+  return (await psql.json(z.array(example), query)).map(each => exampleText(table, each));
 }
 
 /** The most that can happen to a table whose rows are not compared with the present ones yet. */
