@@ -63,12 +63,18 @@ export const changeVerbs = {
   'replace-node': verb('replace-node NODE', 'create a node again after its machine has lost its data', {}, [
     'pgaf replace-node pg_node2',
   ]),
-  'move-monitor': verb('move-monitor', 'move the monitor to the host that the configuration names', {}, [
-    'pgaf move-monitor',
-  ]),
-  'rebuild-monitor': verb('rebuild-monitor', 'create a lost monitor again; the nodes keep running', {}, [
-    'pgaf rebuild-monitor',
-  ]),
+  'move-monitor': verb(
+    'move-monitor [--rolling]',
+    'move the monitor to the host that the configuration names',
+    {rolling},
+    ['pgaf move-monitor'],
+  ),
+  'rebuild-monitor': verb(
+    'rebuild-monitor [--rolling]',
+    'create a lost monitor again; the nodes keep running',
+    {rolling},
+    ['pgaf rebuild-monitor'],
+  ),
   teardown: verb('teardown CLUSTER', 'delete a cluster with its data, passwords and files', {}, [
     'pgaf teardown orders --dry-run',
     'see what would be deleted',
