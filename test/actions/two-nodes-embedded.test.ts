@@ -147,7 +147,13 @@ describe('with two data nodes', patience, () => {
   });
 
   it('every action is tried', () => {
-    const tried = new Set([...[...endings.flat(), ...signals].map(([kind]) => kind), 'rejoin', 'finish-election']);
+    // The simulated cluster has no pool to renew.
+    const tried = new Set([
+      ...[...endings.flat(), ...signals].map(([kind]) => kind),
+      'rejoin',
+      'finish-election',
+      'renew-pools',
+    ]);
     expect(actionKinds.map(kind => kind.id).filter(id => !tried.has(id))).toEqual([]);
   });
 });
