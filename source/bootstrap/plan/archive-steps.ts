@@ -105,12 +105,12 @@ export function archiveSteps(cluster: DesiredCluster, {surveys, docker}: Surveye
     ...(secret !== undefined && {secret}),
   });
   const tries = hosts.flatMap(({host}, index) => {
-    const run = (script: readonly string[], options?: readonly string[]) =>
-      dockerRun(dockerOn(docker, host), image, ['sh', '-c', ...script], seeingArchive(cluster, options));
+    const run = (argv: readonly string[], options?: readonly string[]) =>
+      dockerRun(dockerOn(docker, host), image, argv, seeingArchive(cluster, options));
     const turn = hosts.length === 1 ? 'only' : index === 0 ? 'first' : index === hosts.length - 1 ? 'last' : 'other';
     const summary = `Try ${where} from HOSTS.`;
     const {folder} = archive.place;
-    const owner = run([ownScript, 'owner', folder ?? '', home], ['--user', '0']);
+    const owner = run(['sh', '-c', ownScript, 'owner', folder ?? '', home], ['--user', '0']);
     return [
       ...(index === 0 && folder
         ? [step(host, summary, `give ${folder} to the user of the image if it is empty`, owner)]
@@ -119,7 +119,7 @@ export function archiveSteps(cluster: DesiredCluster, {surveys, docker}: Surveye
         host,
         summary,
         `try ${where}`,
-        run([tryScript, 'try', `pgaf-try-${projectName(cluster.name)}`, turn]),
+        run(['sh', '-c', tryScript, 'try', `pgaf-try-${projectName(cluster.name)}`, turn]),
         settingsInput(archive),
       ),
     ];
