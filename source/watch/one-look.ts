@@ -12,13 +12,17 @@ const apartMs = 1100;
  * Waits until the snapshot is good enough for a command that reports once. One reading has no rates, and on a busy machine its parts are seconds apart.
  * So a cluster that does not look healthy is read a second time. Resolves with whether any of `deadlineMs` is left.
  */
-export async function takeOneLook(collector: Collector, deadlineMs: number): Promise<boolean> {
+export async function takeOneLook(
+  collector: Pick<Collector, 'snapshot' | 'settled' | 'identified' | 'lookAgain'>,
+  deadlineMs: number,
+  now: () => number,
+): Promise<boolean> {
   const giveUpAt = performance.now() + deadlineMs;
   const leftMs = () => Math.max(0, giveUpAt - performance.now());
   await collector.settled(deadlineMs);
   await collector.identified(Math.min(identityMs, leftMs()));
   const snapshot = collector.snapshot();
-  const {level, isCreated} = assess(snapshot, Date.now()).verdict;
+  const {level, isCreated} = assess(snapshot, now()).verdict;
   const isReached = snapshot.hosts.some(({link}) => current(link) !== undefined);
   if (level !== 'healthy' && isCreated !== false && isReached && leftMs() > 2 * apartMs)
     await withinMs(collector.lookAgain?.(apartMs) ?? Promise.resolve(), leftMs());

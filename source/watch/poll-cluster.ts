@@ -188,7 +188,7 @@ export async function readClusterOnce(
   signal.addEventListener('abort', end);
   if (signal.aborted) end();
   try {
-    const hasTimeLeft = await takeOneLook(collector, deadlineMs);
+    const hasTimeLeft = await takeOneLook(collector, deadlineMs, environment.now);
     const [snapshot, at] = [collector.snapshot(), environment.now()];
     const measures = measuresMachines && hasTimeLeft;
     return {snapshot: measures ? await withMeasuredMachines(snapshot, collector) : snapshot, at};

@@ -47,7 +47,7 @@ export async function status(
     return reachable ? exitStatus(assessment.verdict.level) : 69;
   };
   try {
-    const hasTimeLeft = await takeOneLook(collector, options.timeout * 1000);
+    const hasTimeLeft = await takeOneLook(collector, options.timeout * 1000, adapters.now);
     let last = await print(options.json && !watches && hasTimeLeft);
     while (watches && !io.signal.aborted) {
       await io.sleep(watchMs);

@@ -38,7 +38,7 @@ export async function withIncident<T>(
   const collector = collect(cluster, {...clock, ask: io.ask, readOnly});
   const docker = dockerByHost(cluster);
   try {
-    await takeOneLook(collector, timeout * 1000);
+    await takeOneLook(collector, timeout * 1000, clock.now);
     const snapshot = await withFormerBackup(cluster, collector.snapshot());
     const now = Date.now();
     const assessment = assess(snapshot, now);
