@@ -35,13 +35,18 @@ export function parseRouterTraffic(output: string): RouterTraffic | undefined {
   );
   const entries = [...output.matchAll(poolError)].flatMap(([, time = '', database = '', role = '', text = '']) => {
     const agoSeconds = Math.max(0, now - Math.floor(Date.parse(time) / 1000));
-    return Number.isFinite(agoSeconds) ? {agoSeconds, database, role, text: maskPasswords(text).slice(0, 300)} : [];
+    return Number.isFinite(agoSeconds) ? {agoSeconds, database, role, text: withoutValue(text)} : [];
   });
   const shapes = Map.groupBy(entries, ({text}) => text.slice(0, 100).replaceAll(/\d[\da-f]*/g, ''));
   return {
     clients: clients.toSorted((one, other) => other.count - one.count).slice(0, 30),
     errors: [...shapes].map(([shape, same]) => errorOf(shape, same)).slice(0, 10),
   };
+}
+
+/** PgBouncer may quote a setting that a client has sent, and its value may be a secret. */
+function withoutValue(text: string): string {
+  return maskPasswords(text).replace(/=.*/, '=…').slice(0, 300);
 }
 
 type Entry = {agoSeconds: number; database: string; role: string; text: string};

@@ -35,7 +35,9 @@ test('an error that a pool keeps sending lowers the verdict, and a single one do
   expect(judged(...repeated('admin/admin', 'no such database: admin')).verdict.level).toBe('healthy');
 });
 
-test('the name of a role that does not exist is not kept', () => {
+test('the name of a role that does not exist is not kept, and neither is the value of a setting', () => {
+  const refused = 'unsupported startup parameter in options: app.key=mySecret';
+  expect(JSON.stringify(parsed(...repeated('shop/shop', refused)))).not.toContain('mySecret');
   expect(JSON.stringify(parsed(...repeated('shop/myPassword', 'no such user')))).not.toContain('myPassword');
 });
 
