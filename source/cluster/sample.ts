@@ -27,5 +27,11 @@ export function problemOf<T>(sample: Sample<T> | undefined): Problem | undefined
 export function failed<T>(before: Sample<T> | undefined, error: Problem, at: number, source: string): Sample<T> {
   const last = latest(before);
   if (last === undefined) return {error, at, source};
-  return {error, at, source, last, ...(before !== undefined && 'error' in before && {since: before.since ?? before.at})};
+  return {
+    error,
+    at,
+    source,
+    last,
+    ...(before !== undefined && 'error' in before && {since: before.since ?? before.at}),
+  };
 }

@@ -19,7 +19,8 @@ export function isSettled(snapshot: Snapshot): boolean {
       (host.node === undefined || (host.nodeDisk !== undefined && host.nodeSetup !== undefined)) &&
       (host.monitor === undefined || (host.monitorDisk !== undefined && host.monitorSetup !== undefined));
     const hasRouting =
-      containerOfRouter(host)?.state !== 'running' || [host.routing, host.routerRefusals, host.routerTraffic].every(each => each !== undefined);
+      containerOfRouter(host)?.state !== 'running' ||
+      [host.routing, host.routerRefusals, host.routerTraffic].every(each => each !== undefined);
     return (
       host.containers !== undefined &&
       (host.node === undefined || host.postgres !== undefined) &&

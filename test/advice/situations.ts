@@ -1,4 +1,3 @@
-import {loggedError} from '../cluster/example-clients.ts';
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {
@@ -11,6 +10,7 @@ import type {
 } from '../../source/cluster/snapshot.ts';
 import type {Problem} from '../../source/outcome/outcome.ts';
 import type {World} from '../../source/simulator/model/world.ts';
+import {loggedError} from '../cluster/example-clients.ts';
 import {usualRouting, withPoolTraffic, withRouters} from '../snapshots/routers.ts';
 import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
 import {applicationSituations} from './application-situations.ts';

@@ -25,7 +25,8 @@ export const renewPools: ActionKind = {
     preflight(situation) {
       const missed = fewNames(poolsOf(situation).flatMap(({host, runs}) => (runs ? [] : host)));
       const fault = `pgaf does not see the pool on ${missed} run, and leaves it out`;
-      if (!poolsOf(situation).some(({runs}) => runs)) return [check('pools', false, 'a pool runs', 'none', {fault: noPool})];
+      if (!poolsOf(situation).some(({runs}) => runs))
+        return [check('pools', false, 'a pool runs', 'none', {fault: noPool})];
       return [warning('pools', missed === '', 'every pool runs', missed || 'Docker shows them', {fault})];
     },
     plan: situation => ({
@@ -56,5 +57,9 @@ function poolsOf({snapshot}: Situation): readonly Pool[] {
 /** PgBouncer lets its own user in over its socket. It refuses the PGOPTIONS of the router's checks. */
 function renewal({docker}: Situation, {host, container, port}: Pool): Step {
   const psql = ['psql', '-Xw', '-h', '/tmp', '-p', `${port}`, '-U', 'pgbouncer', '-d', 'pgbouncer', '-c', 'reconnect'];
-  return {host, argv: dockerExec(dockerOn(docker, host), container, psql, {environment: {PGOPTIONS: ''}}), isRepeatable: true};
+  return {
+    host,
+    argv: dockerExec(dockerOn(docker, host), container, psql, {environment: {PGOPTIONS: ''}}),
+    isRepeatable: true,
+  };
 }

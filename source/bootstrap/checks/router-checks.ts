@@ -1,4 +1,3 @@
-import {getsMonitor} from '../survey/router-access.ts';
 import {ruleText} from '../../cluster/setup/access-rules.ts';
 import {linePlaceWords} from '../../cluster/setup/flaw.ts';
 import {portsOf, type RouterSettings, routerAddressMistake} from '../../config/router-settings.ts';
@@ -6,6 +5,7 @@ import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
 import {imageOfRouter} from '../files/router/cluster-routers.ts';
 import {routerImage} from '../files/router/router-image.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
+import {getsMonitor} from '../survey/router-access.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
 import {poolSizeChecks} from './router-pool-size.ts';
 import {openRuleOf, planned} from './router-rules.ts';

@@ -40,7 +40,8 @@ export function routerAccess(
     routed: [...new Set(routed)].sort((a, b) => a.localeCompare(b, 'en')),
     hostsWithIPv6: surveys.filter(({addresses}) => addresses.some(isRoutedIPv6)).map(({host}) => host),
     // An upgrade moves the monitor only while writes are stopped anyway.
-    mayStopRouters: rolling || removeAccess || (isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
+    mayStopRouters:
+      rolling || removeAccess || (isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
   };
 }
 

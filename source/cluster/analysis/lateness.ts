@@ -17,7 +17,10 @@ export function hostDelays(before: HostSnapshot, more: Partial<HostSnapshot>): r
 }
 
 /** The delays that a new reading of the monitor ends: its own, and those of the reports to it. `place` is the index of the host. */
-export function monitorDelays({monitor, hosts}: Snapshot, next: Snapshot['monitor']): readonly (Delay & {place: number})[] {
+export function monitorDelays(
+  {monitor, hosts}: Snapshot,
+  next: Snapshot['monitor'],
+): readonly (Delay & {place: number})[] {
   const own = delayOf('the monitor', monitor, next, true);
   const [before = [], rows = []] = [current(monitor)?.nodes, current(next)?.nodes];
   const ofReports = before
@@ -28,7 +31,10 @@ export function monitorDelays({monitor, hosts}: Snapshot, next: Snapshot['monito
       const hasReported = rows.some(row => row.id === id && row.reportAgeSeconds < seconds);
       return hasReported && hasOutlasted(hosts[place]?.postgres, delay) ? {...delay, place} : [];
     });
-  return [...(own === undefined ? [] : [{...own, place: hosts.findIndex(host => host.monitor !== undefined)}]), ...ofReports];
+  return [
+    ...(own === undefined ? [] : [{...own, place: hosts.findIndex(host => host.monitor !== undefined)}]),
+    ...ofReports,
+  ];
 }
 
 /** pg_autoctl does not report while it changes the state of its node. */

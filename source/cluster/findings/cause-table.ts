@@ -133,7 +133,15 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'writes-stopped': onNode(
     ...writeObstacles,
     ...loginObstacles,
-    ...(['unusual-errors', 'slow-writes', 'no-new-session', 'address-closed', 'no-router', 'pool-stopped', 'pool-errors'] as const),
+    ...([
+      'unusual-errors',
+      'slow-writes',
+      'no-new-session',
+      'address-closed',
+      'no-router',
+      'pool-stopped',
+      'pool-errors',
+    ] as const),
   ),
   crashed: {},
   'out-of-memory': {},
@@ -196,7 +204,12 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   // Routers
   'no-router': {},
   'router-limit': {},
-  'pool-errors': {givesWayTo: {host: ['router-limit', 'router-disagrees'], node: [...loginObstacles, 'commits-wait', 'no-router', 'pool-stopped']}},
+  'pool-errors': {
+    givesWayTo: {
+      host: ['router-limit', 'router-disagrees'],
+      node: [...loginObstacles, 'commits-wait', 'no-router', 'pool-stopped'],
+    },
+  },
   'router-down': {givesWayTo: {host: late}},
   'router-disagrees': {},
   'pool-stopped': onNode('commits-wait', 'lock-waits', 'slow-writes', 'connections'),

@@ -52,7 +52,10 @@ export function withDelay(delays: readonly Delay[], delay: Delay, pause: Delay |
 }
 
 /** Whether a server has run for longer than a delay lasted. Otherwise it was restarted, and was not late. */
-export function hasOutlasted(sample: Sample<{serverTime: number; startedAt: number}> | undefined, delay: Delay): boolean {
+export function hasOutlasted(
+  sample: Sample<{serverTime: number; startedAt: number}> | undefined,
+  delay: Delay,
+): boolean {
   const [problem, reading] = [problemOf(sample), latest(sample)?.value];
   if (reading === undefined || (problem !== undefined && !isSilence(problem))) return false;
   return (reading.serverTime - reading.startedAt) / 1000 > delay.seconds + 2 * lateSeconds;

@@ -120,7 +120,8 @@ export function watchHost(
       for (const watch of watches()) watch.refresh?.();
     },
     readSetup: () => Promise.all(watches().map(watch => watch.readSetup?.())),
-    lookAgain: () => Promise.all(current(connection.link()) === undefined ? [] : watches().map(watch => watch.lookAgain?.())),
+    lookAgain: () =>
+      Promise.all(current(connection.link()) === undefined ? [] : watches().map(watch => watch.lookAgain?.())),
     async readMachine() {
       if (current(connection.link()) !== undefined)
         await watchMachine(connection, environment, machine => change({machine})).read();

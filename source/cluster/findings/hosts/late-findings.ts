@@ -60,7 +60,8 @@ function repeatedDelays({delays = []}: HostSnapshot, now: number): readonly Dela
 /** Whether anything but silence shows a fault: the whole machine is gone, a container does not run, or the monitor sees PostgreSQL hang too. */
 function hasFailed(host: HostSnapshot, {nodeOn}: Evidence): boolean {
   const node = nodeOn(host);
-  if (node !== undefined && (node.gone !== null || (node.silent === 'postgres' && isSilentForOthers(node)))) return true;
+  if (node !== undefined && (node.gone !== null || (node.silent === 'postgres' && isSilentForOthers(node))))
+    return true;
   const containers = latest(host.containers)?.value;
   const runs = (name: string) => containers?.some(each => each.name === name && each.state === 'running') === true;
   return [host.node, host.monitor, host.router].some(server => server !== undefined && !runs(server.container));
