@@ -5,7 +5,11 @@ import {type PlainServer, plainServer} from './plain-server.ts';
 
 /** For longer runs, set PGAF_SEEDS=500. To start at another seed, set PGAF_FIRST_SEED=31. */
 const first = Number(process.env.PGAF_FIRST_SEED ?? 1);
-const seeds = Array.from({length: Number(process.env.PGAF_SEEDS ?? 30)}, (_, index) => first + index);
+/** These have each found a fault. */
+const known = [130, 140, 395, 468];
+const seeds = [
+  ...new Set([...Array.from({length: Number(process.env.PGAF_SEEDS ?? 30)}, (_, index) => first + index), ...known]),
+];
 const programs = serverPrograms();
 
 describe.skipIf(programs === undefined)('invented accidents', () => {

@@ -32,6 +32,8 @@ export type Accident = {
   sequences: Sequences;
   /** By the key of the object. */
   additions: ReadonlyMap<string, Addition>;
+  /** The tables that it has dropped, and created again without rows and with other columns. */
+  replaced: readonly TableFacts[];
   /** The unlogged tables that it has touched. No backup and no WAL has their rows. */
   unlogged: readonly TableFacts[];
 };
@@ -85,6 +87,7 @@ export function findAccident(
         [...turnedBack(old.sequences, later?.sequences ?? new Map())].filter(([, {key}]) => own?.has(key) ?? true),
       ),
       additions: later === undefined ? new Map() : await additionsOf(later, old),
+      replaced: later === undefined ? [] : await replacedIn(later, old, table),
       unlogged: [...old.tables.values()].filter(each => each.isUnlogged && isTouched(each)),
     };
   };
@@ -96,6 +99,20 @@ export function findAccident(
 }
 
 type State = Awaited<ReturnType<typeof stateOf>>;
+
+async function replacedIn(later: State, old: State, wanted: string | undefined): Promise<readonly TableFacts[]> {
+  const shape = ({columns, isPartitioned}: TableFacts) => JSON.stringify([columns, isPartitioned]);
+  const replaced: TableFacts[] = [];
+  for (const facts of later.tables.values()) {
+    const before = old.tables.get(facts.name);
+    if (before === undefined || (wanted ?? facts.name) !== facts.name) continue;
+    if (before.oid === facts.oid || shape(before) === shape(facts)) continue;
+    // A table that was renamed still has its rows, and its old name is not free for them.
+    if ([...later.tables.values()].some(({oid}) => oid === before.oid)) continue;
+    if ((await later.psql.run(`select exists (select from ${facts.name})`))[0] === 'f') replaced.push(facts);
+  }
+  return replaced;
+}
 
 /** Such a default is the same in every row that nobody has given a value. */
 const constant = /^(?:-?[\d.]+|true|false|'[^']*'::[\w ."]+(?:\[\])?)$/;

@@ -1,9 +1,9 @@
 import {literal} from '../../text/quoting.ts';
 import type {Database, Psql} from '../psql.ts';
 import {savingDropped, sideTable} from '../rows/side-tables.ts';
-import {fingerprintQuery, readTables, type Tables} from '../rows/table-facts.ts';
+import {fingerprintQuery, readTables, type TableFacts, type Tables} from '../rows/table-facts.ts';
 import {readSchema, type Schema} from '../schema/objects.ts';
-import {planSchema, type SchemaPlan, type States} from '../schema/schema-plan.ts';
+import {planSchema, type SchemaChange, type SchemaPlan, type States, withoutTable} from '../schema/schema-plan.ts';
 import {guard} from '../schema/ways.ts';
 import type {Accident} from './accident.ts';
 
@@ -38,7 +38,22 @@ export async function readPresent(
     const isUsed = guard(`(${query}) <> ${literal(fingerprint)}`, 'it was used since');
     removals.set(key, `LOCK TABLE ${table};\n${isUsed}${savingDropped(side, facts, columns, condition)}`);
   }
-  const states = statesOf(accident, now);
-  const plan = planSchema(states, accident.table, ({key}) => removals.get(key));
-  return {states, tables, plan};
+  let states = statesOf(accident, now);
+  const [drops, left]: [SchemaChange[], Map<string, TableFacts>] = [[], new Map(tables)];
+  for (const {name, oid} of accident.replaced) {
+    const hasRows = `exists (select from ${name})`;
+    const present = tables.get(name);
+    if (
+      present !== undefined &&
+      (present.oid !== oid || (await psql.attempt([`select ${hasRows}`]))[0]?.rows[0] !== 'f')
+    )
+      continue;
+    const freed = withoutTable(states, name, `LOCK TABLE ${name};\n${guard(hasRows, 'it was used since')}`);
+    if (freed === undefined) continue;
+    states = freed.states;
+    drops.push(...freed.removals);
+    left.delete(name);
+  }
+  const {changes, conflicts} = planSchema(states, accident.table, ({key}) => removals.get(key));
+  return {states, tables: left, plan: {changes: [...drops, ...changes], conflicts}};
 }

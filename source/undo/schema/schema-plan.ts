@@ -58,6 +58,37 @@ export function belongingTo(table: string, schema: Schema): ReadonlySet<string> 
   return new Set([...needed, ...attached]);
 }
 
+/**
+ * Drops a table that has taken the name of another, so that the old one comes back whole. Returns the states as if the accident had only dropped the
+ * old one. Undefined if somebody has changed the new one since, or another table depends on it. `guard` checks that it is still empty.
+ */
+export function withoutTable(
+  {before, after, now}: States,
+  name: string,
+  guard: string,
+): {states: States; removals: readonly SchemaChange[]} | undefined {
+  const partsIn = (schema: Schema) => {
+    const root = [...schema.values()].filter(({kind, table}) => kind === 'TABLE' && table?.name === name);
+    const keys = reached(
+      root.map(({key}) => key),
+      dependentsIn(schema),
+    );
+    return [...schema.values()].filter(({key}) => keys.has(key));
+  };
+  const [made, present] = [partsIn(after), partsIn(now)];
+  const isOwn = ({key, kind, table}: SchemaObject) =>
+    isSame(after.get(key), now.get(key)) &&
+    !/^(?:TABLE ATTACH|MATERIALIZED VIEW)$/.test(kind) &&
+    (kind !== 'TABLE' || table?.name === name);
+  if (!present.every(isOwn)) return undefined;
+  const without = (schema: Schema, gone: readonly SchemaObject[]) =>
+    new Map([...schema].filter(([, each]) => !gone.includes(each)));
+  return {
+    states: {before, after: without(after, made), now: without(now, present)},
+    removals: planRemovals(present, now, () => guard).removals,
+  };
+}
+
 const checksRows = /^(?:(?:FK |CHECK )?CONSTRAINT|INDEX|INDEX ATTACH|NOT NULL)$/;
 
 /** What the accident has changed, and nobody has changed since, goes back. */

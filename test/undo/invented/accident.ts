@@ -1,4 +1,4 @@
-import type {Dice} from './dice.ts';
+import type {Dice} from '../../dice.ts';
 import {referring, type Table} from './schema.ts';
 
 /** What people do by mistake. `some` is a condition for some rows. */

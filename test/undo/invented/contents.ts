@@ -40,7 +40,9 @@ export function strays(contents: Contents, tables: readonly Table[]): string[] {
   const rowsOf = (name: string) => [...(contents.get(name)?.values() ?? [])].flat();
   return tables.flatMap(table => {
     const refersTo = (child: Row, parent: Row) =>
-      referring(table).every(name => child[name] !== undefined && child[name] === parent[name.slice('parent_'.length)]);
+      referring(table).every(
+        name => (child[name] ?? null) !== null && child[name] === parent[name.slice('parent_'.length)],
+      );
     const parents = table.parent ? rowsOf(table.parent.name) : [];
     return rowsOf(table.name)
       .filter(child => parents.some(parent => refersTo(child, parent) && parent.tag !== child.parent_tag))

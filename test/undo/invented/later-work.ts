@@ -1,5 +1,5 @@
 import pg from 'pg';
-import type {Dice} from './dice.ts';
+import type {Dice} from '../../dice.ts';
 import {referring, rowsInTable, type Table} from './schema.ts';
 
 /** A value as SQL takes it. */

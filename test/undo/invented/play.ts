@@ -1,8 +1,8 @@
 import type pg from 'pg';
 import {expect, onTestFinished} from 'vitest';
+import {diceOf} from '../../dice.ts';
 import {inventAccident} from './accident.ts';
 import {contentsOf, differences, laterValues, strays} from './contents.ts';
-import {diceOf} from './dice.ts';
 import {doLaterWork} from './later-work.ts';
 import {inventSchema, rowsInTable} from './schema.ts';
 
@@ -68,7 +68,13 @@ export async function playSeed(seed: number, stage: Stage): Promise<void> {
     expect.arrayContaining(strays(result, tables)),
   );
 
-  const wrong = differences(result, wanted);
+  // The oracle refuses a row whose key the accident had freed. So it cannot say what becomes of that row, and of those that refer to it.
+  const refused = new Set<string>();
+  for (const {statement, isInOracle} of commits) {
+    const [own, parent = ''] = statement.startsWith('insert') ? (statement.match(/(?<=')later \d+/g) ?? []) : [];
+    if (own !== undefined && (!isInOracle || refused.has(parent))) refused.add(own);
+  }
+  const wrong = differences(result, wanted).filter(([, tag]) => !refused.has(tag));
   if (leftovers.length === 0)
     expect(await schemaOf('live', isReordered), story).toEqual(await schemaOf('oracle', isReordered));
   if (commits.length === 0) expect(isComplete, `nothing was in the way\n${story}`).toBe(true);

@@ -1,4 +1,4 @@
-import type {Dice} from './dice.ts';
+import type {Dice} from '../../dice.ts';
 
 /*
  * Every row has a `tag` that nothing changes, and the tag of the row that it refers to. Undo knows nothing of their meaning, so they tell the oracle which
