@@ -42,7 +42,11 @@ const rows: readonly Row[] = [
   ['**/*-embedded', 'programs', 'test'],
   ['{screens/rows-fit,terminal/terminal,advice/host-dies,actions/run/host-dies}', 'programs', 'test'],
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'test'],
-  ['{postgres/{write-probe,client-errors},shell/shellcheck,triage/reach,undo/{list,cases}}', 'programs', 'test'],
+  [
+    '{postgres/{write-probe,client-errors,load-queries},shell/shellcheck,triage/reach,undo/{list,cases}}',
+    'programs',
+    'test',
+  ],
   ['logs/sources/{postgres-files,damaged-log,tar-archive}', 'programs', 'test'],
   ['{commands/console/prepare-change,commands/act/act-cut-off,actions/run/run-steps}', 'programs', 'test'],
   ['bootstrap/{apply/container-scripts,apply/host-scripts,files/gate-script,files/upgrade-record}', 'programs', 'test'],

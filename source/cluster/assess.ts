@@ -9,6 +9,7 @@ import type {Assessment, Finding, Found, NodeAssessment, Verdict} from './assess
 import {observations} from './findings/findings.ts';
 import {rootCauses} from './findings/root-causes.ts';
 import {unexplainedFindings} from './findings/unexplained-findings.ts';
+import {loadOf} from './load/node-load.ts';
 import {withSilentHosts} from './readings/silent-part.ts';
 import {withoutDivergedNode, withoutGoneMachine} from './remedies/bring-back.ts';
 import {asSentence, type Move, movesOf, remedyText} from './remedies/remedy.ts';
@@ -40,7 +41,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const situations = situationsOf(evidence);
   yield;
   const situationOf = new Map(situations.flatMap(each => each.group.nodes.map(node => [node.name, each])));
-  const nodes = byGroup(evidence.nodes, situations).map(node => assessNode(situationOf.get(node.name), node));
+  const nodes = byGroup(evidence.nodes, situations).map(node => assessNode(situationOf.get(node.name), node, now));
   yield;
   const found = rootCauses(yield* observations(evidence, situations));
   yield;
@@ -81,7 +82,7 @@ function withMonitorBehindItsHost(snapshot: Snapshot): Snapshot {
   return {...snapshot, monitor: {error, at: link.at, source: link.source}};
 }
 
-function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidence): NodeAssessment {
+function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidence, now: number): NodeAssessment {
   const primary = situation?.group.primary?.name === evidence.name ? undefined : situation?.group.primary;
   const node = situation?.group.nodes.find(({name}) => name === evidence.name) ?? {
     ...evidence,
@@ -90,6 +91,7 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
   const lag = replicationLag(node, primary);
   const remark = situation === undefined ? undefined : remarkOf(node, situation);
   const {row, postgres} = node;
+  const load = loadOf(node.host, now);
   return {
     name: node.name,
     id: row?.id ?? null,
@@ -119,6 +121,7 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
     reportAgeSeconds: node.reportAge,
     clients: (node.answersNow ? postgres?.activity?.connections : undefined) ?? null,
     work: (node.answersNow ? postgres?.work?.rates : undefined) ?? null,
+    ...(load && {load}),
     containerState: node.container?.state ?? null,
     containerStartedAt: node.container?.startedAt ?? null,
     containerRestarts: node.container?.restarts ?? null,
@@ -127,7 +130,16 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
 }
 
 /** Turns a finding into its final text. Findings quote messages and names from servers, so control characters are replaced. */
-function written({title, evidence, remedy, kind: _kind, hosts: _hosts, isGuess: _isGuess, ...found}: Found): Finding {
+function written({
+  title,
+  evidence,
+  remedy,
+  kind: _kind,
+  hosts: _hosts,
+  isGuess: _isGuess,
+  resource: _resource,
+  ...found
+}: Found): Finding {
   const moves = movesOf(remedy);
   return {
     ...found,

@@ -1,9 +1,11 @@
 import type {Problem} from '../outcome/outcome.ts';
 import type {FindingCode} from './codes/finding-code.ts';
 import type {FindingKind} from './codes/finding-kind.ts';
+import type {NodeLoad} from './load/node-load.ts';
 import type {Lsn} from './lsn.ts';
 import type {RouterAssessment} from './readings/router-reading.ts';
 import type {WorkRates} from './readings/server-readings.ts';
+import type {Resource} from './readings/takers.ts';
 import type {Move, Remedy} from './remedies/remedy.ts';
 import type {ReplicationState} from './replication-state.ts';
 
@@ -111,6 +113,8 @@ export type Found = Omit<Finding, 'remedy' | 'moves'> & {
   kind?: FindingKind;
   /** The hosts that it concerns. A rule names them only if they are not the host of its node. */
   hosts?: readonly string[];
+  /** What has become scarce. The finding then says who takes most of it. */
+  resource?: Resource;
   /** What the rule has seen is a fault only if it explains another finding. */
   isGuess?: true;
 };
@@ -159,6 +163,8 @@ export type NodeAssessment = {
   clients: {used: number; allowed: number} | null;
   /** What a primary does in a second. null for a standby, and in a first reading. */
   work: WorkRates | null;
+  /** Absent while the node does not answer, and in older recordings. */
+  load?: NodeLoad | undefined;
   containerState: string | null;
   containerStartedAt: number | null;
   containerRestarts: number | null;

@@ -1,6 +1,7 @@
 import type {ClosedAddress, LoginAttempt, NewSession, ProbeFailure} from './application/attempts.ts';
 import type {Party} from './application/clients-reading.ts';
 import type {ClusterTime} from './cluster-clock.ts';
+import type {NodeLoad} from './load/node-load.ts';
 import type {Lsn} from './lsn.ts';
 import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
@@ -8,6 +9,7 @@ import type {Delay} from './readings/delays.ts';
 import type {MachineReading} from './readings/machine-reading.ts';
 import type {RouterReading, RouterRefusal, RouterTraffic} from './readings/router-reading.ts';
 import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
+import type {Taker} from './readings/takers.ts';
 import type {UpgradeNote} from './readings/upgrade-note.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
@@ -112,6 +114,10 @@ export type HostSnapshot = {
   monitorDisk: Sample<DiskReading> | undefined;
   /** The CPU and the memory of the whole VM. Absent until pgaf has read them. */
   machine?: Sample<MachineReading>;
+  /** What the node has done in the last seconds. Absent in older recordings. */
+  load?: Sample<NodeLoad>;
+  /** Who takes the resources of the machine. pgaf asks only while one is scarce. */
+  takers?: Sample<readonly Taker[]>;
   /** The host's note of an upgrade, or null if it has none. Read only where pgaf may have created the containers. */
   upgrade?: Sample<UpgradeNote | null>;
   /** The last errors in PostgreSQL's own log. pgaf reads them only while the server is down, or is a standby that receives no WAL. */

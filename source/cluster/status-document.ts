@@ -10,6 +10,7 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
   const {verdict} = assessment;
   const monitorHost = snapshot.hosts.find(host => host.monitor !== undefined);
   const reading = current(snapshot.monitor);
+  const load = assessment.nodes.find(({name}) => name === verdict.primary)?.load;
   return {
     cluster: snapshot.cluster.name,
     formation: snapshot.cluster.formation,
@@ -19,6 +20,8 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
       writable: verdict.writable,
       summary: verdict.summary,
       commits: verdict.commits ?? null,
+      writeSeconds: secondsOf(load?.writeMs),
+      usualWriteSeconds: secondsOf(load?.usualWriteMs),
       primary: verdict.primary,
       sinceSeconds: rounded(verdict.sinceSeconds),
       toleratesFailures: verdict.toleratesFailures,
@@ -77,6 +80,7 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
       commitsPerSecond: node.work?.commits ?? null,
       rollbacksPerSecond: node.work?.rollbacks ?? null,
       walBytesPerSecond: node.work?.walBytes ?? null,
+      busySessions: rounded(node.load?.busy ?? null),
     })),
     findings: assessment.findings.map(finding => ({
       code: finding.code,
@@ -98,6 +102,10 @@ export function clustersDocument(clusters: readonly Assessed[], takenAt: number)
       ...statusDocument(snapshot, assessment, now),
     })),
   };
+}
+
+function secondsOf(milliseconds: number | undefined): number | null {
+  return milliseconds === undefined ? null : Math.round(milliseconds * 10) / 10_000;
 }
 
 function rounded(value: number | null): number | null {

@@ -7,15 +7,16 @@ import type {HostConnection} from '../ssh/host-connection.ts';
 import {dockerExec} from './container-command.ts';
 import {keepRunning} from './keep-running.ts';
 
-/** Answers each line of its input with the time and the status that router.lua has written. It starts no program, and ends with its input. */
+/** Answers each line of its input with the time and the status that router.lua has written, and the queue of the pool. It starts no program, and ends with its input. */
 export const routerStatusScript =
-  'while read -r _; do status=; read -r now _ </proc/uptime; [ ! -f /tmp/status ] || read -r status </tmp/status; echo "$now|$status"; done';
+  'while read -r _; do status=; queue=; read -r now _ </proc/uptime; [ ! -f /tmp/status ] || read -r status </tmp/status; [ ! -f /tmp/pool-queue ] || read -r queue </tmp/pool-queue; echo "$now|$status#$queue"; done';
 
 /** A router whose status is older than this refuses connections. */
 const hangsSeconds = 4;
 
 /** Parses a line of `routerStatusScript`. Returns undefined for any other line, and for a router that has just started. */
-export function parseRouterStatus(line: string): Outcome<RouterReading> | undefined {
+export function parseRouterStatus(answer: string): Outcome<RouterReading> | undefined {
+  const [line = '', note = ''] = answer.split('#');
   const [, now, at, writes, reads = '', nodes = '', poolState, began = '0', ended] =
     /^([\d.]+)\|([\d.]+)\|([\w.-]*)\|([\w.,-]*)\|([\w.= -]*)(?:\|(\w+)\|([\d.]+)\|([\d.]+)?)?$/.exec(line) ?? [];
   if (writes === undefined) return undefined;
@@ -26,8 +27,16 @@ export function parseRouterStatus(line: string): Outcome<RouterReading> | undefi
     reads: reads.split(',').filter(name => name !== ''),
     nodes: [...nodes.matchAll(/([\w.-]+)=([\w-]+)/g)].map(([, name = '', state = '']) => ({name, state})),
     ...(pool && {pool}),
+    ...queueOf(note, Number(now)),
     ...(Number(began) > 0 && {held: {began: Number(began), ...(ended !== undefined && {ended: Number(ended)})}}),
   });
+}
+
+/** The pool notes its queue every second while it has one. The pool of an older pgaf does not. */
+function queueOf(note: string, now: number): Pick<RouterReading, 'queue'> {
+  const [, at, clients, seconds, microseconds] = /^([\d.]+)\|(\d+) (\d+) (\d+)\|$/.exec(note) ?? [];
+  if (at === undefined || now - Number(at) > 1.5) return {};
+  return {queue: {clients: Number(clients), seconds: Number(seconds) + Number(microseconds) / 1e6}};
 }
 
 /** Asks a running router once a second to which nodes it sends its clients. */

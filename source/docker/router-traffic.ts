@@ -70,7 +70,7 @@ function errorOf(shape: string, entries: readonly Entry[]): LoggedError {
 }
 
 /** The kernel writes each four bytes of an address in reverse order. */
-function addressOf(hexadecimal: string): string {
+export function addressOf(hexadecimal: string): string {
   const bytes = Buffer.from(hexadecimal, 'hex').swap32();
   const text = bytes.toString('hex');
   if (bytes.length === 4 || text.startsWith('00000000000000000000ffff')) return bytes.subarray(-4).join('.');

@@ -1,4 +1,5 @@
 import {waitsForLock, writesRows} from './clients/clients-queries.ts';
+import {busyQuery} from './load/busy-query.ts';
 
 /** The name of the prepared statement. Its only parameter is the number of the request, which the answer repeats at its start. */
 export const statementName = 'pgaf_reading';
@@ -43,6 +44,7 @@ select '${answerMark} ' || $1 || ' ' || json_build_object(
   'lock_waits', a.lock_waits,
   'waiting_writers', a.waiting_writers,
   'longest_lock_wait', a.longest_lock_wait,
+  'busy', (${busyQuery}),
   'base_backups', (select count(*) from pg_stat_progress_basebackup),
   'copied', (select json_build_object('sent', sum(backup_streamed), 'total', sum(backup_total)) from pg_stat_progress_basebackup),
   'archive_failure', (select json_build_object('wal', last_failed_wal,

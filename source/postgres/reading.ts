@@ -3,6 +3,7 @@ import type {ServerActivity} from '../cluster/readings/server-readings.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/snapshot.ts';
 import {type JsonObject, number, parseJsonObject, record, text} from '../text/json.ts';
+import {parseBusyGroups} from './load/busy-query.ts';
 import {answerMark} from './reading-query.ts';
 
 /** Parses the request number and the reading from a line of psql's output. Returns undefined for any other line. */
@@ -54,6 +55,7 @@ function parseActivity(row: JsonObject): ServerActivity {
   return {
     oldestTransactionSeconds: number(row.oldest_transaction),
     baseBackups: number(row.base_backups) ?? 0,
+    ...(Array.isArray(row.busy) && {busyGroups: parseBusyGroups(row.busy)}),
     ...(sentBytes === undefined || totalBytes === undefined ? {} : {copied: {sentBytes, totalBytes}}),
     ...(used === undefined || allowed === undefined ? {} : {connections: {used, allowed}}),
     ...(count === 0 || longestSeconds === undefined

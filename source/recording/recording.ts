@@ -2,7 +2,7 @@ import type {Level} from '../cluster/assessment.ts';
 import type {Point} from '../cluster/curves/point.ts';
 import {parseLsn} from '../cluster/lsn.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
-import type {ClusterEvent, MonitorMessage, Snapshot} from '../cluster/snapshot.ts';
+import type {ClusterEvent, HostSnapshot, MonitorMessage, Snapshot} from '../cluster/snapshot.ts';
 
 /** The snapshot that a console had at a time of its local clock. `level` is the level of the verdict, if that was recorded. */
 export type Observation = {at: number; snapshot: Snapshot; level?: Level | undefined};
@@ -46,16 +46,24 @@ export function encodeObservation(
     format: 1,
     at,
     ...(level === undefined ? {} : {level, curves}),
-    snapshot: {...snapshot, events, monitorMessages},
+    snapshot: {...snapshot, hosts: snapshot.hosts.map(withShortLoad), events, monitorMessages},
   };
   return JSON.stringify(line, (key, value: unknown) => {
     // Leave out the session lists, which may have thousands of rows. The catalog reading has the sessions that block others.
-    if (key === 'nodeSessions' || key === 'monitorSessions') return undefined;
+    if (key === 'nodeSessions' || key === 'monitorSessions' || key === 'busyGroups') return undefined;
     if (typeof value === 'string') return maskPasswords(value);
     if (typeof value === 'bigint') return {$lsn: positionText(value)};
     if (value instanceof Map) return {$map: [...value]};
     return value;
   });
+}
+
+/** A recording has only the statements with the most load. The others would be most of a line. */
+function withShortLoad(host: HostSnapshot): HostSnapshot {
+  const {load} = host;
+  if (load === undefined || !('value' in load)) return host;
+  const statements = load.value.statements.slice(0, load.value.slowdown === undefined ? 5 : 12);
+  return {...host, load: {...load, value: {...load.value, statements}}};
 }
 
 const levels: readonly Level[] = ['healthy', 'degraded', 'changing', 'blocked', 'down', 'unknown'];

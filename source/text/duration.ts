@@ -14,3 +14,9 @@ export function duration(seconds: number): string {
 export function exactDuration(seconds: number): string {
   return seconds < 9.95 ? `${Math.round(Math.max(0, seconds) * 10) / 10} s` : duration(seconds);
 }
+
+/** The time of a statement, with two digits: `0.4 ms`, `5 ms`, `230 ms`, `1.7 s`. */
+export function shortTime(milliseconds: number): string {
+  if (milliseconds >= 995) return exactDuration(milliseconds / 1000);
+  return `${milliseconds < 0.95 ? Math.max(0.1, milliseconds).toFixed(1) : Math.round(Number(milliseconds.toPrecision(2)))} ms`;
+}

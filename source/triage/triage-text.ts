@@ -1,5 +1,6 @@
 import type {Assessment, Verdict} from '../cluster/assessment.ts';
 import {codeNamed} from '../cluster/codes/codes.ts';
+import {loadSentence} from '../cluster/load/load-words.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {findingLines} from '../cluster/verdict/finding-text.ts';
 import {duration, exactDuration} from '../text/duration.ts';
@@ -20,7 +21,9 @@ export function writableAnswer({writable, level}: Pick<Verdict, 'writable' | 'le
 }
 
 /** The opening lines of a triage: whether the application can write, what happens next automatically, and the findings with their remedies. */
-export function verdictLines({cluster}: Snapshot, {verdict, findings}: Assessment, now: number): readonly string[] {
+export function verdictLines({cluster}: Snapshot, assessment: Assessment, now: number): readonly string[] {
+  const {verdict, findings} = assessment;
+  const load = loadSentence(assessment, verdict.primary);
   const {summary, countdown} = verdict;
   const next =
     countdown === undefined || summary.includes(countdown.text) ? [] : [`Next, automatically: ${countdown.text}`];
@@ -32,6 +35,7 @@ export function verdictLines({cluster}: Snapshot, {verdict, findings}: Assessmen
     writableAnswer(verdict),
     summary,
     ...next,
+    ...(load === undefined || verdict.writable === false || summary.includes(load) ? [] : [`Load: ${load}`]),
     ...(verdict.level === 'healthy' && findings.every(({severity}) => severity === 'info')
       ? ['', 'Nothing is wrong.']
       : []),

@@ -1,4 +1,5 @@
 import {isDeepStrictEqual} from 'node:util';
+import {poolQueueOf} from '../cluster/readings/router-reading.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
@@ -18,6 +19,8 @@ import type {Collector, CollectorEnvironment} from './collector.ts';
 import {firstSnapshot, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';
 import {watchHost} from './host/watch-host.ts';
+import {keptLoads} from './kept-load.ts';
+import {measureLoad} from './measure-load.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {noteDelays} from './note-delays.ts';
 import {isIdentified, isSettled, until} from './settled.ts';
@@ -78,12 +81,23 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const monitorFirst = new HeadStart();
   if (environment.once === true) monitorFirst.monitorSpoke();
   const turns = environment.turns ?? connectionSlots();
+  const folder = recordingFolder(stateFolder(process.env), cluster.name);
+  const loads = {
+    // A simulated cluster begins afresh each time.
+    usual: keptLoads(environment.time === undefined ? folder : undefined, environment.now),
+    poolQueue: () =>
+      poolQueueOf(
+        snapshot.hosts.map(({routing}) => routing),
+        environment.now(),
+      ),
+  };
   const hosts = cluster.hosts.map((configuration, place) =>
     watchHost(
       configuration,
       {
         ...environment,
         turns,
+        loads,
         schedule: pollScheduleOf(place, environment.round),
         cluster: {name: cluster.name, folder: cluster.bootstrap.folder},
       },
@@ -161,7 +175,6 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     cluster.application && watchLogin(cluster.application.url.environment, environment, login => change({login}));
 
   const addresses = addressesOf(cluster);
-  const folder = recordingFolder(stateFolder(process.env), cluster.name);
   if (addresses.length > 0) snapshot = {...snapshot, closedAddresses: null};
   const knocks =
     addresses.length === 0
@@ -210,6 +223,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       await withinMs(over.promise, pauseMs);
       await Promise.race([over.promise, Promise.all(hosts.map(host => host.lookAgain()))]);
     },
+    measureLoad: () => measureLoad(hosts, () => snapshot, over.promise),
     readMachines: () => Promise.all(hosts.map(host => host.readMachine())),
     sessions: {
       want(wanted) {

@@ -34,6 +34,8 @@ export type Collector = {
   readSetup?(): Promise<unknown>;
   /** Resolves after a pause, when the nodes have been read again. A replayed recording does not have this method. */
   lookAgain?(pauseMs: number): Promise<void>;
+  /** Samples the nodes that may be slow, until that is decided. It takes about five seconds, and no time if none looks slow. */
+  measureLoad?(): Promise<void>;
   /** Measures the load of every VM, which takes half a second. Only a collector with `once` needs this call. */
   readMachines?(): Promise<unknown>;
   /** Access to the sessions of the servers. Absent in a replayed recording. */

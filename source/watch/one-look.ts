@@ -7,13 +7,16 @@ import type {Collector} from './collector.ts';
 const identityMs = 5000;
 /** Two readings that are this far apart show whether commits get through. */
 const apartMs = 1100;
+/** With less time than this, the samples for a slowdown would not be complete. */
+const measuringMs = 6000;
 
 /**
  * Waits until the snapshot is good enough for a command that reports once. One reading has no rates, and on a busy machine its parts are seconds apart.
- * So a cluster that does not look healthy is read a second time. Resolves with whether any of `deadlineMs` is left.
+ * So a node that looks slow is sampled, and a cluster that does not look healthy is read a second time.
+ * Resolves with whether any of `deadlineMs` is left.
  */
 export async function takeOneLook(
-  collector: Pick<Collector, 'snapshot' | 'settled' | 'identified' | 'lookAgain'>,
+  collector: Pick<Collector, 'snapshot' | 'settled' | 'identified' | 'lookAgain' | 'measureLoad'>,
   deadlineMs: number,
   now: () => number,
 ): Promise<boolean> {
@@ -21,6 +24,7 @@ export async function takeOneLook(
   const leftMs = () => Math.max(0, giveUpAt - performance.now());
   await collector.settled(deadlineMs);
   await collector.identified(Math.min(identityMs, leftMs()));
+  if (leftMs() > measuringMs) await withinMs(collector.measureLoad?.() ?? Promise.resolve(), leftMs() - 2 * apartMs);
   const snapshot = collector.snapshot();
   const {level, isCreated} = assess(snapshot, now()).verdict;
   const isReached = snapshot.hosts.some(({link}) => current(link) !== undefined);

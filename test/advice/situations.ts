@@ -253,6 +253,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     seen: withDisk('vm1', {certificate: {expiresAt: Date.UTC(2026, 0, 18), isSelfSigned: false}}),
   },
   connections: {steps: [], seen: withActivity({connections: {used: 97, allowed: 97}})},
+  slowdown: {steps: ['1 load 40', '30 drop-index pg_node1']},
   'lock-waits': {steps: [], seen: withActivity({lockWaits: {count: 12, longestSeconds: 400}})},
   'long-transaction': {steps: [], seen: withActivity({oldestTransactionSeconds: 9000})},
   'would-not-start': {steps: [], seen: withSetup('vm2', {badFiles: [{need: 'data', path: '/data', fault: 'open'}]})},

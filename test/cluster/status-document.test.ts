@@ -14,7 +14,9 @@ test('the document has the fields that were promised, and no others', () => {
   );
   const fields = (value: object) => Object.keys(value).join(' ');
   expect(fields(document)).toBe('cluster formation takenAt verdict monitor settings hosts nodes findings');
-  expect(fields(document.verdict)).toBe('level writable summary commits primary sinceSeconds toleratesFailures');
+  expect(fields(document.verdict)).toBe(
+    'level writable summary commits writeSeconds usualWriteSeconds primary sinceSeconds toleratesFailures',
+  );
   expect(fields(document.monitor)).toBe('reachable host container version error');
   expect(fields(document.settings)).toBe('numberSyncStandbys synchronousStandbyNames');
   expect(fields(document.hosts[0])).toBe(
@@ -24,7 +26,7 @@ test('the document has the fields that were promised, and no others', () => {
   expect(fields(document.nodes[0])).toBe(
     'name id group host address port container reportedState assignedState health writable timeline lsn lagBytes lagSeconds lagSource ' +
       'syncState candidatePriority replicationQuorum reportAgeSeconds error connections maxConnections commitsPerSecond ' +
-      'rollbacksPerSecond walBytesPerSecond',
+      'rollbacksPerSecond walBytesPerSecond busySessions',
   );
   expect(fields(document.findings[0])).toBe('code severity node title evidence remedy');
 });
@@ -52,6 +54,7 @@ test('a node in order, as a script reads it', () => {
     commitsPerSecond: null,
     rollbacksPerSecond: null,
     walBytesPerSecond: null,
+    busySessions: null,
     syncState: 'quorum',
     candidatePriority: 50,
     replicationQuorum: true,

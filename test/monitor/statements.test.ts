@@ -63,6 +63,19 @@ const cheapFunctions = [
   ...['pg_last_wal_replay_lsn', 'pg_current_wal_lsn', 'pg_current_wal_flush_lsn', 'pg_current_wal_insert_lsn'],
   ...['pg_current_snapshot', 'pg_snapshot_xmax', 'pg_stat_get_db_xact_commit', 'pg_stat_get_db_xact_rollback'],
   ...['pg_walfile_name', 'pg_control_checkpoint', 'pg_control_system'],
+  ...[
+    'json_build_array',
+    'array_agg',
+    'avg',
+    'row_number',
+    'date_part',
+    'encode',
+    'substring',
+    'replace',
+    'repeat',
+    'chr',
+    'translate',
+  ],
 ];
 
 /** SQL keywords that precede a parenthesis but are not functions. */
@@ -79,6 +92,7 @@ const notFunctions = [
   'as',
   'in',
   'else',
+  ...['materialized', 'lateral', 'over', 'using'],
 ];
 
 /** Matches shell commands that change something, at the start of a command. */
@@ -110,6 +124,12 @@ describe('what pgaf sends by itself', () => {
     const sql = prepareStatement
       .replace(readOnlyOfServer.replaceAll(/\s+/g, ' '), '')
       .replaceAll(/~\* '[^']*'/g, '')
+      // pg_blocking_pids() holds up the lock manager for a moment. It may follow only three queues, and only while sessions wait for a lock.
+      .replace(
+        /case when wait_event_type = 'Lock' and row_number\(\) over \([^)]*\) <= 3 then \( with recursive .*? depth < 4\)/,
+        '',
+      )
+      .replaceAll(/(?:from|join) (?:every|queue)\b/g, '')
       .toLowerCase()
       .replaceAll('epoch from', 'epoch');
     const relations = [...sql.matchAll(/\b(?:from|join) ([a-z_.]+)/g)].map(([, name = '']) => name);

@@ -29,6 +29,7 @@ export async function takePictures(speed = 1): Promise<ReadonlyMap<string, strin
     playing,
     inDemo(['--seed', '7', '--scenario', 'power-cut'], (robot, take) => playPowerCut(robot, take, files), files),
     inDemo(['--seed', '7', '--scenario', 'forgotten-transaction'], playLock, files),
+    inDemo(['--seed', '7', '--scenario', 'slow-statement'], playSlowdown, files),
   ]);
   const head = JSON.stringify({version: 2, width: columns, height: rows, title: 'pgaf demo'});
   files.set('demo.cast', `${[head, ...frames].join('\n')}\n`);
@@ -129,4 +130,11 @@ async function playLock(robot: Robot, take: Take): Promise<void> {
   robot.press('a');
   await robot.waitFor(/pg_node3 \d+\/100[\s\S]*▶pg_node1 4711/);
   take('sessions', 'Who blocks whom');
+}
+
+async function playSlowdown(robot: Robot, take: Take): Promise<void> {
+  await robot.waitFor('[Story]');
+  robot.press('[');
+  await robot.waitFor(/for (?:[2-9]\d|\d{3}) s, [\s\S]*× reads/, 300_000);
+  take('load', 'A statement lacks its index');
 }

@@ -27,6 +27,7 @@ export function nextMove(remedy: string, node: string | null): NextMove {
   const words = /(?<![\w`:]):((?!explain )[a-z][\w-]*(?: (?:--)?[\w@-]+)*)/.exec(remedy)?.[1];
   if (words !== undefined) return {kind: 'type', words};
   if (/^look at the network/i.test(remedy)) return {kind: 'repair', faults: [`lag ${node} off`]};
+  if (/needs the dropped index/.test(remedy)) return {kind: 'repair', faults: [`drop-index ${node} off`]};
   for (const [pattern, faults] of repairs) {
     const found = pattern.exec(remedy);
     if (found !== null) return {kind: 'repair', faults: faults(found[1] ?? '')};

@@ -11,8 +11,8 @@ const firstSight = /pg_node1 +primary/;
 
 function openSimulated(...args: string[]): Robot {
   const home = temporaryFolder();
-  // At high speed, a flapping node is back before its finding can be read.
-  const speed = args.includes('flapping-node') ? '1' : '8';
+  // At high speed, a flapping node is back before its finding can be read, and pgaf has no time to learn what is usual.
+  const speed = args.includes('flapping-node') || args.includes('slow-statement') ? '1' : '8';
   return openRobot({
     command: consoleProgram.node,
     args: [consoleProgram.bundle, ...args, '--speed', speed],

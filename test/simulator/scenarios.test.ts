@@ -22,6 +22,7 @@ const outcomes: Record<string, {after: number; writes: boolean; states?: string}
   'dropped-node': {after: 60, writes: true, states: 'primary/primary secondary/secondary'},
   'stale-pidfile': {after: 60, writes: true},
   'unread-slot': {after: 60, writes: true, states: 'primary/primary secondary/secondary secondary/secondary'},
+  'slow-statement': {after: 50, writes: true},
   'forgotten-transaction': {after: 20, writes: false},
   'three-failures': {after: 60, writes: false},
 };

@@ -11,7 +11,17 @@ function document(at: number, writable: boolean | null): StatusDocument {
   const level = writable === true ? 'healthy' : writable === false ? 'down' : 'unknown';
   return {
     ...{cluster: 'orders', formation: 'default', takenAt: new Date(at).toISOString()},
-    verdict: {level, writable, summary: '', primary: null, sinceSeconds: null, toleratesFailures: null, commits: null},
+    verdict: {
+      level,
+      writable,
+      summary: '',
+      primary: null,
+      sinceSeconds: null,
+      toleratesFailures: null,
+      commits: null,
+      writeSeconds: null,
+      usualWriteSeconds: null,
+    },
     monitor: {reachable: true, host: null, container: null, version: null, error: null},
     ...{settings: {numberSyncStandbys: 1, synchronousStandbyNames: ''}, hosts: [], nodes: [], findings: []},
   };

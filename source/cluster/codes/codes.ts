@@ -10,6 +10,7 @@ import {loginCodes} from '../findings/application/login-findings.ts';
 import {readOnlyCodes} from '../findings/application/read-only-findings.ts';
 import {sequenceCodes} from '../findings/application/sequence-findings.ts';
 import {slowWriteCodes} from '../findings/application/slow-write-findings.ts';
+import {slowdownCodes} from '../findings/application/slowdown-findings.ts';
 import {trafficCodes} from '../findings/application/traffic-findings.ts';
 import {wraparoundCodes} from '../findings/application/wraparound-findings.ts';
 import {backupCodes} from '../findings/backup-findings.ts';
@@ -66,6 +67,7 @@ const ofRules = [
   ...crashCodes,
   ...errorCodes,
   ...slowWriteCodes,
+  ...slowdownCodes,
   ...trafficCodes,
   ...connectCodes,
   ...leftBehindCodes,

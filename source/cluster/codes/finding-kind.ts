@@ -5,6 +5,7 @@ export type FindingKind =
   | 'expiry-date'
   | 'full-disk'
   | 'full-monitor'
+  | 'full-pool'
   | 'gone-machine'
   | 'left-by-upgrade'
   | 'lone-primary'

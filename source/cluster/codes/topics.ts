@@ -15,6 +15,7 @@ export const topics = {
 /** What a person notices. The manual lists the codes under these. */
 export const symptoms = {
   commitsHang: 'Commits hang',
+  slow: 'The database is slow',
   noTakeover: 'The primary is gone, and no standby takes over',
   changeHangs: 'A switchover or a failover does not end',
   noRouter: 'The application cannot connect to its one address',

@@ -3,7 +3,7 @@ import {outagesOf} from '../analysis/history.ts';
 import {clusterClock} from '../cluster-clock.ts';
 import {latest} from '../sample.ts';
 import type {ClusterEvent, Snapshot} from '../snapshot.ts';
-import type {CurveHistory} from './history.ts';
+import type {Point} from './point.ts';
 
 /** A change of the primary, or an action of this machine's console. `at` is a time of the cluster's clock. */
 export type Mark = {at: number; name: string; isFailure: boolean};
@@ -12,7 +12,7 @@ export type Mark = {at: number; name: string; isFailure: boolean};
 const sameWorkMs = 10_000;
 
 /** The marks of the time axis, oldest first. */
-export function marksOf(history: CurveHistory, snapshot: Snapshot): readonly Mark[] {
+export function marksOf(history: readonly Point[], snapshot: Snapshot): readonly Mark[] {
   const monitor = latest(snapshot.monitor);
   // Whole seconds keep a mark from moving with the delay of each reading.
   const skewMs =

@@ -1,11 +1,12 @@
 import type {Assessment} from '../assessment.ts';
+import {type Wait, waits} from '../load/load-readings.ts';
 
-/** A figure of the whole cluster. `stopped` is the part of the time, from 0 to 1, in which the application could not write. */
-type ClusterFigure = 'commits' | 'rollbacks' | 'wal' | 'clients' | 'lag' | 'stopped';
+/** A figure of the whole cluster. `stopped` is the part of the time, from 0 to 1, in which the application could not write. `write` is in milliseconds. */
+type ClusterFigure = 'commits' | 'write' | 'rollbacks' | 'wal' | 'clients' | 'lag' | 'stopped';
 export type MachineFigure = 'cpu' | 'memory' | 'disk';
 
-/** The name of a figure. That of one VM or one standby begins with its name. */
-export type Figure = ClusterFigure | `${string} ${MachineFigure | 'lag'}`;
+/** The name of a figure. That of one VM or one node begins with its name. */
+export type Figure = ClusterFigure | `${string} ${MachineFigure | 'lag' | `waits for ${Wait}`}`;
 
 /** A figure that is absent is not known. */
 export type Figures = {[figure in Figure]?: number};
@@ -31,6 +32,11 @@ export function figuresOf({verdict, nodes, machines = []}: Assessment, hosts: re
     note('wal', Math.round(sum(working.map(({work}) => work?.walBytes))));
   }
   const primaries = nodes.filter(({name, primary}) => name === primary);
+  const loads = primaries.flatMap(({load, work}) => (work === null ? [] : (load ?? [])));
+  if (loads.length > 0) note('write', Math.round(10 * Math.max(...loads.map(({writeMs = 0}) => writeMs))) / 10);
+  for (const {name, load, clients} of nodes.slice(0, mostMachines))
+    if (load !== undefined && clients !== null)
+      for (const wait of waits) note(`${name} waits for ${wait}`, load.latest[wait] ?? 0);
   if (primaries.length > 0 && primaries.every(({clients}) => clients !== null))
     note('clients', sum(primaries.map(({clients}) => clients?.used)));
   for (const {name, writable, lagBytes} of nodes) {
@@ -55,7 +61,9 @@ function sum(values: readonly (number | undefined)[]): number {
 }
 
 export function isFigure(name: string): name is Figure {
-  return /^(?:commits|rollbacks|wal|clients|lag|stopped|.* (?:cpu|memory|disk|lag))$/s.test(name);
+  return /^(?:commits|write|rollbacks|wal|clients|lag|stopped|.* (?:cpu|memory|disk|lag|waits for [a-z]+))$/s.test(
+    name,
+  );
 }
 
 /** A lag counts with its peak, and every other figure with its average. */

@@ -2,8 +2,10 @@ import type {Steps} from '../../scheduling/steps.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
+import {withTaker} from '../causes/taker.ts';
 import {alertFindings} from './alert-findings.ts';
 import {applicationFindings} from './application/application-findings.ts';
+import {slowdownFindings} from './application/slowdown-findings.ts';
 import {backupFindings} from './backup-findings.ts';
 import {diskFindings} from './hosts/disk-findings.ts';
 import {hostFindings} from './hosts/host-findings.ts';
@@ -45,6 +47,7 @@ const rules: readonly Rule[] = [
   ofGroups(pastFindings),
   ofGroups(replicationFindings),
   ofGroups(settingsFindings),
+  ofGroups(slowdownFindings),
   ofNodes(diskFindings),
   ofNodes(hostFindings),
   ofNodes(identityFindings),
@@ -76,7 +79,9 @@ export function* observations(evidence: Evidence, situations: readonly GroupSitu
   );
   const found: Found[] = [];
   for (const rule of rules) {
-    found.push(...rule(evidence, situations).map(each => ({hosts: hostsOf.get(each.node) ?? [], ...each})));
+    found.push(
+      ...rule(evidence, situations).map(each => withTaker(evidence, {hosts: hostsOf.get(each.node) ?? [], ...each})),
+    );
     yield;
   }
   return found;

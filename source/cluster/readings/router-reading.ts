@@ -1,4 +1,6 @@
 import type {LoggedError} from '../application/logged-error.ts';
+import type {PoolQueue} from '../load/load-readings.ts';
+import {current, type Sample} from '../sample.ts';
 
 /** The name of a router's container, which is the same on every machine. */
 export function routerContainer({name}: {name: string}): string {
@@ -16,6 +18,8 @@ export type RouterReading = {
   /** The state of each node according to the router, such as `primary`, `standby` or `silent`. docs/router.md lists all states. */
   nodes: readonly {name: string; state: string}[];
   pool?: PoolState;
+  /** Absent while no client waits for a connection of the pool. */
+  queue?: PoolQueue;
   /** When the router last held its clients for an announced change, in seconds by its own clock. `ended` is absent while it still does. */
   held?: {began: number; ended?: number};
 };
@@ -85,3 +89,16 @@ export type RouterTraffic = {
   clients: readonly {port: number; address: string; count: number}[];
   errors: readonly LoggedError[];
 };
+
+/** The clients that wait in all pools, and the longest wait. A paused pool waits for a switchover, which is no load. */
+export function poolQueueOf(routings: readonly (Sample<RouterReading> | undefined)[], now: number): PoolQueue {
+  const queues = routings.flatMap(sample => {
+    const {pool, queue, writes} = (sample !== undefined && now - sample.at < 5000 && current(sample)) || {};
+    if (writes === undefined) return [];
+    return pool === 'full' ? [queue ?? {clients: 1, seconds: 2}] : pool === 'running' && queue ? [queue] : [];
+  });
+  return {
+    clients: queues.reduce((sum, {clients}) => sum + clients, 0),
+    seconds: Math.max(0, ...queues.map(({seconds}) => seconds)),
+  };
+}

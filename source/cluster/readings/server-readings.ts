@@ -1,4 +1,5 @@
 import type {ClientsReading} from '../application/clients-reading.ts';
+import type {BusyGroup} from '../load/load-readings.ts';
 import type {Lsn} from '../lsn.ts';
 
 /** Facts from a node's catalogs that rarely change. pgaf reads them every few seconds. */
@@ -21,6 +22,8 @@ export type ServerActivity = {
   connections?: {used: number; allowed: number};
   /** Statements that wait for a lock and have run for 5 s or longer; `writers` of them change rows. */
   lockWaits?: {count: number; longestSeconds: number; writers?: number};
+  /** The sessions that run a statement or have a transaction open. A recording has the load that follows from them. */
+  busyGroups?: readonly BusyGroup[];
   /** Present when the last attempt to archive WAL has failed. */
   archiveFailure?: {wal: string; agoSeconds: number; sinceSuccessSeconds: number | undefined};
 };

@@ -42,6 +42,7 @@ export const actionForms = {
   'maintenance-on': 'maintenance on NAME',
   'set-priority': 'set NAME priority N',
   'set-sync-standbys': 'set sync-standbys N',
+  cancel: 'cancel NAME N',
   drop: 'drop NAME',
   reclone: 'reclone NAME',
   rejoin: 'rejoin NAME',

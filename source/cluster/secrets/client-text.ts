@@ -8,7 +8,7 @@ type Replacement = readonly [logged: string, told: string];
 
 /**
  * An assessment for a message that leaves this machine. The errors that clients have caused lose all that a client may have written, because that may
- * be the value of a row. The verdict and the findings stay the same otherwise.
+ * be the value of a row. Statements are left out. The verdict and the findings stay the same otherwise.
  */
 export function withoutClientText(assessed: Assessed): Assessed {
   const replacements = replacementsIn(assessed.snapshot).toSorted(([one], [other]) => other.length - one.length);
@@ -34,13 +34,15 @@ export function withoutClientText(assessed: Assessed): Assessed {
 }
 
 function replacementsIn({hosts}: Snapshot): readonly Replacement[] {
-  return hosts.flatMap(({seldom}) => {
+  return hosts.flatMap(({seldom, load}) => {
+    const {statements = [], changes = []} = latest(load)?.value ?? {};
+    const ofLoad = [...statements, ...changes].map(({text = ''}): Replacement => [text, '…']);
     const {errors = [], counters = []} = latest(seldom)?.value.clients ?? {};
     const ofVacuum = counters
       .flatMap(({vacuumFailure}) => vacuumFailure?.error ?? [])
       .filter(text => serverFaultOf({text, severity: 'ERROR'}) === undefined)
       .map((text): Replacement => [text, ownWords(text)]);
-    return [...errors.flatMap(ofError), ...ofVacuum].filter(([logged]) => logged !== '');
+    return [...errors.flatMap(ofError), ...ofVacuum, ...ofLoad].filter(([logged]) => logged !== '');
   });
 }
 

@@ -1,5 +1,6 @@
 import type {Problem} from '../../outcome/outcome.ts';
 import type {Assessment} from '../assessment.ts';
+import type {NodeLoad} from '../load/node-load.ts';
 import {current, problemOf, type Sample} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 import type {SessionsReading} from './session.ts';
@@ -10,6 +11,7 @@ export type Server = {
   role: 'primary' | 'standby' | 'monitor';
   reading: SessionsReading | undefined;
   problem: Problem | undefined;
+  load?: NodeLoad | undefined;
 };
 
 /** The servers whose sessions are shown: all of them, the current primary, or one node. */
@@ -33,7 +35,12 @@ export function serversOf({hosts}: Snapshot, {nodes}: Assessment): readonly Serv
     const host = hosts.find(each => each.name === node.host && each.node?.container === node.container);
     return host === undefined
       ? []
-      : [server(node.name, node.name === node.primary ? 'primary' : 'standby', host.nodeSessions, node.error)];
+      : [
+          {
+            ...server(node.name, node.name === node.primary ? 'primary' : 'standby', host.nodeSessions, node.error),
+            load: node.load,
+          },
+        ];
   });
   const ofMonitor = hosts.flatMap(({monitor, monitorSessions, link}) =>
     monitor === undefined ? [] : [server(monitor.container, 'monitor', monitorSessions, problemOf(link))],

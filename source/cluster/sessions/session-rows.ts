@@ -1,7 +1,9 @@
 import {memoize} from '../../scheduling/memoize.ts';
+import {weight} from '../load/judge-load.ts';
+import type {StatementLoad} from '../load/node-load.ts';
 import {type LockTree, lockTrees} from './lock-tree.ts';
 import type {Server} from './servers.ts';
-import type {ServerSession, SessionsReading, StatementTime} from './session.ts';
+import type {ServerSession, SessionsReading} from './session.ts';
 
 /** The `key` of a row stays the same as long as the row shows the same session, client or statement. */
 type Keyed = {key: string; server: string};
@@ -16,7 +18,7 @@ export type ConnectionRow = Keyed & {
   maxConnections: number | null;
 };
 
-export type StatementRow = Keyed & {view: 'statements'; statement: StatementTime; share: number};
+export type StatementRow = Keyed & {view: 'load'; statement: StatementLoad};
 
 export type ListedRow = SessionRow | ConnectionRow | StatementRow;
 export type View = ListedRow['view'];
@@ -25,7 +27,7 @@ export type View = ListedRow['view'];
 export const orders = {
   now: ['blocks', 'age', 'user', 'pid'],
   connections: ['count', 'idle', 'user'],
-  statements: ['time', 'calls', 'mean'],
+  load: ['load', 'calls', 'time'],
 } as const satisfies Record<View, readonly string[]>;
 
 type Order<Of extends View> = (typeof orders)[Of][number];
@@ -34,7 +36,7 @@ type Order<Of extends View> = (typeof orders)[Of][number];
 export type SessionSelection = {order: number; fits?: ((text: string) => boolean) | undefined};
 
 export function rowsOf(view: View, servers: readonly Server[], selection: SessionSelection): readonly ListedRow[] {
-  return {now: sessionRows, connections: connectionRows, statements: statementRows}[view](servers, selection);
+  return {now: sessionRows, connections: connectionRows, load: statementRows}[view](servers, selection);
 }
 
 const treesOf = memoize((reading: SessionsReading) => lockTrees(reading.sessions));
@@ -129,26 +131,18 @@ export function statementRows(
   servers: readonly Server[],
   {order, fits = () => true}: SessionSelection,
 ): readonly StatementRow[] {
-  const measure: Record<Order<'statements'>, (statement: StatementTime) => number> = {
-    time: ({milliseconds}) => milliseconds,
-    calls: ({calls}) => calls,
-    mean: ({milliseconds, calls}) => milliseconds / calls,
+  const measure: Record<Order<'load'>, (statement: StatementLoad) => number> = {
+    load: weight,
+    calls: ({now}) => now.perSecond,
+    time: ({now}) => now.ms,
   };
-  const size = ({statement}: StatementRow) => measure[orders.statements[order] ?? 'time'](statement);
-  const all = servers.flatMap(({name: server, reading}) =>
-    reading?.statements?.kind === 'known' ? reading.statements.statements.map(statement => ({server, statement})) : [],
-  );
-  const total = all.reduce((sum, {statement}) => sum + statement.milliseconds, 0);
-  return all
-    .filter(({statement: {role, database, query}}) => fits(`${role} ${database} ${query}`))
-    .map(
-      ({server, statement}): StatementRow => ({
-        view: 'statements',
-        key: `${server} ${statement.id} ${statement.role} ${statement.database}`,
-        server,
-        statement,
-        share: total === 0 ? 0 : statement.milliseconds / total,
-      }),
+  const size = ({statement}: StatementRow) => measure[orders.load[order] ?? 'load'](statement);
+  return servers
+    .flatMap(({name: server, load}) =>
+      (load?.statements ?? []).map(
+        (statement): StatementRow => ({view: 'load', key: `${server} ${statement.key}`, server, statement}),
+      ),
     )
+    .filter(({statement: {role, application, database, text}}) => fits(`${role} ${application} ${database} ${text}`))
     .sort((one, other) => size(other) - size(one));
 }

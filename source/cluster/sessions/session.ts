@@ -39,22 +39,6 @@ export type SessionsReading = {
   readAt: number;
   sessions: readonly ServerSession[];
   maxConnections: number | null;
-  statements?: StatementTimes;
-};
-
-/** How much time each statement has taken in the last seconds, or why that is not known. */
-export type StatementTimes =
-  | {kind: 'known'; seconds: number; statements: readonly StatementTime[]}
-  | {kind: 'unknown'; why: string};
-
-export type StatementTime = {
-  id: string;
-  role: string;
-  database: string;
-  calls: number;
-  milliseconds: number;
-  rows: number;
-  query: string;
 };
 
 /** Patterns for the application names of known programs. They work in both PostgreSQL and JavaScript, and are matched ignoring case. */

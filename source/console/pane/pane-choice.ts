@@ -1,4 +1,4 @@
-export const paneTabs = ['story', 'log', 'sessions', 'node'] as const;
+export const paneTabs = ['story', 'log', 'sessions', 'node', 'load'] as const;
 export const paneSizes = ['usual', 'large', 'hidden'] as const;
 
 /** What the user has chosen for the pane of the first screen. */

@@ -1,6 +1,10 @@
+import {factor} from '../../cluster/load/load-words.ts';
+import type {StatementLoad} from '../../cluster/load/node-load.ts';
+import type {Usage} from '../../cluster/load/tally.ts';
 import {clientWords, protection} from '../../cluster/sessions/session.ts';
 import type {ListedRow} from '../../cluster/sessions/session-rows.ts';
-import {duration} from '../../text/duration.ts';
+import {duration, shortTime} from '../../text/duration.ts';
+import {size} from '../../text/size.ts';
 
 /** All details of a row on the sessions screen, for the details page and the clipboard. */
 export function rowDetails(row: ListedRow): {title: string; lines: readonly string[]} {
@@ -8,18 +12,7 @@ export function rowDetails(row: ListedRow): {title: string; lines: readonly stri
     const states = [...Map.groupBy(row.sessions, ({state}) => state)].map(([state, {length}]) => `${length} ${state}`);
     return {title: `Connections of ${clientWords(row.most)} on ${row.server}`, lines: states};
   }
-  if (row.view === 'statements') {
-    const {id, role, database, calls, milliseconds, rows, query} = row.statement;
-    const facts = {
-      user: role,
-      database,
-      calls: `${calls}`,
-      time: `${milliseconds.toFixed(1)} ms`,
-      rows: `${rows}`,
-      queryid: id,
-    };
-    return {title: `Statement on ${row.server}`, lines: linesOf(facts, query)};
-  }
+  if (row.view === 'load') return {title: `Statement on ${row.server}`, lines: statementLines(row.statement)};
   const {
     pid,
     kind,
@@ -51,6 +44,35 @@ export function rowDetails(row: ListedRow): {title: string; lines: readonly stri
     protected: protection(kind) ?? '',
   };
   return {title: `Session ${pid} on ${row.server}`, lines: linesOf(facts, query)};
+}
+
+function statementLines({
+  key,
+  text,
+  role,
+  application,
+  address,
+  database,
+  now,
+  usual,
+  blocking,
+}: StatementLoad): readonly string[] {
+  const both = (words: (usage: Usage) => string) =>
+    `${words(now)}${usual === undefined ? '' : `, usually ${words(usual)}`}`;
+  const facts = {
+    user: role,
+    application,
+    client: address,
+    database,
+    sessions: both(({busy}) => busy.toFixed(2)),
+    calls: both(({perSecond}) => `${factor(perSecond)} a second`),
+    'time a call': both(({ms}) => shortTime(ms)),
+    'reads a call': both(({blocks}) => size(blocks * 8192)),
+    'WAL a call': both(({walBytes}) => size(Math.round(walBytes))),
+    blocks: blocking === 0 ? '' : `${blocking.toFixed(1)} sessions`,
+    queryid: key === text ? '' : key,
+  };
+  return linesOf(facts, text);
 }
 
 function linesOf(facts: Readonly<Record<string, string>>, query: string): readonly string[] {

@@ -23,7 +23,7 @@ declare module '../screen.ts' {
   }
 }
 
-const nextView = {now: 'connections', connections: 'statements', statements: 'now'} as const;
+const nextView = {now: 'connections', connections: 'load', load: 'now'} as const;
 const idleMinutes = '10';
 const aboutSessions: readonly string[] = ['lock-waits', 'connections', 'long-transaction'];
 
@@ -31,7 +31,7 @@ const keys: readonly OwnKey<'sessions'>[] = [
   {
     id: 'sessions:view',
     keys: ['tab'],
-    title: 'switch between the views Now, Connections and Statements',
+    title: 'switch between the views Now, Connections and Load',
     short: 'view',
     run: ({replace}, {view, scope}) => replace({name: 'sessions', view: nextView[view], scope, order: 0}),
   },

@@ -35,7 +35,7 @@ function wantedBy(state: ConsoleState): SessionsWanted | undefined {
   const {action, screens} = state;
   const screen = screens.findLast(each => each.name === 'sessions');
   if (screen !== undefined && screen.paused === undefined)
-    return ({now: 'nodes', connections: 'monitor', statements: 'statements'} as const)[screen.view];
+    return ({now: 'nodes', connections: 'monitor', load: 'nodes'} as const)[screen.view];
   if (visibleTab(state) === 'sessions')
     return monitorCalled(state.selectedNode, state.assessment) === undefined ? 'nodes' : 'monitor';
   const isOpen = action?.phase === 'running' || (action?.phase === 'confirm' && topScreen(state).name === 'action');

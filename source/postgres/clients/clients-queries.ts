@@ -9,7 +9,7 @@ export const waitsForLock = `wait_event_type = 'Lock' and wait_event in ('relati
 export const writesRows = `query ~* '\\m(insert|update|delete|merge|copy)\\M'`;
 
 /** Matches sessions of clients. It leaves out pgaf, and pg_autoctl, which logs in as pgaf does. */
-const isClient = `backend_type = 'client backend' and application_name not like 'pgaf%' and usename not like 'pgautofailover%'
+export const isClient = `backend_type = 'client backend' and application_name not like 'pgaf%' and usename not like 'pgautofailover%'
   and usename <> '${routerRole}' and (client_addr is not null or usename <> session_user)`;
 
 const age = (time: string) => `round(extract(epoch from clock_timestamp() - ${time})::numeric, 1)`;

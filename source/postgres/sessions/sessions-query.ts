@@ -28,8 +28,7 @@ with activity as materialized (
   select pid, backend_start, backend_type, usename, application_name, client_addr, datname, state, wait_event_type, wait_event,
          xact_start, state_change, query_start, backend_xid, query
     from pg_stat_activity where backend_type in ('client backend', 'walsender', 'autovacuum worker', 'startup')), ${waits}
-select json_build_array(${epoch('clock_timestamp()')}, current_setting('max_connections')::int, session_user,
-  (select extnamespace::regnamespace::text from pg_extension where extname = 'pg_stat_statements'))
+select json_build_array(${epoch('clock_timestamp()')}, current_setting('max_connections')::int, session_user)
 union all
 select json_build_array(pid, ${epoch('backend_start')}, backend_type, usename, application_name, host(client_addr), datname, state,
   case when wait_event_type not in ('Client', 'Activity') then wait_event_type || ':' || wait_event end,
@@ -38,17 +37,14 @@ select json_build_array(pid, ${epoch('backend_start')}, backend_type, usename, a
   .replaceAll(/\s*\n\s*/g, ' ')
   .trim();
 
-/** The reading, and the schema of pg_stat_statements where the extension is created. */
-type Parsed = {reading: SessionsReading; statementsSchema: string | undefined};
-
 /** Parses the output of `sessionsStatement`, or returns undefined if the statement failed. `tableName` names a table by database and OID. */
 export function parseSessions(
   lines: readonly string[],
   tableName: (database: string, oid: number) => string,
-): Parsed | undefined {
+): SessionsReading | undefined {
   const [server, ...rows] = jsonRows(lines);
   const [now, maxConnections] = [number(server?.[0]), number(server?.[1])];
-  if (server?.length !== 4 || now === undefined || maxConnections === undefined) return undefined;
+  if (server?.length !== 3 || now === undefined || maxConnections === undefined) return undefined;
   const ago = (time: unknown) => (typeof time === 'number' ? Math.max(0, now - time) : null);
   // Mask each distinct text only once, because hundreds of sessions may have the same one.
   const known = new Map<unknown, string>();
@@ -98,10 +94,7 @@ export function parseSessions(
     };
   });
   const once = [...new Map(sessions.map(session => [session.pid, session])).values()];
-  return {
-    reading: {source: 'server', readAt: Math.round(now * 1e6), maxConnections, sessions: once},
-    statementsSchema: text(server[3]),
-  };
+  return {source: 'server', readAt: Math.round(now * 1e6), maxConnections, sessions: once};
 }
 
 /** Parses the lines that are JSON arrays, and skips all others. */

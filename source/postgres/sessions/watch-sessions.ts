@@ -7,7 +7,6 @@ import {number, text} from '../../text/json.ts';
 import {type PostgresOptions, type PostgresWatch, watchingPsql} from '../postgres.ts';
 import {parseProcesses, processesScript} from './process-list.ts';
 import {jsonRows, parseSessions, sessionsStatement} from './sessions-query.ts';
-import {statementTimes} from './statement-times.ts';
 
 export type SessionsWatch = {
   /** Resolves when a reading that began after this call has been delivered. */
@@ -24,15 +23,10 @@ const periodMs = 2000;
 export function watchSessions(
   options: PostgresOptions,
   psql: Pick<PostgresWatch, 'ask' | 'owner'>,
-  withStatements: () => boolean,
   listener: (sample: Sample<SessionsReading>) => void,
 ): SessionsWatch {
   const {host, docker, container, clock} = options;
   const tables = tableNames(options, psql);
-  const times = statementTimes(async statement => {
-    const answer = await psql.ask(statement);
-    return answer.ok ? answer.value : [];
-  }, clock.now);
   let isFirst = true;
 
   async function readOnce(): Promise<Outcome<SessionsReading>> {
@@ -49,8 +43,7 @@ export function watchSessions(
     // The first list of sessions is delivered without waiting for the names of the locked tables.
     const naming = tables.lookUp();
     if (!isFirst && (await naming)) parsed = parseSessions(answer.value, tables.nameOf) ?? parsed;
-    const {reading, statementsSchema} = parsed;
-    return good(withStatements() ? {...reading, statements: await times(statementsSchema)} : reading);
+    return good(parsed);
   }
 
   const poller = pollSamples(

@@ -37,13 +37,19 @@ class Ruler {
   }
 }
 
-/** The line below the curves, with a mark for each failover and action. Failovers and newer marks get their names first. */
+/** The line below the curves, with a mark for each failover and action. Failovers and newer marks get their names first. A legend covers the oldest marks. */
 export function marksRow(
   {axis, holes}: Canvas,
   marks: readonly Mark[],
-  {hasNames, hasReach}: {hasNames: boolean; hasReach: boolean},
+  {hasNames, hasReach, legend = []}: {hasNames: boolean; hasReach: boolean; legend?: readonly Span[]},
 ): readonly Span[] {
   const ruler = new Ruler(axis.columns);
+  const reach = {text: `${reachText(axis)} `, tone: 'dim'} as const;
+  let free = reach.text.length + 1;
+  for (const span of legend) {
+    ruler.write(free, span);
+    free += span.text.length;
+  }
   const placed = marks
     .toSorted((one, other) => Number(other.isFailure) - Number(one.isFailure) || other.at - one.at)
     .flatMap(({at, name, isFailure}) => {
@@ -56,7 +62,7 @@ export function marksRow(
     const label = {text: ` ${name} `, tone};
     if (!ruler.write(column + 1, label)) ruler.write(column - label.text.length, label);
   }
-  if (hasReach) ruler.write(0, {text: `${reachText(axis)} `, tone: 'dim'});
+  if (hasReach) ruler.write(0, reach);
   return ruler.spans(column => ({text: '─', tone: holes[column] === true ? 'danger' : 'dim'}));
 }
 

@@ -17,7 +17,7 @@ import {stacked} from './stacked.ts';
 /** From this height on, the curves are one below the other. */
 const stackedRows = 14;
 
-/** Commits, clients, WAL and lag on one time axis. It fills the enclosing `Area`, and adds the curves of the VMs in a tall one. */
+/** Commits, the time of a write, clients, WAL and lag on one time axis. It fills the enclosing `Area`, and adds the curves of the VMs in a tall one. */
 export function Curves({reach = usualReach}: {reach?: Reach}): ReactNode {
   const [columns, height] = [useColumns() - 2, useRows()];
   const appearance = useAppearance();

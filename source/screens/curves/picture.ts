@@ -7,7 +7,7 @@ import {type Span, spansWidth} from '../../terminal/span.ts';
 import {truncate} from '../../terminal/width.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {type Canvas, canvasOf} from './plot.ts';
-import {clientsTrack, commits, lag, type Track, wal} from './tracks.ts';
+import {clientsTrack, commits, lag, type Track, wal, write} from './tracks.ts';
 
 /** Everything that the curves are drawn from. */
 export type Subject = {
@@ -30,10 +30,11 @@ export function canvasFor({history, now, reach, unicode}: Subject, columns: numb
   return canvasOf(history, axisOf(history, now, Math.max(1, columns), reach), unicode);
 }
 
-/** The four curves of the database, the most important first. */
-export function databaseTracks({assessment: {nodes}}: Subject): readonly Track[] {
+/** The curves of the database, or the `most` important of them. */
+export function databaseTracks({assessment: {nodes}}: Subject, most = 5): readonly Track[] {
   const limits = nodes.flatMap(({name, primary, clients}) => (name === primary ? (clients?.allowed ?? []) : []));
-  return [commits, clientsTrack(limits.length === 0 ? undefined : limits.reduce((sum, each) => sum + each)), wal, lag];
+  const clients = clientsTrack(limits.length === 0 ? undefined : limits.reduce((sum, each) => sum + each));
+  return [commits, write, clients, ...(most < 5 ? [] : [wal]), lag].slice(0, most);
 }
 
 export function blanks(columns: number): Span {

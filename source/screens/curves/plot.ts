@@ -2,7 +2,7 @@ import {type Axis, holesOf, valuesOf} from '../../cluster/curves/axis.ts';
 import type {CurveHistory} from '../../cluster/curves/history.ts';
 import type {Figures} from '../../cluster/curves/point.ts';
 import type {Span} from '../../terminal/span.ts';
-import type {Tone} from '../../terminal/style.ts';
+import type {Tones} from '../../terminal/style.ts';
 import {bars} from '../../widgets/sparkline.tsx';
 import type {Track} from './tracks.ts';
 
@@ -41,7 +41,7 @@ export function plotOf({history, axis, holes, unknownMark}: Canvas, track: Track
   return {rows, peak};
 }
 
-export type Cell = {text: string; tone?: Tone};
+export type Cell = {text: string; tone?: Tones};
 const blank: Cell = {text: ' '};
 
 /** Joins neighbours of one tone, so that a row needs few escape sequences. Blanks join any tone. */

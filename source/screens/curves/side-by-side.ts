@@ -12,7 +12,7 @@ const twoBandsRows = 9;
 
 /** The curves in one row, each between its title and its value. */
 export function inOneRow(subject: Subject, columns: number): Row {
-  const tracks = databaseTracks(subject).slice(0, Math.max(1, Math.floor(columns / 48)));
+  const tracks = databaseTracks(subject, Math.max(1, Math.floor(columns / 48)));
   const valueWidth = '999 kB/s'.length;
   const fixed = tracks.reduce((sum, {title}) => sum + title.length + valueWidth + 2 + gap, -gap);
   const canvas = canvasFor(subject, Math.floor((columns - fixed) / tracks.length));
@@ -33,9 +33,9 @@ export function inOneRow(subject: Subject, columns: number): Row {
 
 /** The curves as panels of equal width, so that a column is the same time in each. */
 export function sideBySide(subject: Subject, columns: number, height: number): readonly Row[] {
-  const count = Math.max(1, Math.min(4, Math.floor((columns + gap) / (narrowestPanel + gap))));
+  const count = Math.max(1, Math.min(5, Math.floor((columns + gap) / (narrowestPanel + gap))));
   const canvas = canvasFor(subject, Math.floor((columns + gap) / count) - gap);
-  const tracks = databaseTracks(subject).slice(0, count);
+  const tracks = databaseTracks(subject, count);
   const hasAxis = height >= 3;
   const second = height >= twoBandsRows && subject.hosts.length > 0 ? secondBand(subject).slice(0, count) : [];
   const secondRows = second.length === 0 ? 0 : 1 + Math.floor((height - 4) / 3);

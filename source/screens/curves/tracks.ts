@@ -1,5 +1,6 @@
 import type {Figure, MachineFigure} from '../../cluster/curves/point.ts';
 import {defaultMonitorSettings} from '../../cluster/snapshot.ts';
+import {shortTime} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import {grouped} from '../measures.ts';
 
@@ -24,6 +25,14 @@ function perSecond(count: number): string {
 
 export const commits: Track = {figure: 'commits', title: 'COMMITS', text: perSecond, ceiling: 10, hasHoles: true};
 export const rollbacks: Track = {...commits, figure: 'rollbacks', title: 'ROLLBACKS'};
+/** The time of a write. It is 0 while nothing is written. */
+export const write: Track = {
+  figure: 'write',
+  title: 'WRITE',
+  text: milliseconds => (milliseconds === 0 ? '–' : shortTime(milliseconds)),
+  ceiling: 50,
+  hasHoles: true,
+};
 export const wal: Track = {
   figure: 'wal',
   title: 'WAL',

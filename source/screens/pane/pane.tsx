@@ -8,6 +8,7 @@ import {Line} from '../../widgets/label.tsx';
 import {ActionDetails, ActionSummary} from '../action/progress.tsx';
 import {LatestStory} from '../events/events-screen.tsx';
 import {useConsole, useReports, WithoutReports} from '../hooks.tsx';
+import {NodeLoadTab} from '../load/load.tsx';
 import {FollowedLog} from '../log/log-screen.tsx';
 import {NodeSections} from '../node/node-screen.tsx';
 import {ServerSessions} from '../sessions/sessions-screen.tsx';
@@ -42,7 +43,7 @@ export const Pane = memo((): ReactNode => {
 
 function noteOn(tab: PaneTab, name: string, followed: string | undefined): string {
   const log = followed === undefined ? name : `${followed}, following`;
-  return {action: '', story: 'all nodes', log, sessions: name, node: name}[tab];
+  return {action: '', story: 'all nodes', log, sessions: name, node: name, load: name}[tab];
 }
 
 /** The key of the selected row, and what the row is called. */
@@ -53,6 +54,7 @@ function Tab({tab, server, name}: Selected & {tab: Exclude<PaneTab, 'action'>}):
   if (tab === 'story') return <Story server={server} name={name} />;
   if (server === undefined) return <Remark>no node is known yet</Remark>;
   if (tab === 'node') return <NodeSections server={server} />;
+  if (tab === 'load') return <NodeLoadTab server={server} />;
   if (isReplay) return <Remark>{`a recording has no ${tab}`}</Remark>;
   return tab === 'log' ? <FollowedLog /> : <ServerSessions server={server} />;
 }

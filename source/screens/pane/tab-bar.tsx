@@ -11,6 +11,7 @@ const names: Readonly<Record<PaneTab, string>> = {
   log: 'Log',
   sessions: 'Sessions',
   node: 'Node',
+  load: 'Load',
 };
 const shortestRule = 3;
 

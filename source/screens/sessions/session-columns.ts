@@ -1,8 +1,13 @@
+import {mainWait} from '../../cluster/load/load-readings.ts';
+import {factor, waitNames} from '../../cluster/load/load-words.ts';
+import type {StatementLoad} from '../../cluster/load/node-load.ts';
+import {clientName} from '../../cluster/load/statement-loads.ts';
 import {type ServerSession, waitsForStandby} from '../../cluster/sessions/session.ts';
 import type {ConnectionRow, ListedRow, SessionRow, StatementRow} from '../../cluster/sessions/session-rows.ts';
 import {type Column, tableWidth} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
 import type {Tones} from '../../terminal/style.ts';
+import {shortTime} from '../../text/duration.ts';
 import {ageCell} from '../measures.ts';
 import {shortName} from '../short-name.ts';
 
@@ -133,22 +138,37 @@ export function connectionColumns(rows: readonly ConnectionRow[], columns: numbe
   ];
 }
 
+/** A mean number of sessions. */
+function sessionsText(busy: number): string {
+  return busy.toFixed(busy < 0.095 ? 2 : busy < 99.5 ? 1 : 0);
+}
+
+function changeSpan({change, blocking}: StatementLoad): Span {
+  if (blocking >= 0.5) return {text: `blocks ${sessionsText(blocking)}`, tone: 'danger'};
+  if (change === undefined) return {text: ''};
+  if (change.kind === 'new') return {text: 'new', tone: 'warning'};
+  const what = {'more-calls': 'calls', 'more-work': 'reads', 'more-wal': 'WAL', waits: 'wait'}[change.kind];
+  return {text: `${factor(change.times)}× ${what}`, tone: change.kind !== 'waits' && 'warning'};
+}
+
 export function statementColumns(rows: readonly StatementRow[], columns: number): readonly Column<StatementRow>[] {
-  const time = (milliseconds: number) =>
-    milliseconds < 1000
-      ? `${milliseconds.toFixed(milliseconds < 10 ? 2 : 0)} ms`
-      : `${(milliseconds / 1000).toFixed(1)} s `;
+  const hasServers = new Set(rows.map(row => row.server)).size > 1;
+  const waitOf = ({waits}: StatementLoad) => {
+    const wait = mainWait(waits);
+    return wait === undefined ? '' : waitNames[wait];
+  };
+  const change = words('CHANGE', rows, ({statement}) => changeSpan(statement).text, 12);
   return fitting<StatementRow>(
     [
-      server(rows),
-      words('USER', rows, ({statement}) => statement.role, 14, 1),
-      words('DATABASE', rows, ({statement}) => statement.database, 14, 2),
-      amount('SHARE', 5, ({share}) => `${Math.round(share * 100)} %`),
-      amount('TIME', 8, ({statement}) => time(statement.milliseconds)),
-      amount('CALLS', 7, ({statement}) => `${statement.calls}`),
-      amount('MEAN', 8, ({statement}) => time(statement.milliseconds / statement.calls)),
-      {...amount<StatementRow>('ROWS', 8, ({statement}) => `${statement.rows}`), extra: 3},
-      query(({statement}) => statement.query),
+      ...(hasServers ? [server(rows)] : []),
+      {...amount<StatementRow>('NOW', 4, ({statement}) => sessionsText(statement.now.busy)), gap: hasServers ? 1 : 0},
+      amount('BEFORE', 6, ({statement: {usual}}) => (usual === undefined ? '–' : sessionsText(usual.busy))),
+      {...amount<StatementRow>('A CALL', 7, ({statement}) => shortTime(statement.now.ms)), extra: 1},
+      {...amount<StatementRow>('CALLS/S', 7, ({statement}) => factor(statement.now.perSecond)), extra: 2},
+      {header: 'WAITS', gap: 2, width: 7, cell: ({statement}) => ({text: waitOf(statement)})},
+      {...change, cell: ({statement}) => changeSpan(statement)},
+      words('CLIENT', rows, ({statement}) => clientName(statement), 24, 3),
+      {...query<StatementRow>(({statement}) => statement.text), header: 'STATEMENT'},
     ],
     columns,
   );

@@ -16,12 +16,13 @@ import {Label, Line} from '../../widgets/label.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
 import {fitWords} from '../fit-words.ts';
 import {useConsole, useReports} from '../hooks.tsx';
+import {LoadPicture} from '../load/load.tsx';
 import {connectionColumns, sessionColumns, statementColumns} from './session-columns.ts';
 
-const viewNames: Readonly<Record<View, string>> = {now: 'Now', connections: 'Connections', statements: 'Statements'};
+const viewNames: Readonly<Record<View, string>> = {now: 'Now', connections: 'Connections', load: 'Load'};
 const mostRemarks = 3;
 
-/** The sessions screen: blocking sessions, the use of connections, and the costliest statements, on all nodes or on one. */
+/** The sessions screen: blocking sessions, the use of connections, and the load, on all nodes or on one. */
 export function SessionsScreen({screen}: {screen: Shown}): ReactNode {
   const height = useRows();
   const {view, scope, paused, order, filter} = screen;
@@ -29,18 +30,25 @@ export function SessionsScreen({screen}: {screen: Shown}): ReactNode {
   const servers = useMemo(() => shownServers(cluster, {view, scope, paused}), [cluster, view, scope, paused]);
   const rows = useMemo(() => listedRows(servers, {view, order, filter}), [servers, view, order, filter]);
   const remarks = servers.flatMap(server => remarkOn(server, view)).slice(0, mostRemarks);
+  const charted = view === 'load' ? servers[0]?.name : undefined;
+  const chartRows = charted === undefined ? 0 : Math.floor(height / 2);
   return (
     <>
       <Stack left={1} right={1}>
         <Title screen={screen} />
-        <Line tone="dim" spans={countSpans(servers, view)} />
+        <Line tone="dim" spans={countSpans(servers)} />
         {remarks.map(({text, tone}) => (
           <Line key={text} tone={tone}>
             {text}
           </Line>
         ))}
       </Stack>
-      <Area rows={height - 2 - remarks.length}>
+      {charted !== undefined && (
+        <Area rows={chartRows}>
+          <LoadPicture name={charted} />
+        </Area>
+      )}
+      <Area rows={height - 2 - remarks.length - chartRows}>
         {rows.length > 0 ? (
           <Rows rows={rows} screen={screen} />
         ) : (
@@ -120,15 +128,8 @@ function scopeWords(scope: Scope): string {
   return scope === 'all' ? 'all nodes' : scope === 'primary' ? 'the primary' : scope.node;
 }
 
-/** Shows each server's connections against max_connections. In the view of statements, shows the period that they cover. */
-function countSpans(servers: readonly Server[], view: View): readonly Span[] {
-  const seconds = servers.flatMap(({reading}) =>
-    reading?.statements?.kind === 'known' ? [reading.statements.seconds] : [],
-  );
-  if (view === 'statements')
-    return [
-      {text: seconds.length === 0 ? '' : `statements that ended in the last ${Math.round(Math.max(...seconds))} s`},
-    ];
+/** Shows each server's connections against max_connections. */
+function countSpans(servers: readonly Server[]): readonly Span[] {
   return servers.map(({name, reading}) => {
     const used = reading === undefined ? undefined : connectionsOf(reading).length;
     const isFull =
@@ -138,12 +139,17 @@ function countSpans(servers: readonly Server[], view: View): readonly Span[] {
 }
 
 /** Why a server has no rows, or fewer facts than usual. */
-function remarkOn({name, reading, problem}: Server, view: View): readonly Span[] {
+function remarkOn({name, reading, problem, load}: Server, view: View): readonly Span[] {
   if (problem !== undefined) return [{text: `${name}: ${problem.message}`, tone: 'warning'}];
   if (reading?.source === 'processes')
     return [{text: `${name} has no free connection: this is its list of processes`, tone: 'warning'}];
-  const statements = view === 'statements' ? reading?.statements : undefined;
-  return statements?.kind === 'unknown' ? [{text: `${name}: ${statements.why}`}] : [];
+  return view === 'load' && load?.hasCounters === false
+    ? [
+        {
+          text: `${name}: only samples are known. For counters, type on the primary: create extension pg_stat_statements`,
+        },
+      ]
+    : [];
 }
 
 function emptyWords(servers: readonly Server[], {view, filter, scope}: Shown): string {
@@ -152,6 +158,7 @@ function emptyWords(servers: readonly Server[], {view, filter, scope}: Shown): s
   if (servers.some(({reading, problem}) => reading === undefined && problem === undefined)) return 'reading';
   if (servers.every(({reading}) => reading === undefined)) return '';
   if (filter !== undefined && filter.text !== '') return `no rows ${fitWords(filter)}`;
+  if (view === 'load') return 'no client has run a statement in the last seconds';
   return view === 'now' ? 'no session runs a statement or has a transaction open; tab shows the idle ones' : '';
 }
 
@@ -161,18 +168,18 @@ function Rows({rows, screen}: {rows: readonly ListedRow[]; screen: Shown}): Reac
   const tables = useMemo(() => {
     const now = rows.filter(row => row.view === 'now');
     const connections = rows.filter(row => row.view === 'connections');
-    const statements = rows.filter(row => row.view === 'statements');
+    const statements = rows.filter(row => row.view === 'load');
     return {
       now: {rows: now, columns: sessionColumns(now, width)},
       connections: {rows: connections, columns: connectionColumns(connections, width)},
-      statements: {rows: statements, columns: statementColumns(statements, width)},
+      load: {rows: statements, columns: statementColumns(statements, width)},
     };
   }, [rows, width]);
   if (screen.view === 'now') return <List {...tables.now} screen={screen} />;
   return screen.view === 'connections' ? (
     <List {...tables.connections} screen={screen} />
   ) : (
-    <List {...tables.statements} screen={screen} />
+    <List {...tables.load} screen={screen} />
   );
 }
 

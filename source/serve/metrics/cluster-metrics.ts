@@ -98,6 +98,17 @@ export const clusterMetrics: readonly ClusterMetric[] = [
     node => node.work?.rollbacks,
   ),
   ofNodes('pgaf_node_wal_bytes_per_second', 'The WAL that a primary writes.', node => node.work?.walBytes),
+  ofNodes('pgaf_node_write_seconds', 'The time of a transaction that writes, without batch jobs.', ({load}) =>
+    seconds(load?.writeMs),
+  ),
+  ofNodes('pgaf_node_usual_write_seconds', 'That time while the node is not slow.', ({load}) =>
+    seconds(load?.usualWriteMs),
+  ),
+  ofNodes(
+    'pgaf_node_busy_sessions',
+    'The mean number of sessions with a statement or an open transaction.',
+    ({load}) => load?.busy,
+  ),
   ofDisks(
     'pgaf_node_disk_free_bytes',
     'The free space for the data, or for the WAL if that has its own disk.',

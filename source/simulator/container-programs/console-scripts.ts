@@ -7,6 +7,7 @@ import {psqlSessionScript, shellScript} from '../../exec/container-exec.ts';
 import {endScript} from '../../exec/end-remains.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
+import {countersScript} from '../../postgres/load/counters-query.ts';
 import {ownerMark} from '../../postgres/owner-only.ts';
 import {psqlScript} from '../../postgres/postgres.ts';
 import {probeMark, probeScript, readOnlyAnswer} from '../../postgres/probe-script.ts';
@@ -27,6 +28,7 @@ import {afterFirstLine, takeLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 import {createShell, type ScriptRunner, type ShellPrompt} from '../shell/shell.ts';
 import {waitFor} from '../shell/wait.ts';
+import {answerCounters} from './counters.ts';
 import {containerPrompt, roleWord} from './prompts.ts';
 import {tryToReach} from './reach.ts';
 
@@ -99,6 +101,7 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
     // The simulated PostgreSQL has no log file to search for errors.
     if (script === serverErrorsScript) return 0;
     if (script === containerStreamScript) return streamToServer(process, place);
+    if (script === countersScript) return answerCounters(process, place);
     if (script === probeScript) return probeCommits(process, place, parameters);
     if (script === reachScript) return tryToReach(process, place, parameters.slice(1));
     // No simulated process outlives its session, so there is nothing to end.

@@ -129,10 +129,6 @@ function watchedStatement(statement: string, world: World): StatementResult | un
   if (statement.startsWith(`execute ${statementName}`))
     return oneValue(`${answerMark} ${/\d+/.exec(statement)?.[0]} {}`);
   if (`${statement};` === seldomStatement) return oneValue();
-  const lines = answerOnSessions(
-    statement,
-    {sessions: [], serverTime: world.now(), startedAt: 0, inRecovery: false},
-    () => undefined,
-  );
+  const lines = answerOnSessions(statement, {sessions: [], serverTime: world.now()}, () => undefined);
   return lines && oneValue(...lines);
 }

@@ -1,3 +1,4 @@
+import type {BusyGroup} from '../../cluster/load/load-readings.ts';
 import {formatLsn, type Lsn} from '../../cluster/lsn.ts';
 import type {ReplicationRow} from '../../cluster/snapshot.ts';
 import type {PostgresView} from '../model/world.ts';
@@ -28,6 +29,7 @@ export function nodeReading(view: PostgresView): Record<string, unknown> {
     lock_waits: view.activity?.lockWaits?.count ?? 0,
     waiting_writers: view.activity?.lockWaits?.writers ?? 0,
     longest_lock_wait: view.activity?.lockWaits?.longestSeconds ?? null,
+    busy: view.activity?.busyGroups?.map(busyRow) ?? null,
     copied: {sent: null, total: null},
     archive_failure: null,
     replication: view.replication.map(replicationJson),
@@ -44,6 +46,29 @@ export function nodeReading(view: PostgresView): Record<string, unknown> {
     server_time: view.serverTime,
     started_at: view.startedAt,
   };
+}
+
+function busyRow(group: BusyGroup): readonly unknown[] {
+  const {role, application, address, database, id, text, wait, writes, count, seconds, pid, holder} = group;
+  const doing = {
+    lock: ['active', 'Lock', 'relation'],
+    standby: ['active', 'IPC', 'SyncRep'],
+    client: ['idle in transaction', 'Client', 'ClientRead'],
+  };
+  const state = wait === 'lock' || wait === 'standby' || wait === 'client' ? doing[wait] : ['active', null, null];
+  const origin = ['client backend', role, application, address, database, false];
+  return [
+    ...origin,
+    ...state,
+    id,
+    writes,
+    count,
+    seconds,
+    seconds,
+    pid,
+    Buffer.from(text).toString('base64'),
+    holder && busyRow(holder),
+  ];
 }
 
 function replicationJson(row: ReplicationRow): Record<string, unknown> {

@@ -1,17 +1,11 @@
 import type {ServerSession} from '../../cluster/sessions/session.ts';
 import {sessionsStatement} from '../../postgres/sessions/sessions-query.ts';
 import {isLike, isSession} from '../../postgres/sessions/signal-statements.ts';
-import {countersStatement} from '../../postgres/sessions/statement-times.ts';
 import type {PostgresView} from '../model/world.ts';
 
 const tableOid = 16_402;
-/** The statements of the simulated application, with their durations in milliseconds. */
-const statements = [
-  ['insert into orders (customer, total) values ($1, $2)', 0.9],
-  ['select * from orders where customer = $1 order by created_at desc limit $2', 2.4],
-] as const;
 
-type Server = Pick<PostgresView, 'sessions' | 'serverTime' | 'startedAt' | 'inRecovery'>;
+type Server = Pick<PostgresView, 'sessions' | 'serverTime'>;
 
 /** The output lines for a statement of the sessions screen, which is recognized by its text; undefined for any other statement. */
 export function answerOnSessions(
@@ -22,14 +16,8 @@ export function answerOnSessions(
   const json = (rows: readonly (readonly unknown[])[]) => rows.map(row => JSON.stringify(row));
   const now = server.serverTime / 1000;
   if (`${text};` === sessionsStatement)
-    return json([[now, 100, 'postgres', 'public'], ...server.sessions.map(session => rowOf(session, now))]);
+    return json([[now, 100, 'postgres'], ...server.sessions.map(session => rowOf(session, now))]);
   if (text.startsWith('select json_build_array(oid')) return json([[tableOid, 'orders']]);
-  if (text.startsWith('select json_build_array(queryid::text, left('))
-    return json(statements.map(([query], id) => [`${id}`, query]));
-  if (text.startsWith('select json') && countersStatement('public').endsWith(`${text};`)) {
-    const calls = server.inRecovery ? 0 : Math.floor((server.serverTime - server.startedAt) / 50);
-    return json([...statements.map(([, ms], id) => [`${id}`, 'shop', 'shop', calls, calls * ms, calls]), []]);
-  }
   if (!/^select count\(pg_(?:cancel|terminate)_backend\(pid\)\) \|\| ' signalled'/.test(text)) return undefined;
   const idleSince = Date.parse(/state_change < '([^']+)'/.exec(text)?.[1] ?? '') / 1000;
   const fitting = server.sessions.filter(

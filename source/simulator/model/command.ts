@@ -99,6 +99,12 @@ export const commands: readonly Command[] = [
     run: (world, container = '', off) => world.faults.forget(container, off !== 'off'),
   },
   {
+    name: 'drop-index',
+    parameters: 'CONTAINER [off]',
+    effect: 'drops the index that the writes of the application need; off creates it again',
+    run: (world, container = '', off) => world.faults.dropIndex(container, off !== 'off'),
+  },
+  {
     name: 'no-tmpfs',
     parameters: 'CONTAINER',
     effect: 'puts /tmp of a container on the disk, as a Compose file without tmpfs does',

@@ -28,6 +28,7 @@ import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tabl
 import {identityOf} from './identity.ts';
 import {diskReading} from './machines/disk-reading.ts';
 import {machineReading} from './machines/machine-load.ts';
+import {observeLoad} from './observe-load.ts';
 import {seldomReading} from './postgres/seldom-row.ts';
 import {setupText} from './setup-text.ts';
 import {type ContainerView, type HostView, outside, type World} from './world.ts';
@@ -59,6 +60,7 @@ export function readingOf(world: World): Snapshot {
 export function createObserver(world: World, options: ObserverOptions = {}): Observer {
   const messages: MonitorMessage[] = [];
   const last = new Map<string, HostSnapshot>();
+  const withLoad = observeLoad(world);
   let monitor: Sample<MonitorReading> | undefined;
   let events: ClusterEvent[] = [];
   const close = world.listen(happening => {
@@ -74,7 +76,7 @@ export function createObserver(world: World, options: ObserverOptions = {}): Obs
   return {
     close,
     snapshot() {
-      const hosts = world.hosts().map(host => sampleHost(world, host, last.get(host.name), linkOf(host)));
+      const hosts = world.hosts().map(host => withLoad(sampleHost(world, host, last.get(host.name), linkOf(host))));
       for (const host of hosts) last.set(host.name, host);
       const source = `monitor ${world.monitor.host}:${world.monitor.port}`;
       const problem = monitorProblem(world, linkOf);

@@ -183,6 +183,8 @@ export type Postgres = {
   otherSlots: Map<string, number>;
   /** The time at which a client began a transaction that it has left open. */
   forgottenAt: number | undefined;
+  /** The times without the application's index, as numbers of transactions. The last one has no end while the index is missing. */
+  withoutIndex: readonly {from: number; to?: number}[];
   endedSessions: Set<number>;
 };
 

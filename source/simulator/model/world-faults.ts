@@ -10,6 +10,7 @@ import {announce, powerOff, powerOn, settleAll} from './machines/host-power.ts';
 import {pairOf} from './machines/network.ts';
 import {endSession} from './postgres/clients.ts';
 import {crashPostgres} from './postgres/postgres.ts';
+import {dropIndex, lacksIndex} from './postgres/statements.ts';
 import {reviewStreams} from './postgres/streaming.ts';
 import {type ContainerState, type DataNode, diskUsed, type Host, isDiskFull, type Simulation} from './simulation.ts';
 import type {Faults} from './world.ts';
@@ -83,6 +84,10 @@ export function createFaults(simulation: Simulation): {faults: Faults; inPlace: 
       postgres.forgottenAt = isOpen && postgres.running ? simulation.engine.now() : undefined;
       postgres.endedSessions.clear();
     },
+    dropIndex(name, isDropped) {
+      settleAll(simulation);
+      dropIndex(nodeNamed(simulation, name).postgres, isDropped);
+    },
     endSession(name, pid) {
       const node = nodeOf(simulation, containerNamed(simulation, name));
       settleAll(simulation);
@@ -136,6 +141,7 @@ export function createFaults(simulation: Simulation): {faults: Faults; inPlace: 
         faults.hang(node.name, false);
         node.postgres.otherSlots.clear();
         node.postgres.forgottenAt = undefined;
+        dropIndex(node.postgres, false);
       }
       for (const host of hosts.values()) {
         for (const container of host.containers.values()) container.stoppedByHand = false;
@@ -208,6 +214,7 @@ function inPlace(simulation: Simulation): readonly string[] {
   for (const node of simulation.nodes) {
     for (const slot of node.postgres.otherSlots.keys()) words.push(`slot ${node.container.name} ${slot}`);
     if (node.postgres.forgottenAt !== undefined) words.push(`forget ${node.name}`);
+    if (lacksIndex(node.postgres)) words.push(`drop-index ${node.name}`);
     if (node.postgres.hangs) words.push(`hang ${node.name}`);
     if (node.fault.receive !== undefined) words.push(`lag ${node.name} ${node.fault.receive}`);
     if (node.fault.replay !== undefined) words.push(`lag ${node.name} ${node.fault.replay} replay`);

@@ -132,6 +132,8 @@ type MonitorView = {
 };
 
 export type PostgresView = PostgresReading & {
+  /** The times without the application's index, as numbers of transactions. */
+  withoutIndex: readonly {from: number; to?: number}[];
   /** Whether PostgreSQL runs but does not answer. */
   hangs: boolean;
   port: number;
@@ -232,6 +234,8 @@ export type Faults = {
   slot(container: string, name: string, exists: boolean): void;
   /** Makes a client leave a transaction open, so that writes queue behind its lock. With `isOpen` false, the client ends it. */
   forget(container: string, isOpen: boolean): void;
+  /** Drops the index that the application's writes need, or creates it again. */
+  dropIndex(container: string, isDropped: boolean): void;
   /** Terminates a session, like pg_terminate_backend(). */
   endSession(container: string, pid: number): void;
   /** Puts /tmp of a container on the disk, as a Compose file without `tmpfs` does. A pidfile then survives a power cut. */

@@ -132,6 +132,14 @@ export const scenarios: readonly Scenario[] = [
     answer: {findings: ['lock-waits'], repair: [{after: 25, do: 'forget pg_node1 off'}]},
   },
   {
+    name: 'slow-statement',
+    title: 'The database has become slow',
+    story: 'A migration will run in half a minute.',
+    load: 40,
+    steps: [{at: 30, do: 'drop-index pg_node1'}],
+    answer: {findings: ['slowdown'], repair: [{after: 60, do: 'drop-index pg_node1 off'}]},
+  },
+  {
     name: 'three-failures',
     title: 'Three failures at once',
     story: 'It is three in the morning.',

@@ -1,4 +1,5 @@
 import type {Assessment} from '../../cluster/assessment.ts';
+import {loadSentence} from '../../cluster/load/load-words.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {maskEntry} from '../../logs/log-entry.ts';
 import {exactDuration} from '../../text/duration.ts';
@@ -39,6 +40,7 @@ export function incidentReport({snapshot, assessment, past, witnesses, at}: Repo
     lines: past.storySince(from).lines.filter(line => line.at <= until),
     failovers: (incident?.all ?? []).flatMap(each => (each.kind === 'failover' ? each.failover : [])),
   };
+  const load = loadSentence(assessment, verdict.primary);
   const waits = waitLines(story.lines);
   const done = story.lines.filter(({source}) => source === 'operator');
   const others = incidents.filter(each => each !== incident);
@@ -50,6 +52,7 @@ export function incidentReport({snapshot, assessment, past, witnesses, at}: Repo
     list([
       ...(incident === undefined ? [] : [`Cause, as far as the sources show it: ${causeOf(incident, story.lines)}`]),
       `Now, at ${dayTime(now)}: ${verdict.level}. ${verdict.summary}`,
+      ...(load === undefined || verdict.summary.includes(load) ? [] : [`Load now: ${load}`]),
       `This report covers ${dayTime(from)} to ${dayTime(until)}. All times are UTC`,
       'Impact on users: ',
     ]),

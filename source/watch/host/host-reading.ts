@@ -1,3 +1,4 @@
+import type {PoolQueue} from '../../cluster/load/load-readings.ts';
 import type {MachineReading} from '../../cluster/readings/machine-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
@@ -5,6 +6,7 @@ import type {Space} from '../../docker/free-space.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {PollSchedule} from '../../scheduling/poll-schedule.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import type {UsualLoads} from '../kept-load.ts';
 import type {HostSessions} from './watch-host-sessions.ts';
 
 /** One thing that pgaf reads on a host. It runs while it is wanted, and starts again when a container of the host gets another name. */
@@ -22,6 +24,10 @@ export type HostPlace = Pick<HostConfiguration, 'docker' | 'node' | 'monitor' | 
   schedule: PollSchedule;
   /** Every source is read only once. */
   once: boolean;
+  /** A command that reads once watches the load for some seconds. */
+  measuresLoad: boolean;
+  /** What the load of a node needs from the whole cluster. */
+  loads: {usual: UsualLoads; poolQueue(): PoolQueue};
   sessions: HostSessions;
   seen(): HostSnapshot | undefined;
   /** Changes the snapshot of the host. The other readings see the change. */
@@ -37,6 +43,8 @@ export type HostHint =
   | {kind: 'load'; load: MachineReading}
   /** The kernel has killed a process of the node's container. */
   | {kind: 'killed'}
+  /** A command that reads once wants a sample of the node, or its counters, now. */
+  | {kind: 'sample-due' | 'counters-due'}
   /** psql has reported which node the container is. */
   | {kind: 'identified'}
   /** The monitor has other nodes now, so the container may be another node. */

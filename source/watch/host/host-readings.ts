@@ -1,5 +1,6 @@
 import {containerList, containerNames, machineLoad, routerLogins, routerTraffic, routing} from './docker-readings.ts';
 import type {HostReading} from './host-reading.ts';
+import {nodeLoad, takers} from './load-readings.ts';
 import {monitorDisk, monitorSetup} from './monitor-readings.ts';
 import {identity, nodeDisk, nodeOnce, nodeSetup, postgres, serverErrors, unclearNode} from './node-readings.ts';
 import {upgradeNote} from './upgrade-reading.ts';
@@ -11,6 +12,8 @@ export const hostReadings: readonly HostReading[] = [
   upgradeNote,
   identity,
   unclearNode,
+  nodeLoad,
+  takers,
   nodeOnce,
   serverErrors,
   postgres,

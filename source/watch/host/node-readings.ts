@@ -84,7 +84,8 @@ export const nodeOnce = ofNode(
     }
     void read();
     return {
-      lookAgain: read,
+      // A node whose load is measured has a psql that keeps answering.
+      lookAgain: async () => (place.measuresLoad ? undefined : read()),
       close() {
         for (const reading of readings) reading.close();
       },
@@ -92,19 +93,22 @@ export const nodeOnce = ofNode(
   },
 );
 
-export const postgres = ofNode(whileWatching, (node, place) => {
-  const {schedule, report, hint, sessions} = place;
-  const psql = watchPostgres({...node, schedule}, sample => report({postgres: sample}), {
-    identity: found => heardIdentity(place, found),
-    space: space => hint({kind: 'space', space}),
-    machine: load => hint({kind: 'load', load}),
-    killed: () => hint({kind: 'killed'}),
-    seldom: seldom => report({seldom}),
-    newSession: newSession => report({newSession}),
-  });
-  sessions.use({node: {options: node, psql}, monitor: monitorOn(place)});
-  return psql;
-});
+export const postgres = ofNode(
+  ({once, measuresLoad}) => !once || measuresLoad,
+  (node, place) => {
+    const {schedule, report, hint, sessions} = place;
+    const psql = watchPostgres({...node, schedule}, sample => report({postgres: sample}), {
+      identity: found => heardIdentity(place, found),
+      space: space => hint({kind: 'space', space}),
+      machine: load => hint({kind: 'load', load}),
+      killed: () => hint({kind: 'killed'}),
+      seldom: seldom => report({seldom}),
+      newSession: newSession => report({newSession}),
+    });
+    sessions.use({node: {options: node, psql}, monitor: monitorOn(place)});
+    return {...psql, hear: ({kind}) => (kind === 'sample-due' ? psql.refresh() : undefined)};
+  },
+);
 
 export const serverErrors = ofNode(whileWatching, (node, {report}) => {
   const errors = watchServerErrors(node, sample => report({serverErrors: sample}));

@@ -3,8 +3,8 @@ import {bad} from '../../outcome/outcome.ts';
 import {type PostgresOptions, type PostgresWatch, watchPostgres} from '../../postgres/postgres.ts';
 import {type SessionsWatch, watchSessions} from '../../postgres/sessions/watch-sessions.ts';
 
-/** The sessions that the user is viewing. `monitor` and `statements` each add to `nodes`: the monitor's sessions, or the statement times. */
-export type SessionsWanted = 'nothing' | 'nodes' | 'monitor' | 'statements';
+/** The sessions that the user is viewing. `monitor` adds the monitor's sessions to `nodes`. */
+export type SessionsWanted = 'nothing' | 'nodes' | 'monitor';
 
 /** The servers on a host whose sessions can be read. The node's sessions use the psql that is already open. */
 export type Servers = {
@@ -20,6 +20,7 @@ export type HostSessions = {
   read(): Promise<void>;
   /** Runs statements in the psql that is open in the node. */
   ask: PostgresWatch['ask'];
+  owner: PostgresWatch['owner'];
 };
 
 /** Watches the sessions of a host's servers only while they are wanted. The monitor gets a psql for that time. */
@@ -31,12 +32,7 @@ export function hostSessions(change: (more: Partial<HostSnapshot>) => void): Hos
 
   function follow(node: Servers['node'], monitor: Servers['monitor']): void {
     if (node !== undefined) {
-      ofNode ??= watchSessions(
-        node.options,
-        node.psql,
-        () => wanted === 'statements',
-        nodeSessions => change({nodeSessions}),
-      );
+      ofNode ??= watchSessions(node.options, node.psql, nodeSessions => change({nodeSessions}));
     } else if (ofNode !== undefined) {
       ofNode.close();
       ofNode = undefined;
@@ -55,9 +51,7 @@ export function hostSessions(change: (more: Partial<HostSnapshot>) => void): Hos
 
   return {
     want(next) {
-      const hasChanged = next === 'statements' && wanted !== next;
       wanted = next;
-      if (hasChanged) void ofNode?.read();
       start();
     },
     use(next) {
@@ -65,6 +59,7 @@ export function hostSessions(change: (more: Partial<HostSnapshot>) => void): Hos
       servers = next;
       start();
     },
+    owner: () => servers.node?.psql.owner(),
     read: async () => ofNode?.read(),
     ask: async statement =>
       servers.node?.psql.ask(statement) ?? bad('not-connected', 'pgaf has no psql open on this host'),
@@ -76,12 +71,7 @@ function watchMonitorSessions(
   change: (more: Partial<HostSnapshot>) => void,
 ): {close(): void} {
   const psql = watchPostgres(options, () => undefined);
-  const sessions = watchSessions(
-    options,
-    psql,
-    () => false,
-    monitorSessions => change({monitorSessions}),
-  );
+  const sessions = watchSessions(options, psql, monitorSessions => change({monitorSessions}));
   return {
     close() {
       sessions.close();

@@ -13,7 +13,7 @@ import {type HostPlace, type HostReading, type HostWatch, monitorOn} from './hos
 import {hostReadings} from './host-readings.ts';
 import {type HostSessions, hostSessions} from './watch-host-sessions.ts';
 
-type WatchedHost = {
+export type WatchedHost = {
   configuration: HostConfiguration;
   connection: HostConnection;
   sessions: HostSessions;
@@ -22,6 +22,8 @@ type WatchedHost = {
   readSetup(): Promise<unknown>;
   /** Resolves when the sources that are read only once have been read again. */
   lookAgain(): Promise<unknown>;
+  /** Takes a sample of the node now, or reads its counters. From then on, the node is watched. */
+  measureLoad(kind: 'sample-due' | 'counters-due'): void;
   /** Resolves when the load of the VM has been measured, or that has failed. */
   readMachine(): Promise<void>;
   /** Reads the container's identity again. Call this when the monitor's set of nodes has changed, as the container may be another node now. */
@@ -32,7 +34,7 @@ type WatchedHost = {
 /** Connects to a host and runs its readings, as soon as the monitor has had its head start. */
 export function watchHost(
   configuration: HostConfiguration,
-  environment: CollectorEnvironment & {turns: Slots; schedule: PollSchedule; cluster: HostPlace['cluster']},
+  environment: CollectorEnvironment & {turns: Slots; schedule: PollSchedule} & Pick<HostPlace, 'cluster' | 'loads'>,
   monitorFirst: HeadStart,
   {seen, change}: {seen(): HostSnapshot | undefined; change(more: Partial<HostSnapshot>): void},
 ): WatchedHost {
@@ -61,6 +63,8 @@ export function watchHost(
     clock: environment,
     schedule: environment.schedule,
     once: environment.once === true,
+    measuresLoad: false,
+    loads: environment.loads,
     sessions: hostSessions(change),
     report(more) {
       const before = seen();
@@ -122,6 +126,11 @@ export function watchHost(
     readSetup: () => Promise.all(watches().map(watch => watch.readSetup?.())),
     lookAgain: () =>
       Promise.all(current(connection.link()) === undefined ? [] : watches().map(watch => watch.lookAgain?.())),
+    measureLoad(kind) {
+      place.measuresLoad = true;
+      runWanted();
+      place.hint({kind});
+    },
     async readMachine() {
       if (current(connection.link()) !== undefined)
         await watchMachine(connection, environment, machine => change({machine})).read();

@@ -13,6 +13,8 @@ export const statusDocumentSchema = z.strictObject({
     primary: text.nullable(),
     sinceSeconds: z.number().nullable(),
     commits: z.string().nullable(),
+    writeSeconds: z.number().nullable(),
+    usualWriteSeconds: z.number().nullable(),
     toleratesFailures: z.number().nullable(),
   }),
   monitor: z.strictObject({
@@ -23,6 +25,7 @@ export const statusDocumentSchema = z.strictObject({
     error: text.nullable(),
   }),
   settings: z.strictObject({numberSyncStandbys: z.number().nullable(), synchronousStandbyNames: text.nullable()}),
+  routers: z.array(z.object({host: text})).optional(),
   hosts: z.array(
     z.strictObject({
       name: text,
@@ -65,6 +68,7 @@ export const statusDocumentSchema = z.strictObject({
       commitsPerSecond: z.number().nullable(),
       rollbacksPerSecond: z.number().nullable(),
       walBytesPerSecond: z.number().nullable(),
+      busySessions: z.number().nullable(),
       error: text.nullable(),
     }),
   ),

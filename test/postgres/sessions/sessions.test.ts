@@ -3,9 +3,8 @@ import {expect, test} from 'vitest';
 import {parseProcesses} from '../../../source/postgres/sessions/process-list.ts';
 import {parseSessions} from '../../../source/postgres/sessions/sessions-query.ts';
 import {isLike} from '../../../source/postgres/sessions/signal-statements.ts';
-import {statementTimes} from '../../../source/postgres/sessions/statement-times.ts';
 
-const server = JSON.stringify([1000.5, 100, 'docker', 'public']);
+const server = JSON.stringify([1000.5, 100, 'docker']);
 const row = (query: string) =>
   JSON.stringify([
     7,
@@ -32,7 +31,7 @@ test('a session has its ages by the clock of its server, its table by name, and 
     [server, row("alter role shop password 'hunter2'")],
     (database, oid) => `${database}.${oid}`,
   );
-  expect(parsed?.reading.sessions).toMatchObject([
+  expect(parsed?.sessions).toMatchObject([
     {
       pid: 7,
       began: 900_000_042,
@@ -50,7 +49,7 @@ test('a statement that has failed gives no list, and no line makes a parser thro
   expect(parseSessions([], String)).toBeUndefined();
   fc.assert(
     fc.property(fc.array(fc.oneof(fc.json(), fc.string())), lines => {
-      expect(parseSessions([server, ...lines], String)?.reading.maxConnections).toBe(100);
+      expect(parseSessions([server, ...lines], String)?.maxConnections).toBe(100);
       expect(parseProcesses(lines.join('\n')).source).toBe('processes');
     }),
   );
@@ -84,43 +83,9 @@ test('the titles of processes give the sessions, and protect what they cannot te
   ]);
 });
 
-test('statements get the time since an earlier reading, also after a reset, and their texts are asked for once', async () => {
-  let [now, counters] = [
-    0,
-    [
-      ['1', 'shop', 'shop', 100, 1000, 100],
-      ['2', 'shop', 'shop', 5, 5, 5],
-    ],
-  ];
-  const asked: string[] = [];
-  const read = statementTimes(
-    async statement => {
-      asked.push(statement);
-      return (statement.includes('(true)') ? [['1', 'select $1']] : counters).map(each => JSON.stringify(each));
-    },
-    () => now,
-  );
-  expect(await read('public')).toMatchObject({kind: 'unknown'});
-  [now, counters] = [
-    2000,
-    [
-      ['1', 'shop', 'shop', 110, 1300, 110],
-      ['2', 'shop', 'shop', 5, 5, 5],
-    ],
-  ];
-  expect(await read('public')).toMatchObject({
-    seconds: 2,
-    statements: [{calls: 10, milliseconds: 300, query: 'select $1'}],
-  });
-  [now, counters] = [4000, [['1', 'shop', 'shop', 3, 30, 3]]];
-  expect(await read('public')).toMatchObject({seconds: 4, statements: [{calls: 3, milliseconds: 30}]});
-  expect(asked.filter(statement => statement.includes('(true)'))).toHaveLength(1);
-  expect(await read(undefined)).toMatchObject({why: expect.stringContaining('create extension pg_stat_statements')});
-});
-
 test('a URI as the name of an application is shown without its password, also in the statement that ends its sessions', () => {
   const line = row('select 1').replace('"api"', '"postgresql://shop:hunter2@db/shop"');
-  const [session] = parseSessions([server, line], () => '')?.reading.sessions ?? [];
+  const [session] = parseSessions([server, line], () => '')?.sessions ?? [];
   expect(session?.application).toBe('postgresql://shop:***@db/shop');
   expect(session && isLike(session, 0)).toMatch(
     /= \('shop', \(select application_name from pg_stat_activity where pid = 7 and /,

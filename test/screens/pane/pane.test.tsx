@@ -16,9 +16,9 @@ function opened(size = {columns: 80, rows: 24}) {
 test('the brackets go through the tabs, and a click opens one', async () => {
   const {press, window} = opened();
   await window.shows('[Story]');
-  press('[');
+  press('[', '[');
   await window.shows(/\[Node\] .* pg_node1\n POSTGRES/);
-  press(']', ']');
+  press(']', ']', ']');
   await window.shows('[Log]');
   const row = window.lines().findIndex(line => line.includes('[Log]'));
   window.click(row, window.lines()[row]?.indexOf('Sessions'));

@@ -30,7 +30,7 @@ test('a shows the blocker on top at 80 columns, and K opens its dialog', async (
 test('sessions are read only while their screen is open, and not while it is paused', () => {
   const {press, wanted} = opened();
   press('tab', 'tab', 'space', 'space', 'escape');
-  expect(wanted).toEqual(['nodes', 'monitor', 'statements', 'nothing', 'statements', 'nothing']);
+  expect(wanted).toEqual(['nodes', 'monitor', 'nodes', 'nothing', 'nodes', 'nothing']);
 });
 
 test('the selection follows its session, and nothing takes the place of one that has ended', async () => {
@@ -69,17 +69,6 @@ test('tab groups the connections, enter lists those of a client, and enter again
   press('enter', 'G', 'y', 'enter');
   await shows(/Session 13 on pg_node1\n\n user +shop\n[\s\S]*\n select\n {3}1\n/);
   expect(copied.at(-1)).toMatch(/^Session 13 on pg_node1\n[\s\S]*\nselect\n {2}1\n$/);
-});
-
-test('the statements have their share of the time, or the screen says what is missing', async () => {
-  const statement = {id: '1', role: 'shop', database: 'shop', calls: 4, milliseconds: 300, rows: 4, query: 'select $1'};
-  const {shows, press, see} = opened(
-    withSessions({}, {statements: {kind: 'known', seconds: 10, statements: [statement]}}),
-  );
-  press('n', 'tab', 'tab');
-  await shows(/last 10 s[\s\S]*100 % +300 ms +4 +75 ms {2}select \$1/);
-  see(withSessions({}, {statements: {kind: 'unknown', why: 'pg_stat_statements is not created'}}));
-  await shows('pg_node1: pg_stat_statements is not created');
 });
 
 test('a key that a configuration has for something else stays that', () => {

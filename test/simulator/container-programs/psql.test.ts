@@ -46,7 +46,16 @@ describe('the console on it', () => {
     await vi.waitFor(() => expect(current(samples.at(-1))).toBeDefined(), soon);
     const view = world.postgres(host, container);
     if (!view.ok) throw new Error(view.error);
-    const {port, dataDirectory, replicationSlots, catalog: _, sessions: _sessions, hangs, ...reading} = view.value;
+    const {
+      port,
+      dataDirectory,
+      replicationSlots,
+      catalog: _,
+      sessions: _sessions,
+      withoutIndex: _index,
+      hangs,
+      ...reading
+    } = view.value;
     expect(current(samples.at(-1))).toEqual({
       ...withSilence(reading),
       ...(!reading.inRecovery && {
@@ -117,7 +126,16 @@ describe('the console on it', () => {
       ] as const) {
         const view = world.postgres(host, container);
         if (!view.ok) continue;
-        const {port, dataDirectory, replicationSlots, catalog: _, sessions: _sessions, hangs, ...reading} = view.value;
+        const {
+          port,
+          dataDirectory,
+          replicationSlots,
+          catalog: _,
+          sessions: _sessions,
+          withoutIndex: _index,
+          hangs,
+          ...reading
+        } = view.value;
         expect(parseAnswer(`${answerMark} 7 ${JSON.stringify(nodeReading(view.value))}`)).toEqual({
           request: 7,
           reading: withSilence(reading),

@@ -167,8 +167,12 @@ follow() {
 }
 
 while :; do
-  printf '%s\n' 'show pools \watch 1' | admin -x | while IFS='|' read -r key seconds; do
-    [ "$key" != maxwait ] || [ "$seconds" -lt 2 ] || note pool-waits yes
+  printf '%s\n' 'show pools \watch 1' | admin -x | while IFS='|' read -r key value; do
+    case $key in
+      cl_waiting) clients=$value ;;
+      maxwait) seconds=$value; [ "$seconds" -lt 2 ] || note pool-waits yes ;;
+      maxwait_us) [ "$clients" = 0 ] || note pool-queue "$clients $seconds $value" ;;
+    esac
   done
   sleep 1
 done &

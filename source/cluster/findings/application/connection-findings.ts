@@ -1,10 +1,8 @@
-import {duration} from '../../../text/duration.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {actionMove, advice, type Remedy} from '../../remedies/remedy.ts';
-import {type Crowd, endCulprit} from '../../sessions/culprit.ts';
-import {clientWords} from '../../sessions/session.ts';
+import {endCulprit} from '../../sessions/culprit.ts';
 import {problemDetailLines} from '../../verdict/node-facts.ts';
 
 /** pgaf warns when this fraction of the allowed connections is in use. */
@@ -25,7 +23,6 @@ export function connectionFindings(served: Served, isPrimary: boolean): readonly
   const {used = 0, allowed = 0} = postgres?.activity?.connections ?? {};
   if (allowed <= 0 || used < allowed * crowded) return [];
   const [refusal] = logged(served, 'full');
-  const {crowd} = served.clients;
   // A full server may refuse nobody, because a pool can be exactly as large as the limit. libpq gives up at a standby that refuses it, so a full
   // standby stops only the clients whose URL lists that standby before the primary.
   const [ofFull, ofRefusing] = isPrimary ? [stopsSome, stopsAll] : [{}, stopsSome];
@@ -34,18 +31,14 @@ export function connectionFindings(served: Served, isPrimary: boolean): readonly
     {
       ...finding,
       ...(used >= allowed ? harm : {}),
+      resource: 'connections',
       title: used >= allowed ? full : `PostgreSQL of ${name} has only ${allowed - used} free connections`,
       evidence: [
         `${name} itself: ${Math.min(used, allowed)} of ${allowed} connections are in use`,
-        ...(crowd === undefined ? [] : [crowdWords(crowd)]),
         ...(refusal === undefined ? [] : [quote(served, refusal)]),
       ],
     },
   ];
-}
-
-function crowdWords(crowd: Crowd): string {
-  return `${crowd.count} sessions of ${clientWords(crowd)} are ${crowd.state}, the longest for ${duration(crowd.seconds)}`;
 }
 
 /** Advises ending the lock holder if many sessions wait for a lock. Ending the waiting sessions would not help, because new ones would queue. */

@@ -113,6 +113,8 @@ function finding(host: HostSnapshot, disk: Disk, judgement: Pick<Found, 'severit
   const {mount, totalBytes, usedBytes, freeBytes} = filesystem;
   return {
     code: 'R32',
+    resource: 'space',
+    hosts: [host.name],
     ...(isFull(disk) && {kind: 'full-disk'}),
     severity: judgement.severity,
     node: node?.name ?? null,

@@ -3,6 +3,7 @@ import type {NodeEvidence} from '../../analysis/evidence.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {Limit} from '../../readings/container-checks.ts';
+import type {MachineResource} from '../../readings/takers.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
 import {advice, inspectMove, onHost, type Remedy} from '../../remedies/remedy.ts';
 
@@ -15,6 +16,8 @@ type Resource = {
   of: 'container' | 'machine';
   what: string;
   isBytes?: true;
+  /** Whose takers explain it. */
+  resource?: MachineResource;
   effect: string;
   remedy(node: NodeEvidence, limit: number): Remedy;
 };
@@ -26,6 +29,7 @@ const resources: Readonly<Record<Limit['resource'], Resource>> = {
   processes: {
     of: 'container',
     what: 'processes',
+    resource: 'processes',
     effect: 'no new session can start at the limit',
     remedy: (node, limit) =>
       advice`Raise the limit, ${onHost(node.host?.name, `docker update --pids-limit ${Math.max(1024, limit * 2)} ${containerWord(node)}`)}. Write it into the Compose file too: pids_limit`,
@@ -33,6 +37,7 @@ const resources: Readonly<Record<Limit['resource'], Resource>> = {
   memory: {
     of: 'container',
     what: 'memory',
+    resource: 'memory',
     isBytes: true,
     effect: 'the kernel kills a process at the limit, and PostgreSQL then ends every session',
     remedy: () =>
@@ -48,18 +53,21 @@ const resources: Readonly<Record<Limit['resource'], Resource>> = {
   'open-files': {
     of: 'machine',
     what: 'open files',
+    resource: 'ports',
     effect: 'PostgreSQL cannot open a table or a connection at the limit',
     remedy: (node, limit) => raise(node, 'fs.file-max', limit),
   },
   threads: {
     of: 'machine',
     what: 'process IDs',
+    resource: 'processes',
     effect: 'no new session can start at the limit',
     remedy: (node, limit) => raise(node, 'kernel.pid_max', limit),
   },
   connections: {
     of: 'machine',
     what: 'tracked network connections',
+    resource: 'ports',
     effect: 'the kernel drops new connections at the limit',
     remedy: (node, limit) => raise(node, 'net.netfilter.nf_conntrack_max', limit),
   },
@@ -70,12 +78,13 @@ export function limitFindings(node: NodeEvidence, limits: readonly Limit[], sour
   return limits
     .filter(({used, limit}) => isNearLimit(used, limit))
     .map(({resource, used, limit}) => {
-      const {of, what, isBytes, effect, remedy} = resources[resource];
+      const {of, what, isBytes, effect, remedy, resource: taken} = resources[resource];
       const amount = (count: number) => (isBytes ? size(count) : `${count}`);
       const user = of === 'container' ? `the container of ${node.name}` : node.host?.name;
       return {
         code: 'near-limit',
         severity: 'warning',
+        ...(taken && {resource: taken}),
         node: node.name,
         title: `${user} uses ${Math.min(100, Math.floor((100 * used) / limit))} % of its ${what}: ${effect}`,
         evidence: [`${source}: ${amount(used)} of ${amount(limit)}`],

@@ -50,6 +50,8 @@ function memoryFindings(
   return [
     {
       code: 'out-of-memory',
+      resource: 'memory',
+      hosts: [host.name],
       severity: isLow ? 'warning' : 'info',
       node: evidence.nodeOn(host)?.name ?? null,
       title: isKilled

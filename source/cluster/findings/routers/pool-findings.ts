@@ -38,10 +38,11 @@ export function poolFindings({host, container, port, pool}: RouterAssessment, pr
       return [
         {
           ...found,
+          kind: 'full-pool',
+          resource: 'pool',
           title: `the pool on ${host} is full: clients wait for one of its ${pool.size} connections`,
-          evidence,
-          remedy:
-            'See which transactions keep them: :sessions. If those are usual, raise `bootstrap.router.pool.size`, then: `pgaf apply --rolling`',
+          evidence: [`clients of port ${pool.port} on ${host} wait for a connection; port ${port} has no such queue`],
+          remedy: 'See which transactions keep them: :sessions. A larger pool does not help while the primary is busy',
         },
       ];
     case 'starting':
@@ -154,6 +155,7 @@ export const poolCodes = [
     effect: 'The clients of this pool wait or cannot connect. The other ports of the router work. No data is lost.',
     whatToDo: [
       'If it is full, see which transactions keep its connections: `:sessions`',
+      'If those are usual, and the primary has idle cores, raise `bootstrap.router.pool.size`. Then: `pgaf apply --rolling`',
       'Otherwise read what it says: `pgaf logs router`',
     ],
     avoid: ['Do not let the pools of all routers together have more connections than max_connections'],

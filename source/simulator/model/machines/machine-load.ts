@@ -3,7 +3,7 @@ import {machineMark} from '../../../docker/machine-load.ts';
 import type {World} from '../world.ts';
 import {memory} from './disk-reading.ts';
 
-const cores = 4;
+export const cores = 4;
 const tickMs = 10;
 /** The part of the CPU that a machine uses without any load. */
 const restingPart = 0.02;

@@ -6,6 +6,7 @@ import {routeBetween} from '../machines/network.ts';
 import type {DataNode, Simulation} from '../simulation.ts';
 import type {PostgresView} from '../world.ts';
 import {activityOf, clientSessions} from './clients.ts';
+import {busyGroupsOf} from './statements.ts';
 import {bytesPerTransaction, settle, streamsOf, transactionsAt} from './wal.ts';
 
 /** The state of a node's PostgreSQL, as psql inside its container would see it. */
@@ -22,6 +23,12 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
   );
   // A transaction whose commit waits for a standby has not ended.
   const commits = Math.round(transactionsAt(postgres.branch, postgres.lsn)) - postgres.waiting;
+  const busyGroups = busyGroupsOf(
+    postgres,
+    sessions,
+    node.group.writesTo === node ? simulation.transactionsPerSecond : 0,
+    now,
+  );
   const replicationSlots = slotsOf(simulation, node);
   return {
     inRecovery: postgres.standby,
@@ -42,12 +49,14 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
     sessions,
     activity: {
       ...activityOf(sessions),
+      ...(busyGroups.length > 0 && {busyGroups}),
       baseBackups: node.group.nodes.filter(other => copiesFrom(simulation, other) === node).length,
     },
     ...(primary && {transactions: {ended: commits, commits, rollbacks: 0}}),
     serverTime: now + host.clockSkew,
     startedAt: postgres.startedAt + host.clockSkew,
     hangs: postgres.hangs,
+    withoutIndex: postgres.withoutIndex,
     port: node.port,
     dataDirectory: '/var/lib/postgres/pgaf',
     catalog: node.group.catalog,

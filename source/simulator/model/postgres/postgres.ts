@@ -34,6 +34,7 @@ export function newPostgres(branch: Branch, systemIdentifier: string): Postgres 
     hasData: false,
     otherSlots: new Map(),
     forgottenAt: undefined,
+    withoutIndex: [],
     endedSessions: new Set(),
   };
 }

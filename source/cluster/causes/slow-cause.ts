@@ -1,0 +1,103 @@
+import type {NodeLoad, Slowdown, StatementLoad} from '../load/node-load.ts';
+import {lossyPart} from '../load/slowdown.ts';
+import type {NamedTaker} from './taker.ts';
+
+/** Why a node is slow. A `taker` is on the node's machine, and is not its PostgreSQL. */
+export type SlowCause =
+  /** It holds the lock for which the others wait. */
+  | {kind: 'holder'; statement: StatementLoad}
+  /** It has changed, and takes what the others lack. It may be a vacuum or a backup. */
+  | {kind: 'statement'; statement: StatementLoad}
+  /** Its client leaves transactions open between statements. */
+  | {kind: 'client'; statement: StatementLoad}
+  | {kind: 'processor' | 'disk'; taker: NamedTaker | undefined}
+  | {kind: 'quota' | 'packet-loss' | 'standby-disk' | 'standby-late'}
+  /** Nothing has changed that pgaf can see. `statement` has most of the load. */
+  | {kind: 'unknown'; statement: StatementLoad | undefined};
+
+/** Who takes the processors and the disk of the node's machine, the largest first. */
+export type Takers = Record<'processor' | 'disk', readonly NamedTaker[]>;
+
+/** This much WAL in a second can hold up commits. */
+const muchWalBytes = 2_000_000;
+/** A process that uses less of a resource does not starve PostgreSQL. */
+const noteworthy = {processor: 0.4, disk: 5_000_000};
+
+/** Follows a slowdown from what its sessions wait for to who takes that. The statement with the most load is often only a victim. */
+export function slowCause({statements}: NodeLoad, slowdown: Slowdown, takers: Takers): SlowCause {
+  const {wait, rootWait, isOfCommit} = slowdown;
+  const isLossy = slowdown.resentPart >= lossyPart;
+  // The few sessions that the samples meet at work say little then, because most of the wait is in the network.
+  if (slowdown.isLossy) return {kind: 'packet-loss'};
+  const holder = largest(statements, ({blocking}) => blocking);
+  const lockWaits = total(statements, ({waits}) => waits.lock ?? 0);
+  const isLocked = wait === 'lock' || (wait === 'pool' && lockWaits > total(statements, ({now}) => now.busy) / 2);
+  // A holder that waits for its commit or the processor, as all the others do, is a victim too.
+  const isInnocent = (each: StatementLoad) =>
+    isOfCommit || (rootWait === 'client' ? isLossy : each.usual !== undefined && rootWait !== 'other');
+  if (isLocked && holder !== undefined && !isInnocent(holder)) return {kind: 'holder', statement: holder};
+  if (isOfCommit) return commitCause(statements, slowdown, takers);
+  if (rootWait === 'client' && isLossy) return {kind: 'packet-loss'};
+
+  const resource = rootWait === 'cpu' ? 'processor' : rootWait === 'disk' ? 'disk' : undefined;
+  const stranger = resource && strangerAmong(takers[resource], noteworthy[resource]);
+  const share = ({waits}: StatementLoad) =>
+    resource === undefined ? (waits[rootWait] ?? 0) : (waits.cpu ?? 0) + (waits.disk ?? 0);
+  const suspect = largest(statements.filter(isChanged), share);
+  const isEnough = suspect !== undefined && share(suspect) >= total(statements, share) / 5;
+  // A statement that does more work explains its own slowness, whatever else runs on the machine.
+  const explainsItself = suspect?.isSlow === true && suspect.change?.kind === 'more-work';
+  if (isEnough && (stranger === undefined || explainsItself))
+    return {kind: rootWait === 'client' ? 'client' : 'statement', statement: suspect};
+  if (rootWait === 'cpu' && slowdown.throttledPart >= 0.25) return {kind: 'quota'};
+  if (resource !== undefined && stranger !== undefined) return {kind: resource, taker: stranger};
+
+  const most = largest(statements, share);
+  if (most !== undefined && rootWait === 'client') return {kind: 'client', statement: most};
+  const isAlone = most !== undefined && share(most) >= total(statements, share) * 0.8;
+  // If others do their work in the usual time, the machine is not the cause.
+  const areOthersWell = statements.some(({usual, now}) => usual !== undefined && usual.ms > 5 && now.ms < 2 * usual.ms);
+  if (isAlone && (resource === undefined || areOthersWell || most.usual === undefined))
+    return {kind: 'statement', statement: most};
+  return resource === undefined ? {kind: 'unknown', statement: most} : {kind: resource, taker: undefined};
+}
+
+/** Commits wait for the same WAL, so one writer of much WAL holds up all. Without one, the way of the WAL is slow. */
+function commitCause(statements: readonly StatementLoad[], slowdown: Slowdown, takers: Takers): SlowCause {
+  const {walBytes, usualWalBytes = 0, rootWait, writeLagSeconds, flushLagSeconds} = slowdown;
+  const counted = ({now}: StatementLoad) => now.perSecond * now.walBytes;
+  const writers = statements.filter(each => each.writes || each.kind === 'autovacuum' || counted(each) > 0);
+  const most = largest(writers, counted);
+  // A statement is counted only when it ends.
+  const writer =
+    most !== undefined && counted(most) > walBytes / 3 ? most : largest(writers.filter(isChanged), ({now}) => now.busy);
+  if (walBytes >= Math.max(muchWalBytes, 4 * usualWalBytes) && writer !== undefined)
+    return {kind: 'statement', statement: writer};
+  if (rootWait === 'disk') {
+    const reader = largest(statements.filter(isChanged), ({waits, isSlow}) => (isSlow ? 0 : (waits.disk ?? 0)));
+    if (reader !== undefined && reader.now.walBytes === 0 && !reader.writes && (reader.waits.disk ?? 0) >= 0.5)
+      return {kind: 'statement', statement: reader};
+    return {kind: 'disk', taker: strangerAmong(takers.disk, noteworthy.disk)};
+  }
+  if (slowdown.resentPart >= lossyPart) return {kind: 'packet-loss'};
+  return {kind: flushLagSeconds - writeLagSeconds > flushLagSeconds / 5 ? 'standby-disk' : 'standby-late'};
+}
+
+function isChanged({change, kind}: StatementLoad): boolean {
+  return kind !== 'client' || (change !== undefined && change.kind !== 'waits');
+}
+
+/** The largest taker, if it is not PostgreSQL and takes much. */
+function strangerAmong([first]: readonly NamedTaker[], least: number): NamedTaker | undefined {
+  return first !== undefined && !first.isNode && first.value >= least ? first : undefined;
+}
+
+type Measure = (statement: StatementLoad) => number;
+
+function largest(statements: readonly StatementLoad[], measure: Measure): StatementLoad | undefined {
+  return statements.filter(each => measure(each) > 0).sort((one, other) => measure(other) - measure(one))[0];
+}
+
+function total(statements: readonly StatementLoad[], measure: Measure): number {
+  return statements.reduce((sum, each) => sum + measure(each), 0);
+}

@@ -1,0 +1,182 @@
+import {duration, shortTime} from '../../../text/duration.ts';
+import {size} from '../../../text/size.ts';
+import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
+import type {GroupSituation} from '../../analysis/situation.ts';
+import type {Found} from '../../assessment.ts';
+import {slowCause} from '../../causes/slow-cause.ts';
+import {takersOn} from '../../causes/taker.ts';
+import {clusterClock} from '../../cluster-clock.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {marksOf} from '../../curves/marks.ts';
+import {factor, timeWords, waitNames} from '../../load/load-words.ts';
+import {type Change, loadOf, type NodeLoad, type StatementLoad} from '../../load/node-load.ts';
+import {clientName} from '../../load/statement-loads.ts';
+import {type Slow, slowRemedy} from '../../remedies/slow-remedy.ts';
+import {clientWords} from '../../sessions/session.ts';
+import {commitsOf} from '../../writes/commits.ts';
+
+/** A change counts if it came at most this long before a slowdown. The time of both is known only to some seconds. */
+const [beforeMs, afterMs] = [300_000, 10_000];
+/** Writes that have not committed for this many seconds hang, and other findings say why. */
+const hangSeconds = 8;
+
+/** Reports nodes on which the usual statements take much longer than usual, and names who causes that. */
+export function slowdownFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
+  const {group} = situation;
+  return group.nodes.flatMap((node): readonly Found[] => {
+    const load = loadOf(node.host, evidence.now);
+    const slowdown = load?.slowdown;
+    if (load === undefined || slowdown === undefined) return [];
+    const isPrimary = node === group.primary;
+    const hangs = slowdown.of === 'write' && (commitsOf(evidence, group).quietSeconds ?? 0) >= hangSeconds;
+    if (isPrimary && hangs && slowdown.wait !== 'pool') return [];
+    const cause = slowCause(load, slowdown, {
+      processor: takersOn(node.host, 'processor', evidence.now),
+      disk: takersOn(node.host, 'disk', evidence.now),
+    });
+    const changes = changesOf(evidence, node, load).filter(
+      ({at}) => at > slowdown.since - beforeMs && at < slowdown.since + afterMs,
+    );
+    const slow = {evidence, situation, node, load, slowdown, cause, changes};
+    const statement = 'statement' in cause ? cause.statement : undefined;
+    return [
+      {
+        code: 'slowdown',
+        severity: 'warning',
+        node: node.name,
+        title: `${isPrimary ? '' : `on ${node.name}, `}${timeWords(slowdown)}; ${causeWords(slow)}`,
+        evidence: [
+          ...(statement === undefined
+            ? []
+            : [`${clientWords(statement)} ${statement.session?.isIdle ? 'last ran' : 'runs'}: ${statement.text}`]),
+          ...changes.slice(-2).map(change => changeLine(change, slowdown.since)),
+          ...measures(slow),
+        ],
+        remedy: slowRemedy(slow),
+      },
+    ];
+  });
+}
+
+/** What the node has seen, with its start, failovers and the work of a pgaf. Statements come last, because they are the likeliest causes. */
+function changesOf(
+  {snapshot, now}: Evidence,
+  {name, postgres}: NodeEvidence,
+  {changes, slowdown}: NodeLoad,
+): readonly Change[] {
+  const aheadMs = clusterClock(snapshot, now) - now;
+  const all: readonly Change[] = [
+    ...(postgres === undefined
+      ? []
+      : [{at: now - (postgres.serverTime - postgres.startedAt), words: `${name} started`}]),
+    ...marksOf([], snapshot).map(mark => ({at: mark.at - aheadMs, words: `a ${mark.name} began`})),
+    ...(snapshot.lockedFor === undefined
+      ? []
+      : [{at: slowdown?.since ?? now, words: `pgaf began its ${snapshot.lockedFor.toLowerCase()}`}]),
+    ...changes,
+  ];
+  return all.toSorted((one, other) => Number(one.command !== undefined) - Number(other.command !== undefined));
+}
+
+function changeLine({at, words, text}: Change, since: number): string {
+  const when = since - at > afterMs ? `${duration((since - at) / 1000)} before` : 'just before';
+  return `${when}, ${words}${text === undefined ? '' : `: ${text}`}`;
+}
+
+function causeWords(slow: Slow): string {
+  const {cause, node, slowdown} = slow;
+  const host = node.host?.name ?? node.name;
+  switch (cause.kind) {
+    case 'holder':
+      return `it waits for a lock of ${clientName(cause.statement)}`;
+    case 'client':
+      return `${clientName(cause.statement)} leaves transactions open`;
+    case 'statement':
+      return statementWords(slow, cause.statement);
+    case 'processor':
+    case 'disk':
+      return cause.taker === undefined
+        ? `it waits for the ${cause.kind} of ${host}`
+        : `${cause.taker.who} takes the ${cause.kind} of ${host}`;
+    case 'quota':
+      return `the container of ${node.name} meets its limit of CPU`;
+    case 'packet-loss':
+      return `the network of ${host} loses packets`;
+    case 'standby-disk':
+      return 'it waits for the disk of a standby';
+    case 'standby-late':
+      return 'the standbys get its WAL late';
+    case 'unknown':
+      return slowdown.wait === 'pool' ? 'it waits for a connection of the pool' : 'the cause is not known';
+  }
+}
+
+function statementWords({changes, slowdown}: Slow, statement: StatementLoad): string {
+  const {change, kind, role} = statement;
+  if (kind === 'autovacuum' || kind === 'backup')
+    return `a ${kind === 'backup' ? 'backup' : 'vacuum'} takes the ${slowdown.rootWait === 'cpu' ? 'processor' : 'disk'}`;
+  const command = changes.findLast(each => each.command !== undefined && each.text !== statement.text)?.command;
+  const since = command === undefined ? '' : ` since a ${command}`.replace(/ a (?=A)/, ' an ');
+  const takes = slowdown.isOfCommit ? 'writes most of the WAL' : 'has most of the load';
+  switch (change?.kind) {
+    case undefined:
+      return `one statement of ${clientName(statement)} ${takes}`;
+    case 'new':
+      return `a new statement of ${clientName(statement)} ${takes}`;
+    case 'more-calls':
+      return `${clientName(statement)} sends one statement ${factor(change.times)} times as often`;
+    case 'more-work':
+      return `one statement of ${role} reads ${factor(change.times)} times as much${since}`;
+    case 'more-wal':
+      return `one statement of ${role} writes ${factor(change.times)} times as much${since}`;
+    case 'waits':
+      return `one statement of ${role} takes ${factor(change.times)} times as long${since}`;
+  }
+}
+
+function measures({cause, slowdown, load, node, evidence}: Slow): readonly string[] {
+  const {since, wait, isOfCommit, walBytes, resentPart, writeLagSeconds, flushLagSeconds} = slowdown;
+  const usually = load.usualBusy === undefined ? '' : `, usually ${load.usualBusy.toFixed(1)}`;
+  const lags = `the quickest standby has WAL after ${shortTime(1000 * writeLagSeconds)}, and on its disk after ${shortTime(1000 * flushLagSeconds)}`;
+  return [
+    ...('taker' in cause && cause.taker !== undefined ? [`${cause.taker.who} uses ${cause.taker.amount}`] : []),
+    ...(cause.kind === 'packet-loss'
+      ? [
+          `on ${node.host?.name}, ${Math.round(100 * resentPart)} % of the TCP segments are sent again or arrive out of order`,
+        ]
+      : []),
+    ...(cause.kind === 'standby-disk' || cause.kind === 'standby-late' ? [lags] : []),
+    ...(isOfCommit && cause.kind === 'statement' ? [`${node.name} writes ${size(walBytes)} of WAL a second`] : []),
+    ...(slowdown.of === 'packet'
+      ? []
+      : [
+          `for ${duration((evidence.now - since) / 1000)}, ${load.busy.toFixed(1)} sessions have been busy${usually}; most wait for: ${waitNames[wait]}`,
+        ]),
+  ];
+}
+
+export const slowdownCodes = [
+  {
+    code: 'slowdown',
+    topic: 'application',
+    symptoms: ['slow'],
+    name: 'the database is much slower than usual',
+    meaning:
+      'Statements that the application usually runs take at least 100 ms, and five times as long as usual. The finding names who takes what they wait for, and what changed just before.',
+    effect: 'The application is slow, and its own timeouts may end requests. No data is lost.',
+    whatToDo: [
+      'See the statements and their changes: the tab Load of the pane, or `:sessions` and tab twice',
+      'If the finding names a command, `!` starts it. Otherwise it says what to tell the developers',
+    ],
+    avoid: [
+      'Do not raise the size of the pool or max_connections: more sessions share the same cores',
+      'Do not start a switchover for a slow statement: it is as slow on a standby',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    slowdown: typeof slowdownCodes;
+  }
+}

@@ -1,0 +1,115 @@
+import type {LoadMemory} from './load-memory.ts';
+import {withChanges} from './load-memory.ts';
+import {sumOfWaits} from './load-readings.ts';
+import type {NodeLoad, StatementLoad} from './node-load.ts';
+import {isSuspect, slowdownIn} from './slowdown.ts';
+import {clientName, meanWaits, slowMs, statementLoads, type Window} from './statement-loads.ts';
+import {sumOf, tallyOf, usageOf, writeMsOf} from './tally.ts';
+import {isKnown, type UsualLoad, withLearned} from './usual-load.ts';
+
+/** The present is the last 12 samples. A resting `pgaf serve` needs 36 s for them. */
+const [windowSamples, longestWindowMs] = [12, 40_000];
+const enoughSamples = 10;
+/** A slowdown is over when no window has shown it for this long. */
+const lingersMs = 6000;
+/** A time counts as usual only this much later. By then a slowdown that began in it is known. */
+const quarantineMs = 12_000;
+/** A server that has been slow for this long has a new usual speed. */
+const habitMs = 6 * 3_600_000;
+/** Another pgaf's slowdown is the same one if it has seen it this recently. */
+const adoptedMs = 90_000;
+const mostStatements = 30;
+
+export type Judged = {memory: LoadMemory; usual: UsualLoad; load: NodeLoad};
+
+/** Compares the newest samples of a node with what is usual, and learns from the older ones. */
+export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Judged {
+  const {usual, learnedUntil} = learned(before, known, at);
+  const window = windowOf(before, at);
+  const {moments, tally} = window;
+  const statements = statementLoads(window, usual);
+  const batches = new Set(statements.filter(isBatch).map(({key}) => key));
+  const times = {
+    writeMs: writeMsOf(tally, key => batches.has(key)),
+    usualWriteMs: isKnown(usual) ? writeMsOf(usual.tally, key => isUsualBatch(usual, key)) : undefined,
+  };
+  const other = usual.slowdown !== undefined && at - usual.slowdown.seenAt < adoptedMs ? usual.slowdown : undefined;
+  const lingering =
+    before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
+  const seen = slowdownIn(window, statements, usual, times, (lingering ?? other)?.isLossy === true);
+  const slowdown = seen === undefined ? lingering : {...seen, since: (lingering ?? other ?? seen).since, seenAt: at};
+  const earlier = before.changes.length === 0 ? (other?.changes ?? before.changes) : before.changes;
+  const arrivals = statements
+    .filter(each => each.isOfNewClient && weight(each) >= 0.1)
+    .map(each => ({at, words: `the new client ${clientName(each)} began to work`}))
+    .filter(({words}, index, all) => ![...earlier, ...all.slice(0, index)].some(each => each.words === words));
+  const changes = withChanges({changes: earlier}, arrivals, at);
+  const newest = moments.at(-1);
+  // The cause of a slowdown that is ending is in the samples before. Their sessions may be gone.
+  const listed =
+    seen === undefined && lingering !== undefined
+      ? before.statements.map(each => ({...each, session: undefined}))
+      : statements.toSorted((one, next) => weight(next) - weight(one)).slice(0, mostStatements);
+  const load: NodeLoad = {
+    latest: sumOfWaits([meanWaits(newest?.groups ?? [], 1), {pool: newest?.pool.clients ?? 0}]),
+    busy: tally.server.busy / Math.max(1, moments.length),
+    usualBusy: isKnown(usual) ? usual.tally.server.busy / usual.tally.server.samples : undefined,
+    ...times,
+    cores: before.counters?.cores,
+    hasCounters: before.counters && before.counters.statements !== undefined,
+    statements: listed,
+    slowdown,
+    isComplete: moments.length >= enoughSamples && tally.server.seconds > 0,
+    isSuspect: other !== undefined || (newest !== undefined && isSuspect(newest, statements)),
+    changes,
+  };
+  const isOver = before.slowdown !== undefined && slowdown === undefined;
+  const noted = seen && slowdown && {since: slowdown.since, seenAt: at, isLossy: slowdown.isLossy, changes};
+  return {
+    memory: {...before, slowdown, statements: listed, changes, learnedUntil},
+    usual: noted ? {...usual, slowdown: noted} : isOver ? {tally: usual.tally, clients: usual.clients} : usual,
+    load,
+  };
+}
+
+/** A lock is charged to its holder. */
+export function weight({now, waits, blocking}: StatementLoad): number {
+  return now.busy - (waits.lock ?? 0) * 0.99 + blocking;
+}
+
+/** A statement that takes long, as it always does or because it is new. */
+function isBatch({now, isSlow, change}: StatementLoad): boolean {
+  return now.ms >= slowMs && !isSlow && change?.kind !== 'waits';
+}
+
+function isUsualBatch({tally}: UsualLoad, key: string): boolean {
+  const sums = tally.statements.get(key);
+  if (sums === undefined || sums.writing === 0) return false;
+  const {ms, perSecond} = usageOf(tally, sums);
+  return ms >= slowMs && perSecond < tally.server.commits / tally.server.samples / 2;
+}
+
+function windowOf({moments: all, periods, counters}: LoadMemory, at: number): Window {
+  const moments = all.slice(-windowSamples).filter(moment => at - moment.at < longestWindowMs);
+  const start = moments[0]?.at ?? at;
+  // The newest period counts in any case, because a server with many statements has its counters read seldom.
+  const recent = periods.filter(({from, to}, index) => (from + to) / 2 >= start || index === periods.length - 1);
+  return {moments, counters, tally: sumOf([...moments.map(tallyOf), ...recent.map(({tally}) => tally)])};
+}
+
+function learned(memory: LoadMemory, known: UsualLoad, at: number): {usual: UsualLoad; learnedUntil: number} {
+  const {periods, moments, slowdown} = memory;
+  const due = periods.filter(({to}) => to > memory.learnedUntil && at - to >= quarantineMs);
+  const isHabit = slowdown === undefined || at - slowdown.since > habitMs;
+  const usual = due
+    .filter(({to}) => isHabit || to < slowdown.since - 1000)
+    .reduce((sum, {from, to, tally, connected}) => {
+      const samples = moments.filter(moment => moment.at > from && moment.at <= to);
+      // A pool shows the name of its client only while that one is busy.
+      const clients = [...samples.flatMap(({groups}) => groups.map(clientName)), ...connected];
+      return withLearned(sum, sumOf([tally, ...samples.map(tallyOf)]), clients);
+    }, known);
+  // The periods at the end of a slowdown leave the quarantine only after it.
+  const until = slowdown !== undefined && !isHabit && at - slowdown.since > 2 * quarantineMs ? slowdown.seenAt : 0;
+  return {usual, learnedUntil: Math.max(until, due.at(-1)?.to ?? memory.learnedUntil)};
+}

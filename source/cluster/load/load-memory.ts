@@ -1,0 +1,144 @@
+import type {PostgresReading} from '../snapshot.ts';
+import {type BusyGroup, type CountersReading, type PoolQueue, serverCounters} from './load-readings.ts';
+import type {Change, Slowdown, StatementLoad} from './node-load.ts';
+import {changeCommand} from './statement-text.ts';
+import {keyOf, type Moment, noServerSums, noStatementSums, type StatementSums, type Tally} from './tally.ts';
+import type {UsualLoad} from './usual-load.ts';
+
+/** The growth of the counters between two readings. */
+export type Period = {from: number; to: number; tally: Tally; connected: readonly string[]};
+
+/** The last minute of one node. It is too large for a snapshot, which gets the `NodeLoad` that follows from it. */
+export type LoadMemory = {
+  /** The start of the server, and whether it is a standby. Nothing but the changes lasts when one of them changes. */
+  server?: {startedAt: number; inRecovery: boolean};
+  moments: readonly Moment[];
+  periods: readonly Period[];
+  counters?: CountersReading & {at: number};
+  changes: readonly Change[];
+  /** The slowdown, and when the samples last showed it. */
+  slowdown?: (Slowdown & {seenAt: number}) | undefined;
+  /** Those of the last load. */
+  statements: readonly StatementLoad[];
+  /** The periods up to this time are a part of what is usual, or were left out of it. */
+  learnedUntil: number;
+};
+
+export const emptyMemory: LoadMemory = {moments: [], periods: [], changes: [], statements: [], learnedUntil: 0};
+
+const keptMs = 75_000;
+const [changesMs, mostChanges] = [3_600_000, 12];
+/** Counters that are closer together say little. */
+const shortestPeriodMs = 1500;
+
+export function withMoment(before: LoadMemory, reading: PostgresReading, pool: PoolQueue, at: number): LoadMemory {
+  const {startedAt, inRecovery, work, replication, activity} = reading;
+  const isSame = before.server?.startedAt === startedAt && before.server.inRecovery === inRecovery;
+  const memory = isSame ? before : {...emptyMemory, server: {startedAt, inRecovery}, changes: before.changes};
+  const standbys = replication.filter(({syncState}) => syncState === 'sync' || syncState === 'quorum');
+  const [quickest] = standbys.toSorted((one, other) => (one.flushLagSeconds ?? 0) - (other.flushLagSeconds ?? 0));
+  const moment: Moment = {
+    at,
+    groups: (activity?.busyGroups ?? []).map(group => withId(group, memory.counters?.texts)),
+    commits: work?.rates?.commits ?? 0,
+    walBytes: work?.rates?.walBytes ?? 0,
+    pool,
+    writeLag: quickest?.writeLagSeconds ?? 0,
+    flushLag: quickest?.flushLagSeconds ?? 0,
+    lags: new Map(replication.map(({applicationName, writeLagSeconds = 0}) => [applicationName, writeLagSeconds])),
+  };
+  const isRecent = (time: number) => time <= at && at - time < keptMs;
+  return {
+    ...memory,
+    moments: [...memory.moments.filter(each => isRecent(each.at)), moment],
+    periods: memory.periods.filter(({to}) => isRecent(to)),
+    changes: withChanges(memory, maintenanceBegun(memory.moments, moment), at),
+  };
+}
+
+/** Finds the query_id of a statement that has none by its text. */
+function withId(group: BusyGroup, texts: ReadonlyMap<string, string> = new Map()): BusyGroup {
+  const id = group.id || ([...texts].find(([, text]) => text === group.text)?.[0] ?? '');
+  return {...group, id, ...(group.holder && {holder: withId(group.holder, texts)})};
+}
+
+/** A vacuum counts once it has been in two samples, because most take milliseconds. */
+function maintenanceBegun(moments: readonly Moment[], {at, groups}: Moment): readonly Change[] {
+  const seen = (group: BusyGroup) =>
+    moments.filter(each => each.groups.some(other => other.kind === group.kind && keyOf(other) === keyOf(group)));
+  return groups.flatMap((group): readonly Change[] => {
+    if ((group.kind !== 'backup' && group.kind !== 'autovacuum') || seen(group).length !== 1) return [];
+    return [group.kind === 'backup' ? {at, words: 'a backup began'} : {at, words: 'a vacuum began', text: group.text}];
+  });
+}
+
+export function withChanges(
+  {changes}: Pick<LoadMemory, 'changes'>,
+  more: readonly Change[],
+  at: number,
+): readonly Change[] {
+  const isNews = ({words, text}: Change) =>
+    !changes.some(each => each.words === words && each.text === text && at - each.at < 60_000);
+  const news = more.filter(isNews);
+  return news.length === 0
+    ? changes
+    : [...changes.filter(each => at - each.at < changesMs), ...news].slice(-mostChanges);
+}
+
+export function withCounters(memory: LoadMemory, reading: CountersReading, usual: UsualLoad, at: number): LoadMemory {
+  const before = memory.counters;
+  const counters = {...reading, at};
+  if (before === undefined || at < before.at || at - before.at > keptMs || reading.time <= before.time)
+    return {...memory, counters};
+  if (at - before.at < shortestPeriodMs) return memory;
+  const tally = growthOf(before, reading, reading.time - before.time);
+  // Nothing says when in the period it happened.
+  const found = changesIn(before, reading, tally, usual).map(change => ({...change, at: (at + before.at) / 2}));
+  return {
+    ...memory,
+    counters,
+    periods: [...memory.periods, {from: before.at, to: at, tally, connected: reading.clients}],
+    changes: withChanges(memory, found, at),
+  };
+}
+
+/** A statement whose counters are lower than before was reset or evicted, and counts from zero. */
+function growthOf(before: CountersReading, after: CountersReading, seconds: number): Tally {
+  const server = {...noServerSums, seconds};
+  for (const name of serverCounters) server[name] = Math.max(0, after.server[name] - before.server[name]);
+  const statements = new Map<string, StatementSums>();
+  for (const [id, now] of before.statements === undefined ? [] : (after.statements ?? [])) {
+    const known = before.statements?.get(id);
+    const then = known === undefined || known.calls > now.calls ? noStatementSums : known;
+    if (now.calls === then.calls) continue;
+    statements.set(id, {
+      ...noStatementSums,
+      seconds,
+      calls: now.calls - then.calls,
+      milliseconds: Math.max(0, now.milliseconds - then.milliseconds),
+      blocks: Math.max(0, now.blocks - then.blocks),
+      walBytes: Math.max(0, now.walBytes - then.walBytes),
+    });
+  }
+  return {server, statements};
+}
+
+/** pg_stat_statements counts a DROP INDEX like any other statement, so no catalog has to be compared. */
+function changesIn(
+  before: CountersReading,
+  after: CountersReading,
+  {statements}: Tally,
+  usual: UsualLoad,
+): readonly Omit<Change, 'at'>[] {
+  const commands = [...statements.keys()].flatMap(id => {
+    const text = after.texts.get(id) ?? '';
+    const command = changeCommand(text);
+    const isRoutine = (usual.tally.statements.get(id)?.calls ?? 0) > 10;
+    if (command === undefined || isRoutine) return [];
+    return [{words: `${after.statements?.get(id)?.role} ran ${command}`, command, text}];
+  });
+  return [
+    ...(after.reloadedAt === before.reloadedAt ? [] : [{words: 'the settings were reloaded'}]),
+    ...commands.slice(-4),
+  ];
+}

@@ -1,0 +1,92 @@
+import {current, type Sample} from '../sample.ts';
+import type {SessionKind} from '../sessions/session.ts';
+import type {ByWait, Client, Wait} from './load-readings.ts';
+import type {Usage} from './tally.ts';
+
+/** What a node has done in the last seconds, and how that compares with what is usual. An absent figure is not known. */
+export type NodeLoad = {
+  /** The busy sessions of the newest sample. */
+  latest: ByWait;
+  /** The mean number of busy sessions. */
+  busy: number;
+  usualBusy?: number | undefined;
+  writeMs?: number | undefined;
+  usualWriteMs?: number | undefined;
+  cores?: number | undefined;
+  /** False if no database has pg_stat_statements. */
+  hasCounters?: boolean | undefined;
+  /** The statements with the most load first. */
+  statements: readonly StatementLoad[];
+  slowdown?: Slowdown | undefined;
+  /** There are enough samples and counters to see a slowdown. */
+  isComplete: boolean;
+  /** The newest sample looks like a slowdown, or another pgaf has just seen one. */
+  isSuspect: boolean;
+  /** What has changed in the last minutes, oldest first. */
+  changes: readonly Change[];
+};
+
+/** How a statement differs from what is usual. `times` is the factor. */
+export type StatementChange =
+  | {kind: 'new'}
+  | {kind: 'more-calls' | 'more-work' | 'more-wal'; times: number}
+  /** It does the same work, and takes longer. */
+  | {kind: 'waits'; times: number};
+
+export type StatementLoad = Client & {
+  key: string;
+  /** The statement without its values. */
+  text: string;
+  kind: SessionKind;
+  writes: boolean;
+  now: Usage;
+  usual?: Usage | undefined;
+  change?: StatementChange | undefined;
+  /** The mean number of its sessions, by what they wait for. */
+  waits: ByWait;
+  /** The mean number of sessions that wait for a lock that it holds. */
+  blocking: number;
+  /** It is new, and so is its client. */
+  isOfNewClient: boolean;
+  /** It is one of the statements that make the slowdown. */
+  isSlow: boolean;
+  /** Its oldest session in the newest samples, the age of that transaction, and whether it is idle. */
+  session?: {pid: number; seconds: number; isIdle: boolean} | undefined;
+};
+
+/** Statements that the application usually runs take much longer. `since` is a time of the local clock. */
+export type Slowdown = {
+  since: number;
+  /** `packet`: the server sees no slow statement, and only lost packets show that clients wait. */
+  of: 'write' | 'read' | 'packet';
+  ms: number;
+  usualMs?: number | undefined;
+  /** What they wait for most, also if that is only the queue behind the real wait. */
+  wait: Wait;
+  /** What the sessions at the front of the queues wait for. */
+  rootWait: Wait;
+  /** Most of these wait for their commit. */
+  isOfCommit: boolean;
+  /** The WAL of a second, now and usually. */
+  walBytes: number;
+  usualWalBytes?: number | undefined;
+  /** The part of its TCP segments that are sent again or arrive out of order, and the part of the time in which the container meets its limit of CPU. */
+  resentPart: number;
+  throttledPart: number;
+  /** It resends many, also to every standby. So it is not only the line to pgaf, or one standby, that loses them. */
+  isLossy: boolean;
+  /** How long the synchronous standbys need to receive WAL, and to have it on their disks. */
+  writeLagSeconds: number;
+  flushLagSeconds: number;
+};
+
+/** Something that may have begun a slowdown. `text` is the statement that did it, and `command` its first words. `at` is a time of the local clock. */
+export type Change = {at: number; words: string; command?: string; text?: string};
+
+/** A slow node answers late, so its load counts for longer than its other readings. */
+const currentMs = 20_000;
+
+/** The load of a host's node, if it is known now. */
+export function loadOf(host: {load?: Sample<NodeLoad>} | undefined, now: number): NodeLoad | undefined {
+  return host?.load !== undefined && now - host.load.at < currentMs ? current(host.load) : undefined;
+}

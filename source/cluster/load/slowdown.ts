@@ -1,0 +1,137 @@
+import {type BusyGroup, mainWait} from './load-readings.ts';
+import type {Slowdown, StatementLoad} from './node-load.ts';
+import {meanWaits, slowMs, slowTimes, type Window} from './statement-loads.ts';
+import {keyOf, type Moment, youngSeconds} from './tally.ts';
+import {isKnown, type UsualLoad} from './usual-load.ts';
+
+/** A slowdown shows in this many samples of the window. So a checkpoint or a short migration is none. */
+const fewestSamples = 6;
+/** This many slow statements have begun, in three or more samples. So a few forgotten transactions are none. */
+const fewestArrivals = 5;
+
+/** A healthy network loses less than one packet in a hundred. */
+export const lossyPart = 0.03;
+/** The next commit sends lost WAL again, so a standby is often late by much less than the timeout of TCP. */
+const lateSeconds = 0.025;
+
+/** The figures of the whole node that a slowdown quotes. */
+export type WriteTimes = {writeMs: number | undefined; usualWriteMs: number | undefined};
+
+/** The slowdown that the window shows, if any. Loss is a matter of chance, so it has to reach every standby only once: `wasLossy`. */
+export function slowdownIn(
+  {moments, tally: {server}}: Window,
+  statements: readonly StatementLoad[],
+  usual: UsualLoad,
+  times: WriteTimes,
+  wasLossy: boolean,
+): Slowdown | undefined {
+  const slow = statements.filter(({isSlow}) => isSlow);
+  const keys = new Set(slow.map(({key}) => key));
+  const slowIn = ({groups}: Moment) => groups.filter(group => keys.has(keyOf(group)) && group.seconds < youngSeconds);
+  const usualPoolMs = (1000 * usual.tally.server.poolSeconds) / Math.max(1, usual.tally.server.samples);
+  const isQueued = ({pool}: Moment) => pool.seconds * 1000 >= Math.max(slowMs, slowTimes * usualPoolMs);
+  const showing = moments.filter(moment => isQueued(moment) || slowIn(moment).length > 0);
+  const arrivals = moments.map(
+    moment =>
+      (isQueued(moment) ? 1 : 0) +
+      slowIn(moment).reduce(
+        (sum, {count, seconds, isCommitting}) => sum + (seconds < 1 || isCommitting ? count : 0),
+        0,
+      ),
+  );
+  // A stray slow statement some samples earlier is not the beginning.
+  const first = showing.findLast(
+    (moment, index) => index === 0 || moments.indexOf(moment) - moments.indexOf(showing[index - 1] ?? moment) > 3,
+  );
+  const isLasting =
+    first !== undefined &&
+    showing.length >= fewestSamples &&
+    arrivals.filter(count => count > 0).length >= 3 &&
+    arrivals.reduce((sum, count) => sum + count) >= fewestArrivals;
+  const part = (count: number, total: number) => (count < 4 ? 0 : count / Math.max(count, total));
+  const resentPart = part(server.resentSegments, server.segments);
+  const isLossy = resentPart >= lossyPart && server.commits > 0 && (wasLossy || areAllLate(moments));
+  if (!isLasting && !isLossy) return undefined;
+
+  const queues = moments.filter(isQueued).map(({pool}) => ({wait: 'pool', count: pool.clients}) as const);
+  const victims = moments.flatMap(slowIn);
+  const wait = mainWait(meanWaits([...victims, ...queues], 1)) ?? 'other';
+  // Whoever has a connection is ahead of the clients that wait for the pool.
+  const roots = (wait === 'pool' ? moments.flatMap(({groups}) => groups) : victims).map(rootOf);
+  const rootWait = mainWait(meanWaits(roots, 1)) ?? wait;
+  const ofRoot = roots.filter(root => root.wait === rootWait);
+  const sessions = (groups: readonly BusyGroup[]) => groups.reduce((sum, {count}) => sum + count, 0);
+  return {
+    since: (first ?? moments[0])?.at ?? 0,
+    ...(isLasting
+      ? timesOf(slow, times, (1000 * server.poolSeconds) / server.samples)
+      : {of: 'packet', ms: times.writeMs ?? 0}),
+    ...{wait, rootWait},
+    isOfCommit: sessions(ofRoot.filter(({isCommitting}) => isCommitting)) * 2 > sessions(ofRoot),
+    walBytes: server.walBytes / server.samples,
+    usualWalBytes: isKnown(usual) ? usual.tally.server.walBytes / usual.tally.server.samples : undefined,
+    ...{resentPart, isLossy},
+    throttledPart: part(server.throttledPeriods, server.quotaPeriods),
+    writeLagSeconds: server.writeLag / server.samples,
+    flushLagSeconds: server.flushLag / server.samples,
+  };
+}
+
+/** Whether each standby has once got its WAL clearly later than at its best, as it does behind a lost packet. */
+function areAllLate(moments: readonly Moment[]): boolean {
+  const standbys = [...(moments.at(-1)?.lags.keys() ?? [])];
+  const spread = (name: string) => {
+    const lags = moments.flatMap(moment => moment.lags.get(name) ?? []);
+    return Math.max(...lags) - Math.min(...lags);
+  };
+  return standbys.length > 0 && standbys.every(name => spread(name) >= lateSeconds);
+}
+
+/** Sessions that wait for a lock wait for what its holder waits for. */
+function rootOf(group: BusyGroup): BusyGroup {
+  return group.holder === undefined ? group : {...group.holder, count: group.count};
+}
+
+/** The time of a write, unless reads show the slowdown much more clearly. */
+function timesOf(
+  slow: readonly StatementLoad[],
+  {writeMs = 0, usualWriteMs}: WriteTimes,
+  poolMs: number,
+): Pick<Slowdown, 'of' | 'ms' | 'usualMs'> {
+  const [writes, reads] = [true, false].map(isWriting =>
+    meanTimes(
+      slow.filter(each => each.writes === isWriting),
+      poolMs,
+    ),
+  );
+  const isPlain = writeMs >= Math.max(slowMs, slowTimes * (usualWriteMs ?? 0));
+  const usualMs = usualWriteMs ?? writes?.usualMs;
+  // Writes that do not get out of the pool have no time of their own.
+  const write =
+    isPlain || writes === undefined
+      ? {ms: Math.max(writeMs, poolMs), usualMs}
+      : {...writes, usualMs: usualMs && Math.max(usualMs, writes.usualMs ?? 0)};
+  if (reads !== undefined && (reads.ms > 4 * write.ms || write.ms < slowMs)) return {of: 'read', ...reads};
+  return {of: writeMs > 0 || usualMs !== undefined || writes !== undefined ? 'write' : 'read', ...write};
+}
+
+function meanTimes(statements: readonly StatementLoad[], poolMs: number): Pick<Slowdown, 'ms' | 'usualMs'> | undefined {
+  const calls = statements.reduce((sum, {now}) => sum + now.perSecond, 0);
+  if (calls === 0) return undefined;
+  const mean = (msOf: (each: StatementLoad) => number) =>
+    statements.reduce((sum, each) => sum + msOf(each) * each.now.perSecond, 0) / calls;
+  const hasUsual = statements.every(({usual}) => usual !== undefined);
+  return {ms: poolMs + mean(({now}) => now.ms), usualMs: hasUsual ? mean(({usual}) => usual?.ms ?? 0) : undefined};
+}
+
+/** Whether one sample looks like a slowdown, so that a command that reports once should take more. */
+export function isSuspect({groups, pool}: Moment, statements: readonly StatementLoad[]): boolean {
+  const usualMs = new Map(statements.map(({key, usual}) => [key, usual?.ms]));
+  const isLate = (group: BusyGroup) => {
+    const usual = usualMs.get(keyOf(group));
+    if (group.kind !== 'client' || group.seconds >= youngSeconds) return false;
+    if (usual !== undefined) return 2000 * group.seconds >= Math.max(slowMs, slowTimes * usual);
+    return group.writes && 1000 * group.seconds >= slowMs && (group.isCommitting || group.count >= 3);
+  };
+  return 1000 * pool.seconds >= slowMs || groups.some(isLate);
+}

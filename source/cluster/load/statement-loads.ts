@@ -1,0 +1,121 @@
+import {type BusyGroup, type ByWait, type CountersReading, sumOfWaits} from './load-readings.ts';
+import type {StatementChange, StatementLoad} from './node-load.ts';
+import {isFraming, isWrite} from './statement-text.ts';
+import {keyOf, type Moment, noStatementSums, type Tally, type Usage, usageOf, writeMsOf} from './tally.ts';
+import {isKnown, type UsualLoad} from './usual-load.ts';
+
+/** The last seconds of a node: its samples, and their tally with the counters of about the same time. */
+export type Window = {moments: readonly Moment[]; tally: Tally; counters: CountersReading | undefined};
+
+/** A statement is slow if a call takes this long, and this many times as long as usual. */
+export const slowMs = 100;
+export const slowTimes = 5;
+/** A write is slow from this time on if pgaf does not know its usual time. */
+const slowAnywayMs = 500;
+/** A statement has a usual time when it has run this often. */
+const fewestCalls = 3;
+
+/** Compares each statement of the window with what is usual. A session that holds a lock counts even if it runs nothing. */
+export function statementLoads(window: Window, usual: UsualLoad): readonly StatementLoad[] {
+  const {moments, tally, counters} = window;
+  const all = moments.flatMap(({groups}) => groups);
+  const running = Map.groupBy(all, keyOf);
+  const held = Map.groupBy(
+    all.flatMap(({holder, count}) => (holder === undefined ? [] : [{holder, count}])),
+    ({holder}) => keyOf(holder),
+  );
+  const newest = moments.slice(-2).flatMap(({groups}) => groups.flatMap(group => [group, group.holder ?? []].flat()));
+  const usualWriteMs = isKnown(usual) ? writeMsOf(usual.tally, () => false) : undefined;
+  return [...new Set([...tally.statements.keys(), ...held.keys()])].flatMap((key): readonly StatementLoad[] => {
+    const groups = running.get(key) ?? [];
+    const holding = held.get(key) ?? [];
+    const seen = mainClient(groups) ?? holding[0]?.holder;
+    const counted = counters?.statements?.get(key);
+    const text = counters?.texts.get(key) || (seen?.text ?? '');
+    if (seen === undefined && (counted === undefined || counted.isOfOwner || text === '' || isFraming(text))) return [];
+    const {role = '', application = '', address = '', database = ''} = {...counted, ...seen};
+    const now = rounded(usageOf(tally, tally.statements.get(key) ?? noStatementSums));
+    const before = usualUsage(usual, key);
+    const [oldest] = newest
+      .filter(group => keyOf(group) === key)
+      .sort((one, other) => other.transactionSeconds - one.transactionSeconds);
+    const load = {
+      ...{key, text, role, application, address, database, now, usual: before},
+      kind: seen?.kind ?? 'client',
+      writes: isWrite(text) || groups.some(({writes}) => writes),
+      change: isKnown(usual) && counters?.statements !== undefined ? changeOf(now, before) : undefined,
+      isOfNewClient:
+        isKnown(usual) && before === undefined && seen?.kind === 'client' && !usual.clients.includes(clientName(seen)),
+      waits: meanWaits(groups, moments.length),
+      blocking: holding.reduce((sum, {count}) => sum + count, 0) / moments.length,
+      session: oldest && {pid: oldest.pid, seconds: oldest.transactionSeconds, isIdle: oldest.wait === 'client'},
+    };
+    return [{...load, isSlow: isSlow(load, groups, window, {usual, usualWriteMs})}];
+  });
+}
+
+/** A group of the client that runs a statement most. */
+function mainClient(groups: readonly BusyGroup[]): BusyGroup | undefined {
+  const sessions = (some: readonly BusyGroup[]) => some.reduce((sum, {count}) => sum + count, 0);
+  const clients = Map.groupBy(groups, ({role, application, address}) => `${role} ${application} ${address}`);
+  return [...clients.values()].sort((one, other) => sessions(other) - sessions(one))[0]?.at(-1);
+}
+
+export function meanWaits(groups: readonly Pick<BusyGroup, 'wait' | 'count'>[], samples: number): ByWait {
+  return sumOfWaits(groups.map(({wait, count}) => ({[wait]: count / samples})));
+}
+
+function usualUsage(usual: UsualLoad, key: string): Usage | undefined {
+  const sums = usual.tally.statements.get(key);
+  if (sums === undefined || sums.calls < fewestCalls || !isKnown(usual)) return undefined;
+  // The times in which the application rested do not lower its usual rate.
+  return rounded({...usageOf(usual.tally, sums), perSecond: sums.calls / Math.max(1, sums.seconds)});
+}
+
+/** Further digits would only make the recordings larger. */
+function rounded({busy, perSecond, ms, blocks, walBytes}: Usage): Usage {
+  const short = (figure: number) => Number(figure.toPrecision(3));
+  return {
+    busy: short(busy),
+    perSecond: short(perSecond),
+    ms: short(ms),
+    blocks: short(blocks),
+    walBytes: short(walBytes),
+  };
+}
+
+/** Blocks and WAL for each call do not depend on a busy machine, so they tell a culprit from a victim. */
+function changeOf(now: Usage, usual: Usage | undefined): StatementChange | undefined {
+  if (usual === undefined) return {kind: 'new'};
+  const changes = [
+    {kind: 'more-work', times: now.blocks - usual.blocks > 30 ? now.blocks / Math.max(1, usual.blocks) : 0, from: 3},
+    {kind: 'more-wal', times: now.walBytes > 65_536 ? now.walBytes / Math.max(100, usual.walBytes) : 0, from: 10},
+    {kind: 'more-calls', times: now.perSecond >= 1 ? now.perSecond / usual.perSecond : 0, from: 2},
+    {kind: 'waits', times: now.ms >= slowMs / 2 ? now.ms / Math.max(1, usual.ms) : 0, from: slowTimes},
+  ] as const;
+  const found = changes.find(({times, from}) => times >= from);
+  return found && {kind: found.kind, times: found.times};
+}
+
+/** A statement that is new takes as long as it takes: it may be a batch job. It counts only if it is the application's way to write. */
+function isSlow(
+  {now, usual: before, writes, kind}: Omit<StatementLoad, 'isSlow'>,
+  groups: readonly BusyGroup[],
+  {tally: {server}, counters}: Window,
+  {usual, usualWriteMs}: {usual: UsualLoad; usualWriteMs: number | undefined},
+): boolean {
+  if (kind !== 'client' || now.ms < slowMs || groups.length === 0) return false;
+  if (before !== undefined) return now.ms >= slowTimes * Math.max(before.ms, writes ? (usualWriteMs ?? 0) : 0);
+  const isCommitting = groups.filter(group => group.isCommitting).length * 2 > groups.length;
+  const isMain = now.perSecond >= server.commits / server.samples / 4;
+  if (!writes || !isMain || (!isCommitting && now.busy < 3)) return false;
+  if (usualWriteMs === undefined) return now.ms >= slowAnywayMs;
+  const isOfUsualClient = groups.some(group => usual.clients.includes(clientName(group)));
+  const limitMs = counters?.statements === undefined ? slowMs : slowAnywayMs;
+  return isOfUsualClient && now.ms >= Math.max(limitMs, slowTimes * usualWriteMs);
+}
+
+/** Names a client without its address, which is that of the pool for most. */
+export function clientName({role, application}: Pick<BusyGroup, 'role' | 'application'>): string {
+  return application === '' ? role : `${role} (${application})`;
+}

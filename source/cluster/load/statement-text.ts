@@ -1,0 +1,37 @@
+import {maskPasswords} from '../secrets/mask-passwords.ts';
+
+/** pgaf reads this many bytes of a statement. */
+export const statementBytes = 400;
+
+/** A quoted name, a comment, or a value. A value or a comment may have lost its end, because the text is cut. */
+const tokens =
+  /"[^"]*"|--[^\n]*|\/\*.*?(?:\*\/|$)|\$([a-z_]\w*|)\$.*?(?:\$\1\$|$)|\be'(?:[^'\\]|\\.?|'')*(?:'|$)|'(?:[^']|'')*(?:'|$)|\$\d+|(?<![\w$])\d[\d.]*(?:e[+-]?\d+)?/gis;
+
+/** A statement on one line, with `?` for each value. So a session and pg_stat_statements show the same text, and a recording has no row's data. */
+export function withoutValues(statement: string): string {
+  const replaced = statement.replaceAll(tokens, token => (token[0] === '"' ? token : /^[-/]/.test(token) ? ' ' : '?'));
+  return maskPasswords(replaced)
+    .replaceAll(/\s+/g, ' ')
+    .replace(/[ ;]+$/, '')
+    .trim();
+}
+
+export function isWrite(text: string): boolean {
+  return /^(?:insert|update|delete|merge|commit|end|copy .* from|with .*\b(?:insert into|update|delete from))\b/i.test(
+    text,
+  );
+}
+
+/** Whether a statement only frames the work of others, as BEGIN and a pool's DISCARD do. */
+export function isFraming(text: string): boolean {
+  return /^(?:begin|start|discard|deallocate|set|reset|show)\b/i.test(text);
+}
+
+/** The command of a statement that changes the schema, the statistics or a setting, such as `DROP INDEX`. Undefined for any other statement. */
+export function changeCommand(text: string): string | undefined {
+  const [, verb, object, alone] =
+    /^(?:(create|drop|alter)(?: or replace| unique| constraint| unlogged)* (?!temp|global|local)(materialized view|\w+)|(reindex|truncate|analyze|vacuum|cluster))\b/i.exec(
+      text,
+    ) ?? [];
+  return (alone ?? (verb && `${verb} ${object}`))?.toUpperCase();
+}

@@ -1,0 +1,135 @@
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {assessMachine} from '../analysis/machines.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
+import {servedBy, sqlOn} from '../application/served.ts';
+import type {SlowCause} from '../causes/slow-cause.ts';
+import type {Change, NodeLoad, Slowdown, StatementLoad} from '../load/node-load.ts';
+import {clientName} from '../load/statement-loads.ts';
+import {protection} from '../sessions/session.ts';
+import {actionMove, advice, inCase, inspectMove, type Remedy} from './remedy.ts';
+
+/** A slowdown with all that is known about it. `changes` are those just before it. */
+export type Slow = {
+  evidence: Evidence;
+  situation: GroupSituation;
+  node: NodeEvidence;
+  load: NodeLoad;
+  slowdown: Slowdown;
+  cause: SlowCause;
+  changes: readonly Change[];
+};
+
+/** A session that has run this long is still there when somebody has read the finding. */
+const lastingSeconds = 5;
+/** The caches of a server that has just started are cold for about this long. */
+const coldMs = 600_000;
+
+/** What to do about the cause of a slowdown. A command is named only if it aims at the culprit, and spares the application's other work. */
+export function slowRemedy(slow: Slow): Remedy {
+  const {cause, node, evidence, slowdown} = slow;
+  const host = node.host?.name;
+  switch (cause.kind) {
+    case 'holder':
+      return stopping(slow, cause.statement, 'its transactions keep rows or tables locked');
+    case 'client':
+      return stopping(slow, cause.statement, 'it leaves transactions open between its statements');
+    case 'statement':
+      return ofStatement(slow, cause.statement);
+    case 'processor': {
+      const own = cause.taker === undefined ? 'See what else runs' : `Stop ${cause.taker.who} if it is not needed. See`;
+      const hasRoom = (each: NodeEvidence) =>
+        each.host !== undefined && (assessMachine(each.host, evidence)[0]?.cpuPercent ?? 100) < 60;
+      const look = advice`${own}, ${inspectMove(host, 'top -bn1 | head -n 15')}`;
+      return orSwitchover(slow, cause.taker !== undefined && standbysOf(slow).every(hasRoom), look);
+    }
+    case 'disk': {
+      const {serverTime = 0, startedAt = 0} = node.postgres ?? {};
+      if (!slowdown.isOfCommit && cause.taker === undefined && serverTime - startedAt < coldMs)
+        return 'Wait: PostgreSQL has just started, and reads its data into memory';
+      const own =
+        cause.taker === undefined
+          ? `Ask the provider about the disk of ${host}: it may have used up its credits`
+          : `Stop ${cause.taker.who} if it is not needed`;
+      // Statements that read much would do so on a standby too.
+      const staysBehind = slowdown.isOfCommit || cause.taker !== undefined;
+      return orSwitchover(slow, staysBehind && slowdown.flushLagSeconds * 1000 < slowdown.ms / 4, own);
+    }
+    case 'packet-loss':
+      // With one standby, either end may lose them.
+      return orSwitchover(
+        slow,
+        standbysOf(slow).length > 1 && slowdown.isLossy,
+        `Ask the provider about the network of ${host}`,
+      );
+    case 'quota':
+      return 'Raise cpus in the Compose file, or remove that limit';
+    case 'standby-disk':
+      return 'Ask the provider about the disks of the standbys. Do not switch over to one of them';
+    case 'standby-late':
+      return 'Look at the network between the VMs, and at the load of the standbys: `pgaf triage`. Do not cancel the commits';
+    case 'unknown':
+      return 'The cause is not known. :sessions shows what the sessions wait for';
+  }
+}
+
+function standbysOf({situation, node}: Slow): readonly NodeEvidence[] {
+  return situation.group.nodes.filter(({name}) => name !== node.name);
+}
+
+/** A switchover helps only if the cause stays behind on the machine, and a standby can take over. */
+function orSwitchover({situation, node}: Slow, staysBehind: boolean, otherwise: Remedy): Remedy {
+  const {group, tolerates, change} = situation;
+  const isPossible = group.primary?.name === node.name && (tolerates ?? 0) > 0 && change === undefined;
+  return staysBehind && isPossible
+    ? advice`Move the primary to another machine: ${actionMove('switchover')}. ${otherwise}`
+    : otherwise;
+}
+
+function ofStatement(slow: Slow, statement: StatementLoad): Remedy {
+  const {node, changes, evidence} = slow;
+  const {change, kind, database, session} = statement;
+  if (kind === 'backup') return 'Wait until the backup has ended, or stop it and take it at a quieter time';
+  if (kind === 'autovacuum') return 'Wait until the vacuum has ended: PostgreSQL starts a cancelled one again';
+  const command = changes.findLast(
+    each => each.command !== undefined && !/^(?:ANALYZE|VACUUM)$/.test(each.command),
+  )?.command;
+  if (change === undefined || change.kind === 'new')
+    return stopping(slow, statement, 'this statement overloads the database');
+  if (change.kind === 'more-calls') return stopping(slow, statement, 'it sends this statement much more often');
+  if (command === 'DROP INDEX')
+    return "Tell the application's developers that this statement needs the dropped index. CREATE INDEX CONCURRENTLY builds it while writes work";
+  if (command !== undefined)
+    return `Tell the application's developers that this statement is slow since the ${command}`;
+  const tell = "the application's developers that this statement has become slow";
+  if (change.kind !== 'more-work') return `Tell ${tell}`;
+  // Nothing removes the dead rows that an old transaction may still see.
+  const {oldest} = servedBy(evidence, node).clients;
+  const isOld = oldest !== undefined && oldest.pid !== session?.pid && oldest.transactionSeconds > 60;
+  const ending = isOld
+    ? inCase(
+        advice`. If session ${oldest.pid} is forgotten, it keeps dead rows: ${actionMove('terminate', node.name, {value: oldest.pid})}`,
+      )
+    : '';
+  return advice`Its plan may rest on old statistics. Renew them, ${sqlOn(node, 'analyze (skip_locked)', database)}. If that does not help, tell ${tell}${ending}`;
+}
+
+/** Ends the sessions of a client that runs none of the application's usual statements. Of the application itself, it stops at most one session. */
+function stopping({node, load}: Slow, statement: StatementLoad, complaint: string): Remedy {
+  const {session, kind, now} = statement;
+  const client = clientName(statement);
+  const tell = `the developers of ${client} that ${complaint}`;
+  const reason = protection(kind);
+  if (reason !== undefined) return `Wait, or stop that program: its session ${reason}, so pgaf does not end it`;
+  if (session === undefined) return `Tell ${tell}`;
+  const value = {value: session.pid};
+  const isStranger =
+    statement.isOfNewClient &&
+    statement.application !== '' &&
+    !load.statements.some(each => each.usual !== undefined && clientName(each) === client);
+  if (isStranger && (now.busy >= 1.5 || session.seconds < lastingSeconds))
+    return advice`End the sessions of ${client}, which rolls back their work: ${actionMove('terminate-like', node.name, value)}. Tell ${tell}`;
+  if (session.seconds < lastingSeconds || now.busy >= 1.5) return `Tell ${tell}`;
+  return session.isIdle || statement.blocking > 0
+    ? advice`End session ${session.pid}, which rolls back its transaction: ${actionMove('terminate', node.name, value)}. Tell ${tell}`
+    : advice`Cancel the statement of session ${session.pid}: ${actionMove('cancel', node.name, value)}. Tell ${tell}`;
+}

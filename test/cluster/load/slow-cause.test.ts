@@ -1,0 +1,113 @@
+import {expect, test} from 'vitest';
+import {assess} from '../../../source/cluster/assess.ts';
+import type {Slowdown, StatementLoad} from '../../../source/cluster/load/node-load.ts';
+import type {Taker} from '../../../source/cluster/readings/takers.ts';
+import {current} from '../../../source/cluster/sample.ts';
+import {withoutClientText} from '../../../source/cluster/secrets/client-text.ts';
+import {statusDocument} from '../../../source/cluster/status-document.ts';
+import {encodeObservation, ObservationReader} from '../../../source/recording/recording.ts';
+import {play} from '../play.ts';
+
+const seconds = play(['1 load 40', '40 drop-index pg_node1'], 70);
+const slow = seconds.at(-1);
+if (slow === undefined) throw new Error('nothing was played');
+const {snapshot, now} = slow;
+
+test('a dropped index is the verdict within 20 s, with its statement and its change', () => {
+  expect(seconds.findIndex(({verdict}) => verdict.level !== 'healthy')).toSatisfy(second => second > 40 && second < 60);
+  expect(slow.verdict).toMatchObject({level: 'degraded', writable: true});
+  expect(slow.verdict.summary).toMatch(
+    /^a write takes 3\d0 ms, usually 4 ms; one statement of shop reads 270 times as much since a DROP INDEX$/,
+  );
+  expect(slow.findings[0]?.evidence.slice(0, 2)).toEqual([
+    'shop (orders-api) from 10.0.0.50 runs: update orders set paid = ? where customer = ?',
+    'just before, shop ran DROP INDEX: drop index orders_customer',
+  ]);
+});
+
+test('a recording has the same finding, and a message has no statement', () => {
+  const recorded = new ObservationReader().read(encodeObservation({at: now, snapshot}, undefined));
+  expect(recorded && assess(recorded.snapshot, now).findings[0]?.title).toBe(slow.findings[0]?.title);
+  const told = JSON.stringify(
+    statusDocument(snapshot, withoutClientText({snapshot, assessment: slow, now}).assessment, now),
+  );
+  expect(told).toContain('since a DROP INDEX');
+  expect(told).not.toMatch(/update orders|orders_customer/);
+});
+
+/** The first finding if the same slowdown had no change before it, its statement only waited, and these facts were different. */
+function findingWith(
+  facts: Partial<Slowdown>,
+  others: readonly Partial<StatementLoad>[] = [],
+  takers: readonly Taker[] = [],
+) {
+  const hosts = snapshot.hosts.map(host => {
+    const load = current(host.load);
+    const [first] = load?.statements ?? [];
+    if (load?.slowdown === undefined || first === undefined) return host;
+    const victim: StatementLoad = {...first, change: {kind: 'waits', times: 80}, waits: {[facts.wait ?? 'cpu']: 13}};
+    const statements = [victim, ...others.map(each => ({...victim, key: 'other', isSlow: false, ...each}))];
+    const sample = {at: now, source: 'test'};
+    const value = {...load, statements, changes: [], slowdown: {...load.slowdown, ...facts}};
+    return {...host, load: {...sample, value}, takers: {...sample, value: takers}};
+  });
+  const {title = '', moves = []} = assess({...snapshot, hosts}, now).findings[0] ?? {};
+  const offered = moves.find(({use}) => use === 'now');
+  return [title.split('; ')[1], offered?.kind === 'action' ? offered.action : offered?.line];
+}
+
+const ofDisk = {wait: 'disk', rootWait: 'disk', isOfCommit: true} as const;
+const ofStandby = {wait: 'standby', rootWait: 'standby', isOfCommit: true} as const;
+const stranger = {
+  application: 'reports',
+  isOfNewClient: true,
+  usual: undefined,
+  change: {kind: 'new'},
+  waits: {cpu: 8},
+} as const;
+const lone = {busy: 1, perSecond: 0, ms: 0, blocks: 0, walBytes: 0};
+
+test.each<[string, Parameters<typeof findingWith>, string | undefined]>([
+  ['it waits for the disk of vm1', [ofDisk], 'switchover'],
+  ['it waits for the disk of vm1', [{...ofDisk, flushLagSeconds: 0.3}], undefined],
+  [
+    'the process rsync takes the disk of vm1',
+    [ofDisk, [], [{resource: 'disk', name: 'rsync', amount: 9e7}]],
+    'switchover',
+  ],
+  [
+    'a new statement of shop (reports) writes most of the WAL',
+    [{...ofDisk, walBytes: 5e7}, [{...stranger, now: lone}]],
+    'terminate-like',
+  ],
+  ['the network of vm1 loses packets', [{...ofStandby, isLossy: true}], 'switchover'],
+  ['it waits for the disk of a standby', [{...ofStandby, writeLagSeconds: 0.1, flushLagSeconds: 0.3}], undefined],
+  [
+    'the process xmrig takes the processor of vm1',
+    [{}, [], [{resource: 'processor', name: 'xmrig', amount: 3.5}]],
+    'switchover',
+  ],
+  ['the container of pg_node1 meets its limit of CPU', [{throttledPart: 0.9}], undefined],
+  ['a new statement of shop (reports) has most of the load', [{}, [stranger]], 'terminate-like'],
+  [
+    'a new statement of shop (orders-api) has most of the load',
+    [{}, [{...stranger, application: 'orders-api'}]],
+    undefined,
+  ],
+  [
+    'it waits for a lock of shop (reports)',
+    [
+      {wait: 'lock', rootWait: 'client'},
+      [{...stranger, now: lone, blocking: 13, session: {pid: 7, seconds: 9, isIdle: true}}],
+    ],
+    'terminate',
+  ],
+  ['it waits for the disk of vm1', [{...ofDisk, wait: 'lock'}, [{blocking: 13}]], 'switchover'],
+  [
+    'one statement of shop reads 90 times as much',
+    [{}, [{change: {kind: 'more-work', times: 90}}]],
+    'docker exec pg_node1 psql -d shop -c "analyze (skip_locked)"',
+  ],
+])('the finding says "%s", and offers only what helps (%#)', (words, facts, offered) => {
+  expect(findingWith(...facts)).toEqual([words, offered]);
+});
