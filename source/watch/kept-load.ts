@@ -75,8 +75,7 @@ function parseUsual(row: JsonObject): UsualLoad {
     clients: texts(row.clients),
     ...(since !== undefined &&
       seenAt !== undefined && {
-        slowdown: {
-          since,
+        slowdown: {startedAt: number(slowdown.startedAt) ?? 0, since,
           seenAt,
           isLossy: slowdown.isLossy === true,
           changes: records(slowdown.changes).map(parseChange),

@@ -1,5 +1,4 @@
-import type {LoadMemory} from './load-memory.ts';
-import {withChanges} from './load-memory.ts';
+import {type LoadMemory, withChanges} from './load-memory.ts';
 import {sumOfWaits} from './load-readings.ts';
 import type {NodeLoad, StatementLoad} from './node-load.ts';
 import {isSuspect, slowdownIn} from './slowdown.ts';
@@ -33,7 +32,9 @@ export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Jud
     writeMs: writeMsOf(tally, key => batches.has(key)),
     usualWriteMs: isKnown(usual) ? writeMsOf(usual.tally, key => isUsualBatch(usual, key)) : undefined,
   };
-  const other = usual.slowdown !== undefined && at - usual.slowdown.seenAt < adoptedMs ? usual.slowdown : undefined;
+  const startedAt = Math.round(before.server?.startedAt ?? 0);
+  // The next primary shares what is usual, but not the slowdown of this one.
+  const other = usual.slowdown?.startedAt === startedAt && at - usual.slowdown.seenAt < adoptedMs ? usual.slowdown : undefined;
   const lingering =
     before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
   const seen = slowdownIn(window, statements, usual, times, (lingering ?? other)?.isLossy === true);
@@ -64,7 +65,7 @@ export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Jud
     changes,
   };
   const isOver = before.slowdown !== undefined && slowdown === undefined;
-  const noted = seen && slowdown && {since: slowdown.since, seenAt: at, isLossy: slowdown.isLossy, changes};
+  const noted = seen && slowdown && {startedAt, since: slowdown.since, seenAt: at, isLossy: slowdown.isLossy, changes};
   return {
     memory: {...before, slowdown, statements: listed, changes, learnedUntil},
     usual: noted ? {...usual, slowdown: noted} : isOver ? {tally: usual.tally, clients: usual.clients} : usual,
@@ -72,7 +73,7 @@ export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Jud
   };
 }
 
-/** A lock is charged to its holder. */
+/** The load of a statement. A lock is charged to its holder, and a little of it keeps the victims above the idle statements. */
 export function weight({now, waits, blocking}: StatementLoad): number {
   return now.busy - (waits.lock ?? 0) * 0.99 + blocking;
 }

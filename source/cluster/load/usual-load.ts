@@ -7,8 +7,8 @@ export type UsualLoad = {
   tally: Tally;
   /** The clients that have been connected, as `role (application)`. */
   clients: readonly string[];
-  /** The slowdown that was under way at `seenAt`. A single `pgaf status` learns from it what it has not seen itself. */
-  slowdown?: {since: number; seenAt: number; isLossy: boolean; changes: readonly Change[]};
+  /** The slowdown that was under way at `seenAt`, on the server that started at `startedAt`. A single `pgaf status` learns from it what it has not seen itself. */
+  slowdown?: {startedAt: number; since: number; seenAt: number; isLossy: boolean; changes: readonly Change[]};
 };
 
 /** What a server did this many seconds of work ago counts half. */

@@ -54,13 +54,12 @@ export function slowRemedy(slow: Slow): Remedy {
       const staysBehind = slowdown.isOfCommit || cause.taker !== undefined;
       return orSwitchover(slow, staysBehind && slowdown.flushLagSeconds * 1000 < slowdown.ms / 4, own);
     }
-    case 'packet-loss':
-      // With one standby, either end may lose them.
-      return orSwitchover(
-        slow,
-        standbysOf(slow).length > 1 && slowdown.isLossy,
-        `Ask the provider about the network of ${host}`,
-      );
+    case 'packet-loss': {
+      const ask = `Ask the provider about the network of ${host}`;
+      // A commit needs only the quickest standby. If it waits for all of several, the loss is at the primary.
+      if (standbysOf(slow).length > 1 && slowdown.isLossy && slowdown.rootWait === 'standby') return orSwitchover(slow, true, ask);
+      return mayMove(slow) ? advice`${ask}. If the other VMs lose no packets between them: ${inCase(actionMove('switchover'))}` : ask;
+    }
     case 'quota':
       return 'Raise cpus in the Compose file, or remove that limit';
     case 'standby-disk':
@@ -76,11 +75,13 @@ function standbysOf({situation, node}: Slow): readonly NodeEvidence[] {
   return situation.group.nodes.filter(({name}) => name !== node.name);
 }
 
+function mayMove({situation: {group, tolerates, change}, node}: Slow): boolean {
+  return group.primary?.name === node.name && (tolerates ?? 0) > 0 && change === undefined;
+}
+
 /** A switchover helps only if the cause stays behind on the machine, and a standby can take over. */
-function orSwitchover({situation, node}: Slow, staysBehind: boolean, otherwise: Remedy): Remedy {
-  const {group, tolerates, change} = situation;
-  const isPossible = group.primary?.name === node.name && (tolerates ?? 0) > 0 && change === undefined;
-  return staysBehind && isPossible
+function orSwitchover(slow: Slow, staysBehind: boolean, otherwise: Remedy): Remedy {
+  return staysBehind && mayMove(slow)
     ? advice`Move the primary to another machine: ${actionMove('switchover')}. ${otherwise}`
     : otherwise;
 }

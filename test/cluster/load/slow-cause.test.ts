@@ -80,6 +80,7 @@ test.each<[string, Parameters<typeof findingWith>, string | undefined]>([
     [{...ofDisk, walBytes: 5e7}, [{...stranger, now: lone}]],
     'terminate-like',
   ],
+  ['the network of vm1 loses packets', [{of: 'packet', isLossy: true}], undefined],
   ['the network of vm1 loses packets', [{...ofStandby, isLossy: true}], 'switchover'],
   ['it waits for the disk of a standby', [{...ofStandby, writeLagSeconds: 0.1, flushLagSeconds: 0.3}], undefined],
   [
