@@ -17,23 +17,22 @@ import {
   textsStatement,
 } from './counters-query.ts';
 
-const periodMs = 5000;
-/** The pause grows by one period for each so many statements, so that a reading costs the server about the same part of a core. */
-const statementsPerPeriod = 1000;
+/** The pause is at least this long for each statement, so that a reading costs the server about the same part of a core. */
+const msPerStatement = 5;
 const answerMs = 15_000;
 const [mostAskedTexts, mostKeptTexts] = [60, 2000];
 /** pgaf looks for the extension again after this many milliseconds, if no database has had it. */
 const searchAgainMs = 600_000;
 
-type Wanted = {owner(): ContainerOwner | undefined; isWanted(): boolean};
+type Wanted = {owner(): ContainerOwner | undefined; isWanted(): boolean; pauseMs(): number};
 
 /** Reads the counters of a server every few seconds while they are wanted. A failed reading is not reported: the other readings say what is wrong. */
 export function watchCounters(
   options: PostgresOptions,
-  {owner, isWanted}: Wanted,
+  {owner, isWanted, pauseMs}: Wanted,
   listener: (reading: CountersReading) => void,
 ): Poller {
-  const {clock, schedule} = options;
+  const {clock} = options;
   const shell = countersShell(options, owner);
   let database = 'postgres';
   let searchedAt = Number.NEGATIVE_INFINITY;
@@ -74,12 +73,7 @@ export function watchCounters(
     read,
     isWanted,
     now: clock.now,
-    restMs: reading =>
-      periodMs *
-      Math.max(
-        schedule?.round?.() === undefined ? 1 : 3,
-        Math.ceil((reading?.statements?.size ?? 0) / statementsPerPeriod),
-      ),
+    restMs: reading => Math.max(pauseMs(), msPerStatement * (reading?.statements?.size ?? 0)),
     deliver(reading) {
       last = reading ?? last;
       if (reading !== undefined) listener(reading);

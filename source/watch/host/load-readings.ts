@@ -10,6 +10,10 @@ import {type HostReading, nodeOn} from './host-reading.ts';
 
 /** The counters are read for this long after the last sign of a client. A server that nobody uses costs nothing. */
 const usedForMs = 60_000;
+/** The pause between them while the node looks slow or is hardly known, while it works as usual, and while its clients only wait. */
+const pausesMs = {eager: 5000, calm: 15_000, idle: 45_000};
+/** The load of a node without any work is the same in every second. It is judged only this often. */
+const idleMs = 5000;
 
 /** Turns the samples of a node into its load. */
 export const nodeLoad: HostReading = {
@@ -20,17 +24,22 @@ export const nodeLoad: HostReading = {
     if (node === undefined) return undefined;
     let memory = emptyMemory;
     let key = '';
-    let usedAt = Number.NEGATIVE_INFINITY;
+    let [usedAt, workedAt, judgedAt] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
+    let pace: keyof typeof pausesMs = 'idle';
     const judge = () => {
       const at = clock.now();
       const judged = judgeLoad(memory, loads.usual.get(key), at);
-      memory = judged.memory;
+      const isEager = judged.load.isSuspect || judged.usual.tally.server.seconds < 20;
+      const next = at - workedAt > usedForMs ? 'idle' : isEager ? 'eager' : 'calm';
+      if (pausesMs[next] < pausesMs[pace]) counters.readWithin(1500);
+      [memory, pace, judgedAt] = [judged.memory, next, at];
       loads.usual.set(key, judged.usual);
       report({load: {value: judged.load, at, source: `psql ${node.container}@${host.name}`}});
     };
     const counters = watchCounters(
-      {...node, schedule: place.schedule},
+      node,
       {
+        pauseMs: () => pausesMs[pace],
         owner: place.sessions.owner,
         isWanted: () => (!place.once || place.measuresLoad) && clock.now() - usedAt < usedForMs && hasRoom(seen()),
       },
@@ -45,9 +54,10 @@ export const nodeLoad: HostReading = {
         if (reading === undefined) return;
         key = usualKey(reading, host.name);
         memory = withMoment(memory, reading, reading.inRecovery ? noQueue : loads.poolQueue(), clock.now());
-        judge();
-        const {groups = [], commits = 0} = memory.moments.at(-1) ?? {};
-        if (groups.length + commits > 0 || current(seen()?.seldom)?.clients?.sessions?.length) usedAt = clock.now();
+        const {at = 0, groups = [], commits = 0, pool} = memory.moments.at(-1) ?? {};
+        if (groups.length + commits + (pool?.clients ?? 0) > 0) workedAt = at;
+        if (workedAt === at || current(seen()?.seldom)?.clients?.sessions?.length) usedAt = at;
+        if (place.measuresLoad || at - workedAt < usedForMs || Math.abs(at - judgedAt) >= idleMs) judge();
         counters.see();
       },
       hear: ({kind}) => (kind === 'counters-due' && hasRoom(seen()) ? counters.refresh() : undefined),
