@@ -17,6 +17,7 @@ const repairs: ReadonlyArray<readonly [pattern: RegExp, faults: (name: string) =
   [/bring the machine ([\w-]+) back/i, host => [`poweron ${host}`, `heal ${host}`, `thaw ${host}`]],
   [/check that ([\w-]+) is up and that ssh reaches it/i, host => [`poweron ${host}`, `heal ${host}`, `thaw ${host}`]],
   [/repair Docker on ([\w-]+)/i, host => [`thaw ${host}`]],
+  [/needs the dropped index/, () => ['drop-index pg_node1 off']],
   [/repair the network/i, () => ['heal']],
   [/make the disk of ([\w-]+) larger/i, host => [`disk ${host} 40`]],
 ];
@@ -27,7 +28,6 @@ export function nextMove(remedy: string, node: string | null): NextMove {
   const words = /(?<![\w`:]):((?!explain )[a-z][\w-]*(?: (?:--)?[\w@-]+)*)/.exec(remedy)?.[1];
   if (words !== undefined) return {kind: 'type', words};
   if (/^look at the network/i.test(remedy)) return {kind: 'repair', faults: [`lag ${node} off`]};
-  if (/needs the dropped index/.test(remedy)) return {kind: 'repair', faults: [`drop-index ${node} off`]};
   for (const [pattern, faults] of repairs) {
     const found = pattern.exec(remedy);
     if (found !== null) return {kind: 'repair', faults: faults(found[1] ?? '')};
