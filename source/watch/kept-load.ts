@@ -75,7 +75,9 @@ function parseUsual(row: JsonObject): UsualLoad {
     clients: texts(row.clients),
     ...(since !== undefined &&
       seenAt !== undefined && {
-        slowdown: {startedAt: number(slowdown.startedAt) ?? 0, since,
+        slowdown: {
+          startedAt: number(slowdown.startedAt) ?? 0,
+          since,
           seenAt,
           isLossy: slowdown.isLossy === true,
           changes: records(slowdown.changes).map(parseChange),

@@ -34,7 +34,8 @@ export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Jud
   };
   const startedAt = Math.round(before.server?.startedAt ?? 0);
   // The next primary shares what is usual, but not the slowdown of this one.
-  const other = usual.slowdown?.startedAt === startedAt && at - usual.slowdown.seenAt < adoptedMs ? usual.slowdown : undefined;
+  const other =
+    usual.slowdown?.startedAt === startedAt && at - usual.slowdown.seenAt < adoptedMs ? usual.slowdown : undefined;
   const lingering =
     before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
   const seen = slowdownIn(window, statements, usual, times, (lingering ?? other)?.isLossy === true);

@@ -57,8 +57,11 @@ export function slowRemedy(slow: Slow): Remedy {
     case 'packet-loss': {
       const ask = `Ask the provider about the network of ${host}`;
       // A commit needs only the quickest standby. If it waits for all of several, the loss is at the primary.
-      if (standbysOf(slow).length > 1 && slowdown.isLossy && slowdown.rootWait === 'standby') return orSwitchover(slow, true, ask);
-      return mayMove(slow) ? advice`${ask}. If the other VMs lose no packets between them: ${inCase(actionMove('switchover'))}` : ask;
+      if (standbysOf(slow).length > 1 && slowdown.isLossy && slowdown.rootWait === 'standby')
+        return orSwitchover(slow, true, ask);
+      return mayMove(slow)
+        ? advice`${ask}. If the other VMs lose no packets between them: ${inCase(actionMove('switchover'))}`
+        : ask;
     }
     case 'quota':
       return 'Raise cpus in the Compose file, or remove that limit';
