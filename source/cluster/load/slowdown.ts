@@ -66,11 +66,13 @@ export function slowdownIn(
     ...(isLasting
       ? timesOf(slow, times, (1000 * server.poolSeconds) / server.samples)
       : {of: 'packet', ms: times.writeMs ?? 0}),
-    ...{wait, rootWait},
+    wait,
+    rootWait,
     isOfCommit: sessions(ofRoot.filter(({isCommitting}) => isCommitting)) * 2 > sessions(ofRoot),
     walBytes: server.walBytes / server.samples,
     usualWalBytes: isKnown(usual) ? usual.tally.server.walBytes / usual.tally.server.samples : undefined,
-    ...{resentPart, isLossy},
+    resentPart,
+    isLossy,
     throttledPart: part(server.throttledPeriods, server.quotaPeriods),
     writeLagSeconds: server.writeLag / server.samples,
     flushLagSeconds: server.flushLag / server.samples,

@@ -40,7 +40,14 @@ export function statementLoads(window: Window, usual: UsualLoad): readonly State
       .filter(group => keyOf(group) === key)
       .sort((one, other) => other.transactionSeconds - one.transactionSeconds);
     const load = {
-      ...{key, text, role, application, address, database, now, usual: before},
+      key,
+      text,
+      role,
+      application,
+      address,
+      database,
+      now,
+      usual: before,
       kind: seen?.kind ?? 'client',
       writes: isWrite(text) || groups.some(({writes}) => writes),
       change: isKnown(usual) && counters?.statements !== undefined ? changeOf(now, before) : undefined,

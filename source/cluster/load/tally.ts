@@ -38,12 +38,32 @@ export type StatementSums = Record<(typeof statementSums)[number], number>;
 export type Tally = {server: ServerSums; statements: ReadonlyMap<string, StatementSums>};
 
 export const noServerSums: ServerSums = {
-  ...{samples: 0, busy: 0, commits: 0, walBytes: 0, poolSeconds: 0, writeLag: 0, flushLag: 0, seconds: 0},
-  ...{activeMs: 0, transactions: 0, segments: 0, resentSegments: 0, quotaPeriods: 0, throttledPeriods: 0},
+  samples: 0,
+  busy: 0,
+  commits: 0,
+  walBytes: 0,
+  poolSeconds: 0,
+  writeLag: 0,
+  flushLag: 0,
+  seconds: 0,
+  activeMs: 0,
+  transactions: 0,
+  segments: 0,
+  resentSegments: 0,
+  quotaPeriods: 0,
+  throttledPeriods: 0,
 };
 export const noStatementSums: StatementSums = {
-  ...{busy: 0, sightings: 0, ageSeconds: 0, writing: 0, writingSeconds: 0},
-  ...{calls: 0, milliseconds: 0, blocks: 0, walBytes: 0, seconds: 0},
+  busy: 0,
+  sightings: 0,
+  ageSeconds: 0,
+  writing: 0,
+  writingSeconds: 0,
+  calls: 0,
+  milliseconds: 0,
+  blocks: 0,
+  walBytes: 0,
+  seconds: 0,
 };
 
 /** An older statement is stuck or a batch job. Other findings report that, and it says nothing about the time of the others. */

@@ -43,8 +43,17 @@ export function busyGroupsOf(
   const count = postgres.waiting > 0 ? 0 : Math.floor(mean * (0.85 + 0.3 * unrest) + ((unrest * 7) % 1));
   const seconds = (ms + insert.ms + commitMs) / 2000;
   const working: BusyGroup = {
-    ...{...client, kind: 'client', id, text, wait: 'cpu', isCommitting: false, writes: true},
-    ...{count, seconds, transactionSeconds: seconds, pid: 3001},
+    ...client,
+    kind: 'client',
+    id,
+    text,
+    wait: 'cpu',
+    isCommitting: false,
+    writes: true,
+    count,
+    seconds,
+    transactionSeconds: seconds,
+    pid: 3001,
   };
   const open = sessions.filter(({state}) => state !== 'idle').map(groupOf);
   const [holder] = open;
@@ -66,8 +75,20 @@ function groupOf({
 }: ServerSession): BusyGroup {
   const [text, seconds] = [withoutValues(query), transactionSeconds ?? 0];
   return {
-    ...{role, application, address, database, kind: 'client', id: '', text, writes: isWrite(text), isCommitting: false},
-    ...{wait: blocker === null ? 'client' : 'lock', count: 1, seconds, transactionSeconds: seconds, pid},
+    role,
+    application,
+    address,
+    database,
+    kind: 'client',
+    id: '',
+    text,
+    writes: isWrite(text),
+    isCommitting: false,
+    wait: blocker === null ? 'client' : 'lock',
+    count: 1,
+    seconds,
+    transactionSeconds: seconds,
+    pid,
   };
 }
 
@@ -76,8 +97,13 @@ export function countersOf({withoutIndex, serverTime, transactions: own}: Postgr
   const transactions = own?.commits ?? 0;
   const slow = withoutIndex.reduce((sum, {from, to = transactions}) => sum + Math.max(0, to - from), 0);
   const counted = (calls: number, milliseconds: number, blocks: number): CountedStatement => ({
-    ...{role: client.role, database: client.database, isOfOwner: false},
-    ...{calls, milliseconds, blocks, walBytes: (calls * bytesPerTransaction) / 2},
+    role: client.role,
+    database: client.database,
+    isOfOwner: false,
+    calls,
+    milliseconds,
+    blocks,
+    walBytes: (calls * bytesPerTransaction) / 2,
   });
   const ofUpdates = (figure: 'ms' | 'blocks') =>
     (transactions - slow) * update[figure] + slow * updateWithoutIndex[figure];
@@ -85,8 +111,12 @@ export function countersOf({withoutIndex, serverTime, transactions: own}: Postgr
   return {
     time: serverTime / 1000,
     server: {
-      ...{activeMs: ofUpdates('ms') + transactions * (insert.ms + commitMs), transactions},
-      ...{segments: 0, resentSegments: 0, quotaPeriods: 0, throttledPeriods: 0},
+      activeMs: ofUpdates('ms') + transactions * (insert.ms + commitMs),
+      transactions,
+      segments: 0,
+      resentSegments: 0,
+      quotaPeriods: 0,
+      throttledPeriods: 0,
     },
     statements: new Map([
       [insert.id, counted(transactions, transactions * insert.ms, transactions * insert.blocks)],
