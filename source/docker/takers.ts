@@ -4,7 +4,7 @@ import {good} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {pollSamples, type SamplePoller} from './poll-samples.ts';
-import {addressOf} from './router-traffic.ts';
+import {addressOf} from './router/router-traffic.ts';
 
 /** Sums up by container and name what the processes have used between two looks. Only root sees the I/O of others' processes, but anybody sees that of a cgroup. */
 const ofProcesses = `

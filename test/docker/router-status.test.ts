@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {parseRouterStatus} from '../../source/docker/router-status.ts';
+import {parseRouterStatus} from '../../source/docker/router/router-status.ts';
 
 test.each([
   ['an older router', '', {}],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
-import {parseRouterTraffic} from '../../source/docker/router-traffic.ts';
+import {parseRouterTraffic} from '../../source/docker/router/router-traffic.ts';
 import {cluster, now} from '../cluster/example-cluster.ts';
 import {withPoolTraffic} from '../snapshots/routers.ts';
 

@@ -1,6 +1,6 @@
 import {once} from 'node:events';
 import {beforeAll, expect, test} from 'vitest';
-import {parseRouterStatus} from '../../source/docker/router-status.ts';
+import {parseRouterStatus} from '../../source/docker/router/router-status.ts';
 import {installPackages} from '../lab/machines/packages.ts';
 import {answer, cancelRequest, stagedRouter} from './staged-router.ts';
 

@@ -4,7 +4,7 @@ import {anotherPrimary} from '../../source/actions/primary/new-primary.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {statusText} from '../../source/commands/status/status-text.ts';
-import {parseRouterStatus} from '../../source/docker/router-status.ts';
+import {parseRouterStatus} from '../../source/docker/router/router-status.ts';
 import {ClusterScreen} from '../../source/screens/cluster/cluster-screen.tsx';
 import {cluster, monitorNode, monitorReading, now, sample} from '../cluster/example-cluster.ts';
 import {show} from '../screens/fixtures/show.tsx';

@@ -1,5 +1,5 @@
+import {newKey} from '../../ssh/login/new-key.ts';
 import {containerProgram} from '../container-programs/container-program.ts';
-import {newKey} from '../host-server/new-key.ts';
 import {serveHost} from '../host-server/serve-host.ts';
 import type {World} from '../model/world.ts';
 import {connectFrom} from './connect-from.ts';

@@ -2,11 +2,11 @@ import {mkdtemp, rm, writeFile} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {containerProgram} from '../../../source/simulator/container-programs/container-program.ts';
-import {newKey} from '../../../source/simulator/host-server/new-key.ts';
 import {type HostServerOptions, serveHost} from '../../../source/simulator/host-server/serve-host.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
+import {newKey} from '../../../source/ssh/login/new-key.ts';
 import {closeAfterTest, open} from '../../ssh/hosts.ts';
 import {watched} from '../host-shell/watched-world.ts';
 

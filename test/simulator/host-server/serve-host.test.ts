@@ -5,7 +5,7 @@ import {current, problemOf, type Sample} from '../../../source/cluster/sample.ts
 import type {Container} from '../../../source/cluster/snapshot.ts';
 import {containers, watchContainers} from '../../../source/docker/docker.ts';
 import {followContainerLog, type LogLine} from '../../../source/logs/sources/container-log.ts';
-import {newKey} from '../../../source/simulator/host-server/new-key.ts';
+import {newKey} from '../../../source/ssh/login/new-key.ts';
 import {firstResult, open, problemOfConnecting} from '../../ssh/hosts.ts';
 import {until} from '../../ssh/until.ts';
 import {settledWorld} from '../settled-world.ts';

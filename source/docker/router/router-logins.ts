@@ -1,10 +1,10 @@
-import type {RouterRefusal} from '../cluster/readings/router-reading.ts';
-import type {Sample} from '../cluster/sample.ts';
-import {good} from '../outcome/outcome.ts';
-import type {AdapterClock} from '../scheduling/back-off.ts';
-import type {HostConnection} from '../ssh/host-connection.ts';
-import {runInContainer} from './container-command.ts';
-import {pollSamples, type SamplePoller} from './poll-samples.ts';
+import type {RouterRefusal} from '../../cluster/readings/router-reading.ts';
+import type {Sample} from '../../cluster/sample.ts';
+import {good} from '../../outcome/outcome.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {runInContainer} from '../container-command.ts';
+import {pollSamples, type SamplePoller} from '../poll-samples.ts';
 
 /** Logs in to every node as the router's check does, with the router's own variables. Prints the first line of each error after the node's name. */
 export const routerLoginsScript = `

@@ -1,11 +1,11 @@
-import {poolStates, type RouterReading} from '../cluster/readings/router-reading.ts';
-import {failed, type Sample} from '../cluster/sample.ts';
-import {bad, good, type Outcome} from '../outcome/outcome.ts';
-import type {AdapterClock} from '../scheduling/back-off.ts';
-import {Alarm} from '../scheduling/timer.ts';
-import type {HostConnection} from '../ssh/host-connection.ts';
-import {dockerExec} from './container-command.ts';
-import {keepRunning} from './keep-running.ts';
+import {poolStates, type RouterReading} from '../../cluster/readings/router-reading.ts';
+import {failed, type Sample} from '../../cluster/sample.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
+import {Alarm} from '../../scheduling/timer.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {dockerExec} from '../container-command.ts';
+import {keepRunning} from '../keep-running.ts';
 
 /** Answers each line of its input with the time and the status that router.lua has written, and the queue of the pool. It starts no program, and ends with its input. */
 export const routerStatusScript =

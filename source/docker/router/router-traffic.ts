@@ -1,13 +1,13 @@
-import type {LoggedError} from '../cluster/application/logged-error.ts';
-import type {RouterTraffic} from '../cluster/readings/router-reading.ts';
-import type {Sample} from '../cluster/sample.ts';
-import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
-import type {HostSnapshot} from '../cluster/snapshot.ts';
-import {bad, good} from '../outcome/outcome.ts';
-import type {AdapterClock} from '../scheduling/back-off.ts';
-import type {ContainerOnHost} from './container-command.ts';
-import type {SamplePoller} from './poll-samples.ts';
-import {pollSamples} from './poll-samples.ts';
+import type {LoggedError} from '../../cluster/application/logged-error.ts';
+import type {RouterTraffic} from '../../cluster/readings/router-reading.ts';
+import type {Sample} from '../../cluster/sample.ts';
+import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import {bad, good} from '../../outcome/outcome.ts';
+import type {AdapterClock} from '../../scheduling/back-off.ts';
+import type {ContainerOnHost} from '../container-command.ts';
+import type {SamplePoller} from '../poll-samples.ts';
+import {pollSamples} from '../poll-samples.ts';
 
 /**
  * Prints the time, the connections to the ports in `$1` by port and client, and the router's log of the last minute. A router has the network of its
