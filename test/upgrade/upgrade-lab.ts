@@ -86,7 +86,8 @@ export async function upgradeLab({
     const program = start('upgrade', ...words, '--yes');
     let printed = '';
     program.stderr?.on('data', chunk => (printed += chunk));
-    await says(program, step).catch(error => Promise.reject(new Error(printed, {cause: error})));
+    // The reason is at the end, and a log may cut a long message.
+    await says(program, step).catch(error => Promise.reject(new Error(printed.slice(-900), {cause: error})));
     await killed(program);
   }
   async function sql(statements: string, database = 'shop'): Promise<string> {

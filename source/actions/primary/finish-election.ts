@@ -167,6 +167,9 @@ function isPrimary(now: Situation, name: string): Progress {
   if (reading === undefined || node === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
   if (node.assignedState === 'fast_forward')
     return {state: 'unchanged', message: `${name} was not promoted: another node has reported more WAL`};
+  const other = reading.nodes.find(each => each !== node && each.group === node.group && acceptsWrites(each));
+  if (other !== undefined && !acceptsWrites(node))
+    return {state: 'unchanged', message: `the monitor has promoted ${other.name}, and not ${name}`};
   if (!acceptsWrites(node)) return {state: 'pending', waitingFor: movingNodes(reading)};
   const follower = node.reportedState === 'primary' ? undefined : followerOf(reading, node);
   if (follower !== undefined) return {state: 'pending', waitingFor: `${follower.name} to follow ${name}`};
