@@ -1,8 +1,7 @@
 import {execFileSync, spawnSync} from 'node:child_process';
-import {cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync} from 'node:fs';
+import {copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync} from 'node:fs';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {runInNewContext} from 'node:vm';
 import {describe, expect, test} from 'vitest';
 import {programArchive} from '../../source/install/program-archive.ts';
 import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
@@ -50,21 +49,18 @@ describe('the built program', () => {
     ).toEqual([]);
   });
 
-  test('tells an old Node which version is needed, and what to do', () => {
-    const launcher = readFileSync(consoleProgram.bundle, 'utf8').replace(/^#!.*/, '');
-    let said = '';
-    const process = {
-      versions: {node: '20.20.2'},
-      exitCode: 0,
-      stderr: {
-        write: (text: string) => {
-          said += text;
-        },
-      },
-    };
-    runInNewContext(launcher, {process});
-    expect(said).toMatch(/^pgaf needs Node 22\.\d+ or newer and this is 20\.20\.2: install .*\n$/);
-    expect(process.exitCode).toBe(78);
+  test('takes the Node of its checkout in place of an old one, or else says which version is needed', () => {
+    const old = 'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"18.19.1"})';
+    const folder = temporaryFolder();
+    const [node, alone] = [join(folder, 'node'), join(folder, 'cli.js')];
+    copyFileSync(consoleProgram.node, node);
+    copyFileSync(consoleProgram.bundle, alone);
+    const start = (launcher: string) => spawnSync(node, ['--import', old, launcher, '--version'], {encoding: 'utf8'});
+    expect(start(consoleProgram.bundle)).toMatchObject({status: 0, stdout: expect.stringMatching(/^\d+\.\d+/)});
+    expect(start(alone)).toMatchObject({
+      status: 78,
+      stderr: expect.stringMatching(/^pgaf needs Node 22\.\d+ or newer and this is 18\.19\.1: install .*\n$/),
+    });
   });
 
   test('runs out of its archive on a machine without Node', async () => {
