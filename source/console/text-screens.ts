@@ -3,13 +3,24 @@ import type {ScreenRecord} from './screen-record.ts';
 
 declare module './screen.ts' {
   interface ScreenStates {
-    help: Scrolled & Filtered;
+    help: {isWhole?: boolean} & Scrolled & Filtered;
     page: {title: string; lines: readonly string[]} & Scrolled;
   }
 }
 
-/** Every key with its meaning. A general key opens it. */
-export const helpScreen: ScreenRecord<'help'> = {name: 'help'};
+/** The keys that matter, or every key with its meaning. A general key opens it. */
+export const helpScreen: ScreenRecord<'help'> = {
+  name: 'help',
+  keys: [
+    {
+      id: 'all-keys',
+      keys: ['tab'],
+      title: 'show all keys and marks, or only those that matter',
+      short: 'all keys',
+      run: ({replace}, screen) => replace({...screen, scroll: 0, isWhole: screen.isWhole !== true}),
+    },
+  ],
+};
 
 /** A page of plain text, such as the result of a prompt command. */
 export const pageScreen: ScreenRecord<'page'> = {

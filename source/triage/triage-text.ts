@@ -36,22 +36,23 @@ export function verdictLines({cluster}: Snapshot, assessment: Assessment, now: n
     summary,
     ...next,
     ...(load === undefined || verdict.writable === false || summary.includes(load) ? [] : [`Load: ${load}`]),
-    ...(verdict.level === 'healthy' && findings.every(({severity}) => severity === 'info')
-      ? ['', 'Nothing is wrong.']
-      : []),
+    ...(isNothingWrong(assessment) ? ['', 'Nothing is wrong.'] : []),
     ...(findings.length === 0 ? [] : findingLines(findings)),
     ...(why === undefined ? [] : ['', `Why ${first?.code}: ${why}`]),
   ];
 }
 
+export function isNothingWrong({verdict, findings}: Assessment): boolean {
+  return verdict.level === 'healthy' && findings.every(({severity}) => severity === 'info');
+}
+
 const headings: ReadonlyArray<readonly [PossibleAction['state'], string]> = [
   ['refused', 'Do not do this now'],
-  ['warned', 'Possible now, but read this first'],
   ['safe', 'Safe now'],
 ];
 
 /**
- * Lists which actions are safe and which are not, according to pgaf's checks. Commands with the same reason are grouped. `typed` is the prefix of each
+ * Lists which actions are safe and which are not, according to pgaf's checks. One with a warning says that itself, before it asks. Commands with the same reason are grouped. `typed` is the prefix of each
  * command: `pgaf ` in a shell, or a colon in the console.
  */
 export function actionLines(actions: readonly PossibleAction[], typed: 'pgaf ' | ':'): readonly string[] {

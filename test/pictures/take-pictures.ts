@@ -72,7 +72,7 @@ const isFilled = (screen: string) => !/ \? (?!help)/.test(screen) && screen.incl
 async function endFirstWords(robot: Robot): Promise<void> {
   await robot.waitFor('in a second terminal');
   robot.press('?');
-  await robot.waitFor('LOOK');
+  await robot.waitFor('THE KEYS THAT MATTER');
   robot.press('esc');
   await robot.waitUntilGone('in a second terminal');
 }

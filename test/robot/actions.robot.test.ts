@@ -49,7 +49,7 @@ test('maintenance of the primary says that it is a failover, and is over when an
   await robot.waitFor('start_maintenance(1)');
   await confirm(robot, 'y');
   await robot.waitFor(/pg_node1 is in maintenance; pg_node[23] is the primary on the monitor/, deadline);
-  expect(robot.screen()).toMatch(/writes were blocked for \d+\.\d s, give or take 1 s/);
+  expect(robot.screen()).toMatch(/writes were blocked for \d+\.\d s/);
 });
 
 test('a switchover that would end in an outage is refused with its reason (R07), and leaves no event', async () => {

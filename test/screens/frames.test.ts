@@ -339,13 +339,13 @@ it('an action on an embedded cluster, whose time runs ten times as fast, is time
   const [header, screen] = frameText(state, medium).split('running').slice(1);
   expect(header).toMatch(/^ 10\.0 s/);
   expect(screen).toMatch(/^ 10\.0 s/);
-  expect(frameText(state, medium)).toContain('no writes for 1.1 s so far, give or take 10 s');
+  expect(frameText(state, medium)).toContain('no writes for 1.1 s so far');
 });
 
 it.each([
-  ['runs, and writes are not back', {}, 'no writes for 1.1 s so far, give or take 1 s'],
-  ['runs, and writes are back', {lacksWrites: false}, 'writes were blocked for 1.1 s, give or take 1 s'],
-  ['has ended without them', {phase: 'ended'}, 'no writes for 1.1 s when this ended, give or take 1 s'],
+  ['runs, and writes are not back', {}, 'no writes for 1.1 s so far'],
+  ['runs, and writes are back', {lacksWrites: false}, 'writes were blocked for 1.1 s'],
+  ['has ended without them', {phase: 'ended'}, 'no writes for 1.1 s when this ended'],
   ['never stopped writes', {lacksWrites: false, withoutWritesSeconds: null}, 'writes are possible all the time'],
 ] as const)('an action that %s says so', (_what, more, words) => {
   const action = {...running(seenWithEvents), ...more};

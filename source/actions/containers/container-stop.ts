@@ -74,8 +74,8 @@ function failoverWithout(reading: MonitorReading, node: MonitorNode): Check {
     'a failover can complete without it',
     elects ? 'an election waits for every node of the quorum' : 'a failover does not need it',
     {
-      fault: `a failover cannot complete while ${node.name} is stopped: the election waits for it (R05, R07)`,
-      remedy: `for a long outage: :outage begin ${typedWord(node.name)}`,
+      fault: `if the primary then fails, no standby takes over: the election waits for ${node.name} (R05, R07)`,
+      remedy: `to patch or reboot its VM, type instead: :outage begin ${typedWord(node.name)}`,
     },
   );
 }

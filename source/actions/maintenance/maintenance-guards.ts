@@ -136,8 +136,8 @@ function failoverWithout(reading: MonitorReading, primary: MonitorNode | undefin
       ? `number-sync-standbys is ${reading.formation.numberSyncStandbys}`
       : `${others.map(each => each.name).join(', ')} could take over`,
     {
-      fault: `a failover cannot complete while ${node.name} is in maintenance (R06)`,
-      remedy: `for a long outage: :outage begin ${typedWord(node.name)}`,
+      fault: `if the primary then fails, no standby takes over: the election waits for ${node.name} (R06)`,
+      remedy: `to patch or reboot its VM, type instead: :outage begin ${typedWord(node.name)}`,
     },
   );
 }

@@ -1,5 +1,4 @@
 import {statesOf} from '../../cluster/replication-state.ts';
-import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import type {Progress, Situation} from '../action.ts';
 import {freshReportSeconds, isInMaintenance, monitorOf, primaryOf, standbysOf} from '../checks/cluster-facts.ts';
@@ -53,25 +52,13 @@ export function anotherPrimary(
   if (behind !== '' && primary.stateAgeSeconds <= followSeconds)
     return {state: 'pending', waitingFor: `the router on ${behind} to send writes to ${primary.name}`};
   const late = behind === '' ? '' : `. The router on ${behind} does not send writes to it`;
-  const message = `${primary.name} is the primary on the monitor, timeline ${primary.timeline}${late}${waitWords(before, now)}`;
+  const message = `${primary.name} is the primary on the monitor, timeline ${primary.timeline}${late}`;
   return {
     state: 'done',
     message: isAlone(primary)
       ? `${message}. It has no standby now, so nothing can take over: ${whyAlone(now, reading, primary)}`
       : message,
   };
-}
-
-/** Says for how long the routers on the VMs have held their clients since `before`. No client of a pool has waited much longer. */
-function waitWords(before: Situation, now: Situation): string {
-  const seconds = now.snapshot.hosts.flatMap(({name, routing}) => {
-    const {began, ended} = current(routing)?.held ?? {};
-    const earlier = current(before.snapshot.hosts.find(host => host.name === name)?.routing);
-    return began === undefined || ended === undefined || earlier === undefined || earlier.held?.began === began
-      ? []
-      : [ended - began];
-  });
-  return seconds.length === 0 ? '' : `. The routers held their clients for up to ${Math.max(...seconds).toFixed(1)} s`;
 }
 
 /** A standby that is about to follow the new primary. */

@@ -1,4 +1,5 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {current} from '../../cluster/sample.ts';
 import {followWrites, secondsOfGaps, type WriteWatch} from '../../cluster/writes/gaps.ts';
 import type {Situation} from '../action.ts';
 import {monitorOf} from '../checks/cluster-facts.ts';
@@ -41,8 +42,21 @@ export function measureWrites(before: Situation): (situation: Situation) => numb
     const step = followWrites(watch, situation, at);
     watch = step.watch;
     if (step.ended.length > 0) total = (total ?? 0) + secondsOfGaps(step.ended);
-    return watch.open === undefined ? total : (total ?? 0) + secondsOfGaps([{from: watch.open.from, until: at}]);
+    if (watch.open !== undefined) return (total ?? 0) + secondsOfGaps([{from: watch.open.from, until: at}]);
+    return total === null ? null : Math.max(total, heldSeconds(before, situation));
   };
+}
+
+/** For how long the routers on the VMs have held their clients since `before`. They hold them from before the primary stops until after it is back. */
+function heldSeconds(before: Situation, now: Situation): number {
+  const seconds = now.snapshot.hosts.flatMap(({name, routing}) => {
+    const {began, ended} = current(routing)?.held ?? {};
+    const earlier = current(before.snapshot.hosts.find(host => host.name === name)?.routing);
+    return began === undefined || ended === undefined || earlier === undefined || earlier.held?.began === began
+      ? []
+      : [Math.round((ended - began) * 1000) / 1000];
+  });
+  return Math.max(0, ...seconds);
 }
 
 /** The current time by the cluster's clock. The clock of a simulated cluster may run fast or stand still. */

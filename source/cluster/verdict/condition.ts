@@ -53,11 +53,13 @@ export function conditionOf(node: GroupNode, situation: GroupSituation | undefin
 const checkSeconds = 6;
 
 /** pg_autoctl stops and starts PostgreSQL in planned work, and on a standby that turns to a new primary. That is no alarm. */
-function isStoppedOnPurpose({row, stateAge}: GroupNode, situation: GroupSituation | undefined): boolean {
+function isStoppedOnPurpose({name, row, stateAge}: GroupNode, situation: GroupSituation | undefined): boolean {
   const change = situation?.change;
   if (row?.assignedState === 'maintenance') return true;
   if (row === undefined || change === undefined || change.overdue) return false;
   if (change.kind === 'switchover' || change.kind === 'maintenance') return true;
+  // A standby restarts to report its position in an election.
+  if (name !== change.from && row.assignedState === 'report_lsn' && row.reportedState === 'secondary') return true;
   if (row.reportedState === 'join_secondary' || row.assignedState === 'join_secondary') return true;
   return (
     row.reportedState === 'secondary' && row.assignedState === 'secondary' && (stateAge ?? checkSeconds) < checkSeconds

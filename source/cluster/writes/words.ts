@@ -2,8 +2,18 @@ import {duration} from '../../text/duration.ts';
 import type {Verdict} from '../assessment.ts';
 
 /** States in words whether the application can write, for the first line of the status. */
-export function writesWords({writable}: Pick<Verdict, 'writable'>): string {
+export function writesWords(verdict: Pick<Verdict, 'writable' | 'change' | 'noWritesSeconds'>): string {
+  const writable = isInGap(verdict) ? false : verdict.writable;
   return writable === null ? 'writes ?' : writable ? 'can write' : 'NO WRITES';
+}
+
+/** Between two steps of a failover, no node may say whether it accepts writes. The time without writes then continues. */
+export function isInGap({
+  writable,
+  change,
+  noWritesSeconds,
+}: Pick<Verdict, 'writable' | 'change' | 'noWritesSeconds'>): boolean {
+  return writable === false || (writable === null && (change?.from ?? null) !== null && noWritesSeconds !== undefined);
 }
 
 /** Says when the application is expected to write again. Undefined while it can write, or if the time is not known. */
@@ -19,8 +29,8 @@ export function noWritesWords(verdict: Verdict): string | undefined {
   return [since, returnWords(verdict)].filter(part => part !== undefined).join(', ') || undefined;
 }
 
-function statesItsLength({writable, noWritesSeconds = 0}: Verdict): boolean {
-  return writable === false && noWritesSeconds >= 0.5;
+function statesItsLength(verdict: Verdict): boolean {
+  return isInGap(verdict) && (verdict.noWritesSeconds ?? 0) >= 0.5;
 }
 
 /**

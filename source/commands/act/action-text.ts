@@ -86,6 +86,7 @@ export function progressLine({seconds, text}: ProgressEntry): string {
 export function progressEntries(now: () => number): (before: ActionRun, after: ActionRun) => readonly ProgressEntry[] {
   let waiting: {for: string; since: number; isPrinted: boolean} | undefined;
   const noteEntries = followNotes(now);
+  const isNews = fewWaits(now);
   return (previous, after) => {
     if (after.startedAt === undefined || after.phase !== 'running') return [];
     const seconds = Math.max(0, Math.round((now() - after.startedAt) / 100) / 10);
@@ -113,7 +114,20 @@ export function progressEntries(now: () => number): (before: ActionRun, after: A
     const notes = after.steps.flatMap((step, index) =>
       step.state === 'running' || step.state === 'watching' ? noteEntries(before.steps[index], step) : [],
     );
-    return [...texts.map(text => ({text})), ...notes].map(entry => ({...entry, seconds}));
+    return [...texts.map(text => ({text})), ...notes].filter(isNews).map(entry => ({...entry, seconds}));
+  };
+}
+
+/** A long wait gets a line this often, however often its reason changes. */
+const waitLineMs = 15_000;
+
+function fewWaits(now: () => number): (entry: {text: string}) => boolean {
+  let printedAt = Number.NEGATIVE_INFINITY;
+  return ({text}) => {
+    const isWait = /^ +(waiting for|no answer yet) /.test(text);
+    if (isWait && now() - printedAt < waitLineMs) return false;
+    if (isWait) printedAt = now();
+    return true;
   };
 }
 
@@ -194,11 +208,10 @@ export function outcomeLine(run: ActionRun, isPossible = true): readonly string[
     startedAt === undefined || endedAt === undefined || outcome.kind === 'refused'
       ? ''
       : ` after ${exactDuration((endedAt - startedAt) / 1000)}`;
-  // pgaf polls each node once a second, so the time without writes is accurate to one second.
   const writes =
     withoutWritesSeconds === null || outcome.kind === 'refused'
       ? ''
-      : `, no writes for ${withoutWritesSeconds.toFixed(1)} s${lacksWrites ? ' so far' : ''}, give or take 1 s`;
+      : `, no writes for ${withoutWritesSeconds.toFixed(1)} s${lacksWrites ? ' so far' : ''}`;
   const failed = checks.filter(check => check.result === 'fail');
   const passable =
     isPossible &&

@@ -78,10 +78,20 @@ function dialogKeys(run: ActionRun | undefined, screen: ScreenNamed<'action'>): 
     const own = run.phase === 'running' ? [leave, ...stoppingKeys(run)] : [...connectKey(run), leave, ...undoKey(run)];
     const output =
       run.plan.isStepwise === true ? [outputKey(run), copyKey(run, '')] : [copyKey(run, 'copy the command')];
-    return [...own, ...output, back('q', '')];
+    return [...own, ...(hidesProof(run) ? [proofKey(screen)] : []), ...output, back('q', '')];
   }
   const letters = isAsking(run) ? [] : [back('q', ''), copyKey(run, '')];
   return [back('escape', 'cancel: nothing was started'), detailsKey(run, screen), ...letters];
+}
+
+/** An action that is done needs no proof on the screen, unless the commands' output is its result. */
+export function hidesProof({action, outcome, plan}: ActionRun): boolean {
+  return outcome?.kind === 'done' && plan.isStepwise !== true && actionKind(action.kind.id) !== undefined;
+}
+
+function proofKey(screen: ScreenNamed<'action'>): DialogKey {
+  const run = ({replace}: Controls) => replace({...screen, hasDetails: screen.hasDetails !== true});
+  return {key: 'tab', label: 'details', run};
 }
 
 function detailsKey({action, plan}: ActionRun, screen: ScreenNamed<'action'>): DialogKey {

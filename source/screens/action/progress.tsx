@@ -4,10 +4,12 @@ import type {ActionRun, StepRun} from '../../actions/run/action-run.ts';
 import {concernsWrites} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
+import {hidesProof} from '../../console/actions/action-screen.ts';
+import {dialogScreen} from '../../console/screen.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {type Span, spansWidth} from '../../terminal/span.ts';
 import {Stack, Tail, useColumns, useRows} from '../../widgets/area.tsx';
-import {Label, Line} from '../../widgets/label.tsx';
+import {Line} from '../../widgets/label.tsx';
 import {Hanging, Lines, Paragraph} from '../../widgets/paragraph.tsx';
 import {shellLine} from '../command-line.ts';
 import {useConsole} from '../hooks.tsx';
@@ -32,7 +34,7 @@ export function ActionSummary({run}: {run: ActionRun}): ReactNode {
     <Stack left={1} right={1} bottom={useRows() > 10 ? 1 : 0}>
       <Title run={run} now={clusterClock(snapshot, now)} />
       <Situation run={run} />
-      {run.outcome?.kind !== 'refused' && concernsWrites(run) && <Writes run={run} pace={snapshot.time?.pace ?? 1} />}
+      {run.outcome?.kind !== 'refused' && concernsWrites(run) && <Writes run={run} />}
       {commit !== undefined && (
         <Paragraph tone={commit.tone} limit={2}>
           {commit.text}
@@ -45,7 +47,9 @@ export function ActionSummary({run}: {run: ActionRun}): ReactNode {
 /** The proof of an action: the states that each node went through, the commands, and their latest output. In little room, a command gets one row. */
 export function ActionDetails({run}: {run: ActionRun}): ReactNode {
   const rows = useRows();
+  const hasDetails = useConsole(state => dialogScreen(state)?.hasDetails === true);
   if (run.plan.isStepwise === true) return <StepList run={run} />;
+  if (hidesProof(run) && !hasDetails) return null;
   // A step that only prepares would push the main command off a small screen.
   const steps = run.steps.filter(
     ({prepares, state}) => prepares !== true || ['running', 'failed', 'unknown'].includes(state),
@@ -111,13 +115,7 @@ function Situation({run: {outcome, waitingFor, phase, plan}}: {run: ActionRun}):
 }
 
 /** Shows how long writes were blocked. Writes may resume before the action ends, or still be blocked after it. */
-function Writes({
-  run: {withoutWritesSeconds: lost, lacksWrites, phase},
-  pace,
-}: {
-  run: ActionRun;
-  pace: number;
-}): ReactNode {
+function Writes({run: {withoutWritesSeconds: lost, lacksWrites, phase}}: {run: ActionRun}): ReactNode {
   const ended = phase === 'ended';
   if (lost === null && lacksWrites) return <Line tone="warning">it is not known whether writes work</Line>;
   if (lost === null) return <Line tone="dim">{`writes ${ended ? 'were' : 'are'} possible all the time`}</Line>;
@@ -125,13 +123,7 @@ function Writes({
   const words = lacksWrites
     ? `no writes for ${time} ${ended ? 'when this ended' : 'so far'}`
     : `since this began, writes were blocked for ${time}`;
-  // pgaf polls each node once a second, so the time without writes is accurate to one second.
-  return (
-    <Line>
-      <Label tone={lacksWrites && 'danger'}>{words}</Label>
-      <Label tone="dim">{`, give or take ${Math.max(1, Math.round(pace))} s`}</Label>
-    </Line>
-  );
+  return <Line tone={lacksWrites && 'danger'}>{words}</Line>;
 }
 
 function Step({step, limit}: {step: StepRun; limit: number}): ReactNode {

@@ -3,7 +3,7 @@ import type {Binding} from '../../console/keys/binding.ts';
 /** A key that matters on the cluster screen, named by its default key. `back` is the key that does the same in the other direction. */
 type MainKey = {key: string; back?: string; meaning: string};
 
-/** The ten keys that the help shows first, and that the footer keeps longest. */
+/** The keys that the help shows first, and that the footer keeps longest. */
 const mainKeys: readonly MainKey[] = [
   {key: 'enter', meaning: 'details of the selected node or finding'},
   {key: ']', back: '[', meaning: 'the tab of the pane: story, log, sessions, node'},
@@ -14,6 +14,7 @@ const mainKeys: readonly MainKey[] = [
   {key: 'a', meaning: 'sessions: who is connected, who blocks whom'},
   {key: 'S', meaning: 'switchover: make another node the primary'},
   {key: 'M', meaning: 'maintenance of the node, on or off'},
+  {key: 'U', meaning: 'undo a DROP or a DELETE'},
   {key: 'x', meaning: 'run pg_autoctl on the node'},
 ];
 

@@ -2,7 +2,7 @@ import {Box, Spacer} from 'ink';
 import type {ReactNode} from 'react';
 import type {Verdict} from '../../cluster/assessment.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {writesWords} from '../../cluster/writes/words.ts';
+import {isInGap, writesWords} from '../../cluster/writes/words.ts';
 import {textWidth} from '../../terminal/span.ts';
 import {counted} from '../../text/words.ts';
 import {summaryOf} from '../../watch/cluster-summary.ts';
@@ -57,7 +57,7 @@ export function VerdictRow(): ReactNode {
 
 /** Shows whether the application can write. This field is never displaced by an action or another fact. */
 function Writes({verdict}: {verdict: Verdict}): ReactNode {
-  const tone = verdict.writable !== true && (['bold', verdict.writable === false ? 'danger' : 'warning'] as const);
+  const tone = verdict.writable !== true && (['bold', isInGap(verdict) ? 'danger' : 'warning'] as const);
   return (
     <Line left={1} columns={widestWrites} tone={tone}>
       {verdict.isCreated === false ? '' : writesWords(verdict)}

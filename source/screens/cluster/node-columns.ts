@@ -16,6 +16,7 @@ export type NodeRow = {
   machine: MachineAssessment | undefined;
   /** The timeline of the primary, when one is known. */
   primaryTimeline: number | null;
+  primaryLsn: NodeAssessment['lsn'];
   isPrimary: boolean;
   /** True when the row above belongs to another group. */
   startsGroup: boolean;
@@ -121,7 +122,11 @@ export const nodeColumns = {
     rank: 2,
     // Reserve eight digits for the second half of an LSN, because its length varies from one to eight.
     width: nodes => widestOf(nodes.map(widestLsn), 10, 17),
-    value: ({node}) => ({text: lsnText(node), tone: oldTones(node)}),
+    // The nodes are read at different moments, and a standby without lag is where its primary is.
+    value: ({node, primaryLsn}) => ({
+      text: lsnText(node.lagBytes === 0 && node.lagSource === 'node' ? {...node, lsn: primaryLsn ?? node.lsn} : node),
+      tone: oldTones(node),
+    }),
   },
   lagBytes: {
     header: 'LAG ',

@@ -107,7 +107,7 @@ function serverRows(
 ): readonly ServerRow[] {
   const {snapshot, assessment, now, changes} = view;
   const hosts = new Map(snapshot.hosts.toReversed().map(host => [host.name, host]));
-  const timelines = new Map(assessment.nodes.map(({name, timeline}) => [name, timeline]));
+  const named = new Map<string | null, NodeAssessment>(assessment.nodes.map(node => [node.name, node]));
   const machines = new Map(assessment.machines?.map(machine => [machine.host, machine]));
   const rows = nodes.map(
     (node, index, all): NodeRow => ({
@@ -116,7 +116,8 @@ function serverRows(
       changes,
       machine: machines.get(node.host ?? ''),
       host: hosts.get(node.host ?? ''),
-      primaryTimeline: node.primary === null ? null : (timelines.get(node.primary) ?? null),
+      primaryTimeline: named.get(node.primary)?.timeline ?? null,
+      primaryLsn: named.get(node.primary)?.lsn ?? null,
       isPrimary: node.name === node.primary || node.writable === true,
       startsGroup: all[index - 1]?.group !== node.group,
     }),

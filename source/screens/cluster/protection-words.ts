@@ -1,5 +1,6 @@
 import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
 import {undoReach} from '../../cluster/readings/undo-reach.ts';
+import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Span} from '../../terminal/span.ts';
@@ -8,12 +9,14 @@ import {duration} from '../../text/duration.ts';
 /** One thing that protects the cluster, or does not: `backup` and `5 h ago, tried`. `brief` is the state for a narrow window. */
 export type Protector = {name: string; state: Span; brief?: string};
 
-/** How many routers send writes to a node, and to which. Undefined without routers. */
+/** How many routers run, and to which node they send writes. Undefined without routers. */
 export function routerProtector(routers: readonly RouterAssessment[]): Protector | undefined {
   if (routers.length === 0) return undefined;
   const targets = routers.flatMap(({writes}) => writes ?? []);
-  const count = `${targets.length} of ${routers.length}`;
-  const text = targets.length === 0 ? count : `${count} → ${[...new Set(targets)].join(', ')}`;
+  const running = routers.filter(({state}) => state === 'running').length;
+  // Without a primary no router has a node, although they all work.
+  const count = `${targets.length === 0 ? running : targets.length} of ${routers.length}`;
+  const text = running === 0 ? count : `${count} → ${[...new Set(targets)].join(', ') || 'no node'}`;
   return {name: 'routers', state: {text, tone: targets.length < routers.length && 'warning'}, brief: count};
 }
 
@@ -51,14 +54,19 @@ function age(at: number, now: number): string {
   return now - at < 120_000 ? '<2 min' : duration((now - at) / 1000);
 }
 
-/** Who gets the messages of `pgaf serve`. pgaf knows only of a `pgaf serve` on this machine. */
-export function alertProtector({hasNoReceiver, failingReceivers = [], alerts}: Snapshot): Protector | undefined {
+/** Who gets the messages of `pgaf serve`. pgaf knows only of the watchers, and of a `pgaf serve` on this machine. */
+export function alertProtector({hasNoReceiver, failingReceivers = [], alerts, hosts}: Snapshot): Protector | undefined {
   const name = 'alerts';
+  const leader = workingWatchers(hosts).find(({lead}) => lead !== undefined);
   if (hasNoReceiver === true) return {name, state: {text: 'none', tone: 'warning'}};
-  if (failingReceivers.length > 0) return {name, state: {text: 'fail', tone: 'warning'}};
+  if ([...failingReceivers, ...(leader?.lead?.failingReceivers ?? [])].length > 0)
+    return {name, state: {text: 'fail', tone: 'warning'}};
   if (alerts === undefined) return undefined;
   const receivers = alerts.receivers.join(', ');
   if (receivers === '') return {name, state: {text: 'off'}};
+  if (leader !== undefined) return {name, state: {text: `${receivers} from ${leader.host}`}, brief: 'on'};
+  if (!alerts.isServed && hosts.some(({watcher}) => watcher !== undefined))
+    return {name, state: {text: 'no watcher leads', tone: 'warning'}};
   return alerts.isServed
     ? {name, state: {text: receivers}, brief: 'on'}
     : {name, state: {text: `${receivers}, no pgaf serve here`}, brief: 'not from here'};

@@ -10,12 +10,12 @@ import {helpSections, mainSections} from './help-sections.ts';
 
 const keyWidth = 24;
 
-/** The help screen: all keys and marks that match the filter. An unavailable key is dimmed, and shows the reason. */
+/** The help screen: the keys that matter, or all keys and marks that match the filter. An unavailable key is dimmed, and shows the reason. */
 export function HelpScreen({screen}: {screen: ScreenNamed<'help'>}): ReactNode {
   const {filter} = screen;
   const state = useShown(all => all);
-  // A search would find each main key twice.
-  const sections = [...((filter?.text ?? '') === '' ? mainSections(state) : []), ...helpSections(state)]
+  const main = screen.isWhole === true || (filter?.text ?? '') !== '' ? [] : mainSections(state);
+  const sections = (main.length > 0 ? main : helpSections(state))
     .map(({title, entries}) => ({
       title,
       entries: fittingLines(entries, filter, ({keys, meaning}) => `${keys}  ${meaning}`),

@@ -12,7 +12,7 @@ import type {Tones} from '../../terminal/style.ts';
 import {type PossibleAction, possibleActions} from '../../triage/possible-actions.ts';
 import {mostReached, reachLines} from '../../triage/reach.ts';
 import {remedyOffer} from '../../triage/remedy-action.ts';
-import {writableAnswer} from '../../triage/triage-text.ts';
+import {isNothingWrong, writableAnswer} from '../../triage/triage-text.ts';
 import {witnessesOf} from '../../triage/witnesses.ts';
 import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
@@ -27,6 +27,8 @@ import {ReachTable, WitnessTable} from './triage-tables.tsx';
 /** A window with fewer rows shortens the findings' remedies, to leave room for the tables. */
 const roomyHeight = 24;
 const storyMs = 3_600_000;
+/** The key e shows the whole story. */
+const mostStoryItems = 6;
 
 /**
  * The triage screen: whether the application can write, the findings with their remedies, the actions to avoid, what each source reports, which nodes
@@ -38,7 +40,7 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
   const past = useConsole(state => state.past);
   const {snapshot, assessment} = view;
   // Memoize the checks of all actions, because running them on every render would delay key presses.
-  const actions = useMemo(() => possibleActions(situationOf(view)), [view]);
+  const actions = useMemo(() => (isNothingWrong(view.assessment) ? [] : possibleActions(situationOf(view))), [view]);
   const offer = useMemo(() => remedyOffer(situationOf(view), view.kinds), [view]);
   const keys = findingKeys(assessment.findings);
   const isWaiting = isReading(past) || past.asked === undefined;
@@ -52,7 +54,9 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
     ...reachLines(past.reach.filter(({layer}) => layer !== null)),
   ];
   const now = clusterClock(snapshot, view.now);
-  const story = storyItems(past.story).filter(({at}) => at >= now - storyMs);
+  const story = storyItems(past.story)
+    .filter(({at}) => at >= now - storyMs)
+    .slice(-mostStoryItems);
   const isDated = needsDates(story, now, clock);
   const nothing = isWaiting
     ? 'nothing yet: the logs are being read'
@@ -81,7 +85,6 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
         <ReachTable names={reached} reach={past.reach} isWaiting={isWaiting} />
       )}
       <Actions title="DO NOT DO THIS NOW" actions={actions} state="refused" />
-      <Actions title="POSSIBLE NOW, BUT READ THIS FIRST" actions={actions} state="warned" />
       <Sentences title="WHERE THE SOURCES DISAGREE" texts={conflicts} tone="danger" />
       <Section title="WHAT HAS HAPPENED IN THE LAST HOUR" top={1}>
         {story.length === 0 && (
@@ -127,8 +130,8 @@ function Actions({title, actions, state}: ActionsProps): ReactNode {
   if (alike.size === 0) return null;
   return (
     <Section title={title} top={1}>
-      {[...alike].map(([key, group]) => (
-        <Stack key={key} left={3} right={1}>
+      {[...alike].map(([reasons, group]) => (
+        <Stack key={reasons} left={3} right={1}>
           <Lines
             lines={packed(
               group.map(({command}) => `:${command}`),
@@ -137,7 +140,7 @@ function Actions({title, actions, state}: ActionsProps): ReactNode {
             )}
             tone={state === 'refused' && 'danger'}
           />
-          {group[0]?.reasons.map((reason, position) => (
+          {group.at(0)?.reasons.map((reason, position) => (
             <Paragraph key={position} left={4} tone="dim">
               {reason}
             </Paragraph>

@@ -50,7 +50,7 @@ describe('pgaf triage', () => {
         expect(status).toBe(0);
         expect(stdout).toContain('The application can write: healthy');
         expect(stdout).toContain('Nothing is wrong.');
-        expect(stdout).toMatch(/Possible now, but read this first\n(?: .*\n)*? {2}pgaf switchover\n/);
+        expect(stdout).not.toContain('  pgaf switchover\n');
         expect(stdout).toMatch(/Safe now\n(?: .*\n)*? {2}pgaf container restart pg_node2\n/);
       },
       {timeout: 120_000},

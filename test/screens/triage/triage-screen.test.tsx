@@ -6,7 +6,7 @@ import {showPast} from '../fixtures/show.tsx';
 test('what arrives above does not move the row at the top of the window', async () => {
   const window = showPast({name: 'triage', scroll: 0}, {...eventful, keepers: new Map(), reach: []});
   await window.shows('more below');
-  while (!window.lines()[5]?.includes('POSSIBLE NOW')) {
+  while (!window.lines()[5]?.includes('REACHES')) {
     const before = window.text();
     window.pressAtOnce('j');
     await window.hides(before);
@@ -18,7 +18,7 @@ test('what arrives above does not move the row at the top of the window', async 
   );
   window.learn(withMore({...eventful, keepers, reach}));
   await window.hides(` ${before}`);
-  expect(window.lines()[5]).toContain('POSSIBLE NOW');
+  expect(window.lines()[5]).toContain('REACHES');
 });
 
 test('the first rows are the same before and after the hosts have answered', async () => {
