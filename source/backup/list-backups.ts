@@ -4,10 +4,10 @@ import {errorText, isMissing} from '../outcome/outcome.ts';
 import {partialSuffix} from './backups-folder.ts';
 import type {Scheduled, StoredBackup} from './stored-backup.ts';
 
-/** The backups in a folder, the newest first. `unread`: folders that cannot be read or understood, each with the reason. */
-export async function listBackups(
-  parent: string,
-): Promise<{backups: readonly StoredBackup[]; unread: readonly string[]}> {
+/** Backups, the newest first. `unread`: folders that cannot be read or understood, each with the reason. */
+export type Listed = {backups: readonly StoredBackup[]; unread: readonly string[]};
+
+export async function listBackups(parent: string): Promise<Listed> {
   let names: readonly string[];
   try {
     names = await readdir(parent);
@@ -27,7 +27,7 @@ export async function listBackups(
   return {backups: newestFirst(backups), unread};
 }
 
-function newestFirst(backups: readonly StoredBackup[]): readonly StoredBackup[] {
+export function newestFirst(backups: readonly StoredBackup[]): readonly StoredBackup[] {
   return backups.toSorted((one, other) => other.description.startedAt.localeCompare(one.description.startedAt));
 }
 

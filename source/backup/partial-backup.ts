@@ -114,11 +114,14 @@ export function processRuns(id: number): boolean {
 export async function roomFor(folder: string, databaseBytes: number): Promise<Outcome<void>> {
   const {bavail, bsize} = await statfs(folder);
   const free = bavail * bsize;
-  const needed = databaseBytes * 1.05 + walBytes;
+  const needed = backupBytes(databaseBytes);
   if (free >= needed) return good(undefined);
   return bad('configuration', `${folder} has ${size(free)} free, the backup needs about ${size(needed)}`, {
     remedy: `make ${size(needed - free)} more room there, or give another folder: pgaf backup DIR`,
   });
 }
 
-const walBytes = 128 * 1024 * 1024;
+/** The likely size of a backup, with its WAL. */
+export function backupBytes(databaseBytes: number): number {
+  return databaseBytes * 1.05 + 128 * 1024 ** 2;
+}

@@ -1,6 +1,4 @@
 import {createHash} from 'node:crypto';
-import {createReadStream} from 'node:fs';
-import {join} from 'node:path';
 import {pipeline} from 'node:stream/promises';
 import {setTimeout} from 'node:timers/promises';
 import {constants, createGzip} from 'node:zlib';
@@ -8,7 +6,10 @@ import {lastWords} from '../exec/node-session.ts';
 import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {HostConnection, ProcessEnd} from '../ssh/host-connection.ts';
 import {checkedPipe} from '../text/checked-pipe.ts';
-import {type BackupDescription, bytesOf, type StoredFile} from './description.ts';
+import {bytesOf, type StoredFile} from './description.ts';
+import type {StoredBackup} from './stored-backup.ts';
+import type {HostOf} from './watchers/watcher-backups.ts';
+import {readStoredFile} from './watchers/watcher-backups.ts';
 
 type SendOptions = {
   progress(bytes: number, totalBytes: number): void;
@@ -17,6 +18,8 @@ type SendOptions = {
   bytesPerSecond?: number | undefined;
   /** Text that is sent before the files, and is not compressed. */
   before?: string;
+  /** The connections over which a watcher's backup is read. */
+  hostOf?: HostOf;
 };
 
 /** The command that receives a backup, its host, and the command that cleans up if the connection is lost. */
@@ -41,11 +44,11 @@ export const unpackFunction = `unpack() { mkdir -p "$1" && chmod 700 "$1" && ${c
 
 /** Streams a backup into a command. `isDamaged` means that a file cannot be read, or has changed since the backup was taken. */
 export async function sendBackup(
-  folder: string,
-  description: BackupDescription,
+  backup: Pick<StoredBackup, 'folder' | 'description' | 'watcher'> & {name?: string},
   {host, argv, afterLoss}: Receiver,
-  {progress, signal, bytesPerSecond, before = ''}: SendOptions,
+  {progress, signal, bytesPerSecond, before = '', hostOf}: SendOptions,
 ): Promise<Outcome<Received> & {isDamaged?: true}> {
+  const {folder, description} = backup;
   const opened = await host.session(argv, {deadlineMs: startDeadlineMs, signal, afterLoss});
   if (!opened.ok) return opened;
   const session = opened.value;
@@ -62,7 +65,7 @@ export async function sendBackup(
   const chunks = async function* () {
     for (const file of description.files) {
       const hash = createHash('sha256');
-      for await (const chunk of createReadStream(join(folder, file.name), {highWaterMark: chunkBytes})) {
+      for await (const chunk of readStoredFile(backup, file.name, {hostOf, signal})) {
         if (signal.aborted || end?.problem !== undefined) return;
         hash.update(chunk);
         // The command has exited, perhaps because this file is damaged. The rest of the file is only read for its checksum.

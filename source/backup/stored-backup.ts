@@ -11,6 +11,8 @@ export type StoredBackup = {
   trial?: Trial;
   /** Why the record of its trial cannot be read. The backup may then have passed or failed. */
   unreadTrial?: string;
+  /** Set if a watcher has the backup. `folder` is then only for people, and `prefix` runs a program that sees the watcher's volume. */
+  watcher?: {host: string; prefix: readonly string[]};
 };
 
 /** What a schedule needs to know of a backup, wherever it is stored. */

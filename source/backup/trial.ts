@@ -25,9 +25,13 @@ export type Trial = z.infer<typeof schema>;
 /** The last trial of the backup in a folder. The value is undefined only if the folder has no record of a trial. */
 export async function readTrial(folder: string): Promise<Outcome<Trial | undefined>> {
   try {
-    const parsed = schema.safeParse(parseJson(await readFile(join(folder, trialFile), 'utf8')));
-    return parsed.success ? good(parsed.data) : bad('configuration', 'it is damaged, or a newer pgaf has written it');
+    return parseTrial(await readFile(join(folder, trialFile), 'utf8'));
   } catch (error) {
     return isMissing(error) ? good(undefined) : bad('configuration', errorText(error));
   }
+}
+
+export function parseTrial(text: string): Outcome<Trial> {
+  const parsed = schema.safeParse(parseJson(text));
+  return parsed.success ? good(parsed.data) : bad('configuration', 'it is damaged, or a newer pgaf has written it');
 }

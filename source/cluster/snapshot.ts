@@ -11,6 +11,7 @@ import type {RouterReading, RouterRefusal, RouterTraffic} from './readings/route
 import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
 import type {Taker} from './readings/takers.ts';
 import type {UpgradeNote} from './readings/upgrade-note.ts';
+import type {WatcherReading} from './readings/watcher-reading.ts';
 import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
 import type {SessionsReading} from './sessions/session.ts';
@@ -27,7 +28,7 @@ export type Snapshot = {
   monitorMessages: readonly MonitorMessage[];
   /** Why the monitor cannot connect to nodes that report to it. pgaf tests these connections only while such a node exists. */
   refusals?: readonly Refusal[];
-  /** When the newest local backup was taken, in milliseconds since 1970. null if there is none. Absent if pgaf has not checked. */
+  /** When the newest backup on this machine or on a watcher was taken, in milliseconds since 1970. null if there is none. Absent if pgaf has not checked. */
   newestBackup?: number | null;
   /** Details of the backups on this machine. Present only if there is a backup. */
   localBackups?: LocalBackups | undefined;
@@ -90,6 +91,9 @@ export type HostSnapshot = {
   routerRefusals?: Sample<readonly RouterRefusal[]> | undefined;
   /** The clients of the host's router, and the errors of its pool. */
   routerTraffic?: Sample<RouterTraffic> | undefined;
+  /** The container of the host's watcher, and what that watcher says. */
+  watcher?: string;
+  watching?: Sample<WatcherReading> | undefined;
   /** The answers of the last minutes that came late, oldest first. */
   delays?: readonly Delay[];
   /** The SSH connection to the host. Undefined while the first attempt is still under way. */

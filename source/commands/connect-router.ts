@@ -16,7 +16,7 @@ export function writeRouter(
   folder: string,
   {files, router}: OwnRouter,
   handover: Handover,
-): Outcome<readonly string[]> {
+): Outcome<{steps: readonly string[]; addresses: readonly string[]}> {
   const login = join(folder, routerLoginFile);
   const keepsLogin = handover.password === undefined && existsSync(login);
   try {
@@ -47,10 +47,7 @@ export function writeRouter(
     // An image that an older pgaf has built there has no PgBouncer.
     `In that folder, type: docker compose up -d --force-recreate${router.pool === undefined ? '' : ' --build'}`,
   ];
-  return good([
-    `Wrote a router into ${folder}. The cluster was not changed.`,
-    ...steps.map((step, index) => `${index + 1}. ${step}`),
-    '',
+  const addresses = [
     `Writes  ${routerUrl(handover, '127.0.0.1', router.port)}`,
     `Reads   ${routerUrl(handover, '127.0.0.1', router.readPort)}`,
     ...(router.pool === undefined
@@ -61,7 +58,8 @@ export function writeRouter(
           `        this pool knows only the role in ${routerLoginFile}: other roles use port ${router.port}`,
         ]),
     `        ${nodePostgresNote}`,
-    '',
-    "Do this again after a node is added or moved, or the application's password has changed.",
-  ]);
+  ];
+  const wrote = `Wrote a router into ${folder}. The cluster was not changed.`;
+  const again = "Do this again after a node is added or moved, or the application's password has changed.";
+  return good({steps: [wrote, ...steps.map((step, index) => `${index + 1}. ${step}`), again], addresses});
 }

@@ -6,6 +6,7 @@ import {type Handover, handoverOf} from '../connect/handover.ts';
 import {handoverDocument} from '../connect/handover-document.ts';
 import {handoverLines} from '../connect/handover-text.ts';
 import type {KnownBackup} from '../connect/last-backup.ts';
+import {languageNamed, languages} from '../connect/one-setting.ts';
 import {openRuleNotes} from '../connect/open-rule-notes.ts';
 import {ownRouter} from '../connect/own-router.ts';
 import {bad} from '../outcome/outcome.ts';
@@ -14,10 +15,15 @@ import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
-import {unreachableStatus} from './command-line/exit-status.ts';
+import {unreachableStatus, usageStatus} from './command-line/exit-status.ts';
+import {askForLanguage, printSetting} from './connect-application.ts';
 import {routerFolder, writeRouter} from './connect-router.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {complain} from './io/endings.ts';
+
+const unreached = bad('not-connected', 'no host can be reached, so pgaf does not know the nodes', {
+  remedy: '`pgaf config check` says why',
+});
 
 /** `pgaf connect`: prints what an application needs to connect to the cluster. The exit status is 69 when no host is reachable. */
 export async function connectCommand(
@@ -29,7 +35,11 @@ export async function connectCommand(
     database,
     router = false,
     pool = false,
+    all = false,
+    language: typed,
   }: {
+    all?: boolean;
+    language?: string | undefined;
     router?: boolean;
     pool?: boolean;
     json: boolean;
@@ -39,21 +49,42 @@ export async function connectCommand(
   },
   io: CommandIo,
 ): Promise<number> {
+  const wantsMore = all || json || router || pool || showPassword;
+  let language = typed === undefined ? undefined : languageNamed(typed);
+  if (typed !== undefined && (language === undefined || all || json || router || pool)) {
+    const message =
+      language === undefined ? `pgaf does not know the language ${typed}` : 'a language takes only --database';
+    return complain(
+      {kind: 'configuration', message, remedy: `type pgaf connect ${languages.join('|')}`},
+      usageStatus,
+      io,
+    );
+  }
+  // A script gets everything, because nobody could answer.
+  if (language === undefined && !wantsMore && process.stdin.isTTY && process.stdout.isTTY) {
+    language = await askForLanguage();
+    if (language === undefined) return 130;
+  }
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
   try {
     await collector.settled(answerMs);
     const handover = await currentHandover(configuration, collector, database);
     const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
+    if (language !== undefined) {
+      const monitor = latest(collector.snapshot().monitor)?.value;
+      const printed = isReached ? printSetting(language, {configuration, handover, monitor}, io) : unreached;
+      return printed.ok ? 0 : complain(printed.problem, isReached ? 1 : unreachableStatus, io);
+    }
     if (router || pool) {
       const files = isReached
         ? ownRouter(configuration, handover, latest(collector.snapshot().monitor)?.value, pool)
-        : bad('not-connected', 'no host can be reached, so pgaf does not know the nodes', {
-            remedy: '`pgaf config check` says why',
-          });
+        : unreached;
       const written = files.ok ? writeRouter(routerFolder(configuration.name), files.value, handover) : files;
       if (!written.ok) return complain(written.problem, isReached ? 1 : unreachableStatus, io);
       const notes = [...handover.notes, ...openRuleNotes(collector.snapshot().hosts)];
-      (json ? io.stderr : io.stdout)(`${[...written.value, ...notes].map(safeLine).join('\n')}\n`);
+      (json ? io.stderr : io.stdout)(
+        `${[...written.value.steps, '', ...written.value.addresses, ...notes].map(safeLine).join('\n')}\n`,
+      );
       if (!json) return 0;
     }
     const newest = await newestKnown(configuration);
@@ -63,15 +94,6 @@ export async function connectCommand(
   } finally {
     await collector.close();
   }
-}
-
-/** Returns the lines that `pgaf connect` prints. A bootstrap prints them too when it ends. */
-export async function connectLines(
-  configuration: ClusterConfiguration,
-  collector: Collector,
-): Promise<readonly string[]> {
-  const handover = await currentHandover(configuration, collector);
-  return shownLines(configuration, handover, await newestKnown(configuration), false);
 }
 
 async function currentHandover(

@@ -1,5 +1,5 @@
 import {readFile} from 'node:fs/promises';
-import {dirname, join} from 'node:path';
+import {dirname} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {findConfiguration} from '../config/find-configuration.ts';
@@ -12,7 +12,7 @@ import {parseHop} from '../config/ssh-config/jump-chain.ts';
 import {resolveHost} from '../config/ssh-config/resolve-host.ts';
 import {bringConfiguration, portableConfiguration} from '../install/bring-configuration.ts';
 import {archiveName, type InstallTarget, installArchive, surveyForInstallation} from '../install/install-on-host.ts';
-import {programArchive} from '../install/program-archive.ts';
+import {ownArchive, processors} from '../install/own-archive.ts';
 import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {firstLink, type HostConnection} from '../ssh/host-connection.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
@@ -154,9 +154,6 @@ async function settingsOf({host, cluster, load}: InstallOn): Promise<Outcome<Hos
   return resolveHost(hop.destination, {user: hop.user, port: hop.port}, context);
 }
 
-/** Maps the output of `uname -m` to the architecture names of Node.js. */
-const processors: Readonly<Record<string, string>> = {x86_64: 'x64', aarch64: 'arm64', arm64: 'arm64'};
-
 async function archiveFor(
   {system, machine}: InstallTarget,
   {host, archive, program}: InstallOn,
@@ -165,18 +162,7 @@ async function archiveFor(
   if (system !== 'Linux' || processor === undefined)
     return bad('configuration', `${host} is ${system} on ${machine}; pgaf runs on Linux with x64 or arm64`);
   if (archive !== undefined) return readArchive(archive, processor, host);
-  if (process.platform !== 'linux' || process.arch !== processor) {
-    return bad(
-      'configuration',
-      `${host} has another processor than this machine: it needs pgaf for linux-${processor}`,
-      {
-        remedy: `run \`npm run package -- ${processor}\` in a checkout of pgaf, then give its archive with --archive FILE`,
-      },
-    );
-  }
-  const packageFolder = fileURLToPath(new URL('..', program));
-  const node = {program: process.execPath, licence: await licenceOfNode()};
-  return good(await programArchive({packageFolder, node, name: 'pgaf'}));
+  return ownArchive(fileURLToPath(new URL('..', program)), processor);
 }
 
 async function readArchive(file: string, processor: string, host: string): Promise<Outcome<Buffer>> {
@@ -192,16 +178,6 @@ async function readArchive(file: string, processor: string, host: string): Promi
     return bad('configuration', `${file} is not an archive of pgaf`, {remedy: '`npm run package` creates one'});
   } catch (error) {
     return bad('configuration', `${file} cannot be read: ${errorText(error)}`);
-  }
-}
-
-/** Reads the licence of Node.js from its installation folder, where the archives of Node.js and of pgaf have it. */
-async function licenceOfNode(): Promise<string> {
-  try {
-    return await readFile(join(dirname(process.execPath), '../LICENSE'), 'utf8');
-  } catch {
-    // Node.js was installed in another way, so link to the licence instead.
-    return `The licence of Node.js: https://github.com/nodejs/node/blob/${process.version}/LICENSE\n`;
   }
 }
 

@@ -93,12 +93,10 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     }),
   replay: (flags, [file]) =>
     onTerminal(async () => {
-      const {replayCommand} = await import('./console/replay.ts');
+      const {recordingsOf, replayCommand} = await import('./console/replay.ts');
       if (file !== undefined) return statusOf(await replayCommand(file, flags));
-      const {stateFolder} = await import('../config/own-files.ts');
-      const {recordingFolder} = await import('../recording/recording-files.ts');
-      return withCluster(flags, 'act', async ({name}) =>
-        statusOf(await replayCommand(recordingFolder(stateFolder(process.env), name), flags)),
+      return withCluster(flags, 'act', async cluster =>
+        statusOf(await replayCommand(await recordingsOf(cluster), flags)),
       );
     }),
   async serve(flags, _, {given}) {
@@ -108,6 +106,8 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
       return installService(flags, given, thisMachine(program), processIo());
     }
     if (flags.test) return (await import('./serve/test-messages.ts')).testMessages(flags, processIo());
+    const {PGAF_WATCHER: host} = process.env;
+    if (host !== undefined) return (await import('./serve/watcher.ts')).serveAsWatcher(flags, host);
     return (await import('./serve/serve.ts')).serve(flags);
   },
   async explain(_, codes) {
@@ -124,9 +124,9 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
         processIo(),
       ),
     ),
-  connect: flags =>
+  connect: (flags, [language]) =>
     withCluster(flags, 'act', async cluster =>
-      (await import('./connect.ts')).connectCommand(cluster, flags, processIo()),
+      (await import('./connect.ts')).connectCommand(cluster, {...flags, language}, processIo()),
     ),
   async logs(flags, names) {
     const {logs, noticeEnding} = await import('./logs/logs.ts');

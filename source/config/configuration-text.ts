@@ -1,5 +1,6 @@
 import {stringify} from 'yaml';
 import {type BootstrapSettings, type Certificates, defaultBootstrap} from './configuration.ts';
+import type {ArchivePlace} from './schema/archive-schema.ts';
 
 /** A cluster that `config init` has discovered. It holds the values for the configuration file, without those that ssh_config already has. */
 type ClusterDraft = {
@@ -10,7 +11,7 @@ type ClusterDraft = {
   formation?: string | undefined;
   hosts: readonly HostDraft[];
   bootstrap?: BootstrapDraft | undefined;
-  backup?: BackupDraft | undefined;
+  backup?: (Partial<BackupDraft> & {archive?: ArchivePlace | undefined}) | undefined;
   /** The receiver of the messages, and the file that has its secret. */
   notify?: {kind: string; file: string} | undefined;
 };
@@ -64,7 +65,7 @@ export function configurationText({
     '# How pgaf reaches this cluster. Written by `pgaf config init`; after a change run `pgaf config check`.',
     '# All keys: `pgaf config schema`. No secrets in here: passwords come from the environment, a command or a prompt.',
     '# To get a message when the cluster fails: name a receiver (slack, ntfy, pagerduty, webhook, command), try it with',
-    '# `pgaf serve --test`, and start the watch with `pgaf serve --install`.',
+    `# \`pgaf serve --test\`, and start the watch with \`pgaf ${bootstrap?.watch ? 'apply' : 'serve --install'}\`.`,
     notify === undefined
       ? '# notify: [{slack: {environment: PGAF_SLACK}}]'
       : `notify: ${flow([{[notify.kind]: {file: notify.file}}])}`,

@@ -43,6 +43,8 @@ export type ClusterConfiguration = {
   /** The receivers of the messages of `pgaf serve`: the cluster's own receivers, or else those at the top of the file. */
   notify?: readonly Receiver[];
   onChange?: ChangeReceiver;
+  /** The `heartbeat` of the file. Set only for a cluster with watchers, which call it. */
+  heartbeat?: Address;
   /** pgaf also logs in with the connection string in this environment variable. */
   application?: {url: {environment: string}};
   /** The console rings the bell of its terminal when the verdict changes. */
@@ -89,6 +91,8 @@ export type BootstrapSettings = {
   /** The databases of further applications. */
   databases?: readonly ApplicationDatabase[];
   router?: RouterSettings | undefined;
+  /** Whether the VMs have watchers. If absent, the cluster keeps those that it has. */
+  watch?: boolean;
   /** How new databases sort and compare text: `de_DE.UTF-8`. */
   locale?: string;
   /** Absolute paths of host folders that are mounted into the data nodes at the same path. */
@@ -158,6 +162,8 @@ export type HostConfiguration = {
   monitor?: MonitorConfiguration;
   /** The router on this host. Set only if `bootstrap.router` puts one here. */
   router?: RouterPorts & {container: string};
+  /** The container of the watcher on this host. Set only if `bootstrap.watch` puts one here. */
+  watcher?: string;
   /** The paths of the certificates on this host, if they differ from `bootstrap.certificates`. */
   certificates?: Partial<Certificates>;
 };

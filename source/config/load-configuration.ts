@@ -1,5 +1,6 @@
 import os from 'node:os';
 import path from 'node:path';
+import {watcherName} from '../cluster/readings/watcher-reading.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import {bootstrapSettings} from './bootstrap-settings.ts';
 import {
@@ -102,6 +103,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
       ...clusterOf(entry),
       ...(entry.backup && {backup: withKeyPaths(entry.backup, folders)}),
       ...(receivers && {notify: receiversOf(receivers, folders)}),
+      ...(entry.bootstrap?.watch && content.heartbeat && {heartbeat: resolveAddress(content.heartbeat, folders)}),
       ...(Array.isArray(entry.onChange) && {onChange: resolveCommand(entry.onChange, folders)}),
     };
     const resolved = new Map<WantedHosts, Outcome<ClusterConfiguration>>();
@@ -184,10 +186,20 @@ async function resolveHosts(
     hosts.push(...withItsNodes(outcome.value, entry.hosts[index]?.nodes?.map(nodeOf) ?? []));
   }
   const {port, readPort, pool} = entry.bootstrap?.router ?? {};
-  if (port === undefined || readPort === undefined) return good(hosts);
-  const router = {container: routerContainer(entry), port, readPort, ...(pool && {pool})};
-  return good(hosts.map(host => ((host.node ?? host.monitor) ? {...host, router} : host)));
+  const router = port && readPort && {container: routerContainer(entry), port, readPort, ...(pool && {pool})};
+  const servers = hosts.filter(host => host.node ?? host.monitor);
+  const watchers = entry.bootstrap?.watch === true ? servers.slice(0, mostWatchers) : [];
+  return good(
+    hosts.map(host => ({
+      ...host,
+      ...(router && servers.includes(host) ? {router} : {}),
+      ...(watchers.includes(host) && {watcher: watcherName(entry)}),
+    })),
+  );
 }
+
+/** With three watchers, a backup still gets onto two VMs while one is off. */
+const mostWatchers = 3;
 
 function withKeyPaths(backup: NonNullable<ClusterEntry['backup']>, folders: Folders): typeof backup {
   const s3 = backup.archive?.s3;

@@ -136,7 +136,9 @@ async function nodesOfMonitor(container: string, port: number, {connection, sett
 /** The containers of a host that look like pg_auto_failover's, by their image or their name; running ones first. */
 function candidateContainers(containers: readonly Container[]): Container[] {
   const candidates = containers.filter(
-    ({name, image}) => /pg_?auto_?failover|^pgaf-postgres:/i.test(image) || /pg[_-]?(node|monitor|auto|\d)/i.test(name),
+    ({name, image}) =>
+      !/_(router|watcher)$/.test(name) &&
+      (/pg_?auto_?failover|^pgaf-postgres:/i.test(image) || /pg[_-]?(node|monitor|auto|\d)/i.test(name)),
   );
   return candidates.toSorted(
     (a, b) => Number(b.state === 'running') - Number(a.state === 'running') || (a.name < b.name ? -1 : 1),

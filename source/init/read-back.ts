@@ -7,6 +7,7 @@ import {surveyHost} from '../bootstrap/survey/host/host.ts';
 import {readHostFile} from '../bootstrap/survey/host/read-host-file.ts';
 import {nodeOf} from '../bootstrap/survey/membership.ts';
 import {readBack} from '../bootstrap/survey/read-back.ts';
+import {watcherName} from '../cluster/readings/watcher-reading.ts';
 import {systemFolder} from '../config/bootstrap-settings.ts';
 import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../config/configuration.ts';
 import type {BootstrapDraft, HostDraft} from '../config/configuration-text.ts';
@@ -58,11 +59,17 @@ export async function readCluster(
   const joined = ({nodes}: HostDraft) =>
     nodeOf(answer.value.reading, nodes?.[0]?.container ?? '')?.id ?? Number.MAX_SAFE_INTEGER;
   const isUsual = folder === systemFolder || folder.endsWith(`/pgaf/${projectName(name)}`);
+  const hasWatchers = found.some(({names}) => names.includes(watcherName({name})));
   const timeouts = foundTimeouts(cluster.value.nodes, surveys, answer.value.reading);
   return {
     name,
     formation,
-    bootstrap: {...read.bootstrap, ...(timeouts && {failover: choiceOf(timeouts)}), ...(!isUsual && {folder})},
+    bootstrap: {
+      ...read.bootstrap,
+      ...(timeouts && {failover: choiceOf(timeouts)}),
+      ...(!isUsual && {folder}),
+      ...(hasWatchers && {watch: true}),
+    },
     hosts: drafts
       .toSorted((a, b) => joined(a) - joined(b))
       .map(draft =>

@@ -20,6 +20,8 @@ export type FormerClusters = {
   close(): Promise<void>;
 };
 
+const farewell = {title: 'pgaf no longer watches this cluster', reason: 'It is no longer in the configuration.'};
+
 export function stateFileOf(stateFolder: string, name: string): string {
   return join(stateFolder, 'serve', `${encodeURIComponent(name)}.json`);
 }
@@ -74,7 +76,7 @@ export function openFormerClusters(environment: FormerEnvironment): FormerCluste
     settle,
     tick() {
       for (const [file, messenger] of leaving) {
-        if (!messenger.takeLeave()) continue;
+        if (!messenger.takeLeave(farewell)) continue;
         leaving.delete(file);
         void messenger.close().then(() => moveState(file, undefined, kept));
       }

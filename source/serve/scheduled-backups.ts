@@ -1,9 +1,10 @@
 import {setTimeout as delay} from 'node:timers/promises';
 import {thisWriter} from '../backup/backups-folder.ts';
 import {listBackups} from '../backup/list-backups.ts';
-import {processRuns} from '../backup/partial-backup.ts';
+import {backupBytes, processRuns} from '../backup/partial-backup.ts';
 import {deleteOld} from '../backup/schedule/delete-old.ts';
 import {type Attempt, runSchedule, type ScheduleWork} from '../backup/schedule/run-schedule.ts';
+import type {leaveRoom} from '../backup/watchers/leave-room.ts';
 import {outcomeLines, trialLine} from '../backup/work/backup-text.ts';
 import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from '../backup/work/backup-work.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
@@ -19,12 +20,10 @@ import type {ServedCluster} from './service.ts';
 const longestDelayMs = 2 ** 31 - 1;
 
 /** Takes, tests and deletes the backups of a cluster on its configured schedule. `close` interrupts the work, and resolves when it has ended. */
-export function scheduleBackups({
-  configuration: cluster,
-  alarm,
-  log,
-  present,
-}: Pick<ServedCluster, 'configuration' | 'alarm' | 'log' | 'present'>): {close(): Promise<void>} | undefined {
+export function scheduleBackups(
+  {configuration: cluster, alarm, log, present}: Pick<ServedCluster, 'configuration' | 'alarm' | 'log' | 'present'>,
+  makeRoom?: typeof leaveRoom,
+): {close(): Promise<void>} | undefined {
   // Without backups, an archive would keep its WAL for ever.
   const {
     archive,
@@ -56,7 +55,8 @@ export function scheduleBackups({
     isUndoEnding: () => present()?.assessment.findings.some(({code}) => code === 'undo-ends') === true,
     take: isExtra =>
       attempt(async work => {
-        const stored = await storeBackup(work, folder, isExtra ? 'extra' : 'schedule');
+        const room = makeRoom && ((bytes: number) => makeRoom(folder, backupBytes(bytes), log));
+        const stored = await storeBackup(work, folder, isExtra ? 'extra' : 'schedule', room);
         if (!stored.ok) return stored;
         for (const line of outcomeLines(stored.value.backup.description, stored.value.verification)) log(line);
         return good(stored.value.backup);

@@ -15,6 +15,8 @@ export type WatchEnvironment = Omit<
 > & {
   /** Looks up the present names of containers that the configuration selects by a pattern. */
   withNames(cluster: ClusterConfiguration): Promise<Outcome<ClusterConfiguration>>;
+  /** Another pgaf has watched the cluster until now, so a host may just have been lost. */
+  isTakeover?: boolean;
   lastBackup?(cluster: ClusterConfiguration, doubt: (sentence: string) => void): Promise<{at: number} | undefined>;
 };
 
@@ -26,6 +28,8 @@ export type ClusterWatch = {
 
 /** The pause before pgaf looks again for containers whose names were unclear. */
 const againMs = 60_000;
+/** After a takeover, the first verdict does not wait longer for sources that lie behind a lost host. */
+const takeoverMs = 4000;
 /** An idle cluster is polled once in this many seconds, and assessed a second later. With a longer interval, its readings would count as old. */
 const roundSeconds = 3;
 /** A cluster counts as idle, and is polled less often, after it has been healthy without news for this many seconds. */
@@ -38,7 +42,7 @@ export function watchCluster(
   see: (assessed: Assessed) => void,
   alerting: () => Alerting = () => ({}),
 ): ClusterWatch {
-  const {withNames, lastBackup, ...adapters} = environment;
+  const {withNames, lastBackup, isTakeover, ...adapters} = environment;
   let collector: Collector | undefined;
   let snapshotOf: (() => Snapshot) | undefined;
   let timer: NodeJS.Timeout | undefined;
@@ -84,7 +88,7 @@ export function watchCluster(
       round: () => round,
       ...(lastBackup && {lastBackup: doubt => lastBackup(cluster, doubt)}),
     });
-    await collector.settled(answerMs);
+    await collector.settled(isTakeover ? takeoverMs : answerMs);
     snapshotOf = collector.snapshot;
     collector.subscribe(urgent => {
       if (!urgent) return;

@@ -1,8 +1,9 @@
 import {archiveOf, type NodeArchive} from '../backup/archive/node-archive.ts';
 import {readStanzas, type Stanza} from '../backup/archive/stanza.ts';
 import {majorOf} from '../backup/kept-version.ts';
-import {listBackups} from '../backup/list-backups.ts';
+import type {Listed} from '../backup/list-backups.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
+import {everyBackup} from '../backup/work/every-backup.ts';
 import type {ServingNode} from '../exec/node-session.ts';
 import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {type NodeWal, parseNodeWal, type Way, walQuery, waysBack} from './reach.ts';
@@ -11,7 +12,7 @@ import {ask, nodesOf, placeOf, type UndoWork} from './undo-work.ts';
 /** The archive of the cluster, as a node sees it. */
 export type ArchiveWay = {archive: NodeArchive; stanza: Stanza; wal: NodeWal};
 
-/** What undo can start from: backups on this machine, the oldest first, and the archive. `former` are the backups of a major version that the cluster has left, the newest first. */
+/** What undo can start from: backups on this machine or on a watcher, the oldest first, and the archive. `former` are the backups of a major version that the cluster has left, the newest first. */
 export type Ways = {
   local: readonly Way[];
   archived: ArchiveWay | undefined;
@@ -24,7 +25,7 @@ const leastMajor = 15;
 
 const forNextTime = 'For the next time, type `pgaf backup`, or set `backup.schedule` and keep `pgaf serve` running';
 
-/** Asks the nodes for their WAL and their archive, and compares them with the backups on this machine. Standbys come before the primary. */
+/** Asks the nodes for their WAL and their archive, and compares them with the backups. Standbys come before the primary. */
 export async function findWays(work: UndoWork): Promise<Outcome<Ways>> {
   const source = nodesOf(work);
   if (!source.ok) return source;
@@ -35,7 +36,11 @@ export async function findWays(work: UndoWork): Promise<Outcome<Ways>> {
   const [first] = wals;
   if (first === undefined) return answers.find(answer => !answer.ok) ?? bad('postgres-down', 'no node answers');
   if (first.major < leastMajor) return bad('configuration', `undo needs PostgreSQL ${leastMajor} or newer`);
-  const [stored, archived] = await Promise.all([listBackups(work.folder), archiveWay(work, first)]);
+  const [stored, archived] = await Promise.all([
+    everyBackup(work.cluster, work.collector.host, work.signal, work.folder),
+    archiveWay(work, first),
+  ]);
+  for (const line of stored.silent) work.note(line);
   const local = waysBack(stored.backups, wals);
   if (!archived.ok && local.length === 0) return archived;
   if (!archived.ok) work.note(`pgaf does without the archive: ${archived.problem.message}`);
@@ -49,11 +54,7 @@ export async function findWays(work: UndoWork): Promise<Outcome<Ways>> {
     : {ok: false, problem: whyNone(work, first, stored)};
 }
 
-function whyNone(
-  {folder}: UndoWork,
-  wal: NodeWal,
-  {backups, unread}: Awaited<ReturnType<typeof listBackups>>,
-): Problem {
+function whyNone({folder}: UndoWork, wal: NodeWal, {backups, unread}: Listed): Problem {
   const kind = 'configuration';
   const newest = backups.find(({description}) => description.systemIdentifier === wal.systemIdentifier);
   if (newest === undefined) {

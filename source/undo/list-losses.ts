@@ -53,6 +53,7 @@ async function sinceBackup(
   way: Way,
   files: ReadonlyMap<number, Catalog> = catalogOids,
 ): Promise<Outcome<LossReader>> {
+  if (way.backup.watcher !== undefined) return sinceOldestWal(work, way);
   const catalogs = new Catalogs(way.wal.major, files);
   const archive = join(way.backup.folder, dataFile);
   const failure = await readBackupCatalogs(archive, catalogs, work.signal).catch(errorText);

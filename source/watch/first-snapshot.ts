@@ -21,6 +21,7 @@ export function firstSnapshot(cluster: ClusterConfiguration, readOnly: boolean):
       ...(host.docker.join(' ') === 'docker' ? {} : {docker: host.docker}),
       ...placesIn(host),
       ...(host.router && {router: host.router}),
+      ...(host.watcher !== undefined && {watcher: host.watcher}),
       link: undefined,
       containers: undefined,
       postgres: undefined,

@@ -9,6 +9,8 @@ import {type JsonObject, number, parseJsonObject, record, records, text, texts} 
 /** What is usual for each server of a cluster, by a key that names its group and its role. */
 export type UsualLoads = {get(key: string): UsualLoad; set(key: string, usual: UsualLoad): void};
 
+export const loadFileName = 'load.json';
+
 /** While a server is slow or pgaf knows little of it, another pgaf may need the news soon. */
 const [soonMs, laterMs] = [4000, 60_000];
 /** An application may have become another one in this time. */
@@ -16,11 +18,13 @@ const forgottenMs = 14 * 86_400_000;
 
 /** Keeps what is usual beside the recordings of a cluster, for the next pgaf. Without a folder, it lasts only as long as this one. */
 export function keptLoads(folder: string | undefined, now: () => number): UsualLoads {
-  const file = folder && join(folder, 'load.json');
+  const file = folder && join(folder, loadFileName);
   let loads: Map<string, UsualLoad> | undefined;
   let savedAt = now();
   const all = () => {
     loads ??= file === undefined ? new Map() : readLoads(file, now());
+    for (const [key, usual] of merged.get(file ?? '') ?? []) loads.set(key, usual);
+    merged.delete(file ?? '');
     return loads;
   };
   return {
@@ -38,6 +42,21 @@ export function keptLoads(folder: string | undefined, now: () => number): UsualL
     },
   };
 }
+
+/** Takes over what another pgaf knows of each server that this machine has watched for a shorter time. `source` is the text of its file. */
+export function mergeKeptLoads(folder: string, source: string, now: number): void {
+  const file = join(folder, loadFileName);
+  const loads = readLoads(file, now);
+  const better = [...parseLoads(source, now)].filter(
+    ([key, {tally}]) => tally.server.seconds > (loads.get(key)?.tally.server.seconds ?? 0),
+  );
+  if (better.length === 0) return;
+  replaceFile(file, encodeLoads(new Map([...loads, ...better]), now));
+  merged.set(file, better);
+}
+
+/** The merges that the collectors of this process have not seen yet, by file. */
+const merged = new Map<string, readonly (readonly [string, UsualLoad])[]>();
 
 export function encodeLoads(loads: ReadonlyMap<string, UsualLoad>, at: number): string {
   const servers = [...loads].map(([key, {tally, ...rest}]) => {

@@ -1,3 +1,5 @@
+import type {WatcherStatus} from '../cluster/readings/watcher-reading.ts';
+import {latest} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
 import {poll} from '../scheduling/poller.ts';
@@ -9,12 +11,15 @@ const everyMs = 60_000;
 
 type Found = Pick<Snapshot, 'newestBackup' | 'localBackups' | 'backupDoubts'>;
 
-/** Regularly reports the backups on this machine. Call `see` with every new snapshot. */
+/** Regularly reports the backups on this machine and on the watchers. Call `see` with every new snapshot. */
 export function watchBackups(
   lastBackup: NonNullable<CollectorEnvironment['lastBackup']>,
   listener: (found: Found) => void,
 ): {see(snapshot: Snapshot): void; close(): void} {
   let hasBegun = false;
+  let here: Found | undefined;
+  let ofWatchers: WatcherStatus['backup'];
+  const report = () => here && listener(withWatchers(here, ofWatchers));
   const poller = poll({
     async read(): Promise<Found | undefined> {
       hasBegun = true;
@@ -27,11 +32,33 @@ export function watchBackups(
     },
     firstMs,
     restMs: () => everyMs,
-    deliver: found => found && listener(found),
+    deliver(found) {
+      here = found ?? here;
+      report();
+    },
   });
   return {
-    // Only a backup distinguishes hosts that have lost the cluster from new hosts.
-    see: snapshot => (!hasBegun && isNothingCreated(snapshot) ? poller.refresh() : undefined),
+    see(snapshot) {
+      // Only a backup distinguishes hosts that have lost the cluster from new hosts.
+      if (!hasBegun && isNothingCreated(snapshot)) poller.refresh();
+      const all = snapshot.hosts.flatMap(({watching}) => latest(watching)?.value.backup ?? []);
+      const newest = all.toSorted((one, other) => one.stamp.localeCompare(other.stamp)).at(-1);
+      if (newest?.stamp === ofWatchers?.stamp) return;
+      ofWatchers = newest;
+      report();
+    },
     close: poller.close,
+  };
+}
+
+function withWatchers(here: Found, there: WatcherStatus['backup']): Found {
+  if (there === undefined) return here;
+  const isNewer = there.at > (here.newestBackup ?? 0);
+  const starts = [...(here.localBackups?.starts ?? []), ...(there.local.starts ?? [])].sort((a, b) => b.at - a.at);
+  const [older, newer] = isNewer ? [here.localBackups, there.local] : [there.local, here.localBackups];
+  return {
+    ...here,
+    newestBackup: Math.max(there.at, here.newestBackup ?? 0),
+    localBackups: {...older, ...newer, starts},
   };
 }

@@ -44,6 +44,7 @@ export const playedRepairs: readonly FindingCode[] = [
   'server-error',
   'slot-keeps-wal',
   'stale-timeline',
+  'watcher-down',
   'would-lock-out',
   'would-not-start',
   'wraparound',

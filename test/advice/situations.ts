@@ -13,6 +13,7 @@ import type {World} from '../../source/simulator/model/world.ts';
 import {loggedError} from '../cluster/example-clients.ts';
 import {usualRouting, withPoolTraffic, withRouters} from '../snapshots/routers.ts';
 import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
+import {withWatchers} from '../snapshots/watchers.ts';
 import {applicationSituations} from './application-situations.ts';
 import type {Staged} from './staged.ts';
 
@@ -148,6 +149,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
     steps: [],
     seen: snapshot => ({...snapshot, cluster: {...snapshot.cluster, environment: 'production'}, hasNoReceiver: true}),
   },
+  'watcher-down': {steps: [], seen: withWatchers({vm2: 'exited'})},
   'receiver-fails': {
     steps: [],
     seen: snapshot => ({...snapshot, failingReceivers: [{name: 'slack', why: 'slack answered with status 404'}]}),

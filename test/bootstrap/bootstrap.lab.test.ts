@@ -111,9 +111,7 @@ describe('three bare machines', () => {
         {event: 'begin', action: 'bootstrap'},
         {event: 'end', action: 'bootstrap', outcome: 'done'},
       ]);
-      expect(made.stderr).toMatch(
-        /Writes +postgresql:\/\/shopper@[\d.:,]+\/shop\?target_session_attrs=read-write&sslmode=require/,
-      );
+      expect(made.stderr).toMatch(/get the setting for your application: pgaf connect/);
       expect(made.stderr).toContain(`vm2: copy ${lab.image} from vm`);
       expect(isSettled(await lab.showState())).toBe(true);
       const again = await ended(start('--yes'));

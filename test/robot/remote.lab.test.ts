@@ -92,7 +92,7 @@ describe('inside ssh -t, 150 ms away', () => {
     expect(tableIn(robot.screen())).toEqual(statesOf(await lab.showState()));
     expect([...robot.screen()].filter(character => character > '~')).toEqual([]);
     robot.press('?');
-    await robot.waitFor(/show details of the selected node/);
+    await robot.waitFor(/details of the selected node/);
     await robot.close();
 
     const again = await openOnHost([...tmux, 'attach', '-t', 'oncall'].join(' '), 'xterm-256color');

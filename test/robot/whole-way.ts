@@ -40,6 +40,7 @@ export async function answerQuestions(
   robot: Robot,
   hosts: readonly string[],
   isOver: (screen: string) => boolean,
+  receiver = '',
 ): Promise<void> {
   for (let answered = 0; ; ) {
     const lines = () => robot.transcript().filter(byte => byte === 10).length;
@@ -47,7 +48,8 @@ export async function answerQuestions(
     if (isOver(robot.screen())) return;
     answered = lines();
     const [, number] = /^Host (\d)/.exec(robot.row(robot.cursor().y)) ?? [];
-    robot.type(hosts[Number(number) - 1] ?? '');
+    const isReceiver = robot.row(robot.cursor().y).startsWith('Send messages');
+    robot.type(isReceiver ? receiver : (hosts[Number(number) - 1] ?? ''));
     robot.press('enter');
   }
 }

@@ -73,7 +73,7 @@ test(
       while (!stop.signal.aborted) answers.add(await routed.reaches('vm1'));
     })();
     for (let round = 0; round < 20; round++) {
-      expect(await act('switchover')).toMatch(/clients of a pool wait.*The routers held their clients for up to/s);
+      expect(await act('switchover')).toMatch(/clients of a pool wait.*no writes for \d/s);
       await writers.untilAllWrite();
       expect([writers.errors, answers]).toEqual([[], new Set(['primary'])]);
     }

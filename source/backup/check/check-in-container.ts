@@ -91,7 +91,7 @@ export async function checkInContainer(
       options: ['--name', name, ...prepared.value.options],
     });
     const remove = [...docker, 'rm', '--force', '--volumes', name];
-    const received = await sendBackup(folder, description, {host, argv, afterLoss: remove}, adapters);
+    const received = await sendBackup({folder, description}, {host, argv, afterLoss: remove}, adapters);
     if (!received.ok) {
       // Remove the container, because it outlives its `docker run`. If the host is unreachable now, `afterLoss` removes the container.
       await host.run(remove, {deadlineMs: removeDeadlineMs});

@@ -75,7 +75,7 @@ async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
  * Deletes a backup, or returns the reason why it has to stay. The folder is first renamed like an unfinished backup. So nobody can begin to use it, and
  * the next backup removes the rest after an interruption.
  */
-async function deleteBackup(folder: string, machine: Machine): Promise<string | undefined> {
+export async function deleteBackup(folder: string, machine: Machine): Promise<string | undefined> {
   const reason = await reasonToStay(folder, machine);
   if (reason !== undefined) return reason;
   const renamed = folder + partialSuffix;

@@ -31,13 +31,13 @@ export function trialLine(trial: Trial): string {
 
 export function backupLines(backups: readonly StoredBackup[], now: number): readonly string[] {
   const rows = backups.map(backup => {
-    const {name, description, trial} = backup;
+    const {name, description, trial, watcher} = backup;
     return [
       name,
       isInFuture(backup, now) ? 'IN THE FUTURE' : ageOf(description.startedAt, now),
       size(bytesOf(description)),
       description.verifiedAt === null && trial?.result !== 'passed' ? 'not checked' : 'checked',
-      `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}`,
+      `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}${watcher ? `, on ${watcher.host}` : ''}`,
       trialCell(backup, now),
     ];
   });

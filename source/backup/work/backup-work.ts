@@ -68,6 +68,7 @@ export async function storeBackup(
   work: BackupWork,
   parent: string,
   by: 'person' | 'bootstrap' | 'schedule' | 'extra',
+  makeRoom: (databaseBytes: number) => Promise<Outcome<void>> = bytes => roomFor(parent, bytes),
 ): Promise<Outcome<{backup: StoredBackup; verification: Verification}>> {
   const {cluster, collector, rate, note} = work;
   const source = sourceOf(work);
@@ -97,7 +98,7 @@ export async function storeBackup(
         folder: partial.folder,
         rate: rate?.text,
         progress: progressOf(work, 'copied'),
-        check: ({bytes}) => roomFor(partial.folder, bytes),
+        check: ({bytes}) => makeRoom(bytes),
       },
       {...adapters, signal: AbortSignal.any([work.signal, filling.signal])},
     );

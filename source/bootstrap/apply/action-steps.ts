@@ -79,7 +79,7 @@ export function actionSteps(
         return onHost(step.host, (host, tools) => {
           const {backup} = step;
           return 'folder' in backup
-            ? restoreBackup({...step, backup}, host, adapters.random, tools)
+            ? restoreBackup({...step, backup}, host, adapters, tools)
             : restoreFromArchive({...step, backup}, cluster, {host, random: adapters.random}, tools);
         });
       default:

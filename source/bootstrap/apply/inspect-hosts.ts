@@ -17,6 +17,9 @@ import {type CheckedPlan, checksAndPlan} from '../plan/checks-and-plan.ts';
 import {withRestore} from '../plan/restore.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
+import type {WatchersPlan} from '../watchers/plan-watchers.ts';
+import {planWatchers} from '../watchers/plan-watchers.ts';
+import type {WatcherSupplies} from '../watchers/watcher-files.ts';
 import {readRestoredFrom} from './restore-backup.ts';
 import {archiveHasBackup, checkArchiveMounts, lastInArchive, momentInArchive} from './survey-archive.ts';
 import {followSurvey} from './survey-progress.ts';
@@ -34,6 +37,8 @@ export type BootstrapWork = {
   /** The backup that `pgaf restore` names. */
   backup?: StoredBackup | ArchiveMoment | undefined;
   archive?: DesiredArchive | undefined;
+  /** Absent if the configuration says nothing about watchers. */
+  supplies?: WatcherSupplies | undefined;
   adapters: WorkAdapters;
 };
 
@@ -55,11 +60,21 @@ export type Inspection = CheckedPlan & {
   surveys: readonly HostSurvey[];
   /** The cluster archives its WAL once the plan is done, and the archive has no backup of it. */
   lacksBackup?: boolean;
+  watchers?: WatchersPlan | undefined;
 };
 
 /** Surveys the hosts, and plans the bootstrap from the results. */
 export async function inspectHosts(
-  {cluster: configured, configuration, fresh, choices: lasting, backup: restored, archive, adapters}: BootstrapWork,
+  {
+    cluster: configured,
+    configuration,
+    fresh,
+    choices: lasting,
+    backup: restored,
+    archive,
+    supplies,
+    adapters,
+  }: BootstrapWork,
   options: BootstrapChoices = noChoices,
 ): Promise<Inspection> {
   const choices = {...options, ...lasting};
@@ -73,8 +88,13 @@ export async function inspectHosts(
   const archives = archive !== undefined && stanzaIn(cluster.settings.parameters.archive_command) !== undefined;
   const lacksBackup = archives && !(await archiveHasBackup(cluster, reach));
   const planned = checksAndPlan(cluster, facts, choices, docker, fresh);
-  const checks = [...planned.checks, ...(await checkArchiveMounts(cluster, reach))];
-  const found = {surveys, lacksBackup, ...planned, checks};
+  // The watchers keep running through an upgrade.
+  const mayWatch = choices.isUpgrading !== true && surveys.every(({unreachable}) => unreachable === undefined);
+  const watchers = mayWatch ? await planWatchers(configuration, planned.cluster, supplies, adapters.host) : undefined;
+  const checks = [...planned.checks, ...(await checkArchiveMounts(cluster, reach)), ...(watchers?.checks ?? [])];
+  const kept = watchers?.kind === 'kept' ? [`the watchers stay as they are: ${watchers.why}`] : [];
+  const plan = kept.length === 0 ? planned.plan : {...planned.plan, notes: [...(planned.plan.notes ?? []), ...kept]};
+  const found = {surveys, lacksBackup, watchers, ...planned, plan, checks};
   if (options.restore !== undefined && restored !== undefined && found.misfit === undefined) {
     const restoredFrom = await readRestoredFrom(found.cluster, adapters.host, docker);
     const {keepPassword} = options;

@@ -2,6 +2,7 @@ import type {StepTools} from '../../actions/action.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
 import {sendBackup} from '../../backup/send-backup.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
+import type {HostOf} from '../../backup/watchers/watcher-backups.ts';
 import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
@@ -52,7 +53,7 @@ export function unansweredProblem(stderr: string): Outcome<undefined> | undefine
 export async function restoreBackup(
   step: RestoreStep & {backup: StoredBackup},
   host: HostConnection,
-  random: (bytes: number) => Buffer,
+  {random, host: hostOf}: {random(bytes: number): Buffer; host: HostOf},
   {note, transferred, signal}: StepTools,
 ): Promise<Outcome<undefined>> {
   const {container, backup, docker, argv} = step;
@@ -66,10 +67,9 @@ export async function restoreBackup(
     if (bytes === totalBytes) note('pg_verifybackup checks it, then PostgreSQL replays its WAL');
   };
   const received = await sendBackup(
-    backup.folder,
-    backup.description,
+    backup,
     {host, argv: words, afterLoss: remove},
-    {progress, signal, before: statements},
+    {progress, signal, before: statements, hostOf},
   );
   if (!received.ok) return received;
   const {exitCode, stderr} = received.value;

@@ -14,6 +14,7 @@ import {imageUpdate} from './image-update.ts';
 import {lowering} from './lowering.ts';
 import {rollingChange} from './rolling-change.ts';
 import {isFinishing, rotation} from './rotation.ts';
+import {watchersChange} from './watchers-change.ts';
 
 /** A bootstrap that may change passwords. `rotated`: those of the applications change if all passwords do. */
 export type ChangingWork = BootstrapWork & {applicationPassword: 'rotated' | 'kept' | NewPassword};
@@ -26,7 +27,9 @@ export type BootstrapChange =
   | 'rolling'
   | 'encryption'
   | 'update'
-  | 'first backup';
+  | 'first backup'
+  | 'watchers'
+  | 'new watchers';
 
 /** The changes that the options ask for. Encryption comes after new containers, because it needs the certificates that they mount. */
 export function askedChanges({
@@ -43,6 +46,7 @@ export function askedChanges({
     ...(rolling ? (['lowering', 'rolling'] as const) : []),
     ...(ssl ? (['encryption'] as const) : []),
     'first backup',
+    update ? 'new watchers' : 'watchers',
   ];
 }
 
@@ -71,6 +75,9 @@ export function changeAction(work: ChangingWork, found: Inspection, change: Boot
       return imageUpdate(work, found);
     case 'first backup':
       return lacksBackup === true ? firstBackup(cluster, adapters) : undefined;
+    case 'watchers':
+    case 'new watchers':
+      return watchersChange(work, found, change === 'new watchers');
     case 'encryption':
       return leftToEncrypt(cluster, surveys).length === 0 ? undefined : encryptionChange(cluster, surveys);
   }

@@ -29,6 +29,8 @@ export type Confirmed = {
   /** A person has read the plan, so the hosts may have changed since. */
   wasRead: boolean;
   agrees: Agrees;
+  /** The name of the work that the bootstrap is a part of, such as `Update`. */
+  title?: string | undefined;
   /** Set if the bootstrap ends with a backup, which has connections of its own. */
   backupAsks?: Ask;
 };
@@ -92,7 +94,7 @@ export async function conductBootstrap(
     const {cluster, plan, surveys} = inspected.value;
     const {action, left, isPullRefused} = planAction(of, inspected.value, givenOptions(options), agrees);
     const isIdle = plan.steps.length === 0 && notServing(cluster, current(of.adapters.snapshot().monitor)).length === 0;
-    const stop = isIdle ? undefined : await run(action, forced);
+    const stop = isIdle ? undefined : await run({...action, title: confirmed.title ?? action.title}, forced);
     // With --rolling, outdated containers are recreated next.
     later = laterSentences(options.rolling ? {...left(), renewals: [], drift: []} : left());
     if (stop === undefined || stop.kind === 'refused') return stop;
@@ -106,27 +108,35 @@ export async function conductBootstrap(
   }
 
   // These two changes run before the plan: a node without its new password never gets ready, and a standby cannot have lower limits than its primary.
-  const first = asked.filter(each => each === 'lowering' || (each === 'rotation' && rotationIsUnderWay(found.surveys)));
+  const first: readonly BootstrapChange[] = asked.filter(
+    each => each === 'lowering' || (each === 'rotation' && rotationIsUnderWay(found.surveys)),
+  );
+  // The watchers come after the backup, because they begin with one of their own.
+  const last: readonly BootstrapChange[] = asked.filter(each => each === 'watchers' || each === 'new watchers');
   const stages: readonly (() => Promise<Stop>)[] = [
     checkAgain,
     async () => forgetting && run(forgetting),
     ...first.map(each => () => change(each)),
     async () => apply(first.length === 0 ? good(found) : await inspect()),
-    ...asked.filter(each => !first.includes(each)).map(each => () => change(each)),
+    ...asked.filter(each => !first.includes(each) && !last.includes(each)).map(each => () => change(each)),
   ];
   for (const stage of stages) {
     const stop = signal.aborted && done.length > 0 ? failure('it was interrupted') : await stage();
     if (stop !== undefined) return {...stop, message: lastFirst([...done, stop.message]).join('\n')};
   }
-  const messages = done.length === 0 ? ['nothing had to be changed'] : lastFirst(done);
+  const messages = lastFirst(done.splice(0));
   const backup =
     confirmed.backupAsks && !signal.aborted
       ? await closingBackup(work.configuration, confirmed.backupAsks, perform, 'bootstrap')
       : [];
-  return {
-    kind: 'done',
-    message: [...messages, ...backup, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n'),
-  };
+  for (const each of last) {
+    const stop = signal.aborted ? failure('it was interrupted') : await change(each);
+    if (stop !== undefined)
+      return {kind: 'failed', message: lastFirst([...messages, failure(stop.message).message]).join('\n')};
+  }
+  const lines = [...messages, ...backup, ...done];
+  const all = lines.length === 0 ? ['nothing had to be changed'] : lines;
+  return {kind: 'done', message: [...all, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n')};
 }
 
 /** The last message says how the cluster is now, so it leads. */

@@ -11,6 +11,7 @@ import type {Outcome} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {Remains} from '../survey/host/remains.ts';
+import {removalSteps} from '../watchers/remove-watchers.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /** The copies of a cluster's data that a teardown does not delete. `archive` is absent if the cluster does not archive its WAL. */
@@ -115,10 +116,14 @@ function archiveLine(archive: Outcome<ArchiveBackups>, now: number): string {
 
 function plan(
   {docker, now}: Situation,
-  {name, monitor}: DesiredCluster,
+  cluster: DesiredCluster,
   remains: readonly Remains[],
   {backup, archive}: Copies,
 ): Plan {
+  const {name, monitor} = cluster;
+  const ofWatchers = remains.flatMap(({host, watcher}) =>
+    watcher === undefined ? [] : removalSteps(cluster, watcher, dockerOn(docker, host)),
+  );
   const monitorLast = remains.toSorted((a, b) => Number(a.host === monitor.host) - Number(b.host === monitor.host));
   return {
     meaning: [
@@ -126,9 +131,13 @@ function plan(
       backupLine(backup, now),
       ...(archive === undefined ? [] : [archiveLine(archive, now)]),
     ],
-    steps: monitorLast
-      .flatMap(each => stepsOn(each, dockerOn(docker, each.host)))
-      .map((step, index) => (index === 0 && step.host !== monitor.host ? {...step, until: lockWasSeen} : step)),
+    steps: [
+      ...monitorLast
+        .flatMap(each => stepsOn(each, dockerOn(docker, each.host)))
+        .map((step, index) => (index === 0 && step.host !== monitor.host ? {...step, until: lockWasSeen} : step)),
+      // The watchers go last, so that they can report the teardown.
+      ...(ofWatchers.length === 0 ? [] : [{host: monitor.host, argv: [], until: lockWasSeen}, ...ofWatchers]),
+    ],
     confirmation: name,
     usualSeconds: 10,
     budgetSeconds: 600,

@@ -87,7 +87,7 @@ export function wholeBootstrap(proposed: Proposed, {title, warn, ask, ...start}:
   const given = givenOptions(options);
   const parts = [...(forgetting === undefined ? [] : [forgetting]), ...changes];
   const action = bootstrapAction(
-    bootstrapKind,
+    title === undefined ? bootstrapKind : {...bootstrapKind, help: ''},
     {
       available: () => available,
       preflight: situation =>
@@ -102,8 +102,10 @@ export function wholeBootstrap(proposed: Proposed, {title, warn, ask, ...start}:
         // The schedule of backups must not delete the backup while it is restored.
         const restored = work.backup;
         const release =
-          restored && 'folder' in restored ? await markInUse(restored.folder, thisWriter(), warn) : undefined;
-        return conductBootstrap({...proposed, ...start, ...backup}, tools).finally(release);
+          restored && 'folder' in restored && restored.watcher === undefined
+            ? await markInUse(restored.folder, thisWriter(), warn)
+            : undefined;
+        return conductBootstrap({...proposed, ...start, ...backup, title}, tools).finally(release);
       },
     },
     // `pgaf serve` knows a restore by this name in the lock.

@@ -8,9 +8,25 @@ export function planSentences(
   {steps}: Pick<BootstrapPlan, 'steps'>,
   allHosts: readonly string[] = [],
 ): readonly string[] {
+  const isNew =
+    steps.some(step => step.kind === 'file' && step.path.endsWith('/gate.sh') && step.before === undefined) &&
+    steps.some(step => step.kind === 'container' && step.waitsFor === 'primary');
   return [...Map.groupBy(steps, groupOf).values()].flatMap(([first, ...others]) =>
-    first === undefined ? [] : [sentenceOf(first, [first, ...others], allHosts), ...lossSentences([first, ...others])],
+    first === undefined
+      ? []
+      : [
+          ...(isNew && isRoutine(first) ? [] : [sentenceOf(first, [first, ...others], allHosts)]),
+          ...lossSentences([first, ...others]),
+        ],
   );
+}
+
+/** Whether every new cluster has this step, which writes a file, a password, a rule or a setting. The summary of a new cluster leaves it to the details. */
+function isRoutine(step: BootstrapStep): boolean {
+  if (step.kind === 'router') return step.secret !== undefined;
+  if (step.kind === 'file') return step.before === undefined;
+  if (step.kind === 'setting') return step.timeouts === undefined;
+  return ['secrets', 'pgpass', 'password', 'application', 'server'].includes(step.kind);
 }
 
 /** One sentence for each thing that the steps remove or replace, with all containers that it affects. */

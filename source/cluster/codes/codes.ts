@@ -53,6 +53,7 @@ import {standingCodes} from '../findings/standing-findings.ts';
 import {unexplainedCodes} from '../findings/unexplained-findings.ts';
 import {upgradeCodes} from '../findings/upgrade-findings.ts';
 import {versionCodes} from '../findings/version-findings.ts';
+import {watcherCodes} from '../findings/watcher-findings.ts';
 import {checkCodes} from './check-codes.ts';
 import type {ExplainedCode} from './explained-code.ts';
 import type {FindingCode} from './finding-code.ts';
@@ -115,6 +116,7 @@ const ofRules = [
   ...versionCodes,
   ...unexplainedCodes,
   ...upgradeCodes,
+  ...watcherCodes,
 ];
 
 export const findingCodes: readonly FindingCode[] = ofRules.map(({code}) => code);

@@ -3,6 +3,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {isProduction} from '../environment.ts';
+import {workingWatchers} from '../readings/watcher-reading.ts';
 
 export const receiverRemedy =
   'Correct the receiver, and try it where the watch runs: `pgaf serve --test`. Then start the watch again: `pgaf serve --install`';
@@ -12,7 +13,9 @@ export function alertFindings(evidence: Evidence): readonly Found[] {
   return [...failingReceivers(evidence), ...missingReceiver(evidence)];
 }
 
-function failingReceivers({snapshot: {failingReceivers: failing = []}}: Evidence): readonly Found[] {
+function failingReceivers({snapshot}: Evidence): readonly Found[] {
+  const ofWatchers = workingWatchers(snapshot.hosts).flatMap(({lead}) => lead?.failingReceivers ?? []);
+  const failing = snapshot.failingReceivers ?? ofWatchers;
   if (failing.length === 0) return [];
   return [
     {
@@ -21,9 +24,13 @@ function failingReceivers({snapshot: {failingReceivers: failing = []}}: Evidence
       node: null,
       title: `messages do not reach ${fewNames(failing.map(({name}) => name))}`,
       evidence: failing.map(({why}) => why),
-      remedy: receiverRemedy,
+      remedy: hasWatchers(snapshot) ? 'Correct `notify`, then type `pgaf apply`' : receiverRemedy,
     },
   ];
+}
+
+function hasWatchers({hosts}: Evidence['snapshot']): boolean {
+  return hosts.some(({watcher}) => watcher !== undefined);
 }
 
 function missingReceiver({snapshot, nodes}: Evidence): readonly Found[] {
@@ -36,7 +43,7 @@ function missingReceiver({snapshot, nodes}: Evidence): readonly Found[] {
       node: null,
       title: 'nobody gets a message when this cluster fails',
       evidence: ['pg_auto_failover tells nobody about a failover, and the configuration has no `notify`'],
-      remedy: 'Add `notify` to the configuration, then start the watch: `pgaf serve --install`',
+      remedy: `Add \`notify\` to the configuration, then ${hasWatchers(snapshot) ? 'type `pgaf apply`' : 'start the watch: `pgaf serve --install`'}`,
     },
   ];
 }
@@ -52,7 +59,7 @@ export const alertCodes = [
     effect: 'Writes work. A lost node can stay unnoticed until the next failure stops the writes.',
     whatToDo: [
       'Add `notify` to the configuration, and try it: `pgaf serve --test`',
-      'Start the watch on a machine outside the cluster: `pgaf serve --install`',
+      'Start the watch: `watch: true` under `bootstrap:`, then `pgaf apply`. Or on another machine: `pgaf serve --install`',
       'If something else watches the cluster, write `notify: []`',
     ],
   },

@@ -260,6 +260,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'no-base-backup': {},
   'no-backup': {},
   'undo-ends': {},
+  'watcher-down': {givesWayTo: {host: ['gone-machine', ...late]}},
   'receiver-fails': {},
   'no-alerts': {},
 

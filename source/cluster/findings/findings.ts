@@ -33,6 +33,7 @@ import {libraryFindings} from './setup/library-findings.ts';
 import {setupFindings} from './setup/setup-findings.ts';
 import {standingFindings} from './standing-findings.ts';
 import {upgradeFindings} from './upgrade-findings.ts';
+import {watcherFindings} from './watcher-findings.ts';
 
 type Rule = (evidence: Evidence, situations: readonly GroupSituation[]) => readonly Found[];
 
@@ -70,6 +71,7 @@ const rules: readonly Rule[] = [
   routerClientFindings,
   routerFindings,
   upgradeFindings,
+  watcherFindings,
 ];
 
 /** Runs all rules, and returns what they see. */

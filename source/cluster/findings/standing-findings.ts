@@ -82,6 +82,8 @@ function sharedMachine({snapshot, monitor, nodeOn}: Evidence): readonly Found[] 
   return snapshot.hosts.flatMap(host => {
     const node = nodeOn(host);
     if (host.monitor === undefined || node?.row === undefined) return [];
+    // Three VMs allow no better layout, and `pgaf config init` has said so.
+    if (snapshot.hosts.length === 3 && node.container?.mounts?.includes('/pgaf/gate.sh') === true) return [];
     return [
       {
         code: 'R19',

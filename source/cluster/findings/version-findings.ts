@@ -22,7 +22,7 @@ export function versionFindings({nodes, now}: Evidence): readonly Found[] {
   const remedy = all.every(({isOwn}) => isOwn)
     ? 'Type `pgaf update`'
     : 'Give every node the newest image of its major version, the standbys first';
-  return [...differentVersions(all, remedy), ...oldImage(all, now, remedy), ...lastYear(all, now)];
+  return [...differentVersions(all, remedy), ...oldImage(all, now, remedy), ...lastMonths(all, now)];
 }
 
 function versionText({version}: NodeSoftware): string {
@@ -53,11 +53,11 @@ function oldImage(all: readonly NodeSoftware[], now: number, remedy: string): re
   ];
 }
 
-function lastYear(all: readonly NodeSoftware[], now: number): readonly Found[] {
+function lastMonths(all: readonly NodeSoftware[], now: number): readonly Found[] {
   if (all.length === 0) return [];
   const major = Math.floor(Math.min(...all.map(({version}) => version)) / 10_000);
   const {at, words} = endOfSupport(major);
-  if (at - now > 365 * dayMs) return [];
+  if (at - now > 183 * dayMs) return [];
   return [
     {
       code: 'support-ends',
@@ -97,7 +97,7 @@ export const versionCodes = [
     code: 'support-ends',
     topic: 'settings',
     symptoms: ['nextFailure'],
-    name: 'the major version of PostgreSQL is in its last year, or past it',
+    name: 'the major version of PostgreSQL is in its last six months, or past them',
     meaning: 'A major version gets fixes for five years.',
     effect: 'Writes work. After that date, new faults stay open, also those of security.',
     whatToDo: [

@@ -5,6 +5,7 @@ import type {StoredBackup} from '../../backup/stored-backup.ts';
 import {copyTitle} from '../../backup/work/backup-action.ts';
 import {backupLines, outcomeLines, trialLine} from '../../backup/work/backup-text.ts';
 import {recordTrial, runTrial, storeBackup} from '../../backup/work/backup-work.ts';
+import {askForEveryBackup} from '../../backup/work/every-backup.ts';
 import {folderOf} from '../../backup/work/newest-backup.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {jsonText} from '../../text/json.ts';
@@ -67,14 +68,16 @@ export async function tryCommand(
   );
 }
 
-/** `pgaf backup list [DIR]`: the backups in a folder, the newest first. */
+/** `pgaf backup list [DIR]`: the backups in a folder, or on this machine and the watchers, the newest first. */
 export async function listCommand(
   cluster: ClusterConfiguration,
   options: {directory: string | undefined; json: boolean},
   io: CommandIo,
 ): Promise<number> {
   const folder = folderOf(cluster, options.directory);
-  const {backups, unread} = await listBackups(folder);
+  const {backups, unread} = await (options.directory === undefined
+    ? askForEveryBackup(cluster, io, line => say(line, io))
+    : listBackups(folder));
   const now = Date.now();
   for (const doubt of doubtsAbout(backups, unread, now)) say(`warning: ${doubt}. It does not count as \`latest\``, io);
   if (options.json) {

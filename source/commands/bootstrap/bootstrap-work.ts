@@ -1,16 +1,23 @@
 import {randomBytes} from 'node:crypto';
+import {fileURLToPath} from 'node:url';
 import {findBackup} from '../../backup/find-backup.ts';
-import {folderOf, newestWithData} from '../../backup/work/newest-backup.ts';
+import {askForEveryBackup, newestAnywhere} from '../../backup/work/every-backup.ts';
+import {folderOf} from '../../backup/work/newest-backup.ts';
 import type {WorkAdapters} from '../../bootstrap/apply/inspect-hosts.ts';
 import type {ChangingWork} from '../../bootstrap/changes/asked-changes.ts';
 import {desiredArchive, isStanzaOf} from '../../bootstrap/files/archive-files.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
 import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
+import type {WatcherSupplies} from '../../bootstrap/watchers/watcher-files.ts';
+import {readWatcherSecrets} from '../../bootstrap/watchers/watcher-files.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {typedMoment} from '../../config/typed-moment.ts';
 import {ownDocker} from '../../docker/own-docker.ts';
+import {ownArchive, processors} from '../../install/own-archive.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import type {Ask} from '../../ssh/ask.ts';
+import {askNobody} from '../../ssh/ask.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
 import {readNewPassword} from './new-password.ts';
@@ -30,6 +37,9 @@ export type BootstrapOrder = BootstrapChoices & {
 /** A bootstrap before it connects to its hosts. */
 export type UnconnectedWork = Omit<ChangingWork, 'adapters'>;
 
+/** How pgaf connects to the watchers, if it needs their backups. */
+type Asking = {ask: Ask; signal: AbortSignal};
+
 type Unfit = {ok: false; problem: Problem; status: number};
 
 /** Reads all that a bootstrap needs from this machine: the configured cluster, a new password, and the backup to restore. */
@@ -37,6 +47,7 @@ export async function workFor(
   configuration: ClusterConfiguration,
   order: BootstrapOrder,
   warn: (line: string) => void,
+  asking: Asking = {ask: askNobody, signal: new AbortController().signal},
 ): Promise<{ok: true; value: UnconnectedWork} | Unfit> {
   const unfit = (problem: Problem, status: number): Unfit => ({ok: false, problem, status});
   const mistake = orderMistake(order);
@@ -63,7 +74,7 @@ export async function workFor(
       : await readNewPassword(cluster.settings, {source, database}, makeSecrets(randomBytes).applicationPassword);
   if (!password.ok) return unfit(password.problem, usageStatus);
   const backup =
-    restore === undefined ? good(undefined) : await backupToRestore(configuration, restore, order.at, warn);
+    restore === undefined ? good(undefined) : await backupToRestore(configuration, restore, order.at, warn, asking);
   if (!backup.ok) return unfit(backup.problem, configurationStatus);
   const {changeAddresses, rolling, removeAccess = false} = order;
   const value: UnconnectedWork = {
@@ -73,9 +84,29 @@ export async function workFor(
     applicationPassword: password.value,
     backup: backup.value,
     archive: await desiredArchive(configuration, process.env),
+    supplies: configuration.bootstrap.watch === undefined ? undefined : await watcherSupplies(configuration),
     choices: {changeAddresses, rolling, removeAccess},
   };
   return {ok: true, value};
+}
+
+async function watcherSupplies(configuration: ClusterConfiguration): Promise<WatcherSupplies> {
+  const {newKey} = await import('../../ssh/login/new-key.ts');
+  const archives = new Map<string, Promise<Outcome<Buffer>>>();
+  // This code runs from the bundle in dist.
+  const packageFolder = fileURLToPath(new URL('..', import.meta.url));
+  return {
+    secrets: await readWatcherSecrets(configuration, process.env),
+    timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
+    newKey,
+    async program(machine) {
+      const processor = processors[machine];
+      if (processor === undefined) return bad('configuration', `a watcher needs x64 or arm64, and not ${machine}`);
+      const archive = archives.get(processor) ?? ownArchive(packageFolder, processor);
+      archives.set(processor, archive);
+      return archive;
+    },
+  };
 }
 
 /** With an archive, `latest` means the archive, because it has later commits than any backup. */
@@ -84,10 +115,12 @@ async function backupToRestore(
   word: string,
   at: string | undefined,
   warn: (line: string) => void,
+  asking: Asking,
 ): Promise<Outcome<UnconnectedWork['backup']>> {
   const {name, backup} = configuration;
   if (backup?.archive === undefined || (word !== 'latest' && !isStanzaOf(name, word))) {
-    if (at === undefined) return findBackup(word, folderOf(configuration), name, {now: Date.now(), warn});
+    const list = () => askForEveryBackup(configuration, asking, warn);
+    if (at === undefined) return findBackup(word, folderOf(configuration), name, {now: Date.now(), warn, list});
     return bad('configuration', 'only an archive has the data of any moment', {
       remedy: backup?.archive ? 'write latest in place of the backup' : 'the configuration needs its `backup.archive`',
     });
@@ -129,7 +162,7 @@ export function adaptersOn(
     snapshot,
     refresh,
     ownDocker: ownDocker(process.env),
-    lastBackup: () => newestWithData(configuration),
+    lastBackup: () => newestAnywhere(configuration, host),
     random: randomBytes,
     now: Date.now,
   };

@@ -28,7 +28,6 @@ import {actionDocument} from '../act/action-document.ts';
 import {outcomeLine, type ProgressEntry} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
 import {configurationStatus, unreachableStatus} from '../command-line/exit-status.ts';
-import {connectLines} from '../connect.ts';
 import {isDemoFile} from '../demo/demo-access.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
@@ -65,7 +64,7 @@ export async function bootstrap(
   record: ActRecord,
 ): Promise<number> {
   const io: CommandIo = {...others, stderr: plain(stderr)};
-  const unconnected = await workFor(configuration, options, line => io.stderr(`${line}\n`));
+  const unconnected = await workFor(configuration, options, line => io.stderr(`${line}\n`), io);
   if (!unconnected.ok) return complain(unconnected.problem, unconnected.status, io);
   const {cluster} = unconnected.value;
   const collector = collect(configuration, {
@@ -98,7 +97,7 @@ function plain(write: (text: string) => void): (text: string) => void {
 
 async function confirmAndRun(proposed: Proposed, options: BootstrapOptions, connected: Connected): Promise<number> {
   const {collector, situation, record, io} = connected;
-  const {found, coming, work} = proposed;
+  const {found, coming} = proposed;
   const {readOnly, yes, title} = options;
   const {name} = found.cluster;
   // With --plan, the plan goes to standard output, so that it can be piped.
@@ -155,8 +154,9 @@ async function confirmAndRun(proposed: Proposed, options: BootstrapOptions, conn
   const {kind = 'unknown', message = ''} = run.outcome ?? {};
   const seconds = Math.round(((run.endedAt ?? 0) - (run.startedAt ?? 0)) / 100) / 10;
   onProgress({seconds, text: `${kind}: ${message}`});
-  if (kind === 'done') io.stderr(`\n${(await connectLines(work.configuration, collector)).join('\n')}\n\n`);
   io.stderr(`${outcomeLine(run).join('\n')}\n`);
+  if (kind === 'done' && found.plan.steps.some(step => step.kind === 'application' || step.kind === 'container'))
+    io.stderr('Next, get the setting for your application: pgaf connect\n');
   return actionStatus[kind];
 }
 

@@ -1,6 +1,6 @@
 import type {Action} from '../../actions/action.ts';
 import {mayRun, openAction, refusedRun} from '../../actions/run/action-run.ts';
-import {newestWithData} from '../../backup/work/newest-backup.ts';
+import {newestAnywhere} from '../../backup/work/every-backup.ts';
 import {type Copies, leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {type Remains, remainsOn} from '../../bootstrap/survey/host/remains.ts';
@@ -115,7 +115,7 @@ async function readCopies(
   collector: Collector,
   signal: AbortSignal,
 ): Promise<Copies> {
-  const backup = await newestWithData(configuration);
+  const backup = await newestAnywhere(configuration, collector.host);
   const primary = configuration.hosts.find(({name}) => name === archivingPrimary(collector.snapshot())?.name);
   const connection = primary && collector.host(primary.name);
   if (primary?.node !== undefined && connection !== undefined)

@@ -9,8 +9,9 @@ import {askForUnseenNodes} from '../../init/ask-nodes.ts';
 import type {FoundHost} from '../../init/found-host.ts';
 import {type Answers, keepAnswers, readAnswers, writeAnswers} from '../../init/kept-answers.ts';
 import {keptConnections} from '../../init/kept-connections.ts';
+import {archiveVariables, askForArchive} from '../../init/new-cluster/archive.ts';
 import {type Choices, clusterOf, usualChoices} from '../../init/new-cluster/choices.ts';
-import {askForReceiver, type Receiver} from '../../init/new-cluster/receiver.ts';
+import {askForReceiver} from '../../init/new-cluster/receiver.ts';
 import {review} from '../../init/new-cluster/review.ts';
 import {DialogEnded, type Questions, questions} from '../../init/questions.ts';
 import {readCluster} from '../../init/read-back.ts';
@@ -114,15 +115,15 @@ async function dialogue(plain: Questions, answers: Answers, environment: InitEnv
   );
   const about = {name: cluster, environment: environmentName};
   const usualFile = environment.load.file ?? './pgaf.yaml';
-  let messages: {receiver: Receiver | undefined} | undefined;
+  let outside: Pick<Choices, 'receiver' | 'archive'> | undefined;
   for (;;) {
     const hosts = await askForHosts(keepAnswers(plain, answers), cluster, environment);
     if (!(await isForNewCluster(ask, hosts))) return describeCluster({ask, plain}, about, hosts, environment);
-    messages ??= {receiver: await askForReceiver(plain)};
-    const {end, choices} = await review(plain, answers, usualChoices({...about, ...messages, hosts, file: usualFile}));
+    outside ??= {receiver: await askForReceiver(plain), archive: await askForArchive(ask)};
+    const {end, choices} = await review(plain, answers, usualChoices({...about, ...outside, hosts, file: usualFile}));
     if (end === 'accepted') return writeNewCluster(plain, choices, environment.load);
     if (end === 'declined') return describeCluster({ask, plain}, choices, hosts, environment);
-    messages = {receiver: choices.receiver};
+    outside = {receiver: choices.receiver, archive: choices.archive};
   }
 }
 
@@ -136,7 +137,8 @@ async function isForNewCluster(ask: Questions, hosts: readonly FoundHost[]): Pro
 }
 
 async function writeNewCluster(ask: Questions, choices: Choices, load: LoadOptions): Promise<Outcome<Written>> {
-  const {name, environment, image, backup, receiver} = choices;
+  const {name, environment, image, archive, receiver} = choices;
+  const backup = archive === undefined ? choices.backup : {...choices.backup, archive};
   const {hosts, monitor, bootstrap} = clusterOf(choices);
   const draft = {name, environment, image, bootstrap, backup, hosts: hostDrafts(hosts, monitor)};
   const filesAt = (file: string) => {
@@ -155,7 +157,12 @@ async function writeNewCluster(ask: Questions, choices: Choices, load: LoadOptio
   ];
   const next = [
     '`pgaf bootstrap --plan` shows what it would create',
-    ...(served.length === 0 ? [] : [`After the bootstrap, \`pgaf serve --install\` starts ${served.join(' and ')}.`]),
+    ...(archive === undefined
+      ? []
+      : [`Before that, put the access key into ${Object.values(archiveVariables).join(' and ')}.`]),
+    ...(served.length === 0 || bootstrap.watch
+      ? []
+      : [`After the bootstrap, \`pgaf serve --install\` starts ${served.join(' and ')}.`]),
   ];
   return file.ok ? good({file: file.value, next: next.join('\n')}) : file;
 }

@@ -23,6 +23,7 @@ import type {ReadAudit} from '../../triage/sources/read-past.ts';
 import type {collect} from '../../watch/collect.ts';
 import {lastLoginIn} from '../../watch/last-login.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
+import {fetchNight} from '../../watch/watchers-night.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {isDemoFile} from '../demo/demo-access.ts';
 import {openPager} from './open-pager.ts';
@@ -114,6 +115,7 @@ export async function openConsole(
   const {probeWrites} = await import('../../postgres/write-probe.ts');
   const {replay} = options;
   const {recordings} = options;
+  let night: Promise<readonly string[]> | undefined;
   const environment: ConsoleEnvironment = {
     now: replay?.now ?? Date.now,
     random: Math.random,
@@ -133,7 +135,14 @@ export async function openConsole(
     ...(options.audit === undefined ? {} : {audit: options.audit}),
     ...(recordings === undefined ? {} : {recorded: (since, damaged) => recordedSince(recordings, since, damaged)}),
     ...(recordings === undefined ? {} : {pane: keptPane(recordings)}),
-    pastCurves: recordings === undefined ? options.pastCurves : ms => recordedCurves(recordings, ms, Date.now()),
+    pastCurves:
+      recordings === undefined
+        ? options.pastCurves
+        : async (ms, hostOf) => {
+            night ??= fetchNight(cluster, hostOf, recordings);
+            for (const line of await night) log.write('warning', 'recordings', line);
+            return recordedCurves(recordings, ms, Date.now());
+          },
     record: run => options.record(run),
     recordExec: options.recordExec,
     ...(options.player === undefined ? {} : {player: options.player}),

@@ -37,7 +37,7 @@ export async function prepareChange(
   const read = await presentConfiguration(preparing.cluster, program);
   if (!read.ok) return read;
   const configuration = read.value;
-  const unconnected = await workFor(configuration, order, warn);
+  const unconnected = await workFor(configuration, order, warn, preparing);
   if (!unconnected.ok) return {ok: false, problem: unconnected.problem};
   const {cluster} = unconnected.value;
   if (order.teardown !== undefined) {
@@ -70,7 +70,7 @@ export async function presentConfiguration(
   if (watchedBy(read.value) !== watchedBy(opened))
     return bad(
       'configuration',
-      'the routers or the hosts in the configuration have changed since this console was opened',
+      'the routers, the watchers or the hosts in the configuration have changed since this console was opened',
       {
         remedy: 'quit with q, start pgaf again, and repeat this',
       },
@@ -83,7 +83,7 @@ function watchedBy({formation, hosts}: ClusterConfiguration): string {
   const place = (of: HostConfiguration['node' | 'monitor']) => [of?.pattern ?? of?.container, of?.port];
   return JSON.stringify([
     formation,
-    hosts.map(({name, ssh, docker, node, monitor, router}) => [
+    hosts.map(({name, ssh, docker, node, monitor, router, watcher}) => [
       name,
       ssh.address,
       ssh.port,
@@ -92,6 +92,7 @@ function watchedBy({formation, hosts}: ClusterConfiguration): string {
       place(node),
       place(monitor),
       router,
+      watcher,
     ]),
   ]);
 }

@@ -1,5 +1,7 @@
 import {basename} from 'node:path';
 import {thisOperator} from '../../audit/operator.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {stateFolder} from '../../config/own-files.ts';
 import {replayKinds} from '../../console/keys/bindings.ts';
 import {
   playerCommands,
@@ -9,8 +11,11 @@ import {
 } from '../../console/replay/replay-collector.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {Player} from '../../recording/player.ts';
-import {readRecording} from '../../recording/recording-files.ts';
+import {readRecording, recordingFolder} from '../../recording/recording-files.ts';
+import {openHost} from '../../ssh/keep-connected.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {fetchNight} from '../../watch/watchers-night.ts';
+import {askOnTerminal} from '../io/ask-on-terminal.ts';
 import {consoleCommand} from './console.ts';
 
 /** `pgaf replay`: opens the console on a recording, a file or a folder of them. */
@@ -50,4 +55,15 @@ export async function replayCommand(
   });
   for (const line of damaged) process.stderr.write(`pgaf: ${safeLine(line)}\n`);
   return good(status);
+}
+
+/** The folder with the recordings of a cluster, after those of its watchers have been copied there. */
+export async function recordingsOf(cluster: ClusterConfiguration): Promise<string> {
+  const folder = recordingFolder(stateFolder(process.env), cluster.name);
+  const environment = {ask: askOnTerminal(), now: Date.now, random: Math.random};
+  const hosts = cluster.hosts.flatMap(({ssh, watcher}) => (watcher === undefined ? [] : openHost(ssh, environment)));
+  const missing = await fetchNight(cluster, name => hosts.find(host => host.name === name), folder);
+  for (const line of missing) process.stderr.write(`pgaf: ${safeLine(line)}\n`);
+  await Promise.all(hosts.map(host => host.close()));
+  return folder;
 }

@@ -1,7 +1,7 @@
 import type {Configuration} from '../../config/configuration.ts';
-import {type Address, type Receiver, readSecret, type Secret, type Variables} from '../../config/receivers.ts';
+import {portableReceivers} from '../../config/portable-receivers.ts';
+import {type Address, readSecret, type Secret, type Variables} from '../../config/receivers.ts';
 import type {ConfigurationFile} from '../../config/schema/configuration-schema.ts';
-import type {ReceiverEntry} from '../../config/schema/notify-schema.ts';
 import {bringConfiguration, portableConfiguration} from '../../install/bring-configuration.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
@@ -35,11 +35,9 @@ export async function installServiceOn(host: HostConnection, served: Served, io:
     ...content,
     heartbeat: heartbeat && addressThere(heartbeat, configuration),
   };
-  const text = portableConfiguration(travelling, clusters, ({notify}) => {
-    const entries = notify?.flatMap(receiver => entryThere(receiver, configuration));
-    // If no receiver can be copied to the host, omit `notify`, because an empty list would mean that no messages are wanted.
-    return entries?.length === 0 && notify?.length !== 0 ? undefined : entries;
-  });
+  const text = portableConfiguration(travelling, clusters, ({notify}) =>
+    portableReceivers(notify, secret => secretThere(secret, configuration)),
+  );
   const brought = await bringConfiguration(host, text, 'serve.yaml');
   if (!brought.ok) return complain(brought.problem, 1, io);
   const {file, isWritten} = brought.value;
@@ -87,13 +85,4 @@ function secretThere(secret: Secret, configuration: Configuration): {environment
 
 function addressThere(address: Address, configuration: Configuration): Address {
   return typeof address === 'string' ? address : secretThere(address, configuration);
-}
-
-/** Converts a message receiver for the host's configuration. A `command` receiver is left out, because its program is on this machine. */
-function entryThere(receiver: Receiver, configuration: Configuration): ReceiverEntry[] {
-  if (receiver.kind === 'command') return [];
-  if (receiver.kind === 'pagerduty')
-    return [{pagerduty: secretThere(receiver.key, configuration), url: receiver.address}];
-  const token = receiver.token && secretThere(receiver.token, configuration);
-  return [{[receiver.kind]: addressThere(receiver.address, configuration), token}];
 }

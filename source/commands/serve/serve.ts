@@ -1,27 +1,18 @@
 import {once} from 'node:events';
-import {newestKnown} from '../../backup/work/newest-backup.ts';
-import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {Configuration} from '../../config/configuration.ts';
 import {defaultListen, parseListen} from '../../config/listen-address.ts';
-import {stateFolder} from '../../config/own-files.ts';
 import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {startHeartbeat} from '../../serve/heartbeat.ts';
 import {createListener} from '../../serve/metrics/listener.ts';
 import {scheduleBackups} from '../../serve/scheduled-backups.ts';
-import {type Companion, startService} from '../../serve/service.ts';
-import {askNobody} from '../../ssh/ask.ts';
-import {safeLine} from '../../text/safe-line.ts';
+import {startService} from '../../serve/service.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {configurationStatus, refusedStatus} from '../command-line/exit-status.ts';
 import {complain} from '../io/endings.ts';
 import {processIo} from '../io/process-io.ts';
-import {asTypedInShell} from '../io/shell-words.ts';
-import {withNamesOfNow} from '../target/load-cluster.ts';
 import {loadServed, messageProblems} from './served-clusters.ts';
-
-/** The background tasks that `pgaf serve` runs for each cluster while it watches that cluster. */
-const companions: readonly Companion[] = [scheduleBackups];
+import {serviceEnvironment} from './service-environment.ts';
 
 /** `pgaf serve`: watches every cluster until it is stopped. SIGHUP makes it read the configuration again. */
 export async function serve(flags: Flags<'serve'>): Promise<number> {
@@ -32,20 +23,9 @@ export async function serve(flags: Flags<'serve'>): Promise<number> {
       work = work.then(reload);
     },
   });
-  const log = (line: string) => io.stdout(`${new Date().toISOString()}  ${safeLine(maskPasswords(line))}\n`);
-  const service = startService({
-    now: Date.now,
-    random: Math.random,
-    ask: askNobody,
-    log,
-    companions,
-    elapsed: () => performance.now(),
-    variables: process.env,
-    typed: asTypedInShell,
-    stateFolder: stateFolder(process.env),
-    withNames: cluster => withNamesOfNow(cluster, 'watch', askNobody),
-    lastBackup: newestKnown,
-  });
+  const environment = serviceEnvironment(io, [served => scheduleBackups(served)]);
+  const {log} = environment;
+  const service = startService(environment);
   const listener = createListener(service, {now: Date.now, log});
 
   async function use(configuration: Configuration): Promise<Outcome<void>> {

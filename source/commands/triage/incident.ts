@@ -7,10 +7,12 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import {recordedSince, recordingFolder} from '../../recording/recording-files.ts';
+import {withinMs} from '../../scheduling/timer.ts';
 import {type Past, readPast} from '../../triage/sources/read-past.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {takeOneLook} from '../../watch/one-look.ts';
+import {fetchNight} from '../../watch/watchers-night.ts';
 import {auditFileOf} from '../audit/audit-writer.ts';
 import type {CommandIo} from '../io/command-io.ts';
 
@@ -38,6 +40,8 @@ export async function withIncident<T>(
   const collector = collect(cluster, {...clock, ask: io.ask, readOnly});
   const docker = dockerByHost(cluster);
   try {
+    const recordings = recordingFolder(stateFolder(process.env), cluster.name);
+    const night = fetchNight(cluster, collector.host, recordings);
     await takeOneLook(collector, timeout * 1000, clock.now);
     const snapshot = await withFormerBackup(cluster, collector.snapshot());
     const now = Date.now();
@@ -49,8 +53,9 @@ export async function withIncident<T>(
       docker,
       collector,
       isReached: snapshot.hosts.some(({link}) => current(link) !== undefined),
-      past: (seconds, deadlineMs) =>
-        readPast({
+      async past(seconds, deadlineMs) {
+        await withinMs(night, deadlineMs);
+        return readPast({
           snapshot,
           assessment,
           docker,
@@ -58,10 +63,10 @@ export async function withIncident<T>(
           deadlineMs,
           clock,
           host: collector.host,
-          recorded: (since, damaged) =>
-            recordedSince(recordingFolder(stateFolder(process.env), cluster.name), since, damaged),
+          recorded: (since, damaged) => recordedSince(recordings, since, damaged),
           audit: since => readAuditLog(auditFileOf(cluster, process.env), since),
-        }),
+        });
+      },
     });
   } finally {
     await collector.close();

@@ -3,7 +3,7 @@ import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {possibleActions} from '../../triage/possible-actions.ts';
 import {triageDocument} from '../../triage/triage-document.ts';
-import {actionLines, pastLines, verdictLines} from '../../triage/triage-text.ts';
+import {actionLines, isNothingWrong, pastLines, verdictLines} from '../../triage/triage-text.ts';
 import {witnessesOf} from '../../triage/witnesses.ts';
 import {exitStatus, unreachableStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -14,7 +14,7 @@ import {withIncident} from './incident.ts';
 const pastMs = 6000;
 
 /** The text shows at most this many lines of past events. `--json` and `pgaf report` have all of them. */
-const mostLines = 25;
+const mostLines = 12;
 
 /**
  * `pgaf triage`: prints whether the application can write, what is wrong, and what to do and to avoid. Then it prints what each source reports, and the
@@ -29,7 +29,8 @@ export function triage(
     const print = (lines: readonly string[]) => io.stdout(`${asTypedInShell(lines.map(safeLine).join('\n'))}\n`);
     const actions = possibleActions({snapshot, assessment, now, docker});
     // Print the verdict at once, so that the user can read it while the logs are fetched.
-    if (!options.json) print([...verdictLines(snapshot, assessment, now), ...actionLines(actions, 'pgaf ')]);
+    const listed = isNothingWrong(assessment) ? [] : actions;
+    if (!options.json) print([...verdictLines(snapshot, assessment, now), ...actionLines(listed, 'pgaf ')]);
     const read = await past(options.seconds, pastMs);
     const {story, keepers, missing, reach, now: clock} = read;
     const witnesses = witnessesOf(snapshot, assessment, keepers);

@@ -71,6 +71,12 @@ export function bootstrapSchema() {
       router: routerSchema()
         .optional()
         .describe('An HAProxy on each VM, for drivers that take only one host. `router: {}` has the usual ports.'),
+      watch: z
+        .boolean()
+        .exactOptional()
+        .describe(
+          'true: the VMs send the messages and take the backups themselves, with an SSH key of their own. false: `pgaf apply` removes these watchers.',
+        ),
       locale: z
         .string()
         .regex(/^(C|[a-z]{2,3}_[A-Z]{2})\.UTF-8$/, {error: 'expected a locale with UTF-8, such as en_US.UTF-8'})

@@ -5,7 +5,7 @@ import type {ConsoleStore} from '../store.ts';
 import {curveSpans} from './spans.ts';
 
 /** Reads the curves of the last `ms` milliseconds from before the console was opened. */
-export type ReadPastCurves = (ms: number) => Promise<CurveHistory>;
+export type ReadPastCurves = (ms: number, hostOf: Collector['host']) => Promise<CurveHistory>;
 
 /** The past that the first screen needs. More is read only when the user asks for a longer span. */
 const firstPastMs = 20 * 60_000;
@@ -33,7 +33,7 @@ export function keepCurves(
     if (readPast === undefined || ownSince === undefined || ms <= askedMs) return;
     askedMs = ms;
     // The axis is rounded up to whole steps, so it reaches further back than its span.
-    const past = await readPast(ms * 1.5);
+    const past = await readPast(ms * 1.5, collector.host);
     if (!isStopped && ms === askedMs) show(withPast(store.getState().curves, past, ownSince));
   };
   const unsubscribe = store.subscribe((state, before) => {

@@ -32,13 +32,15 @@ export function uriCommand(context: UriContext): PromptCommand {
   };
 }
 
-/** Builds a page with the text that `pgaf connect` prints. */
+/** Builds a page with the text that `pgaf connect --all` prints. */
 export async function connectPage(context: UriContext): Promise<PromptAnswer> {
   const {cluster, now, environment} = context;
   const [facts, newest] = await Promise.all([factsOf(context), environment.lastBackup?.()]);
   const lines = handoverLines(cluster, handoverOf(cluster, facts), now(), newest);
-  return good({page: {title: 'How to connect', lines}});
+  return good({page: {title: 'How to connect', lines: [oneSetting, '', ...lines]}});
 }
+
+const oneSetting = 'Your application needs one setting. To get it, type in a shell: pgaf connect';
 
 function factsOf({cluster, situation, host}: UriContext): Promise<ConnectionFacts> {
   return findConnection(cluster, situation().snapshot, host);

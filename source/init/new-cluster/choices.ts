@@ -3,6 +3,8 @@ import {isLoopback} from '../../cluster/setup/network.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
 import type {BackupDraft, BootstrapDraft} from '../../config/configuration-text.ts';
 import type {RouterPorts} from '../../config/router-settings.ts';
+import {usualPool, usualRouterPorts} from '../../config/router-settings.ts';
+import type {ArchivePlace} from '../../config/schema/archive-schema.ts';
 import {isPlainName} from '../../config/schema/bootstrap-schema.ts';
 import type {ChosenMonitor, FoundHost} from '../found-host.ts';
 import {usualHosts} from '../propose-host.ts';
@@ -23,6 +25,9 @@ export type Choices = Pick<
   isShared: boolean;
   isQuick: boolean;
   router: RouterPorts | undefined;
+  /** The VMs send the messages and take the backups. */
+  hasWatch: boolean;
+  archive: ArchivePlace | undefined;
   image: string;
   backup: BackupDraft | undefined;
   receiver: Receiver | undefined;
@@ -32,7 +37,9 @@ export type Choices = Pick<
 export const usualBackups: BackupDraft = {schedule: '30 2 * * *', keep: 7, try: '0 4 * * sun'};
 
 /** What a user gets who changes nothing. */
-export function usualChoices(given: Pick<Choices, 'name' | 'environment' | 'hosts' | 'receiver' | 'file'>): Choices {
+export function usualChoices(
+  given: Pick<Choices, 'name' | 'environment' | 'hosts' | 'receiver' | 'archive' | 'file'>,
+): Choices {
   const {hosts} = given;
   const name = composeName(given.name);
   const plain = name.replaceAll('-', '_');
@@ -49,9 +56,10 @@ export function usualChoices(given: Pick<Choices, 'name' | 'environment' | 'host
     monitor: hosts[Math.min(usualHosts, hosts.length) - 1]?.name ?? '',
     isShared: true,
     numberSyncStandbys,
-    isQuick: false,
+    isQuick: true,
     database: {name: database, user: database},
-    router: undefined,
+    router: freeRouterPorts(hosts),
+    hasWatch: true,
     image: ownImages.find(({postgres}) => postgres === 15)?.name ?? '',
     authentication,
     ssl,
@@ -94,8 +102,16 @@ export function mostSyncStandbys(choices: Choices): number {
   return Math.max(0, nodeCount(choices) - 2);
 }
 
-export function mayHaveRouters({database, hosts}: Choices): boolean {
-  return database !== undefined && hosts.length > 1;
+export function mayHaveRouters({database, hosts, authentication}: Choices): boolean {
+  return database !== undefined && hosts.length > 1 && authentication !== 'trust';
+}
+
+/** The usual ports of the routers, or the first hundred above them in which all three are free on every host. */
+export function freeRouterPorts(hosts: readonly FoundHost[], hasPool = false): RouterPorts {
+  const isTaken = (port: number) => port === 6000 || hosts.some(({network}) => network?.ports.includes(port));
+  let {port} = usualRouterPorts;
+  while ([port, port + 1, port + 2].some(isTaken)) port += 100;
+  return {port, readPort: port + 1, ...(hasPool && {pool: {...usualPool, port: port + 2}})};
 }
 
 /** The hosts with their containers and addresses, the monitor, and the settings of the bootstrap. */
@@ -126,6 +142,7 @@ export function clusterOf(choices: Choices): {
       ...(choices.isQuick && nodeCount(choices) > 1 && {failover: 'quick'}),
       database,
       ...(router !== undefined && mayHaveRouters(choices) && {router}),
+      ...(choices.hasWatch && hosts.length > 1 && {watch: true}),
     },
   };
 }

@@ -9,6 +9,7 @@ import {hostAddressMistake} from '../../config/schema/configuration-schema.ts';
 import {hostPath} from '../../config/schema/host-path.ts';
 import {whatTheMonitorIs} from '../ask-monitor.ts';
 import type {Questions} from '../questions.ts';
+import {askForArchive} from './archive.ts';
 import {
   type Choices,
   composeName,
@@ -18,7 +19,7 @@ import {
   nodeCount,
   usualBackups,
 } from './choices.ts';
-import {askForRouterPorts} from './ports.ts';
+import {chooseRouterPorts} from './ports.ts';
 import {askForReceiver, receiverText} from './receiver.ts';
 
 /** One line of the answers that the user reviews. */
@@ -62,7 +63,8 @@ export const topics: readonly Topic[] = [
   },
   {
     label: 'Monitor',
-    shown: ({monitor, isShared}) => `on ${monitor}, ${isShared ? 'beside a data node' : 'without a data node'}`,
+    shown: ({monitor, isShared}) =>
+      `on ${monitor}, ${isShared ? 'beside a node: no failover without that VM' : 'without a data node'}`,
     ask: askForMonitor,
   },
   {
@@ -78,7 +80,9 @@ export const topics: readonly Topic[] = [
     shown: choices =>
       nodeCount(choices) < 2
         ? undefined
-        : `${choices.isQuick ? 'quick' : 'standard'}: about ${outageSeconds(choices.isQuick ? quick : standard)} s without writes`,
+        : choices.isQuick
+          ? `quick: ${outageSeconds(quick)} s without writes; not for VMs that pause for ${quick.node_considered_unhealthy_timeout} s`
+          : `standard: about ${outageSeconds(standard)} s without writes`,
     async ask(ask, {isQuick}) {
       const [short, long] = [quick.node_considered_unhealthy_timeout, standard.node_considered_unhealthy_timeout];
       ask.say(
@@ -124,8 +128,8 @@ export const topics: readonly Topic[] = [
       ask.say(
         '\nA driver that takes only one host, such as node-postgres, needs a router.\nRun it beside the application, where it survives the loss of any VM:\n`pgaf connect --router` writes it after the bootstrap.\nA router can also run on each VM, but its address is gone while that VM is down.\n',
       );
-      const hasRouters = await ask.yes('A router on each VM, too?', choices.router !== undefined);
-      return {router: hasRouters ? await askForRouterPorts(ask, choices) : undefined};
+      const hasRouters = await ask.yes('A router on each VM?', choices.router !== undefined);
+      return {router: hasRouters ? await chooseRouterPorts(ask, choices) : undefined};
     },
   },
   {
@@ -164,10 +168,12 @@ export const topics: readonly Topic[] = [
   {label: 'TLS', shown: ({ssl}) => ssl, ask: askForEncryption},
   {
     label: 'Backups',
-    shown: ({backup}) =>
-      backup === undefined ? 'only by hand' : `every night at 02:30 to this machine; the newest ${backup.keep} stay`,
+    shown({backup, archive, hasWatch}) {
+      const place = archive === undefined ? (hasWatch ? 'on the VMs' : 'to this machine') : 'to the archive';
+      return backup === undefined ? 'only by hand' : `every night at 02:30 ${place}; the newest ${backup.keep} stay`;
+    },
     async ask(ask, {backup}) {
-      ask.say('\n`pgaf serve` can take a backup every night, and try one every Sunday.\n');
+      ask.say('\nThe watch can take a backup every night, and try one every Sunday.\n');
       if (!(await ask.yes('Backups every night?', backup !== undefined))) return {backup: undefined};
       const keep = await ask.text('  How many stay', String(backup?.keep ?? usualBackups.keep), answer =>
         /^[1-9]\d{0,3}$/.test(answer) ? undefined : 'expected a number from 1 to 9999',
@@ -180,6 +186,26 @@ export const topics: readonly Topic[] = [
     shown: ({receiver}) => receiverText(receiver),
     ask: async ask => ({receiver: await askForReceiver(ask)}),
     isSecret: true,
+  },
+  {
+    label: 'Watch',
+    shown({hosts, hasWatch}) {
+      if (hosts.length < 2) return undefined;
+      return hasWatch
+        ? 'on the VMs, with an SSH key of their own'
+        : 'needs `pgaf serve` on a machine that is always on';
+    },
+    async ask(ask, {hasWatch}) {
+      ask.say(
+        '\nThe VMs can send the messages and take the backups while this machine is off.\nThey get an SSH key for each other. Whoever breaks into one VM then has all.\n',
+      );
+      return {hasWatch: await ask.yes('Let the VMs watch each other?', hasWatch)};
+    },
+  },
+  {
+    label: 'Archive',
+    shown: ({archive}) => (archive?.s3 ? `in the bucket ${archive.s3.bucket}` : 'none: no backup outside the VMs'),
+    ask: async (ask, {archive}) => ({archive: await askForArchive(ask, archive)}),
   },
   {label: 'File', shown: ({file}) => file, ask: async (ask, {file}) => ({file: await ask.text('Write this to', file)})},
 ];

@@ -20,6 +20,8 @@ export type MessengerEnvironment = StateEnvironment &
   Pick<LaneEnvironment, 'variables' | 'log' | 'answerMs'> & {
     /** Rewrites the commands in a remedy as they are typed in a shell. */
     typed(text: string): string;
+    /** Another pgaf has watched the cluster until now. What is wrong at the start is then news, and no sign of a slow start. */
+    isTakeover?: boolean;
   };
 
 /** The cluster of a messenger. */
@@ -35,7 +37,7 @@ export type Messenger = {
   see(assessed: Assessed): void;
   alarm(topic: string, problem: Problem | undefined): void;
   /** Ends every open thread, because the cluster is no longer watched. Call it until it returns true: all messages are delivered then. */
-  takeLeave(): boolean;
+  takeLeave(farewell: {title: string; reason: string}): boolean;
   failingReceivers(): readonly FailingReceiver[];
   /** For how many seconds no receiver has accepted the messages that wait for it. */
   undeliveredSeconds(): number;
@@ -55,6 +57,7 @@ export function openMessenger(subject: Subject, file: string, environment: Messe
   const keys = [...receivers.keys()];
   const alerting = keys.filter(key => receivers.get(key)?.kind === 'pagerduty');
   let state = subject.origin === undefined ? initial : {...initial, origin: {...subject.origin, name, receivers: keys}};
+  if (environment.isTakeover === true) state = {...state, memory: {...state.memory, since: {takeover: steady()}}};
   let present: Assessed | undefined;
   let seenAt = steady();
   let phase: 'starting' | 'open' | 'closing' | 'closed' = 'starting';
@@ -128,18 +131,18 @@ export function openMessenger(subject: Subject, file: string, environment: Messe
       store(decideAlarm(state.memory, topic, problem, steady()));
       if (phase === 'open') advance();
     },
-    takeLeave() {
+    takeLeave(farewell) {
       const open = state.outbox.filter(({message}) => message.isOpen);
       const drafts = open.map(({message: {thread, title}}) => {
         const own = thread.slice(thread.lastIndexOf('/') + 1);
-        const lines = ['It is no longer in the configuration.', `The last message was: ${title}`];
+        const lines = [farewell.reason, `The last message was: ${title}`];
         const kind = own.startsWith('incident-') ? 'end' : 'cleared';
         return {
           thread: own,
           kind,
           urgency: 'quiet',
           isOpen: false,
-          title: 'pgaf no longer watches this cluster',
+          title: farewell.title,
           lines,
         } as const;
       });

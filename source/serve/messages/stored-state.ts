@@ -2,6 +2,7 @@ import {readFileSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs
 import * as z from 'zod';
 import {replaceFile} from '../../config/own-files.ts';
 import {errorText, isMissing} from '../../outcome/outcome.ts';
+import {parseJsonObject} from '../../text/json.ts';
 import {afterPause, emptyMemory, memorySchema} from './memory.ts';
 import {outboxSchema} from './outbox.ts';
 
@@ -148,9 +149,12 @@ function writeSpare(file: string, text: string): boolean {
 /** Returns the state in a file, or the reason why it cannot be read. Undefined if the file does not exist. */
 function parseState(file: string): StoredState | string | undefined {
   try {
-    return fileSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    return parseStateText(readFileSync(file, 'utf8'));
   } catch (error) {
-    if (isMissing(error)) return undefined;
-    return error instanceof z.ZodError || error instanceof SyntaxError ? 'it is damaged' : errorText(error);
+    return isMissing(error) ? undefined : errorText(error);
   }
+}
+
+export function parseStateText(text: string): StoredState | string {
+  return fileSchema.safeParse(parseJsonObject(text.trim())).data ?? 'it is damaged';
 }

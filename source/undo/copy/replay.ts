@@ -155,7 +155,7 @@ async function fromBackup(work: UndoWork, copy: BackupCopy): Promise<Outcome<Hel
     ? await holdContainer(source.value, {name: 'undo', bytes, ...(image && {image})}, work.signal)
     : source;
   if (!held.ok) return held;
-  const release = await markInUse(backup.folder, thisWriter(), work.note);
+  const release = backup.watcher ? undefined : await markInUse(backup.folder, thisWriter(), work.note);
   return inOrder(held.value, [
     () => saveWal(work, copy, held.value),
     () => unpack(work, copy, held.value),
@@ -182,7 +182,7 @@ async function saveWal(
 }
 
 async function unpack(
-  {transferred, signal}: UndoWork,
+  {transferred, signal, collector}: UndoWork,
   {backup}: BackupCopy,
   {place}: HeldContainer,
 ): Promise<Outcome<void>> {
@@ -190,10 +190,9 @@ async function unpack(
   const argv = inHeld(place, `${unpackFunction}; unpack ${copyFolder} ${bytes}`);
   const what = `sending the backup ${backup.name}`;
   const sent = await sendBackup(
-    backup.folder,
-    backup.description,
+    backup,
     {host: place.host, argv, afterLoss: ['true']},
-    {signal, progress: (bytes, totalBytes) => transferred({what, bytes, totalBytes})},
+    {signal, hostOf: collector.host, progress: (bytes, totalBytes) => transferred({what, bytes, totalBytes})},
   );
   if (!sent.ok) return sent;
   const {exitCode, stderr} = sent.value;

@@ -123,6 +123,7 @@ export async function completeCluster(
   const found = await inspectWithProgress(bootstrap, {note: () => undefined, signal: parts.signal});
   if (!found.ok) return {kind: 'failed', message: problemLine(found.problem)};
   const proposed = proposeBootstrap(bootstrap, noChoices, found.value, work.situation());
-  const confirmed = {...proposed, forced: true, wasRead: false, agrees: async () => good(undefined)};
+  const title = `${to === 'new' ? 'Upgrade' : 'Return'} to PostgreSQL ${record[to].major}`;
+  const confirmed = {...proposed, title, forced: true, wasRead: false, agrees: async () => good(undefined)};
   return withQuickCheckpoints(site, record, () => conductBootstrap(confirmed, parts));
 }

@@ -6,6 +6,7 @@ import {watchRouterLogins} from '../../docker/router/router-logins.ts';
 import {watchRouter} from '../../docker/router/router-status.ts';
 import {watchRouterTraffic} from '../../docker/router/router-traffic.ts';
 import {searchOwners} from '../../docker/search-owners.ts';
+import {watchWatcher} from '../../docker/watcher/watcher-status.ts';
 import {followNames} from './follow-names.ts';
 import {type HostPlace, type HostReading, nodeOn} from './host-reading.ts';
 
@@ -80,6 +81,21 @@ export const routerTraffic: HostReading = {
       close() {
         traffic.close();
         report({routerTraffic: undefined});
+      },
+    };
+  },
+};
+
+export const watching: HostReading = {
+  isWanted: ({watcher}, {containers}) =>
+    latest(containers)?.value.some(({name, state}) => name === watcher && state === 'running') === true,
+  start({host, docker, watcher: container, clock, report}) {
+    if (container === undefined) return undefined;
+    const watch = watchWatcher({host, docker, container, everyMs: 5000}, clock, watching => report({watching}));
+    return {
+      close() {
+        watch.close();
+        report({watching: undefined});
       },
     };
   },

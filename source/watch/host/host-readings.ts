@@ -1,4 +1,12 @@
-import {containerList, containerNames, machineLoad, routerLogins, routerTraffic, routing} from './docker-readings.ts';
+import {
+  containerList,
+  containerNames,
+  machineLoad,
+  routerLogins,
+  routerTraffic,
+  routing,
+  watching,
+} from './docker-readings.ts';
 import type {HostReading} from './host-reading.ts';
 import {nodeLoad, takers} from './load-readings.ts';
 import {monitorDisk, monitorSetup} from './monitor-readings.ts';
@@ -24,5 +32,6 @@ export const hostReadings: readonly HostReading[] = [
   routing,
   routerLogins,
   routerTraffic,
+  watching,
   machineLoad,
 ];

@@ -79,25 +79,27 @@ describe('a cluster that does not exist yet', () => {
     });
     expect(text).toContain('numberSyncStandbys: 1\n');
     expect(cluster?.backup).toEqual({schedule: '30 2 * * *', keep: 7, try: '0 4 * * sun'});
-    expect(questions).toHaveLength(8);
+    expect(questions).toHaveLength(9);
     const shown = said.slice(said.indexOf('The new cluster:'), said.indexOf('\nwritten to')).split('\n');
     expect(shown).toEqual([
       'The new cluster:',
       '  1  Name         orders',
       '  2  Environment  production',
       '  3  Hosts        vm1, vm2, vm3',
-      '  4  Monitor      on vm3, beside a data node',
+      '  4  Monitor      on vm3, beside a node: no failover without that VM',
       '  5  Commits      no acknowledged write is lost with one VM',
-      '  6  Failover     standard: about 55 s without writes',
+      '  6  Failover     quick: 20 s without writes; not for VMs that pause for 7 s',
       '  7  Database     orders, with the user orders',
       '  8  Application  connects from the network of the VMs',
-      '  9  Routers      none on the VMs',
+      '  9  Routers      on each VM: port 5000 for writes, 5001 for reads',
       ' 10  PostgreSQL   15, with fixes until November 2027; pgaf builds the image',
       ' 11  Passwords    scram-sha-256',
       ' 12  TLS          self-signed',
-      ' 13  Backups      every night at 02:30 to this machine; the newest 7 stay',
+      ' 13  Backups      every night at 02:30 on the VMs; the newest 7 stay',
       ' 14  Messages     to nobody',
-      ' 15  File         ./pgaf.yaml',
+      ' 15  Watch        on the VMs, with an SSH key of their own',
+      ' 16  Archive      none: no backup outside the VMs',
+      ' 17  File         ./pgaf.yaml',
       'Enter writes the file. Or type a number to change, or n for no new cluster: ',
     ]);
     expect(said).toContain('`pgaf bootstrap --plan` shows what it would create');
@@ -106,7 +108,7 @@ describe('a cluster that does not exist yet', () => {
 
   test('a person can choose certificates, the database and where the application runs', async () => {
     const {said} = await init(bare, {
-      'Enter writes': ['16', '5', '6', '7', '8', '9', '10', '11', '12', '13'],
+      'Enter writes': ['18', '5', '6', '7', '8', '9', '10', '11', '12', '13'],
       'Version of': ['16', 'registry.example.com/pgaf:2'],
       Authentication: ['plain', 'md5'],
       'Backups every': 'n',
@@ -126,7 +128,7 @@ describe('a cluster that does not exist yet', () => {
       },
     });
     expect(written().cluster).not.toHaveProperty('backup');
-    expect(said).toContain('expected a number from 1 to 15');
+    expect(said).toContain('expected a number from 1 to 17');
     expect(said).toContain('expected one of these versions');
     expect(said).toContain('expected one of scram-sha-256, md5, trust');
     expect(said).toContain('expected a number from 0 to 1');
@@ -148,10 +150,10 @@ describe('a cluster that does not exist yet', () => {
       if (argv.includes('survey')) return 'port 1388\nport 1538\n';
       return argv.includes('ps') ? 'abc|registry|0.0.0.0:5000->5000/tcp\n' : '';
     };
-    const answers = {'Enter writes': ['9'], 'A router': 'y', 'Port for writes': ['5000']};
+    const answers = {'Enter writes': ['9']};
     const {said} = await init({...bare, vm2: {containers: [], run}}, answers);
     expect(said).toContain('  port 5000 on vm2 is in use by the container registry\n');
-    expect(said).toContain('port 5000 is in use\n');
+    expect(said).not.toContain('Port for');
     expect(said).toContain('  !  port 5432 on vm2 is in use\n');
     expect(written().cluster?.bootstrap?.router).toEqual({port: 5100, readPort: 5101});
   });
@@ -167,18 +169,30 @@ describe('a cluster that does not exist yet', () => {
     expect(written().text).toContain(`notify: [{${kind}: {file: ./pgaf.yaml.receiver}}]`);
     expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([`${address}\n`, 0o600]);
     expect(said + written().text).not.toContain(address);
-    expect(said).toContain('`pgaf serve --install` starts the messages and the backups');
+    expect(written().cluster?.bootstrap).toMatchObject({watch: true, failover: 'quick', router: {port: 5000}});
+  });
+
+  test('a person can decline the watchers, and can have an archive', async () => {
+    const answers = {'Enter writes': ['15'], 'Let the VMs': 'n', 'Keep an archive': 'y', 'Name of a bucket': 'old-wal'};
+    const {said} = await init(bare, answers);
+    expect(written().cluster?.bootstrap).not.toHaveProperty('watch');
+    expect(written().cluster?.backup?.archive?.s3).toMatchObject({
+      bucket: 'old-wal',
+      key: {environment: 'PGAF_S3_KEY'},
+    });
+    expect(said).toContain('`pgaf serve --install` starts the backups');
   });
 
   test('changes outlast other hosts and a ctrl-C, but the address of a receiver is not kept', async () => {
-    const changes = {'Enter writes': ['6', '3'], 'Quick failover': 'y', 'Send messages': 'https://ntfy.sh/secret'};
-    const {said} = await init(bare, {...changes, 'Host 3': ['', '-']}, {leavesAt: 13});
+    const changes = {'Enter writes': ['6', '3'], 'Quick failover': 'n', 'Send messages': 'https://ntfy.sh/secret'};
+    const {said} = await init(bare, {...changes, 'Host 3': ['', '-']}, {leavesAt: 14});
     expect(said.slice(said.lastIndexOf('The new cluster:'))).toMatch(
-      /vm1, vm2\n[\s\S]*quick: about[\s\S]*ntfy at ntfy\.sh/,
+      /vm1, vm2\n[\s\S]*standard: about[\s\S]*ntfy at ntfy\.sh/,
     );
     expect(readFileSync(path.join(directory(), 'state/pgaf/config-init.json'), 'utf8')).not.toContain('secret');
     await init(bare);
-    expect(written().cluster).toMatchObject({bootstrap: {failover: 'quick'}, hosts: [{name: 'vm1'}, {name: 'vm2'}]});
+    expect(written().cluster).toMatchObject({hosts: [{name: 'vm1'}, {name: 'vm2'}]});
+    expect(written().cluster?.bootstrap).not.toHaveProperty('failover');
   });
 
   test('a new cluster is not the default while a host could not be looked at', async () => {

@@ -63,7 +63,8 @@ fi
 
 for user in oncall nodocker operator ops; do
   mkdir -p "/home/$user/.ssh"
-  cp /root/.ssh/authorized_keys "/home/$user/.ssh/"
+  # The watchers add a key of their own, which has to outlast a power cut.
+  grep -qsxFf /root/.ssh/authorized_keys "/home/$user/.ssh/authorized_keys" || cp /root/.ssh/authorized_keys "/home/$user/.ssh/"
   # Not the files of a bootstrap: some belong to the user of the image.
   chown -R "$user" "/home/$user"/.[!.]*
   chown "$user" "/home/$user"

@@ -1,4 +1,5 @@
 import {upgradeNoteName} from '../../../cluster/readings/upgrade-note.ts';
+import {watcherName} from '../../../cluster/readings/watcher-reading.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {routerContainer} from '../../../config/router-settings.ts';
@@ -11,6 +12,9 @@ import type {DesiredCluster} from '../../files/desired-cluster.ts';
 import {passwordFileName} from '../../files/password-file.ts';
 import {routerFileNames, routerLoginFile} from '../../files/router/router-service.ts';
 import {secretsFileName} from '../../files/secrets.ts';
+import {keptBackupsWords} from '../../watchers/remove-watchers.ts';
+import type {WatcherSurvey} from '../../watchers/survey-watchers.ts';
+import {surveyWatcher} from '../../watchers/survey-watchers.ts';
 import {surveyFolder} from './folder.ts';
 import {projectOn} from './project-on-host.ts';
 import {readHostFile} from './read-host-file.ts';
@@ -27,6 +31,7 @@ export type Remains = {
   folder: string;
   /** The names of the files in the folder. The Compose file is last, because it proves that the others belong to the cluster. */
   files: readonly string[];
+  watcher?: WatcherSurvey;
   /** The things that seem to belong to the cluster, but are kept because they may be somebody else's. */
   strange: readonly string[];
 };
@@ -67,6 +72,9 @@ export async function remainsOn(
     const [container = '', volumes = ''] = line.split('|');
     return {container, volumes: volumes.split(',')};
   });
+  const hasWatcher =
+    cluster.settings.watch !== undefined || mounts.some(({container}) => container === watcherName(cluster));
+  const watcher = hasWatcher ? await surveyWatcher(cluster, {name: host, docker}, connection) : undefined;
   const text = typeof file === 'string' ? file : undefined;
   const isOurs = text !== undefined && isFileOf(cluster, text);
   const described = [cluster.monitor, ...cluster.nodes];
@@ -95,7 +103,10 @@ export async function remainsOn(
     volumes,
     networks,
     files: isOurs ? files : [],
+    ...(watcher?.ok === true && {watcher: watcher.value}),
     strange: [
+      ...(watcher?.ok === false ? [`its watcher: ${watcher.problem.message}`] : []),
+      ...(watcher?.ok === true && watcher.value.hasVolume ? [keptBackupsWords(cluster)] : []),
       ...mounts
         .filter(({container}) => isDescribed(container) && !own.includes(container))
         .map(({container}) => `the container ${container}, which pgaf did not create`),

@@ -1,0 +1,63 @@
+import {createReadStream} from 'node:fs';
+import {join} from 'node:path';
+import {watcherBackups} from '../../docker/watcher/watcher-volume.ts';
+import {programOf} from '../../exec/program.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {descriptionFile, parseDescription} from '../description.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+import {parseTrial, trialFile} from '../trial.ts';
+
+export type HostOf = (name: string) => HostConnection | undefined;
+
+/** Prints a line for each complete backup in a folder: its name, its description and its trial, with tabs between them. */
+export const listBackupsScript = `cd "$1" 2>/dev/null || exit 0
+for name in *Z; do
+  [ ! -f "$name/${descriptionFile}" ] || printf '%s\\t%s\\t%s\\n' "$name" "$(tr -d '\\n' <"$name/${descriptionFile}")" \\
+    "$([ ! -f "$name/${trialFile}" ] || tr -d '\\n' <"$name/${trialFile}")"
+done`;
+
+/** The backups of one watcher, the newest first. `prefix` runs a program that sees its volume. */
+export async function backupsOfWatcher(
+  host: Pick<HostConnection, 'name' | 'run'>,
+  prefix: readonly string[],
+  signal: AbortSignal,
+): Promise<Outcome<readonly StoredBackup[]>> {
+  const argv = [...prefix, 'sh', '-c', listBackupsScript, 'list', watcherBackups];
+  const ran = await host.run(argv, {deadlineMs: 30_000, signal});
+  if (!ran.ok) return ran;
+  const {exitCode, stdout, stderr} = ran.value;
+  if (exitCode !== 0) return bad('command-failed', `the backups on ${host.name} cannot be listed: ${stderr.trim()}`);
+  const backups = stdout.split('\n').flatMap((line): readonly StoredBackup[] => {
+    const [name = '', text = '', tried = ''] = line.split('\t');
+    const description = parseDescription(text);
+    // The name becomes part of a path on this machine.
+    if (!description.ok || !/^[\dT-]+Z$/.test(name)) return [];
+    const trial = tried === '' ? undefined : parseTrial(tried);
+    const backup = {name, folder: `${host.name}:${watcherBackups}/${name}`, description: description.value};
+    const ofTrial = trial?.ok === false ? {unreadTrial: trial.problem.message} : trial && {trial: trial.value};
+    return [{...backup, ...ofTrial, watcher: {host: host.name, prefix}}];
+  });
+  return good(backups.toReversed());
+}
+
+/** Reads a file of a backup, on this machine or from its watcher. It throws if the file cannot be read to its end. */
+export async function* readStoredFile(
+  {name, folder, watcher}: Pick<StoredBackup, 'folder' | 'watcher'> & {name?: string},
+  file: string,
+  {hostOf, signal}: {hostOf?: HostOf | undefined; signal: AbortSignal},
+): AsyncGenerator<Buffer> {
+  if (watcher === undefined) return yield* createReadStream(join(folder, file), {highWaterMark: 1024 ** 2});
+  const argv = [...watcher.prefix, 'cat', `${watcherBackups}/${name}/${file}`];
+  const opened = await hostOf?.(watcher.host)?.session(argv, {deadlineMs: 30_000, signal, afterLoss: ['true']});
+  if (opened?.ok !== true) throw new Error(opened?.problem.message ?? `${watcher.host} is not connected`);
+  const program = programOf(opened.value, {container: 'the watcher', host: watcher.host}, signal);
+  try {
+    program.stdin.end();
+    yield* program.stdout;
+    const ended = await program.ended;
+    if (!ended.ok) throw new Error(ended.problem.message);
+  } finally {
+    program.close();
+  }
+}

@@ -1,0 +1,77 @@
+import {watcherName} from '../../cluster/readings/watcher-reading.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import type {KnownBackup} from '../../connect/last-backup.ts';
+import {reachWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {Ask} from '../../ssh/ask.ts';
+import {firstLink} from '../../ssh/host-connection.ts';
+import {openHost} from '../../ssh/keep-connected.ts';
+import {type Listed, listBackups, newestBackup, newestFirst} from '../list-backups.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+import {backupsOfWatcher, type HostOf} from '../watchers/watcher-backups.ts';
+import {folderOf} from './newest-backup.ts';
+
+/** pgaf's own images. A cluster may run one of them in place of its configured image. */
+const ownImages = ['pgaf-postgres:17', 'pgaf-postgres:15'];
+
+/** The backups of a cluster on this machine and on its watchers, the newest first. `silent` says which watchers could not be asked. */
+export async function everyBackup(
+  cluster: ClusterConfiguration,
+  hostOf: HostOf,
+  signal: AbortSignal,
+  folder = folderOf(cluster),
+): Promise<Listed & {silent: readonly string[]}> {
+  async function on({name, docker}: HostConfiguration): Promise<Outcome<readonly StoredBackup[]>> {
+    const host = hostOf(name);
+    if (host === undefined) return bad('not-connected', `${name} is not connected`);
+    const link = await firstLink(host);
+    if (!link.ok) return link;
+    const prefix = await reachWatcherVolume(
+      {host, docker, name: watcherName(cluster)},
+      [cluster.image, ...ownImages],
+      signal,
+    );
+    if (!prefix.ok) return prefix;
+    return prefix.value === undefined ? good([]) : backupsOfWatcher(host, prefix.value, signal);
+  }
+  const watchers = cluster.hosts.filter(({watcher}) => watcher !== undefined);
+  const [local, answers] = await Promise.all([listBackups(folder), Promise.all(watchers.map(on))]);
+  const all = [...local.backups, ...answers.flatMap(answer => (answer.ok ? answer.value : []))];
+  // The copies of a backup count once. A copy may not know yet of the last trial.
+  const copies = [...Map.groupBy(all, ({name}) => name).values()];
+  const triedAt = ({trial}: StoredBackup) => trial?.triedAt ?? '';
+  const backups = copies.flatMap(each => each.toSorted((a, b) => triedAt(b).localeCompare(triedAt(a))).slice(0, 1));
+  return {
+    backups: newestFirst(backups),
+    unread: local.unread,
+    silent: answers.flatMap((answer, index) =>
+      answer.ok ? [] : `pgaf cannot see the backups on ${watchers[index]?.name}: ${answer.problem.message}`,
+    ),
+  };
+}
+
+/** The same for a command that has no connections yet. */
+export async function askForEveryBackup(
+  cluster: ClusterConfiguration,
+  {ask, signal}: {ask: Ask; signal: AbortSignal},
+  warn: (line: string) => void,
+): Promise<Listed> {
+  const hosts = cluster.hosts.flatMap(({ssh, watcher}) =>
+    watcher === undefined ? [] : openHost(ssh, {ask, now: Date.now, random: Math.random}),
+  );
+  try {
+    const found = await everyBackup(cluster, name => hosts.find(host => host.name === name), signal);
+    for (const line of found.silent) warn(`warning: ${line}`);
+    return found;
+  } finally {
+    await Promise.all(hosts.map(host => host.close()));
+  }
+}
+
+/** The newest backup with data, on this machine or on a watcher. */
+export async function newestAnywhere(cluster: ClusterConfiguration, hostOf: HostOf): Promise<KnownBackup | undefined> {
+  const {backups} = await everyBackup(cluster, hostOf, new AbortController().signal);
+  const own = backups.filter(({description}) => description.cluster === cluster.name && description.isFirst !== true);
+  const newest = newestBackup(own, Date.now());
+  return newest && {at: Date.parse(newest.description.startedAt), place: newest.folder};
+}

@@ -1,0 +1,55 @@
+import type {Action, Step} from '../../actions/action.ts';
+import {isNotReadOnly} from '../../actions/checks/availability.ts';
+import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import {fewNames} from '../../text/words.ts';
+import type {BootstrapWork, Inspection} from '../apply/inspect-hosts.ts';
+import {keptBackupsWords, removalSteps} from '../watchers/remove-watchers.ts';
+import {startSteps} from '../watchers/start-watchers.ts';
+import {bootstrapAction} from './bootstrap-action.ts';
+import {stepwisePlan} from './plan-action.ts';
+
+/** Starts, renews or removes the watchers on the VMs; undefined if they stay as they are. No node is touched. */
+export function watchersChange(work: BootstrapWork, found: Inspection, isUpdate: boolean): Action | undefined {
+  const {configuration, supplies} = work;
+  const {cluster, watchers} = found;
+  if (watchers === undefined || supplies === undefined) return undefined;
+  const action = (steps: readonly Step[], meaning: readonly string[], message: string) =>
+    bootstrapAction(
+      {id: 'bootstrap-watchers', usage: 'apply', title: 'Watchers', help: 'the watch on the VMs', tier: 'reversible'},
+      {
+        available: isNotReadOnly,
+        preflight: () => [],
+        plan: situation => ({...stepwisePlan(situation, cluster.name, steps), meaning}),
+        verify(_before, _now, results) {
+          const progress = byExitStatus(results);
+          return progress.state === 'done' ? {...progress, message} : progress;
+        },
+        identity: () => '',
+      },
+    );
+  if (watchers.kind === 'remove')
+    return action(
+      watchers.surveys.flatMap(each => removalSteps(cluster, each, dockerOn(dockerByHost(configuration), each.host))),
+      ['Remove the watchers and their SSH key. Their messages and backups stop.'],
+      `The watchers are removed. Each VM keeps ${keptBackupsWords(cluster)}`,
+    );
+  if (watchers.kind !== 'start' && !(watchers.kind === 'current' && isUpdate)) return undefined;
+  const hosts = fewNames(configuration.hosts.flatMap(({name, watcher}) => (watcher === undefined ? [] : name)));
+  const isNew = watchers.surveys.every(({container}) => container === undefined);
+  return action(
+    startSteps(work, found, supplies, {...watchers, key: supplies.newKey()}),
+    [
+      `${isNew ? 'Start a watcher' : 'Renew the watcher'} on ${hosts}: ${dutiesOf(configuration)}.`,
+      ...(isNew ? ['Their SSH key lets each VM control the others. `watch: false` declines it.'] : []),
+    ],
+    `The watchers run: ${dutiesOf(configuration)}.`,
+  );
+}
+
+function dutiesOf({notify = [], backup}: ClusterConfiguration): string {
+  const receivers = [...new Set(notify.flatMap(({kind}) => (kind === 'command' ? [] : kind)))];
+  const backups = (backup?.schedule ?? backup?.archive) === undefined ? 'no backups' : 'scheduled backups';
+  return `${receivers.length === 0 ? 'no messages' : `messages to ${receivers.join(', ')}`}, ${backups}`;
+}

@@ -1,0 +1,157 @@
+import type {Progress, Situation, Step, StepTools} from '../../actions/action.ts';
+import {watcherName, workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {dockerByHost} from '../../config/configuration.ts';
+import {dockerOn} from '../../docker/container-command.ts';
+import {watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
+import {archiveName, installArchive, surveyForInstallation} from '../../install/install-on-host.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {fewNames} from '../../text/words.ts';
+import type {BootstrapWork, Inspection} from '../apply/inspect-hosts.ts';
+import {sectionsOf, type WatchersPlan} from './plan-watchers.ts';
+import {removalSteps} from './remove-watchers.ts';
+import {watcherLabel} from './survey-watchers.ts';
+import {
+  authorizedLine,
+  authorizeScript,
+  hashOf,
+  keyMark,
+  knownHosts,
+  type WatcherSupplies,
+  watcherConfiguration,
+  watcherProgram,
+  writeFilesScript,
+} from './watcher-files.ts';
+
+/** A watcher must not harm the node beside it. If the VM runs out of memory, the kernel kills the watcher first. */
+const limits = ['--memory', '256m', '--cpus', '1', '--oom-score-adj', '500', '--cap-drop', 'ALL', '--read-only'];
+const logging = ['--log-driver', 'json-file', '--log-opt', 'max-size=10m', '--log-opt', 'max-file=2'];
+
+type Wanted = Extract<WatchersPlan, {settings: string}> & {key: {private: string; public: string}};
+
+/** The steps that create all watchers afresh, with a new key. Each watcher tries its connections before the old one is removed. */
+export function startSteps(
+  {configuration, adapters}: BootstrapWork,
+  {cluster, surveys: hostSurveys}: Inspection,
+  supplies: WatcherSupplies,
+  {kind, surveys, settings, secrets, key}: Wanted,
+): readonly Step[] {
+  const name = watcherName(cluster);
+  const docker = (host: string) => dockerOn(dockerByHost(configuration), host);
+  const hosts = configuration.hosts.flatMap(host => (host.watcher === undefined ? [] : host.name));
+  const inVolume = (host: string, network?: string) =>
+    withWatcherVolume(docker(host), {volume: name, image: cluster.image}, network);
+  const step = (host: string, title: string, argv: readonly string[]): Step => ({
+    host,
+    title: `${host}: ${title}`,
+    argv,
+    isRepeatable: true,
+    deadlineSeconds: 120,
+  });
+  const onHost = (host: string, work: (host: HostConnection, tools: StepTools) => Promise<Outcome<undefined>>) => ({
+    async work(tools: StepTools) {
+      const connection = adapters.host(host);
+      return connection === undefined ? bad('not-connected', `${host} is not connected`) : work(connection, tools);
+    },
+  });
+  const trial = (host: string, title: string, words: readonly string[], remedy: string): Step => {
+    const argv = [...inVolume(host, 'host'), ...watcherProgram, ...words];
+    return {...step(host, title, argv), ...onHost(host, (on, {signal}) => tryOut(on, argv, remedy, signal))};
+  };
+  const input = writeFilesScript({
+    configuration: watcherConfiguration(configuration, cluster, surveys, supplies.timeZone),
+    hosts: knownHosts(cluster, surveys),
+    key: key.private,
+    secrets,
+  });
+  const addresses = hostSurveys.flatMap(({host, addresses}) => (hosts.includes(host) ? addresses : []));
+  const authorize = ['sh', '-c', authorizeScript, 'authorize', keyMark(cluster)];
+  const label = [settings, hashOf(key.public.trim().split(' ')[1]), ...sectionsOf(configuration)].join(':');
+  const run = (host: string) => [
+    ...[...docker(host), 'run', '--detach', '--name', name, '--label', `${watcherLabel}=${label}`],
+    ...['--restart', 'unless-stopped', '--network', 'host', '--tmpfs', '/tmp', ...limits, ...logging],
+    ...['--volume', `${name}:${watcherHome}`, '--env', `PGAF_WATCHER=${host}`],
+    ...['--entrypoint', 'env', cluster.image, ...watcherProgram, 'serve'],
+  ];
+  const isTested = kind === 'start' && sectionsOf(configuration).includes('notify');
+  const ofKey =
+    'the VMs must reach each other over SSH, and sshd must read ~/.ssh/authorized_keys; or write `watch: false`';
+  return [
+    ...hosts.flatMap(host => [
+      {
+        ...step(host, 'copy pgaf for its watcher', []),
+        ...onHost(host, (on, tools) => copyProgram(behind(on, inVolume(host)), supplies, tools)),
+      },
+      {...step(host, "write the watcher's configuration, key and secrets", [...inVolume(host), 'sh', '-s']), input},
+    ]),
+    ...(isTested ? hosts.slice(0, 1) : []).map(host =>
+      trial(host, 'send a test message', ['serve', '--test'], 'correct `notify`, or let the VMs reach the receiver'),
+    ),
+    ...surveys.flatMap(survey => [
+      ...(hosts.includes(survey.host) ? [] : removalSteps(cluster, survey, docker(survey.host))),
+      step(survey.host, "admit the watchers' key", [...authorize, authorizedLine(cluster, key.public, addresses)]),
+    ]),
+    ...hosts.flatMap(host => [
+      trial(host, 'try the connections of its watcher', ['config', 'check'], ofKey),
+      ...(surveys.some(each => each.host === host && each.container !== undefined)
+        ? [step(host, 'remove the old watcher', [...docker(host), 'rm', '--force', name])]
+        : []),
+      {host, title: `${host}: start the watcher`, argv: run(host), deadlineSeconds: 120},
+    ]),
+    {
+      ...step(cluster.monitor.host, '', []),
+      title: 'wait until one watcher leads',
+      until: (before, now) => oneLeads(hosts, before, now),
+    },
+  ];
+}
+
+/** A connection whose commands run behind `prefix`, such as in a container. */
+function behind(host: HostConnection, prefix: readonly string[]): HostConnection {
+  return {
+    ...host,
+    run: (argv, options) => host.run([...prefix, ...argv], options),
+    session: (argv, options) => host.session([...prefix, ...argv], {...options, afterLoss: ['true']}),
+  };
+}
+
+async function copyProgram(
+  host: HostConnection,
+  {program}: WatcherSupplies,
+  {signal, transferred}: StepTools,
+): Promise<Outcome<undefined>> {
+  const target = await surveyForInstallation(host, signal);
+  if (!target.ok) return target;
+  const archive = await program(target.value.machine);
+  if (!archive.ok) return archive;
+  if (target.value.installed?.name === archiveName(archive.value)) return good(undefined);
+  const progress = (bytes: number) => transferred({what: 'pgaf', bytes, totalBytes: archive.value.length});
+  const installed = await installArchive(host, target.value, archive.value, progress, signal);
+  return installed.ok ? good(undefined) : installed;
+}
+
+/** Runs a check of pgaf, and turns its first failure into the problem. */
+async function tryOut(
+  host: HostConnection,
+  argv: readonly string[],
+  remedy: string,
+  signal: AbortSignal,
+): Promise<Outcome<undefined>> {
+  const ran = await host.run(argv, {deadlineMs: 120_000, signal});
+  if (!ran.ok) return ran;
+  if (ran.value.exitCode === 0) return good(undefined);
+  const detail = `${ran.value.stdout}${ran.value.stderr}`.trim();
+  const reason = /FAILED +(.*)/.exec(detail)?.[1] ?? detail.split('\n')[0];
+  return bad('command-failed', `the watcher on ${host.name} would not work: ${reason}`, {remedy, detail});
+}
+
+function oneLeads(hosts: readonly string[], before: Situation, {snapshot}: Situation): Progress {
+  const fresh = snapshot.hosts.filter(({watching}) => (watching?.at ?? 0) > before.now);
+  const working = workingWatchers(fresh);
+  const silent = hosts.filter(host => working.every(each => each.host !== host));
+  if (silent.length > 0) return {state: 'pending', waitingFor: `the watcher on ${fewNames(silent)} to answer`};
+  const [leader, second] = working.filter(({lead}) => lead !== undefined);
+  return leader?.lead?.hasVerdict === true && second === undefined
+    ? {state: 'done', message: `the watcher on ${leader.host} leads`}
+    : {state: 'pending', waitingFor: 'one watcher to lead'};
+}

@@ -1,0 +1,120 @@
+import {createHash} from 'node:crypto';
+import {stringify} from 'yaml';
+import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import {portableReceivers} from '../../config/portable-receivers.ts';
+import {readSecret, type Secret, secretsOf, type Variables} from '../../config/receivers.ts';
+import {watcherBackups, watcherHome} from '../../docker/watcher/watcher-volume.ts';
+import {good, type Outcome} from '../../outcome/outcome.ts';
+import {singleQuoted} from '../../text/quoting.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+
+/** What the watchers need from this machine. `secrets` has the values of `secretsIn`, and `program` packs pgaf for a processor such as x86_64. */
+export type WatcherSupplies = {
+  secrets: Outcome<readonly string[]>;
+  timeZone: string;
+  newKey(): {private: string; public: string};
+  program(machine: string): Promise<Outcome<Buffer>>;
+};
+
+/** How the other VMs reach the sshd of a host. */
+export type SshdFacts = {host: string; port: number; hostKeys: readonly string[]};
+
+const folder = `${watcherHome}/.config/pgaf`;
+const keyFile = `${watcherHome}/.ssh/id_ed25519`;
+export const watcherProgram = [`${watcherHome}/.local/bin/pgaf`, '--config', `${folder}/watcher.yaml`] as const;
+
+function secretsIn({notify = [], heartbeat}: ClusterConfiguration): readonly Secret[] {
+  return [...notify.flatMap(secretsOf), ...(typeof heartbeat === 'object' ? [heartbeat] : [])];
+}
+
+export async function readWatcherSecrets(
+  cluster: ClusterConfiguration,
+  variables: Variables,
+): Promise<WatcherSupplies['secrets']> {
+  const read = await Promise.all(secretsIn(cluster).map(secret => readSecret(secret, variables)));
+  return read.find(each => !each.ok) ?? good(read.flatMap(each => (each.ok ? each.value : [])));
+}
+
+function addressOf({monitor, nodes}: DesiredCluster, host: string): string | undefined {
+  return [...nodes, monitor].find(each => each.host === host)?.address;
+}
+
+/** The configuration with which a watcher runs. It reaches the VMs at the addresses that the nodes use. */
+export function watcherConfiguration(
+  configuration: ClusterConfiguration,
+  cluster: DesiredCluster,
+  sshds: readonly SshdFacts[],
+  timeZone: string | undefined,
+): string {
+  const {name, environment, formation, notify, heartbeat, backup} = configuration;
+  const {folder: files, router, database} = cluster.settings;
+  const fileOf = (secret: Secret) => ({file: `secret-${secretsIn(configuration).indexOf(secret) + 1}`});
+  const hostOf = ({name: host, ssh, docker, node, monitor}: HostConfiguration) => ({
+    name: host,
+    address: addressOf(cluster, host),
+    port: sshds.find(each => each.host === host)?.port,
+    user: ssh.user,
+    identityFile: keyFile,
+    docker,
+    node: node && {container: node.container, port: node.port},
+    monitor: monitor && {container: monitor.container, port: monitor.port},
+  });
+  const entry = {
+    name,
+    environment,
+    formation,
+    notify: portableReceivers(notify, fileOf),
+    backup: {...backup, timeZone: backup?.timeZone ?? timeZone, folder: watcherBackups},
+    bootstrap: {folder: files, router, database, watch: true},
+    hosts: configuration.hosts.filter(host => addressOf(cluster, host.name) !== undefined).map(hostOf),
+  };
+  const content = {heartbeat: typeof heartbeat === 'object' ? fileOf(heartbeat) : heartbeat, clusters: [entry]};
+  return stringify(content, {lineWidth: 0, aliasDuplicateObjects: false});
+}
+
+export function knownHosts(cluster: DesiredCluster, sshds: readonly SshdFacts[]): string {
+  return sshds
+    .flatMap(({host, port, hostKeys}) => {
+      const address = addressOf(cluster, host);
+      return hostKeys.map(key => `${port === 22 ? address : `[${address}]:${port}`} ${key}\n`);
+    })
+    .join('');
+}
+
+export function hashOf(...parts: readonly unknown[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12);
+}
+
+type WatcherFiles = {configuration: string; hosts: string; key: string; secrets: readonly string[]};
+
+/** A script that writes the files of a watcher. It has secrets, so it goes to standard input. A script that is cut off does nothing. */
+export function writeFilesScript({configuration, hosts, key, secrets}: WatcherFiles): string {
+  const files: readonly (readonly [string, string])[] = [
+    ...secrets.map((secret, index) => [`${folder}/secret-${index + 1}`, secret] as const),
+    [keyFile, key],
+    [`${watcherHome}/.ssh/known_hosts`, hosts],
+    [watcherProgram[2], configuration],
+  ];
+  const writes = files.map(([path, text]) => `printf %s ${singleQuoted(text)} >${path}.new; mv ${path}.new ${path}`);
+  return ['{', 'set -e; umask 077', `mkdir -p ${folder} ${watcherHome}/.ssh`, ...writes, 'sync', '}', ''].join('\n');
+}
+
+/** The comment that marks the line of a cluster's watchers in authorized_keys. */
+export function keyMark(cluster: {name: string}): string {
+  return `pgaf-watchers:${encodeURIComponent(cluster.name)}`;
+}
+
+/** The line that admits the watchers from the VMs only. They need a tunnel to the monitor. */
+export function authorizedLine(cluster: {name: string}, publicKey: string, addresses: readonly string[]): string {
+  const key = publicKey.trim().split(' ').slice(0, 2).join(' ');
+  return `from="${[...new Set([...addresses, '127.0.0.1', '::1'])].join(',')}",restrict,port-forwarding ${key} ${keyMark(cluster)}`;
+}
+
+/** Replaces the lines with a mark in authorized_keys by another line, or by none. The file changes only when its new text is complete. */
+export const authorizeScript = `set -e; umask 077; mkdir -p "$HOME/.ssh"; file=$HOME/.ssh/authorized_keys
+[ -e "$file" ] || { [ -n "$2" ] || exit 0; : >"$file"; }
+file=$(readlink -f "$file"); trap 'rm -f "$file.pgaf"' EXIT
+cp -p "$file" "$file.pgaf"
+MARK=$1 awk '$NF != ENVIRON["MARK"]' "$file" >"$file.pgaf"
+[ -z "$2" ] || printf '%s\\n' "$2" >>"$file.pgaf"
+sync "$file.pgaf"; mv "$file.pgaf" "$file"`;

@@ -1,0 +1,41 @@
+import {current, type Sample} from '../sample.ts';
+import type {LocalBackups} from './backup-readings.ts';
+
+/** The name of a watcher's container, and of its volume. A watcher is the `pgaf serve` on a VM of the cluster. */
+export function watcherName({name}: {name: string}): string {
+  return `${name}_watcher`;
+}
+
+/** What a watcher says about itself. Times are by the clock of its VM. */
+export type WatcherStatus = {
+  /** Present while it sends the messages and takes the backups. */
+  lead?: Lead | undefined;
+  /** Its newest usable backup. `stamp` changes with a newer one, and with a trial. */
+  backup?: {at: number; stamp: string; local: LocalBackups} | undefined;
+};
+
+export type Lead = {
+  since: number;
+  /** It has heard no other watcher at some time in the last minute, so it may have been cut off. */
+  wasAlone: boolean;
+  hasVerdict: boolean;
+  /** Why it might not report an incident now. */
+  flaw?: string | undefined;
+  failingReceivers: readonly {name: string; why: string}[];
+};
+
+/** A watcher writes its status every second, so an old status means that it hangs. */
+export type WatcherReading = WatcherStatus & {ageSeconds: number};
+
+/** A watcher counts as hung after this many seconds. The other watchers take over much sooner. */
+export const hungSeconds = 30;
+
+/** The status of each watcher that works. */
+export function workingWatchers(
+  hosts: readonly {name: string; watching?: Sample<WatcherReading> | undefined}[],
+): readonly (WatcherReading & {host: string})[] {
+  return hosts.flatMap(({name, watching}) => {
+    const reading = current(watching);
+    return reading === undefined || reading.ageSeconds >= hungSeconds ? [] : [{...reading, host: name}];
+  });
+}

@@ -1,0 +1,21 @@
+import {serviceMistake} from '../../config/address.ts';
+import type {ArchivePlace} from '../../config/schema/archive-schema.ts';
+import type {Questions} from '../questions.ts';
+
+/** The variables in which a bootstrap finds the access key of the bucket. */
+export const archiveVariables = {key: 'PGAF_S3_KEY', secret: 'PGAF_S3_SECRET'} as const;
+
+export async function askForArchive(ask: Questions, before?: ArchivePlace): Promise<ArchivePlace | undefined> {
+  ask.say(
+    '\nThe VMs keep the backups, so the loss of all VMs loses them too.\nAn archive in a bucket of S3 survives that.\n',
+  );
+  if (!(await ask.yes('Keep an archive in S3?', before !== undefined))) return undefined;
+  const name = (label: string, usual = '') =>
+    ask.text(label, usual, answer => (/^[\w.-]+$/.test(answer) ? undefined : 'expected letters, digits, . - and _'));
+  const bucket = await name('  Name of a bucket that exists', before?.s3?.bucket);
+  const region = await name('  Its region', before?.s3?.region ?? 'us-east-1');
+  const usual = before?.s3?.endpoint ?? `https://s3.${region}.amazonaws.com`;
+  const endpoint = await ask.text('  Address of the service', usual, serviceMistake);
+  const {key, secret} = archiveVariables;
+  return {s3: {endpoint, region, bucket, key: {environment: key}, secret: {environment: secret}}};
+}

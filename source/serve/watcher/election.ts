@@ -1,0 +1,28 @@
+import type {Lead} from '../../cluster/readings/watcher-reading.ts';
+
+/** A watcher that has answered in the last seconds. `rank` is the place of its host in the configuration. */
+export type Candidate = {rank: number; lead?: Pick<Lead, 'since' | 'wasAlone' | 'flaw'> | undefined};
+
+/**
+ * Whether a watcher should lead now. Each watcher decides alone, from those that it hears. So watchers that are cut off from each other all lead, and a
+ * message comes twice rather than not at all.
+ */
+export function shouldLead(self: Candidate, heard: readonly Candidate[]): boolean {
+  if (self.lead !== undefined) return leaderAmong([self, ...heard]) === self;
+  const leader = leaderAmong(heard);
+  if (leader !== undefined && leader.lead?.flaw === undefined) return false;
+  return heard.every(({rank, lead}) => lead !== undefined || rank > self.rank);
+}
+
+/** The one that stays if several lead: one that works, then one that was not cut off, then the one that has taken over last. */
+export function leaderAmong<Each extends Candidate>(watchers: readonly Each[]): Each | undefined {
+  const leads = watchers.flatMap(watcher => (watcher.lead === undefined ? [] : [{watcher, ...watcher.lead}]));
+  leads.sort(
+    (a, b) =>
+      Number(a.flaw !== undefined) - Number(b.flaw !== undefined) ||
+      Number(a.wasAlone) - Number(b.wasAlone) ||
+      b.since - a.since ||
+      a.watcher.rank - b.watcher.rank,
+  );
+  return leads[0]?.watcher;
+}

@@ -1,0 +1,70 @@
+import {join} from 'node:path';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {replaceFile} from '../../config/own-files.ts';
+import {stateFileOf} from '../former-clusters.ts';
+import {emptyMemory} from '../messages/memory.ts';
+import {type Messenger, type MessengerEnvironment, openMessenger} from '../messages/messenger.ts';
+import {moveState, parseStateText, readState} from '../messages/stored-state.ts';
+
+/** Passes the state of the messages from one watcher to the next, so that every alert is ended. */
+export type HandOver = {
+  /** Keeps the state that the leader has published. A thread that only this watcher knows is ended. */
+  follow(text: string, leader: string): Promise<void>;
+  /** Makes the last state of the leader that of this watcher. */
+  takeOver(): void;
+  /** Delivers what is due. */
+  tick(): Promise<void>;
+  close(): Promise<void>;
+};
+
+export function openHandOver(
+  {name, notify = []}: Pick<ClusterConfiguration, 'name' | 'notify'>,
+  environment: Omit<MessengerEnvironment, 'kept'> & {stateFolder: string},
+): HandOver {
+  const {stateFolder} = environment;
+  // The own file exists only from the time that this watcher leads until it has followed another one.
+  const own = stateFileOf(stateFolder, name);
+  const [copy, leftOver] = [join(stateFolder, 'watcher', 'leader.json'), join(stateFolder, 'watcher', 'left.json')];
+  const read = (file: string) => readState(file, new Map());
+  const open = () => openMessenger({name, notify}, leftOver, {...environment, kept: new Map()});
+  let leaving: Messenger | undefined = read(leftOver) && open();
+  let followed: string | undefined;
+  let leaderName = 'another VM';
+
+  return {
+    async follow(text, leader) {
+      const state = text === followed ? undefined : parseStateText(text);
+      if (typeof state !== 'object') return;
+      [followed, leaderName] = [text, leader];
+      replaceFile(copy, `${text}\n`);
+      const mine = read(own);
+      if (mine === undefined) return;
+      const threads = new Set(state.outbox.map(({message}) => message.thread));
+      await leaving?.close();
+      const outbox = [
+        ...(read(leftOver)?.outbox ?? []),
+        ...mine.outbox.filter(({message}) => !threads.has(message.thread)),
+      ];
+      moveState(leftOver, undefined, new Map());
+      replaceFile(leftOver, JSON.stringify({...mine, memory: emptyMemory, outbox}));
+      moveState(own, undefined, new Map());
+      leaving = open();
+    },
+    takeOver() {
+      followed = undefined;
+      const state = read(own) === undefined ? read(copy) : undefined;
+      if (state !== undefined) replaceFile(own, `${JSON.stringify(state)}\n`);
+    },
+    async tick() {
+      const farewell = {
+        title: `the watcher on ${leaderName} reports from now on`,
+        reason: 'This thread came from a watcher that was cut off or lost. Trouble that lasts has another thread.',
+      };
+      if (leaving?.takeLeave(farewell) !== true) return;
+      await leaving.close();
+      leaving = undefined;
+      moveState(leftOver, undefined, new Map());
+    },
+    close: async () => leaving?.close(),
+  };
+}

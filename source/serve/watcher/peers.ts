@@ -1,0 +1,53 @@
+import type {WatcherReading} from '../../cluster/readings/watcher-reading.ts';
+import {current} from '../../cluster/sample.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {dockerExec} from '../../docker/container-command.ts';
+import {watchWatcher} from '../../docker/watcher/watcher-status.ts';
+import {askNobody} from '../../ssh/ask.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {openHost} from '../../ssh/keep-connected.ts';
+
+/** Another watcher that is alive. `prefix` runs a program in its container, and `messages` is their newest state that it has published. */
+export type Peer = WatcherReading & {
+  rank: number;
+  host: HostConnection;
+  prefix: readonly string[];
+  messages: string | undefined;
+};
+
+export type Peers = {heard(): readonly Peer[]; count: number; close(): Promise<void>};
+
+/** A watcher that is silent for this long counts as lost. */
+const silentMs = 4000;
+
+/** Asks the other watchers of a cluster for their status every second. This puts no load on PostgreSQL. */
+export function openPeers({hosts}: ClusterConfiguration, own: string, elapsed: () => number): Peers {
+  const clock = {now: Date.now, random: Math.random};
+  const peers = hosts.flatMap(({name, ssh, docker, watcher: container}, rank) => {
+    if (container === undefined || name === own) return [];
+    const host = openHost(ssh, {...clock, ask: askNobody});
+    const prefix = dockerExec(docker, container, [], {interactive: true});
+    let last: {reading: WatcherReading; writtenAt: number} | undefined;
+    let messages: string | undefined;
+    const onMessages = (text: string) => {
+      messages = text;
+    };
+    const watch = watchWatcher({host, docker, container, everyMs: 1000, onMessages}, clock, sample => {
+      const reading = current(sample);
+      if (reading !== undefined) last = {reading, writtenAt: elapsed() - reading.ageSeconds * 1000};
+    });
+    const heard = (): readonly Peer[] =>
+      last !== undefined && elapsed() - last.writtenAt < silentMs
+        ? [{...last.reading, rank, host, prefix, messages}]
+        : [];
+    return [{host, watch, heard}];
+  });
+  return {
+    heard: () => peers.flatMap(({heard}) => heard()),
+    count: peers.length,
+    async close() {
+      for (const {watch} of peers) watch.close();
+      await Promise.all(peers.map(({host}) => host.close()));
+    },
+  };
+}

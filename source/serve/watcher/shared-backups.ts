@@ -1,0 +1,85 @@
+import {join} from 'node:path';
+import {thisWriter} from '../../backup/backups-folder.ts';
+import {bytesOf} from '../../backup/description.ts';
+import {listBackups} from '../../backup/list-backups.ts';
+import {processRuns, removeLeftovers} from '../../backup/partial-backup.ts';
+import {deleteOld} from '../../backup/schedule/delete-old.ts';
+import type {StoredBackup} from '../../backup/stored-backup.ts';
+import {copyBackup} from '../../backup/watchers/copy-backup.ts';
+import {leaveRoom} from '../../backup/watchers/leave-room.ts';
+import {backupsOfWatcher} from '../../backup/watchers/watcher-backups.ts';
+import {recordTrial} from '../../backup/work/backup-work.ts';
+import {folderOf, newestKnown} from '../../backup/work/newest-backup.ts';
+import type {WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
+import {poll} from '../../scheduling/poller.ts';
+import type {Peer, Peers} from './peers.ts';
+
+export type SharedBackups = {newest(): WatcherStatus['backup']; close(): void};
+
+const [lookMs, afterFailureMs] = [5000, 60_000];
+
+/** Copies the newest backup of another watcher, and keeps the backups of this one from filling its disk. */
+export function shareBackups(cluster: ClusterConfiguration, peers: Peers, log: (line: string) => void): SharedBackups {
+  const folder = folderOf(cluster);
+  let newest: WatcherStatus['backup'];
+  let isFirst = true;
+
+  async function lookHere(): Promise<void> {
+    const [known, {backups}] = await Promise.all([newestKnown(cluster), listBackups(folder)]);
+    newest = known && {at: known.at, local: known.local, stamp: stampOf(backups[0])};
+  }
+
+  async function copyFrom({host, prefix}: Peer, signal: AbortSignal): Promise<Outcome<unknown>> {
+    const listed = await backupsOfWatcher(host, prefix, signal);
+    if (!listed.ok) return listed;
+    const [backup] = listed.value;
+    if (backup === undefined) return good(undefined);
+    const {name, description, trial} = backup;
+    if ((await listBackups(folder)).backups.every(each => each.name !== name)) {
+      const room = await leaveRoom(folder, bytesOf(description), log);
+      const copied = room.ok ? await copyBackup(backup, folder, {hostOf: () => host, signal}) : room;
+      if (!copied.ok) return copied;
+      log(`the backup ${name} was copied from ${host.name}`);
+    }
+    const recorded = trial === undefined ? good(undefined) : recordTrial({folder: join(folder, name)}, trial);
+    const keep = cluster.backup?.keep;
+    const machine = {writer: thisWriter(), runs: processRuns, now: Date.now};
+    if (keep !== undefined) for (const line of await deleteOld(folder, name, keep, machine)) log(line);
+    return recorded;
+  }
+
+  async function share(signal: AbortSignal): Promise<Outcome<unknown>> {
+    // Every start of the container has the same process IDs, so an ID does not tell that a writer is gone.
+    if (isFirst) for (const line of await removeLeftovers(folder, thisWriter(), () => false)) log(line);
+    isFirst = false;
+    const room = await leaveRoom(folder, 0, log);
+    await lookHere();
+    const ahead = peers.heard().find(({backup}) => (backup?.stamp ?? '') > (newest?.stamp ?? ''));
+    if (ahead === undefined) return room;
+    const copied = await copyFrom(ahead, signal);
+    await lookHere();
+    return copied;
+  }
+
+  const poller = poll({
+    read: signal => share(signal).catch(error => bad('internal', errorText(error))),
+    restMs: ({ok}) => (ok ? lookMs : afterFailureMs),
+    deliver: ended => (ended.ok ? undefined : log(ended.problem.message)),
+  });
+  return {newest: () => newest, close: poller.close};
+}
+
+function stampOf(backup: StoredBackup | undefined): string {
+  return `${backup?.name} ${backup?.trial?.triedAt ?? ''}`;
+}
+
+/** The problem of a backup that is on one VM only, although other watchers are alive. */
+export function lonelyBackup(own: WatcherStatus['backup'], heard: readonly Peer[]): Outcome<undefined> {
+  if (own === undefined || heard.length === 0 || heard.some(({backup}) => (backup?.at ?? 0) >= own.at))
+    return good(undefined);
+  return bad('command-failed', 'the newest backup is on one VM only', {
+    remedy: `read why on ${heard[0]?.host.name}: docker logs --tail 20 ${heard[0]?.prefix.at(-1)}`,
+  });
+}

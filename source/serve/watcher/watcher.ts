@@ -1,0 +1,138 @@
+import {createHash} from 'node:crypto';
+import {readFileSync} from 'node:fs';
+import {uptime} from 'node:os';
+import type {Lead, WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {replaceFile} from '../../config/own-files.ts';
+import {watcherFiles} from '../../docker/watcher/watcher-status.ts';
+import {poll} from '../../scheduling/poller.ts';
+import {stateFileOf} from '../former-clusters.ts';
+import {startHeartbeat} from '../heartbeat.ts';
+import {type Service, type ServiceEnvironment, startService} from '../service.ts';
+import {leaderAmong, shouldLead} from './election.ts';
+import {openHandOver} from './hand-over.ts';
+import {openPeers, type Peer} from './peers.ts';
+import {lonelyBackup, shareBackups} from './shared-backups.ts';
+
+/** After its start, a watcher waits this long for the others before it leads without them. */
+const startingMs = 10_000;
+/** A leader counts as cut off for this long after it has heard nobody. A new one gets the same time before a flaw counts. */
+const settlingMs = 60_000;
+/** A watcher that takes over within this time continues the watch of the former leader. */
+const seamlessMs = 30_000;
+/** A backup that is on one VM only is reported after this long, because a copy takes its time. */
+const lonelyMs = 3_600_000;
+
+/** The time in which a watcher leads. */
+type Term = {service: Service; since: number; beganAt: number; end(): Promise<void>};
+
+/** Runs the watcher of one VM: it follows the watcher that leads, and leads itself when that one is gone. */
+export function startWatcher(
+  cluster: ClusterConfiguration,
+  own: string,
+  environment: ServiceEnvironment,
+): {close(): Promise<void>} {
+  const {elapsed, log} = environment;
+  const rank = cluster.hosts.findIndex(({name}) => name === own);
+  const peers = openPeers(cluster, own, elapsed);
+  const handOver = openHandOver(cluster, environment);
+  const backups = shareBackups(cluster, peers, log);
+  const startedAt = elapsed();
+  let term: Term | undefined;
+  let [aloneAt, followedAt, sharedAt] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, startedAt];
+  let published = '';
+  let turn: Promise<void> = Promise.resolve();
+
+  async function beginTerm(): Promise<Term> {
+    log(`the watcher on ${own} leads`);
+    handOver.takeOver();
+    const service = startService({...environment, isTakeover: elapsed() - followedAt < seamlessMs});
+    await service.use([cluster]);
+    const {heartbeat} = cluster;
+    const stopHeartbeat = heartbeat && startHeartbeat(heartbeat, {...environment, flaw: service.flaw});
+    const end = () => {
+      if (stopHeartbeat) stopHeartbeat();
+      return service.close();
+    };
+    return {service, since: environment.now(), beganAt: elapsed(), end};
+  }
+
+  function lead(): Lead | undefined {
+    if (term === undefined) return undefined;
+    const [served] = term.service.clusters();
+    const present = served?.present();
+    return {
+      since: term.since,
+      wasAlone: elapsed() - aloneAt < settlingMs,
+      hasVerdict: present !== undefined,
+      flaw: elapsed() - term.beganAt < settlingMs ? undefined : term.service.flaw(),
+      failingReceivers: present?.snapshot.failingReceivers ?? [],
+    };
+  }
+
+  /** The messages come first, so that a reader never finds a version before its text. */
+  function publish(): void {
+    const messages = term && readText(stateFileOf(environment.stateFolder, cluster.name));
+    if (messages !== undefined && messages !== published) replaceFile(watcherFiles.messages, messages);
+    published = messages ?? '';
+    const version = published === '' ? '-' : createHash('sha256').update(published).digest('hex').slice(0, 12);
+    const status: WatcherStatus = {lead: lead(), backup: backups.newest()};
+    replaceFile(watcherFiles.status, `${uptime()} ${version} ${JSON.stringify(status)}\n`);
+  }
+
+  function checkCopies(service: Service, heard: readonly Peer[]): void {
+    const shared = lonelyBackup(backups.newest(), heard);
+    if (shared.ok) sharedAt = elapsed();
+    if (shared.ok || elapsed() - sharedAt > lonelyMs)
+      service.clusters()[0]?.alarm('copying backups', shared.ok ? undefined : shared.problem);
+  }
+
+  async function decide(): Promise<void> {
+    const heard = peers.heard();
+    const isStarting = elapsed() - startedAt < startingMs && heard.length < peers.count;
+    if (heard.length === 0 && !isStarting) aloneAt = elapsed();
+    const leads = !isStarting && shouldLead({rank, lead: lead()}, heard);
+    const leader = leaderAmong(heard);
+    if (term !== undefined && !leads) {
+      log(`the watcher on ${leader?.host.name} leads, so this one follows`);
+      const ended = term.end();
+      term = undefined;
+      publish();
+      await ended;
+    }
+    if (term === undefined && leader?.messages !== undefined) {
+      followedAt = elapsed();
+      await handOver.follow(leader.messages, leader.host.name);
+    }
+    if (leads) term ??= await beginTerm();
+    if (term !== undefined) checkCopies(term.service, heard);
+    await handOver.tick();
+    publish();
+  }
+
+  const poller = poll({
+    read() {
+      turn = decide();
+      return turn;
+    },
+    restMs: () => 1000,
+    deliver: () => undefined,
+  });
+  return {
+    async close() {
+      poller.close();
+      backups.close();
+      await turn;
+      await Promise.all([term?.end(), handOver.close(), peers.close()]);
+    },
+  };
+}
+
+function readText(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    // The first leader of a cluster has no state until its first verdict.
+    return undefined;
+  }
+}

@@ -1,0 +1,64 @@
+import {expect, test} from 'vitest';
+import {watchersPlan} from '../../../source/bootstrap/watchers/plan-watchers.ts';
+import type {WatcherSurvey} from '../../../source/bootstrap/watchers/survey-watchers.ts';
+import {hashOf, watcherConfiguration} from '../../../source/bootstrap/watchers/watcher-files.ts';
+import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {parseConfiguration} from '../../../source/config/parsing/parse-configuration.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
+import {clusterOf, orders} from '../fixtures.ts';
+
+const plain = clusterOf({watch: true});
+const silent: ClusterConfiguration = {...plain, hosts: plain.hosts.map(host => ({...host, watcher: 'orders_watcher'}))};
+const watched: ClusterConfiguration = {
+  ...silent,
+  notify: [
+    {kind: 'ntfy', address: {file: '/home/a/topic'}},
+    {kind: 'command', argv: ['mail']},
+  ],
+};
+const secrets = good(['https://ntfy.sh/S3cret']);
+const bare = plain.hosts.map(
+  ({name}): WatcherSurvey => ({
+    host: name,
+    port: 22,
+    hostKeys: ['ssh-ed25519 AAAA'],
+    container: undefined,
+    authorizedKey: undefined,
+    hasVolume: false,
+  }),
+);
+const first = watchersPlan(watched, orders, secrets, bare);
+const settings = 'settings' in first ? first.settings : '';
+const container = {isRunning: true, settings, key: hashOf('KEY'), sections: ['notify']};
+const running = bare.map(each => ({...each, authorizedKey: 'KEY', container}));
+const withSecond = (more: Partial<WatcherSurvey>) => running.map((each, at) => (at === 1 ? {...each, ...more} : each));
+
+test.each([
+  ['bare VMs', watched, secrets, bare, 'start'],
+  ['watchers as configured', watched, secrets, running, 'current'],
+  ['another secret', watched, good(['https://ntfy.sh/other']), running, 'start'],
+  ['a replaced VM', watched, secrets, withSecond({container: undefined}), 'start'],
+  ['a VM that has lost the key', watched, secrets, withSecond({authorizedKey: undefined}), 'start'],
+  ['a new host key', watched, secrets, withSecond({hostKeys: ['ssh-ed25519 BBBB']}), 'start'],
+  ['a colleague without the secret', watched, bad('configuration', 'it is not set'), running, 'kept'],
+  ['a colleague without the receiver', silent, good([]), running, 'kept'],
+  ['the copy on a VM', {...silent, notify: []}, good([]), running, 'kept'],
+  ['watch: false', clusterOf({watch: false}), good([]), running, 'remove'],
+  ['watch: false without watchers', clusterOf({watch: false}), good([]), bare, 'none'],
+])('the plan for %s', (_name, configuration, read, surveys, kind) => {
+  expect(watchersPlan(configuration, orders, read, surveys)).toMatchObject({kind, checks: []});
+});
+
+test('new watchers are refused without their secret, or without a host key', () => {
+  const [noSecret, noKey] = [bad('configuration', 'it is not set'), bare.map(each => ({...each, hostKeys: []}))];
+  expect(watchersPlan(watched, orders, noSecret, bare).checks).toMatchObject([{result: 'fail'}]);
+  expect(watchersPlan(watched, orders, secrets, noKey).checks).toHaveLength(3);
+});
+
+test("a watcher's configuration is valid, and has no path or command of this machine", () => {
+  const text = watcherConfiguration(watched, orders, bare, 'Europe/Berlin');
+  expect(parseConfiguration(text, 'watcher.yaml')).toMatchObject({
+    value: {content: {clusters: [{notify: [{ntfy: {file: 'secret-1'}}], backup: {timeZone: 'Europe/Berlin'}}]}},
+  });
+  expect(text).not.toMatch(/\/home\/a|mail/);
+});
