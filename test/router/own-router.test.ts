@@ -34,7 +34,9 @@ test('the router listens only on loopback, and only its owner reads the password
   const folder = temporary();
   const said = written(folder, {user: 'shopper', password: 'secretSecretSecret'});
   expect(said).toMatchObject({
-    value: {addresses: expect.arrayContaining([expect.stringMatching(/^Writes +postgresql:\/\/shopper@127.0.0.1:5000\//)])},
+    value: {
+      addresses: expect.arrayContaining([expect.stringMatching(/^Writes +postgresql:\/\/shopper@127.0.0.1:5000\//)]),
+    },
   });
   expect(JSON.stringify(said)).not.toContain('secretSecret');
   expect(readFileSync(join(folder, 'haproxy.cfg'), 'utf8').match(/bind .*/g)).toEqual([

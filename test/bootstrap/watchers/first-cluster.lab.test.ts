@@ -52,7 +52,8 @@ function onTerminal(words: string, size = {}) {
 
 const sql = (statements: string, host = 'laptop') => output(`psql -XqAt '${url}' -c "${statements}"`, host);
 const inWatcher = (host: string, script: string) => lab().dockerExec(host, 'orders_watcher', ['sh', '-c', script]);
-const backupsOn = async (host: string): Promise<readonly string[]> => (await inWatcher(host, 'ls ~/backups')).stdout.match(/^\S+Z$/gm) ?? [];
+const backupsOn = async (host: string): Promise<readonly string[]> =>
+  (await inWatcher(host, 'ls ~/backups')).stdout.match(/^\S+Z$/gm) ?? [];
 
 async function runningApplication() {
   url ||= await output(`${pgaf} connect psql`);
@@ -179,11 +180,7 @@ test('only the watcher that leads asks PostgreSQL', {timeout}, async () => {
     megabytes,
   }));
   console.log(`${await leader()} leads: ${JSON.stringify(costs)}`);
-  expect(
-    await sql(
-      "select count(*) from pg_stat_activity where application_name = 'pgaf'",
-    ),
-  ).toBe('1');
+  expect(await sql("select count(*) from pg_stat_activity where application_name = 'pgaf'")).toBe('1');
 });
 
 test('an update gives the watchers this pgaf and a new key', {timeout}, async () => {
