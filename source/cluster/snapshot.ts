@@ -6,6 +6,7 @@ import type {Lsn} from './lsn.ts';
 import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
 import type {Delay} from './readings/delays.ts';
+import type {KeeperLook} from './readings/keeper-look.ts';
 import type {MachineReading} from './readings/machine-reading.ts';
 import type {RouterReading, RouterRefusal, RouterTraffic} from './readings/router-reading.ts';
 import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
@@ -126,6 +127,7 @@ export type HostSnapshot = {
   upgrade?: Sample<UpgradeNote | null>;
   /** The last errors in PostgreSQL's own log. pgaf reads them only while the server is down, or is a standby that receives no WAL. */
   serverErrors?: Sample<readonly string[]> | undefined;
+  keeperLook?: Sample<KeeperLook> | undefined;
 };
 
 /** Which node a container is, according to the keeper's state file and PostgreSQL's control file. */

@@ -14,7 +14,7 @@ import {postgresProblem} from './postgres-problem.ts';
 import {parseAnswer} from './reading.ts';
 import {executeStatement, prepareStatement} from './reading-query.ts';
 import {askSeldom, parseSeldom} from './seldom-reading.ts';
-import {isInTrouble, readServerErrors} from './server-errors.ts';
+import {isInTrouble, readServerErrors, type ServerTrouble} from './server-errors.ts';
 import {parseSetup} from './setup/parse-setup.ts';
 import {setupMark} from './setup/setup-queries.ts';
 import {runSetup, setupInput, takeSetup} from './setup/setup-script.ts';
@@ -45,7 +45,7 @@ type NodeListeners = {
   seldom(sample: Sample<SeldomReading>): void;
   setup(sample: Sample<SetupReading>): void;
   /** Called with the log errors of a server that is down or does not stream. This call comes before `disk`, which is always the last one. */
-  errors(sample: Sample<readonly string[]>): void;
+  errors(trouble: ServerTrouble): void;
   disk(sample: Sample<DiskReading>): void;
 };
 

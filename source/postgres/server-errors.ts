@@ -1,19 +1,31 @@
+import {keeperLookMark, parseKeeperLook} from '../cluster/readings/keeper-look.ts';
 import {logErrorsIn} from '../cluster/readings/log-errors.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
-import type {PostgresReading} from '../cluster/snapshot.ts';
+import type {HostSnapshot, PostgresReading} from '../cluster/snapshot.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {dataScript} from '../docker/data-directory.ts';
+import {findStallFunction} from '../docker/keeper-stall.ts';
 import {copyMarks} from '../logs/scripts/postgres-files.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
+/** Prints a line for `parseKeeperLook`. The password in the monitor's URI stays out of the arguments of pg_isready. */
+const keeperLookLines = `
+${findStallFunction}
+find_stall
+place=$(sed -n 's,^monitor *= *[a-z]*://\\([^/]*@\\)\\{0\\,1\\}\\([^/?]*\\).*,\\2,p' "\${XDG_CONFIG_HOME:-\${HOME:-}/.config}/pg_autoctl$data/pg_autoctl.cfg" 2>/dev/null)
+reach=-
+[ -z "$place" ] || { pg_isready -q -t 2 -d "postgresql://autoctl_node@$place/pg_auto_failover"; reach=$?; }
+echo "${keeperLookMark} \${stall:--} $idle $reach"`.trim();
+
 /**
- * Prints the end of startup.log and of PostgreSQL's newest log file, if they changed in the last minutes. It skips the newest log after a start that
+ * Looks at pg_autoctl. Then it prints the end of startup.log and of PostgreSQL's newest log file, if they changed in the last minutes. It skips the newest log after a start that
  * failed before opening one. It also skips logs that pg_basebackup or pg_rewind copied from another node, which have new dates.
  */
 export const serverErrorsScript = `
 ${dataScript}
+${keeperLookLines}
 cd "$data" || exit 0
 newest=$(sed -n 's/^stderr //p' current_logfiles 2>/dev/null)
 test -n "$newest" || newest=$(ls -t log/*.log 2>/dev/null | head -n 1)
@@ -27,7 +39,7 @@ true`.trim();
 /** Milliseconds to wait before reading the log. A server that is just starting, or a standby that reconnects, has logged no reason yet. */
 const patienceMs = 5000;
 const restMs = 30_000;
-const deadlineMs = 3000;
+const deadlineMs = 6000;
 
 type LogPlace = {
   host: Pick<HostConnection, 'run' | 'name'>;
@@ -37,28 +49,37 @@ type LogPlace = {
   clock: AdapterClock;
 };
 
-/** Reads the last errors in the log of a server. The result is undefined if the log cannot be read. */
+/** What explains why a server is down or does not stream. */
+export type ServerTrouble = Pick<HostSnapshot, 'serverErrors' | 'keeperLook'>;
+
+const noTrouble: ServerTrouble = {serverErrors: undefined, keeperLook: undefined};
+
+/** Reads the last errors in the log of a server, and looks at its pg_autoctl. The result is undefined if the container does not answer. */
 export async function readServerErrors(
   {host, docker, container, pgdata, clock}: LogPlace,
   signal: AbortSignal,
-): Promise<Sample<readonly string[]> | undefined> {
+): Promise<ServerTrouble | undefined> {
   const outcome = await runInContainer({host, docker, container}, ['sh', '-c', serverErrorsScript], {
     owner: {pgdata},
     deadlineMs,
     signal,
   });
   if (!outcome.ok) return undefined;
-  const source = `log of PostgreSQL in ${container}@${host.name}`;
-  return {value: logErrorsIn(outcome.value.stdout), at: clock.now(), source};
+  const [{stdout}, at, place] = [outcome.value, clock.now(), `${container}@${host.name}`];
+  const look = parseKeeperLook(stdout);
+  return {
+    serverErrors: {value: logErrorsIn(stdout), at, source: `log of PostgreSQL in ${place}`},
+    keeperLook: look && {value: look, at, source: `processes of ${place}`},
+  };
 }
 
 /**
  * Watches the log errors of a server that is down, or of a standby that does not stream, because only the log gives the reason. The log is read every
- * 30 s while the fault lasts. The listener gets undefined when the fault is over.
+ * 30 s while the fault lasts. The listener gets no samples when the fault is over.
  */
 export function watchServerErrors(
   place: LogPlace,
-  listener: (errors: Sample<readonly string[]> | undefined) => void,
+  listener: (trouble: ServerTrouble) => void,
 ): {see(sample: Sample<PostgresReading>): void; refresh(): void; close(): void} {
   const {now} = place.clock;
   let since: number | undefined;
@@ -78,7 +99,7 @@ export function watchServerErrors(
   return {
     see(sample) {
       since = isInTrouble(sample) ? (since ?? now()) : undefined;
-      if (since === undefined && isKnown) listener(undefined);
+      if (since === undefined && isKnown) listener(noTrouble);
       isKnown &&= since !== undefined;
       poller.see();
     },

@@ -5,7 +5,7 @@ import {expect, test} from 'vitest';
 import {serverErrorsScript} from '../../source/postgres/server-errors.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
-/** What the script prints of a PGDATA whose files were written in this order. Each holds its own name. */
+/** The logs that the script prints of a PGDATA whose files were written in this order. Each holds its own name. */
 function quoted(...files: readonly string[]): readonly string[] {
   const data = temporaryFolder();
   mkdirSync(join(data, 'log'));
@@ -15,7 +15,7 @@ function quoted(...files: readonly string[]): readonly string[] {
     utimesSync(join(data, file), time, time);
   }
   const printed = execFileSync('sh', ['-c', serverErrorsScript], {env: {...process.env, PGDATA: data}});
-  return printed.toString().split('\n').slice(0, -1);
+  return printed.toString().split('\n').slice(1, -1);
 }
 
 test('the logs that a server has written itself are quoted', () => {

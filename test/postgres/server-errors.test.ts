@@ -25,7 +25,7 @@ function watch() {
   };
   const clock = {now: () => now, random: () => 0};
   return watchServerErrors({host: {run, name: 'vm1'}, docker: ['docker'], container: 'pg_node1', clock}, errors =>
-    told.push(errors),
+    told.push(errors.serverErrors),
   );
 }
 

@@ -1,3 +1,5 @@
+import {gatherEvidence} from '../../cluster/analysis/evidence.ts';
+import {whyKeeperHangs} from '../../cluster/analysis/hung-keeper.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import type {Action, ActionKind, Availability, Check, Plan, Progress, Request, Situation, Step} from '../action.ts';
 import {allOf, available, containerIsInspected, mayChange, unavailable} from '../checks/availability.ts';
@@ -21,6 +23,8 @@ import {nodeSettled} from '../maintenance/node-settled.ts';
 
 /** pg_autoctl and PostgreSQL get this many seconds for a clean shutdown before Docker kills them. Docker's default of 10 s can be too short. */
 const graceSeconds = 60;
+/** A pg_autoctl that hangs does not end, and its PostgreSQL is down already. */
+const hungGraceSeconds = 2;
 
 /** The parts in which the start, stop and restart of a container differ. */
 type ContainerCommand = {
@@ -75,7 +79,9 @@ export function containerStep(
 ): readonly Step[] {
   const place = placeOf(situation, name);
   if (place === undefined) return [];
-  const grace = command === 'start' ? [] : ['-t', String(graceSeconds)];
+  const node = gatherEvidence(situation.snapshot, situation.now).nodeOn(place.host);
+  const isHung = node?.containerName === place.container && whyKeeperHangs(node) !== undefined;
+  const grace = command === 'start' ? [] : ['-t', String(isHung ? hungGraceSeconds : graceSeconds)];
   const step = docker(situation, place, [command, ...grace, place.container]);
   return [command === 'start' ? step : {...step, proof: confirmedProof(situation, place)}];
 }

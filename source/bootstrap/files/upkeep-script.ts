@@ -1,5 +1,6 @@
 import {restartingVersions} from '../../cluster/readings/keeper-process.ts';
 import {findKeeperFunction, restartNotes} from '../../docker/keeper-process.ts';
+import {findStallFunction} from '../../docker/keeper-stall.ts';
 
 /**
  * The part of gate.sh that the health check of each container runs every 10 s. It lets a cluster stay able to fail over with no pgaf running. It
@@ -52,10 +53,57 @@ forget_timeline() {
     say 'pg_autoctl restarts its service node-active once, so that it reports no old timeline; PostgreSQL keeps running' >/proc/1/fd/1
 }
 
+${findStallFunction}
+
+# Docker ends only the shell of a health check that takes too long. Its \`pg_autoctl status\` becomes a child of process 1.
+end_old_checks() {
+  grep -lsxz status /proc/[0-9]*/cmdline | cut -d/ -f3 | while read -r each; do
+    if grep -qs '^[0-9]* (pg_autoctl) . 1 ' "/proc/$each/stat"; then kill -KILL "$each"; fi
+  done
+}
+
+# A standby in another state may be on its way to become the primary.
+only_follows() {
+  [ -f "$PGDATA/standby.signal" ] && [ "$(sed -n 8p "$PGDATA/postmaster.pid" | tr -d ' ')" = ready ] &&
+    timeout -s KILL 2 pg_autoctl show file --state --contents --json 2>/dev/null | grep -qE '"current_role": *"(secondary|catchingup)"'
+}
+
+# A running PostgreSQL counts only if it is a plain standby. On a full disk pg_autoctl cannot write its state, and a restart would not help.
+is_hung() {
+  read -r program </proc/1/comm && [ "$program" = pg_autoctl ] && find_stall || return 1
+  [ "$stall" = zombie ] && return
+  [ "$stall" = idle ] && [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 1
+  ! echo "$processes" | grep -q '^(post[a-z]*) [^Z]' || only_follows || return 1
+  head -c 8192 /dev/zero 2>/dev/null >"$state.pgaf"
+  set -- $?
+  rm -f "$state.pgaf"
+  return "$1"
+}
+
+# Docker restarts no container for being unhealthy. So a container whose pg_autoctl hangs in one check after another ends, and Docker starts it again.
+end_if_hung() {
+  is_hung || {
+    rm -f /tmp/pgaf-hangs
+    return 0
+  }
+  echo >>/tmp/pgaf-hangs
+  case $stall in zombie) checks=2 ;; *) checks=5 ;; esac
+  [ "$(wc -l </tmp/pgaf-hangs)" -ge $checks ] || return 0
+  say "pg_autoctl hangs ($stall), and this server accepts no writes: the container ends, and Docker starts it again" >/proc/1/fd/1
+  kill -CONT 1
+  kill -TERM 1
+  # Process 1 must have seen the signal first, or it would start its services again.
+  sleep 1
+  kill -KILL -1
+}
+
 keep_up() {
-  trim_logs
-  [ "\${PGAF_ROLE:-}" = node ] && [ -f "$configuration" ] && [ ! -f "$unfinished" ] || return 0
   data=$PGDATA
+  trim_logs
+  [ -n "\${PGAF_ROLE:-}" ] && [ -f "$configuration" ] || return 0
+  end_old_checks
+  end_if_hung
+  [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 0
   override_recovery_target
   forget_timeline
 }`.trim();

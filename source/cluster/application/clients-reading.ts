@@ -33,7 +33,9 @@ export type ClientsReading = {
   /** The oldest prepared transaction. It belongs to no session. */
   prepared?: {name: string; database: string; seconds: number};
   /** The WAL files that wait to be archived. Present only if no file was archived in the last minute. */
-  unarchived?: {files: number; oldestSeconds: number};
+  unarchived?: {files: number; oldestSeconds: number; archiver?: 'waits' | 'unset'};
+  /** On a standby whose replay is paused: whether it has a recovery target. */
+  recoveryTarget?: 'reached' | 'none';
 };
 
 /** A set of clients. An absent field matches every role, database or address. */

@@ -7,6 +7,7 @@ export type FindingKind =
   | 'full-monitor'
   | 'full-pool'
   | 'gone-machine'
+  | 'hung-keeper'
   | 'left-by-upgrade'
   | 'lone-primary'
   | 'monitor-container'

@@ -171,7 +171,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R12: onNode('gone-machine', 'R31', 'R40', ...ofLog),
   'past-loop': onNode('R31', 'R40'),
   R37: onNode('gone-machine', ...ofLog),
-  'postgres-down': onNode('gone-machine', 'full-disk', 'cut-off', ...ofLog),
+  'postgres-down': onNode('gone-machine', 'full-disk', 'cut-off', 'hung-keeper', ...ofLog),
   'psql-failed': onNode('gone-machine', 'connections', ...late),
   R31: {},
   R40: {},
@@ -182,13 +182,14 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R41: onNode('R38'),
   R11: {givesWayTo: {node: ['R38', 'R41', ...late], group: deafMonitor}},
   'cut-off': {givesWayTo: {node: ['R38', 'R41'], group: deafMonitor}},
+  'hung-keeper': onNode('R38'),
   'node-silent': {
     givesWayTo: {
       node: [
         ...stopped,
         ...dockerFailures,
         ...(['R11', 'R38', 'R41', 'cut-off', 'host-unreachable', 'container-missing', 'configuration'] as const),
-        ...(['postgres-down', 'psql-failed'] as const),
+        ...(['postgres-down', 'psql-failed', 'hung-keeper'] as const),
       ],
       host: ['jump-host-unreachable', ...late],
       group: deafMonitor,
@@ -200,8 +201,8 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R26: onNode('R23', 'R41'),
   R46: {},
   'not-streaming': onNode('R11', 'cut-off', 'R26', 'R28', 'R46', ...ofLog),
-  R34: onNode('R12', 'R23', 'R41', ...ofLog),
-  'stuck-transition': onNode('R12', 'R23', 'R26', 'R41', ...ofLog),
+  R34: onNode('hung-keeper', 'R12', 'R23', 'R41', ...ofLog),
+  'stuck-transition': onNode('hung-keeper', 'R12', 'R23', 'R26', 'R41', ...ofLog),
 
   // Routers
   'no-router': {},

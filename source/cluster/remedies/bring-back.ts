@@ -3,6 +3,7 @@ import {silentAfterSeconds} from '../analysis/countdown.ts';
 import {mayHaveOwnCommits} from '../analysis/deposed-primary.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
+import {whyKeeperHangs} from '../analysis/hung-keeper.ts';
 import {cutOffFrom} from '../analysis/network-partition.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {problemOf} from '../sample.ts';
@@ -19,7 +20,8 @@ export function bringBack(node: NodeEvidence): Remedy {
   if (host.containers === undefined) return `start ${name}`;
   if (problemOf(host.containers) !== undefined) return `repair Docker on ${host.name}`;
   if (container === undefined) return `create the container of ${name} again`;
-  return isStandbyWithoutKeeper(node) ? [actionMove('container-restart', name)] : startRemedy(container, host, name);
+  const needsRestart = isStandbyWithoutKeeper(node) || whyKeeperHangs(node) !== undefined;
+  return needsRestart ? [actionMove('container-restart', name)] : startRemedy(container, host, name);
 }
 
 /** Whether a standby's PostgreSQL answers while its pg_autoctl is silent (R11). A primary does not count, because a restart would stop writes. */

@@ -136,10 +136,20 @@ select jsonb_agg(to_jsonb(c) || jsonb_build_object('seconds', ${age('k.checkpoin
 const prepared = `
 select jsonb_build_object('name', gid, 'database', database, 'age', ${age('prepared')}) from pg_prepared_xacts order by prepared limit 1`;
 
+const archiver = `
+select case when exists (select from pg_stat_activity where wait_event = 'ArchiveCommand') then 'waits'
+  when current_setting('archive_command') || coalesce(current_setting('archive_library', true), '') = '' then 'unset' end`;
+
+/** Whether a standby has reached its recovery target, or has none. Null in all other cases. */
+const target = `
+select case when not pg_is_in_recovery() or not pg_is_wal_replay_paused() then null
+  when nullif(current_setting('recovery_target_lsn'), '')::pg_lsn <= pg_last_wal_replay_lsn() then 'reached'
+  when concat(${['', '_lsn', '_name', '_time', '_xid'].map(kind => `current_setting('recovery_target${kind}')`).join(', ')}) = '' then 'none' end`;
+
 /** Counts WAL files that wait for the archive. pg_stat_archiver shows no failure when archive_command hangs or is empty. */
 const unarchived = `
 select case when current_setting('archive_mode') <> 'off' and coalesce(last_archived_time < now() - interval '1 min', true) then (
-    select jsonb_build_object('files', count(*), 'age', ${age(`(pg_stat_file('pg_wal/archive_status/' || min(name), true)).modification`)})
+    select jsonb_build_object('files', count(*), 'archiver', (${archiver}), 'age', ${age(`(pg_stat_file('pg_wal/archive_status/' || min(name), true)).modification`)})
       from pg_ls_dir('pg_wal/archive_status') name where name like '%.ready') end
   from pg_stat_archiver`;
 
@@ -172,6 +182,7 @@ export const clientsQueries = {
   counters,
   prepared,
   unarchived,
+  target,
   temporary,
   outcomes,
   log: messagesQuery,

@@ -35,6 +35,8 @@ export function parseClients(row: JsonObject): ClientsReading {
   const crowd = parseCrowd(record(row.crowd));
   const [prepared, unarchived] = [record(row.prepared), record(row.unarchived)];
   const [seconds, oldestSeconds] = [number(prepared.age), number(unarchived.age)];
+  const archiver = (['waits', 'unset'] as const).find(each => each === unarchived.archiver);
+  const recoveryTarget = (['reached', 'none'] as const).find(each => each === row.target);
   return {
     only: parseParty(record(row.only)),
     ...(sessions.length === 0 ? {} : {sessions}),
@@ -53,7 +55,10 @@ export function parseClients(row: JsonObject): ClientsReading {
     ...(seconds === undefined
       ? {}
       : {prepared: {name: text(prepared.name) ?? '', database: text(prepared.database) ?? '', seconds}}),
-    ...(oldestSeconds === undefined ? {} : {unarchived: {files: number(unarchived.files) ?? 0, oldestSeconds}}),
+    ...(oldestSeconds === undefined
+      ? {}
+      : {unarchived: {files: number(unarchived.files) ?? 0, oldestSeconds, ...(archiver && {archiver})}}),
+    ...(recoveryTarget && {recoveryTarget}),
   };
 }
 

@@ -73,7 +73,7 @@ export const nodeOnce = ofNode(
           postgres: sample => place.report({postgres: withCommitStall(before, withWork(before, sample))}),
           seldom: seldom => place.report({seldom}),
           setup: sample => place.report({nodeSetup: sample}),
-          errors: sample => place.report({serverErrors: sample}),
+          errors: place.report,
           disk(sample) {
             place.report({nodeDisk: sample});
             resolve();
@@ -111,8 +111,19 @@ export const postgres = ofNode(
 );
 
 export const serverErrors = ofNode(whileWatching, (node, {report}) => {
-  const errors = watchServerErrors(node, sample => report({serverErrors: sample}));
-  return {...errors, see: more => more.postgres && errors.see(more.postgres)};
+  const errors = watchServerErrors(node, report);
+  const startOf = ({containers}: Partial<HostSnapshot>) =>
+    current(containers)?.find(({name}) => name === node.container)?.startedAt;
+  return {
+    ...errors,
+    see(more, before) {
+      if (more.postgres !== undefined) errors.see(more.postgres);
+      if (more.containers === undefined || before.keeperLook === undefined || startOf(more) === startOf(before)) return;
+      // The container has other processes now.
+      report({keeperLook: undefined});
+      errors.refresh();
+    },
+  };
 });
 
 export const nodeDisk = ofNode(afterPsql, (node, {report}) => {

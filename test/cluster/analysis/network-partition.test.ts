@@ -1,7 +1,8 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
+import type {KeeperLook} from '../../../source/cluster/readings/keeper-look.ts';
 import type {HostSnapshot, MonitorNode} from '../../../source/cluster/snapshot.ts';
-import {cluster, failedSample, host, monitorNode, now} from '../example-cluster.ts';
+import {cluster, failedSample, host, monitorNode, now, sample} from '../example-cluster.ts';
 import {dead, seeing} from '../verdict/verdict-case.ts';
 
 /** The monitor neither hears from pg_node2 nor connects to it, while its container runs. */
@@ -31,4 +32,19 @@ test.each<[string, Partial<MonitorNode>]>([
   const found = findingsOf(host(2, {postgres: failedSample('postgres-down', 'no server running')}), states);
   expect(found.filter(text => text.includes('network'))).toEqual([]);
   expect(found).toContainEqual(expect.stringMatching(/^postgres-down /));
+});
+
+test.each<[KeeperLook, string | undefined]>([
+  [{stall: 'zombie', idleSeconds: 1, reachesMonitor: true}, 'the postmaster is a zombie'],
+  [{stall: 'idle', idleSeconds: 40, reachesMonitor: true}, 'pg_autoctl does nothing'],
+  [{stall: 'idle', idleSeconds: 40, reachesMonitor: false}, undefined],
+  [{stall: 'idle', idleSeconds: 20, reachesMonitor: true}, undefined],
+  [{stall: 'copy', idleSeconds: 400, reachesMonitor: true}, undefined],
+])('pgaf advises a restart of the container only if it has seen pg_autoctl hang: %j', (look, evidence) => {
+  const second = host(2, {postgres: failedSample('postgres-down', 'no server running'), keeperLook: sample(look)});
+  const nodes = [monitorNode(1), dead(2), monitorNode(3)];
+  const {findings} = assess(cluster({nodes, hosts: [seeing([3]), second, host(3)]}), now);
+  const hangs = findings.filter(({title}) => title.startsWith('pg_autoctl of pg_node2 hangs'));
+  expect(hangs.map(finding => finding.evidence[0])).toEqual(evidence ? [expect.stringContaining(evidence)] : []);
+  expect(findings[0]?.remedy.includes(':container restart pg_node2')).toBe(evidence !== undefined);
 });

@@ -8,6 +8,7 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import {isPossible, knowsEdgesOf} from '../../analysis/fsm-edges.ts';
 import {type GroupNode, reports} from '../../analysis/group.ts';
 import {refusesHealthCheck, stoppedByDesign} from '../../analysis/health-check.ts';
+import {keeperLookOf, whyKeeperHangs} from '../../analysis/hung-keeper.ts';
 import {cutOffFrom, unheardBy} from '../../analysis/network-partition.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {isConnected, isSoundStandby} from '../../analysis/tolerance.ts';
@@ -89,12 +90,26 @@ const keeperDead: Rule = (node, _evidence, {group, starting}) => {
   };
 };
 
+const hung: Rule = node => {
+  const why = whyKeeperHangs(node);
+  if (why === undefined) return undefined;
+  return {
+    code: 'node-silent',
+    kind: 'hung-keeper',
+    severity: 'warning',
+    title: `pg_autoctl of ${node.name} hangs: it has not reported for ${duration(node.reportAge ?? 0)}, and PostgreSQL is down`,
+    evidence: [`in its container: ${why}`],
+    remedy: [actionMove('container-restart', node.name)],
+  };
+};
+
 const cutOff: Rule = (node, evidence, {starting}) => {
   const monitorHost = starting ? undefined : unheardBy(node, evidence);
   if (monitorHost === undefined || node.host === undefined) return undefined;
   const between = `the network between ${node.host.name} and ${monitorHost.name}`;
   if (cutOffFrom(node, evidence) === undefined) {
     const ready = `${execCommand(node)} pg_isready -h ${singleQuoteWord(monitorHost.address)} -p ${monitorHost.monitor?.port}`;
+    // pgaf has tried this itself, unless the container did not answer.
     return {
       code: 'node-silent',
       kind: 'cut-off',
@@ -150,8 +165,8 @@ const catchingUp: Rule = (node, evidence, {group}) => {
     title: `${node.name} has been catching up for ${duration(node.stateAge ?? 0)} (${copy?.title ?? stateWords(node)})`,
     evidence: copy === undefined ? lastErrorLine(evidence, node) : [copy.evidence],
     remedy:
-      copy === undefined
-        ? advice`If it copies data, wait. Otherwise read its log: ${readLogRemedy(node)}`
+      copy === undefined && keeperLookOf(node)?.stall !== 'copy'
+        ? advice`Read its log: ${readLogRemedy(node)}`
         : 'Wait: it copies the data of the primary',
   };
 };
@@ -234,6 +249,7 @@ const rules: readonly Rule[] = [
   dropped,
   impossible,
   keeperDead,
+  hung,
   cutOff,
   silent,
   maintenance,
@@ -348,6 +364,7 @@ export const nodeCodes = [
     whatToDo: [
       'Check the network between the node and the monitor',
       'If the container does not run: `:container start NODE`',
+      'If the finding says that pg_autoctl hangs: `:container restart NODE`. A container of `pgaf bootstrap` restarts automatically',
     ],
     avoid: ['Do not start a switchover until it reports'],
   },

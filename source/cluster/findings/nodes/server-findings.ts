@@ -7,6 +7,7 @@ import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {ServerActivity} from '../../readings/server-readings.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
+import type {Remedy} from '../../remedies/remedy.ts';
 import {advice, inCase, inspectMove} from '../../remedies/remedy.ts';
 import {culpritName, culpritState, endCulprit} from '../../sessions/culprit.ts';
 import {readAge} from '../../verdict/node-facts.ts';
@@ -112,9 +113,18 @@ function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): reado
         `${itself(node)}: ${unarchived.files} files in pg_wal/archive_status are ready, and no attempt has failed lately`,
         'PostgreSQL keeps all WAL until it is archived, so the disk fills',
       ],
-      remedy: advice`See whether archive_command hangs, ${inspectMove(node.host?.name, `docker top ${containerWord(node)}`)}. If none runs, check that it is set. Do not delete files in pg_wal`,
+      remedy: advice`${archiverRemedy(node, unarchived.archiver)}. Do not delete files in pg_wal`,
     },
   ];
+}
+
+function archiverRemedy(node: NodeEvidence, archiver: 'waits' | 'unset' | undefined): Remedy {
+  if (archiver === 'unset')
+    return 'archive_mode is on, and archive_command is empty. Set it, or switch archive_mode off';
+  const processes = inspectMove(node.host?.name, `docker top ${containerWord(node)}`);
+  return archiver === 'waits'
+    ? advice`PostgreSQL waits for archive_command. See which program that is, ${processes}`
+    : advice`See what the archiver does, ${processes}`;
 }
 
 function itself({name, postgresAge}: NodeEvidence): string {

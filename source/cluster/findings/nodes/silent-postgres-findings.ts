@@ -9,7 +9,8 @@ import type {Found} from '../../assessment.ts';
 import {lastErrorLine} from '../../causes/node-errors.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {readLogRemedy} from '../../remedies/exec-command.ts';
-import {actionMove, advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
+import {actionMove, advice, inCase, inspectMove, onHost, type Remedy} from '../../remedies/remedy.ts';
+import {current} from '../../sample.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
 import {lastSeen, problemDetailLines, reportLine} from '../../verdict/node-facts.ts';
 
@@ -67,6 +68,8 @@ function sessionLimitFinding(node: NodeEvidence, problem: Problem): Found {
   };
 }
 
+const overloadedPart = 0.9;
+
 /** Seconds of silence before pgaf advises a restart of the primary, which stops all writes. A slow disk or a busy machine may be the cause. */
 const hangsAfterSeconds = 30;
 
@@ -109,8 +112,15 @@ function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: G
     return `Wait until it has been silent for ${hangsAfterSeconds} s: it may only be busy, and a restart stops all writes`;
   const restart = onHost(host.name, `docker restart ${node.containerName}`);
   const others = group.nodes.filter(each => each.name !== node.name);
-  if (!others.some(isSoundStandby))
-    return advice`See first whether it is only slow, by the load of ${host.name} and by its log: ${readLogRemedy(node)}. If it does nothing any more, ${inCase(restart)}. No standby can take over, so nobody can write until it is up again`;
+  if (!others.some(isSoundStandby)) {
+    const alone = 'No standby can take over, so nobody can write until it is up again';
+    const {busyPart} = current(host.machine) ?? {};
+    if (busyPart === undefined)
+      return advice`See first whether it is only slow, by the load of ${host.name} and by its log: ${readLogRemedy(node)}. If it does nothing any more, ${inCase(restart)}. ${alone}`;
+    return busyPart > overloadedPart
+      ? advice`Do not restart it: the processors of ${host.name} are full, so it may only be slow. See who takes them, ${inspectMove(host.name, 'top -bn1 | head -n 15')}`
+      : advice`The processors of ${host.name} are not the cause. Restart it, ${inCase(restart)}. ${alone}`;
+  }
   // With a healthy standby, restarting the primary causes a failover.
   const isKept = others.some(({row}) => row?.replicationQuorum === true);
   return advice`${restart}. ${isKept ? 'No acknowledged commit is lost' : 'A standby may take over without the newest commits'}`;

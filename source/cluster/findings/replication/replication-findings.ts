@@ -8,7 +8,8 @@ import {registeredElsewhere, timelineOf} from '../../analysis/lag.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {synchronousStandbyNames} from '../../analysis/standby-names.ts';
 import {canBePromoted, isSoundStandby} from '../../analysis/tolerance.ts';
-import {sqlOn} from '../../application/served.ts';
+import type {ClientsReading} from '../../application/clients-reading.ts';
+import {servedBy, sqlOn} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {bringOneBack} from '../../remedies/bring-back.ts';
@@ -165,8 +166,19 @@ function pausedReplay(evidence: Evidence, {group}: GroupSituation): readonly Fou
       node: node.name,
       title: `replay is paused on ${node.name}`,
       evidence: [`${node.name} itself: it receives WAL and does not replay it`, ...nodeFacts(evidence, node)],
-      remedy: advice`If its log says "pausing at the end of recovery": ${inCase(actionMove('reclone', node.name))}. Resuming it would promote it, and two nodes would accept writes. If somebody paused it by hand, ${inCase(onHost(node.host?.name, psqlCommand(node, 'select pg_wal_replay_resume()')))}`,
+      remedy: pausedRemedy(node, servedBy(evidence, node).clients.recoveryTarget),
     }));
+}
+
+function pausedRemedy(node: GroupNode, target: ClientsReading['recoveryTarget']): Remedy {
+  const reclone = actionMove('reclone', node.name);
+  const resume = inCase(onHost(node.host?.name, psqlCommand(node, 'select pg_wal_replay_resume()')));
+  const danger = 'Resuming it would promote it, and two nodes would accept writes';
+  if (target === 'reached')
+    return advice`It has stopped at a recovery target. ${danger}. Copy its data again: ${reclone}`;
+  if (target === 'none')
+    return advice`Somebody has paused it by hand. When that is no longer needed, resume it, ${resume}`;
+  return advice`If its log says "pausing at the end of recovery": ${inCase(reclone)}. ${danger}. If somebody paused it by hand, ${resume}`;
 }
 
 /** The longest time that a normal promotion takes. */
@@ -259,8 +271,7 @@ export const replicationCodes = [
       'Somebody paused the replay, or it stopped at its recovery target after an election. In the second case resuming would promote the node, and two nodes would accept writes.',
     effect: 'Writes work. Queries on this standby return old data, and a failover to it takes longer.',
     whatToDo: [
-      'Read its log: press `l` on its row',
-      'If it says "pausing at the end of recovery": `:reclone NODE`',
+      'pgaf asks the standby which of the two it is. After a recovery target: `:reclone NODE`',
       'If somebody paused it by hand, in its psql: `select pg_wal_replay_resume()`',
     ],
     avoid: ['Do not resume the replay before you have read its log: this may promote the node'],

@@ -1,0 +1,23 @@
+import type {KeeperLook} from '../readings/keeper-look.ts';
+import {current} from '../sample.ts';
+import {silentAfterSeconds} from './countdown.ts';
+import type {NodeEvidence} from './evidence.ts';
+
+/** pg_autoctl may wait this long for a server within one change of state. */
+const idleSeconds = 30;
+
+/** What pgaf has tried in the container of a node, while that container runs. */
+export function keeperLookOf({host, container, containerCurrent}: NodeEvidence): KeeperLook | undefined {
+  return containerCurrent && container?.state === 'running' ? current(host?.keeperLook) : undefined;
+}
+
+/** The evidence that pg_autoctl of a node hangs while its PostgreSQL is down. A restart of the container then stops no client. */
+export function whyKeeperHangs(node: NodeEvidence): string | undefined {
+  const look = keeperLookOf(node);
+  const isSilent = node.rowCurrent && (node.reportAge ?? 0) > silentAfterSeconds;
+  if (look === undefined || !isSilent || node.problem?.kind !== 'postgres-down') return undefined;
+  if (look.stall === 'zombie') return 'the postmaster is a zombie, and pg_autoctl still waits for it';
+  return look.stall === 'idle' && look.idleSeconds >= idleSeconds && look.reachesMonitor === true
+    ? 'the monitor answers there, and pg_autoctl does nothing'
+    : undefined;
+}
