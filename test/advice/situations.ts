@@ -194,7 +194,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   },
   'versions-differ': {steps: [], seen: withSoftware(index => ({version: 150_018 + index}))},
   'old-image': {steps: [], seen: withSoftware(() => ({version: 170_002, installedAt: Date.parse('2025-01-01')}))},
-  'support-ends': {steps: [], seen: withSoftware(() => ({version: 140_010}))},
+  'support-ends': {steps: [], seen: withSoftware(() => ({version: 130_010}))},
   'postgres-down': {steps: ['5 poweroff vm1']},
   'not-fenced': {steps: ['5 poweroff vm1']},
   configuration: {

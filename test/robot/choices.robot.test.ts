@@ -73,6 +73,8 @@ test('keys: gives a command another key, which footer and help show', async () =
   robot.press('e', 'f5');
   await robot.waitFor(/Events +of the last 24 hours/);
   robot.press('H');
+  await robot.waitFor('tab all keys');
+  robot.press('tab');
   await robot.waitFor(/f5 +show what has happened/);
 });
 

@@ -20,7 +20,7 @@ export const watcherFiles = {status: '/tmp/status', messages: '/tmp/messages'} a
 export const watcherStatusScript = `while read -r known; do
   written='' version=- status=''
   read -r now _ </proc/uptime
-  [ ! -f ${watcherFiles.status} ] || read -r written version status <${watcherFiles.status}
+  [ ! -f ${watcherFiles.status} ] || read -r written version status <"${watcherFiles.status}"
   printf '%s %s %s %s\\n' "$now" "$written" "$version" "$status"
   case $version in -|"$known") ;; *) [ -z "$known" ] || cat ${watcherFiles.messages} ;; esac
 done`;

@@ -142,5 +142,7 @@ test('the plan follows the file as it is now, and says where the image comes fro
   expect(await planWith({hosts: first.hosts.slice(1)})).toContain('hosts in the configuration have changed');
   // The console would keep showing the old ports to the application.
   const router = {container: 'orders_router', port: 5100, readPort: 5101};
-  expect(await planWith({hosts: first.hosts.map(host => ({...host, router}))})).toContain('the routers or the hosts');
+  expect(await planWith({hosts: first.hosts.map(host => ({...host, router}))})).toContain(
+    'the routers, the watchers or the hosts',
+  );
 });

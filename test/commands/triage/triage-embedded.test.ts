@@ -43,15 +43,14 @@ async function play(line: string) {
 }
 
 describe('pgaf triage', () => {
-  test('a healthy cluster: the application can write, and it says what is safe', async () => {
+  test('a healthy cluster: the application can write, and no action is listed', async () => {
     await vi.waitFor(
       async () => {
         const {status, stdout} = await run(cluster.thread.configuration, false);
         expect(status).toBe(0);
         expect(stdout).toContain('The application can write: healthy');
         expect(stdout).toContain('Nothing is wrong.');
-        expect(stdout).not.toContain('  pgaf switchover\n');
-        expect(stdout).toMatch(/Safe now\n(?: .*\n)*? {2}pgaf container restart pg_node2\n/);
+        expect(stdout).not.toMatch(/Safe now|pgaf switchover|pgaf container/);
       },
       {timeout: 120_000},
     );
@@ -73,6 +72,7 @@ describe('pgaf triage', () => {
         const {status, stdout} = await run(cluster.thread.configuration, false);
         expect(status).toBe(1);
         expect(stdout).toMatch(/Do not do this now\n(?: .*\n)*? {2}pgaf switchover\n/);
+        expect(stdout).toMatch(/Safe now\n(?: .*\n)*? {2}pgaf container start pg_node2\n/);
         expect(stdout).toMatch(/pg_node2 .*exited/);
         expect(stdout).toContain('the container of pg_node2 is killed');
         expect(stdout).toContain('pg_node1, pg_node3 and the monitor reach each other.');
