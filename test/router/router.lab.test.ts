@@ -28,7 +28,8 @@ test(
   async () => {
     isRouted = true;
     const address = /^Router +postgresql:\/\/shopper@[\d.]+:5000\/shop\?sslmode=require$/m;
-    expect(await touchedBy(lab, async () => expect(await routed.add()).toMatch(address))).toEqual(routers);
+    expect(await touchedBy(lab, () => routed.add())).toEqual(routers);
+    expect((await routed.pgaf('connect', '--all')).stdout).toMatch(address);
     const healthCheck = {user: 'pgautofailover_monitor', database: 'postgres', password: 'none'};
     for (const host of hosts) {
       expect(await reaches(host)).toBe('primary');
