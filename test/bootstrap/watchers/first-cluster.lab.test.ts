@@ -69,6 +69,9 @@ function leader(): Promise<string> {
   });
 }
 
+/** A warning ends only after a long calm, so only the teardown expects its end. */
+const openIncidents = () => phone.open().filter(({kind}) => kind !== 'warning');
+
 /** Moves the primary, and waits until the watchers have reported that. They excuse what happens during planned work. */
 async function withPrimary(node: string) {
   const isMoved = !(await lab().showState()).some(
@@ -77,9 +80,9 @@ async function withPrimary(node: string) {
   const before = phone.got.length;
   await movePrimary(lab(), node);
   await waitUntil(
-    'the switchover is reported, and every alert is ended',
+    'the switchover is reported, and every incident is ended',
     5 * minutes,
-    () => phone.open().length === 0 && (!isMoved || phone.got.length > before),
+    () => openIncidents().length === 0 && (!isMoved || phone.got.length > before),
   );
 }
 
@@ -89,13 +92,13 @@ async function play(fault: () => Promise<void>, repair: () => Promise<void>) {
   const [at, before] = [Date.now(), phone.got.length];
   await fault();
   const first = await waitUntil('a message arrives', 2 * minutes, () =>
-    phone.got.slice(before).find(({isOpen}) => isOpen),
+    phone.got.slice(before).find(({isOpen, kind}) => isOpen && kind !== 'warning'),
   );
   const withoutWrites = await application?.takeLongest();
   await repair();
   await settledStates(lab());
   await leader();
-  await waitUntil('every alert is ended', 20 * minutes, () => phone.open().length === 0);
+  await waitUntil('every incident is ended', 20 * minutes, () => openIncidents().length === 0);
   const seen = {message: (first.arrivedAt - at) / 1000, withoutWrites, title: first.title};
   console.log(JSON.stringify(seen));
   return seen;
