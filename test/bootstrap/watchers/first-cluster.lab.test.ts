@@ -69,9 +69,6 @@ function leader(): Promise<string> {
   });
 }
 
-/** A warning ends only after a long calm, so only the teardown expects its end. */
-const openIncidents = () => phone.open().filter(({kind}) => kind !== 'warning');
-
 /** Moves the primary, and waits until the watchers have reported that. They excuse what happens during planned work. */
 async function withPrimary(node: string) {
   const isMoved = !(await lab().showState()).some(
@@ -79,26 +76,23 @@ async function withPrimary(node: string) {
   );
   const before = phone.got.length;
   await movePrimary(lab(), node);
-  await waitUntil(
-    'the switchover is reported, and every incident is ended',
-    5 * minutes,
-    () => openIncidents().length === 0 && (!isMoved || phone.got.length > before),
-  );
+  await waitUntil('the switchover is reported', 5 * minutes, () => !isMoved || phone.got.length > before);
 }
 
-/** Makes a fault, and returns how soon its message came and how long the application could not write. Every thread has to end after the repair. */
+/** Makes a fault, and returns how soon its message came and how long the application could not write. */
 async function play(fault: () => Promise<void>, repair: () => Promise<void>) {
   await runningApplication();
+  // While its last message is urgent, a watcher reports no smaller fault.
+  await waitUntil('no alert is urgent', 5 * minutes, () => phone.open().every(({urgency}) => urgency !== 'urgent'));
   const [at, before] = [Date.now(), phone.got.length];
   await fault();
   const first = await waitUntil('a message arrives', 2 * minutes, () =>
-    phone.got.slice(before).find(({isOpen, kind}) => isOpen && kind !== 'warning'),
+    phone.got.slice(before).find(({kind}) => kind === 'begin' || kind === 'worse'),
   );
   const withoutWrites = await application?.takeLongest();
   await repair();
   await settledStates(lab());
   await leader();
-  await waitUntil('every incident is ended', 20 * minutes, () => openIncidents().length === 0);
   const seen = {message: (first.arrivedAt - at) / 1000, withoutWrites, title: first.title};
   console.log(JSON.stringify(seen));
   return seen;
@@ -224,7 +218,7 @@ test('while the laptop is off, each power cut is told within 20 s, and backups c
   }
 });
 
-test('another watcher takes over from one that is cut off, and every alert is ended', {timeout}, async () => {
+test('another watcher takes over from one that is cut off', {timeout}, async () => {
   const cut = await leader();
   await withPrimary(cut === vms[0] ? 'pg_node2' : 'pg_node1');
   const seen = await play(
@@ -242,13 +236,17 @@ test('the laptop has the night, and U brings back a table that was dropped in it
   await output('rm -r .local/share/pgaf');
   const size = {columns: 120, rows: 35};
   const robot = onTerminal('', size);
-  await robot.waitFor(/HEALTHY[\s\S]*backup .* ago[\s\S]*alerts webhook from ubuntu/, 2 * minutes);
+  await robot.waitFor(/HEALTHY[\s\S]*backup .* ago[\s\S]*alerts on/, 2 * minutes);
   console.log(robot.screen());
   robot.press('e');
+  await robot.waitFor(/Events +of the last/);
+  robot.press('/');
+  robot.type('failover');
+  robot.press('enter');
   await robot.waitFor(/failover from pg_node2/, 2 * minutes);
   console.log(robot.screen());
-  robot.press('esc');
-  await robot.waitFor('HEALTHY');
+  robot.press('q');
+  await robot.waitFor(/NODE +ROLE/);
   robot.press('v', '-');
   await waitUntil('the recordings are here', minutes, async () =>
     /-ubuntu24\.04-\d\.jsonl\.gz/.test(await output('ls .local/state/pgaf/recordings/orders')),
@@ -267,6 +265,13 @@ test('the laptop has the night, and U brings back a table that was dropped in it
   await confirm(robot, /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '');
   await robot.waitFor(/50,000 rows are back in old/, 5 * minutes);
   expect(await sql('select count(*) from old')).toBe('50000');
+});
+
+test('every incident of the night ends, whichever watcher has begun it', {timeout}, async () => {
+  // Faults that follow each other are one incident, which ends after 15 minutes of calm. A warning needs 30.
+  const open = () => phone.open().filter(({kind}) => kind !== 'warning');
+  await expect.poll(open, {timeout: 20 * minutes, interval: 1000}).toEqual([]);
+  expect(phone.got.map(({kind}) => kind)).toContain('end');
 });
 
 test('a teardown removes the watchers and their key, and their backups restore the cluster', {timeout}, async () => {
