@@ -20,10 +20,15 @@ type Options = {
   seen?: (snapshot: Snapshot, second: number, now: number) => Snapshot;
   /** pgaf does not run from the first of these seconds until the second. */
   away?: readonly [number, number];
+  /** What pgaf remembers at the start. */
+  known?: typeof emptyMemory;
 };
 
-function messagesIn(seconds: readonly Second[], {seen, away = [0, 0]}: Options = {}): readonly Sent[] {
-  let memory = emptyMemory;
+function messagesIn(
+  seconds: readonly Second[],
+  {seen, away = [0, 0], known = emptyMemory}: Options = {},
+): readonly Sent[] {
+  let memory = known;
   return seconds.flatMap(each => {
     const {second, now} = each;
     if (second >= away[0] && second < away[1]) return [];
@@ -302,6 +307,14 @@ test('a cold stop and a cold start are one quiet message each, without advice', 
   expect(sent.map(({text}) => text).join()).not.toMatch(/What to do|docker/);
   const down = seconds.filter(({writesPossible}) => !writesPossible).length;
   expect(Math.abs((sent[1]?.secondsWithoutWrites ?? 0) - down)).toBeLessThanOrEqual(10);
+});
+
+test('a teardown ends the alert about a failed backup, and a stopped cluster gets no new one', () => {
+  const problem = {kind: 'internal', message: 'the backup failed'} as const;
+  const {memory: known, drafts} = decideAlarm(emptyMemory, 'backup', problem, 0);
+  const sent = messagesIn(play(stopAll, 60, overSsh), {seen: working([9, 10, 'Teardown of orders']), known});
+  expect(sent).toMatchObject([{kind: 'planned'}, {kind: 'cleared', thread: drafts[0]?.thread}]);
+  expect(decideAlarm({...emptyMemory, stopped: {}}, 'backup', problem, 0).drafts).toEqual([]);
 });
 
 test('a restore is quiet, and counts the time without writes until its end', () => {

@@ -4,7 +4,7 @@ import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import {conditionsOf, primariesOf, stageOf, upgradeConditions} from './conditions.ts';
 import {incidentRule} from './incident-rule.ts';
-import type {Memory} from './memory.ts';
+import {alarmThread, type Memory} from './memory.ts';
 import type {Draft} from './message.ts';
 import type {Decision, Moment, Rule, RuleResult} from './moment.ts';
 import {followPlanned, isExcused, plannedRule} from './planned-rule.ts';
@@ -130,7 +130,7 @@ const alarmAgainMs = 20 * 3_600_000;
 /** Decides on the message about a problem outside the verdict, such as a failed backup. `undefined` means that the topic has no problem. */
 export function decideAlarm(memory: Memory, topic: string, problem: Problem | undefined, at: number): Decision {
   const {[topic]: open, ...others} = memory.alarms;
-  const thread = `alarm-${topic}`;
+  const thread = alarmThread(topic);
   if (problem === undefined) {
     const draft: Draft = {
       thread,
@@ -143,6 +143,7 @@ export function decideAlarm(memory: Memory, topic: string, problem: Problem | un
     return {memory: {...memory, alarms: others}, drafts: open === undefined ? [] : [draft]};
   }
   const {message: text, remedy} = problem;
+  if (memory.stopped !== undefined) return {memory, drafts: []};
   if (open?.text === text && at - open.toldAt < alarmAgainMs) return {memory, drafts: []};
   const lines = remedy === undefined ? [] : [`What to do: ${remedy}`];
   return {

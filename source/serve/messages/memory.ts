@@ -97,3 +97,8 @@ export const emptyMemory: Memory = {since: {}, primary: null, gap: noGap, troubl
 export function afterPause(memory: Memory): Memory {
   return {...memory, since: {}};
 }
+
+/** The thread of the messages about one topic of `alarms`. */
+export function alarmThread(topic: string): string {
+  return `alarm-${topic}`;
+}

@@ -2,7 +2,7 @@ import type {Assessed} from '../../cluster/assess.ts';
 import {effectOf} from '../../cluster/planned-work.ts';
 import {current} from '../../cluster/sample.ts';
 import {primariesOf} from './conditions.ts';
-import {type Memory, noGap} from './memory.ts';
+import {alarmThread, type Memory, noGap} from './memory.ts';
 import type {Draft} from './message.ts';
 import type {Decision, Moment} from './moment.ts';
 import {isExcused, plannedDraft} from './planned-rule.ts';
@@ -59,7 +59,7 @@ export function decideWhileDown(memory: Memory, moment: Moment): Decision | unde
 }
 
 function stoppedNow(memory: Memory, moment: Moment): Decision {
-  const {planned, incident, hasWarned} = memory;
+  const {planned, incident, hasWarned, alarms} = memory;
   const silence = 'pgaf raises no alarm about this cluster until it is started again.';
   const ending = {
     urgency: 'quiet',
@@ -73,7 +73,8 @@ function stoppedNow(memory: Memory, moment: Moment): Decision {
   if (incident !== undefined && incident.stage !== 'over' && !incident.isPlanned)
     drafts.push({...ending, thread: incident.thread, kind: 'end'});
   if (hasWarned) drafts.push({...ending, thread: 'warnings', kind: 'cleared'});
-  const forgotten = {planned: undefined, incident: undefined, hasWarned: false, troubles: {}};
+  for (const topic of Object.keys(alarms)) drafts.push({...ending, thread: alarmThread(topic), kind: 'cleared'});
+  const forgotten = {planned: undefined, incident: undefined, hasWarned: false, troubles: {}, alarms: {}};
   return {memory: {...memory, ...forgotten, stopped: {}}, drafts};
 }
 
