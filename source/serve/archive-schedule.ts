@@ -12,12 +12,14 @@ export type Connected = <T>(run: (work: BackupWork) => Promise<Outcome<T>>) => P
 
 /** Each look into a bucket costs money, so a backup by hand counts only after this time. */
 const lookMs = 3_600_000;
+/** After this many looks in vain, a minute apart, the schedule tries a backup. Its failure then says what is wrong with the archive. */
+const patientLooks = 15;
 
 /** The backups of a schedule, in an archive. pgBackRest checks each file while it copies it, and deletes the old backups itself. */
 export function archiveStore(
   cluster: ClusterConfiguration,
   connected: Connected,
-  {log, now}: Pick<ScheduleWork, 'log' | 'now'>,
+  {log, now, sleep, signal}: Pick<ScheduleWork, 'log' | 'now' | 'sleep' | 'signal'>,
 ): Pick<ScheduleWork<Scheduled>, 'list' | 'take' | 'tryOut' | 'deleteOld'> {
   const folder = archiveTrialFolder(cluster);
   let known: readonly Scheduled[] = [];
@@ -27,13 +29,20 @@ export function archiveStore(
     const time = new Date(Math.min(at, now())).toISOString();
     return {name, description: {startedAt: time, endedAt: time, verifiedAt: time}};
   };
+  let failedLooks = 0;
+  /** A watcher takes over when the cluster is in trouble. If it took an unread archive for an empty one, its backups would push out the old ones. */
+  async function look(): Promise<void> {
+    const window = await connected(readArchive);
+    if (window.ok) known = window.value.backups.map(({label, at}) => backupOf(label, at)).toReversed();
+    if (window.ok || known.length > 0) lookedAt = now();
+    else if (++failedLooks < patientLooks) {
+      await sleep(60_000, signal);
+      if (!signal.aborted) await look();
+    }
+  }
   return {
     async list() {
-      if (now() - lookedAt > lookMs) {
-        const window = await connected(readArchive);
-        lookedAt = now();
-        if (window.ok) known = window.value.backups.map(({label, at}) => backupOf(label, at)).toReversed();
-      }
+      if (now() - lookedAt > lookMs) await look();
       const read = await readTrial(folder);
       const trial = read.ok ? read.value : undefined;
       const tried = trial && known.find(({description}) => description.endedAt <= trial.triedAt);

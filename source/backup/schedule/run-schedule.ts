@@ -78,6 +78,7 @@ export async function runSchedule<Backup extends Scheduled>(work: ScheduleWork<B
 
   while (!signal.aborted) {
     const stored = await work.list();
+    if (signal.aborted) return;
     const now = work.now();
     // A backup with a future date was taken while a clock was wrong. It must not delay the next backup.
     const backups = stored.filter(backup => !isInFuture(backup, now));
