@@ -47,7 +47,7 @@ const rows: readonly Row[] = [
     'programs',
     'test',
   ],
-  ['logs/sources/{postgres-files,damaged-log,tar-archive}', 'programs', 'test'],
+  ['{logs/sources/{postgres-files,damaged-log,tar-archive},backup/unpack}', 'programs', 'test'],
   ['{commands/console/prepare-change,commands/act/act-cut-off,actions/run/run-steps}', 'programs', 'test'],
   ['bootstrap/{apply/container-scripts,apply/host-scripts,files/gate-script,files/upgrade-record}', 'programs', 'test'],
   ['**/*', 'unit', 'test'],

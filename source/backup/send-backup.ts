@@ -36,11 +36,13 @@ const compression = {level: constants.Z_BEST_SPEED, flush: constants.Z_SYNC_FLUS
 /**
  * A shell function, `unpack FOLDER BYTES`, that unpacks both files of a backup from compressed standard input. The first tar gets exactly BYTES bytes,
  * because tar reads in blocks and would swallow the beginning of the second file.
+ *
+ * After a failover, a standby can have a WAL file of the old timeline that was never written. pg_verifybackup fails on it, so it is removed.
  */
 export const unpackFunction = `unpack() { mkdir -p "$1" && chmod 700 "$1" && ${checkedPipe(
   'gzip -dc',
   '{ head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && tar -xf - -C "$1/pg_wal" && cat >/dev/null; }',
-)}; }`;
+)} && for file in "$1"/pg_wal/????????????????????????; do ! cmp -s -n 8192 "$file" /dev/zero || rm "$file"; done; }`;
 
 /** Streams a backup into a command. `isDamaged` means that a file cannot be read, or has changed since the backup was taken. */
 export async function sendBackup(
