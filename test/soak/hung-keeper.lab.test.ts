@@ -47,3 +47,14 @@ test('a frozen pg_autoctl ends the container of a standby, but not that of a pri
     await signalKeeper(primary, 'CONT');
   }
 });
+
+test('a busy session does not keep PostgreSQL from starting after its postmaster was killed', async () => {
+  const primary = await primaryOf(lab);
+  const standby = lab.nodes.find(({name}) => name !== primary.name) ?? primary;
+  const before = await startOf(standby);
+  const script = `psql -d postgres -c 'do $$ begin loop end loop; end $$' >/dev/null 2>&1 &
+    until pgrep -f '^postgres: .* DO'; do sleep 0.1; done; kill -KILL $(head -n 1 "$PGDATA/postmaster.pid")`;
+  await inNode(lab, standby, script);
+  await soon(() => inNode(lab, standby, 'pg_isready; true')).toContain('accepting connections');
+  expect(await startOf(standby)).toBe(before);
+});

@@ -55,10 +55,12 @@ forget_timeline() {
 
 ${findStallFunction}
 
-# Docker ends only the shell of a health check that takes too long. Its \`pg_autoctl status\` becomes a child of process 1.
-end_old_checks() {
-  grep -lsxz status /proc/[0-9]*/cmdline | cut -d/ -f3 | while read -r each; do
-    if grep -qs '^[0-9]* (pg_autoctl) . 1 ' "/proc/$each/stat"; then kill -KILL "$each"; fi
+# Two kinds of orphans become children of process 1. Docker ends only the shell of a health check that takes too long, and leaves its
+# \`pg_autoctl status\`. A busy session outlives a postmaster that was killed, and PostgreSQL cannot start until it has ended.
+end_orphans() {
+  grep -qx pg_autoctl /proc/1/comm || return 0
+  grep -lsxzE 'status|postgres: .*' /proc/[0-9]*/cmdline | cut -d/ -f3 | while read -r each; do
+    if grep -qsE '^[0-9]* .(pg_autoctl|postgres). . 1 ' "/proc/$each/stat"; then kill -KILL "$each"; fi
   done
 }
 
@@ -101,7 +103,7 @@ keep_up() {
   data=$PGDATA
   trim_logs
   [ -n "\${PGAF_ROLE:-}" ] && [ -f "$configuration" ] || return 0
-  end_old_checks
+  end_orphans
   end_if_hung
   [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 0
   override_recovery_target
