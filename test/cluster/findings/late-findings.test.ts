@@ -79,11 +79,10 @@ test('a pause of pgaf itself is held against no host', () => {
   expect(looks.flatMap(({findings}) => findings)).toEqual([]);
 });
 
-test('a pg_autoctl that stays silent on a late host is reported after twice the longest delay', () => {
+test('a pg_autoctl that stays silent on a late host is reported after 30 s', () => {
   const looks = watched(lateReports(0), ['110 kill-keeper pg_node1']);
   const second = looks.find(({findings}) => findings[0]?.code === 'R11')?.second;
-  expect(second).toBeGreaterThan(120);
-  expect(second).toBeLessThan(130);
+  expect(second).toBe(140);
 });
 
 test('a primary that is lost on a late host is shown as early as on a punctual one', () => {

@@ -22,7 +22,9 @@ export function lateFindings(evidence: Evidence): readonly Found[] {
   return evidence.snapshot.hosts.flatMap((host): readonly Found[] => {
     const delays = repeatedDelays(host, evidence.now);
     const [longest] = delays.toSorted((one, other) => other.seconds - one.seconds);
-    const patience = Math.min(longestDelaySeconds, Math.max(firstPatience, 2 * (longest?.seconds ?? 0)));
+    // TCP doubles its wait at each lost packet, so a short delay says nothing about the length of the next one.
+    const wasLate = longest !== undefined || host.delays?.some(({at}) => evidence.now - at < punctualMs);
+    const patience = wasLate ? longestDelaySeconds : firstPatience;
     const silences = silencesOf(host, evidence).filter(({seconds}) => seconds >= noticeableSeconds);
     if (longest === undefined && silences.length === 0) return [];
     if (silences.some(({seconds}) => seconds > patience) || hasFailed(host, evidence)) return [];
