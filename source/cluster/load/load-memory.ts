@@ -47,7 +47,9 @@ export function withMoment(before: LoadMemory, reading: PostgresReading, pool: P
     flushLag: quickest?.flushLagSeconds ?? 0,
     lags: new Map(replication.map(({applicationName, writeLagSeconds = 0}) => [applicationName, writeLagSeconds])),
   };
-  const isRecent = (time: number) => time <= at && at - time < keptMs;
+  // Commits that wait while no standby is connected are an outage. Its samples would look like a slowdown when it is over.
+  const isOutage = standbys.length === 0 && moment.groups.some(({wait}) => wait === 'standby');
+  const isRecent = (time: number) => !isOutage && time <= at && at - time < keptMs;
   return {
     ...memory,
     moments: [...memory.moments.filter(each => isRecent(each.at)), moment],

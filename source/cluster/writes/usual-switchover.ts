@@ -24,10 +24,10 @@ const lastSwitchovers = memoize((events: readonly ClusterEvent[]): readonly numb
     .slice(-mostSwitchovers),
 );
 
-/** The expected seconds without writes in a switchover: the median of this cluster's last ones. */
+/** The expected seconds without writes in a switchover: the median of this cluster's last ones. Of two, the slower one may have met a fault. */
 export function switchoverSeconds({events}: Snapshot): number {
   const times = lastSwitchovers(events).toSorted((one, other) => one - other);
-  return Math.max(1, times[Math.floor(times.length / 2)] ?? typicalSeconds);
+  return Math.max(1, times[Math.floor((times.length - 1) / 2)] ?? typicalSeconds);
 }
 
 /** The expected time without writes in a switchover, with its source: `about 2 s (as in the last 3 switchovers)`. `what` follows the time. */

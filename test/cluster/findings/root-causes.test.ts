@@ -118,3 +118,8 @@ test('a guess is shown only for a symptom that nothing certain explains', () => 
   const kinds = (...others: Found[]) => rootCauses([guess, ...others]).map(({kind, code}) => kind ?? code);
   expect([kinds(), kinds(found('R12')), kinds(found('R12'), found('R40'))]).toEqual([[], ['logged-reason'], ['R40']]);
 });
+
+test('a PostgreSQL that has stopped is not slow, and a maintenance explains its stop', () => {
+  expect(rootCauses([found('slowdown'), found('postgres-down')])).toMatchObject([{code: 'postgres-down'}]);
+  expect(rootCauses([found('postgres-down'), found('R47')])).toMatchObject([{code: 'R47'}]);
+});

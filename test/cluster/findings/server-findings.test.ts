@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {ServerActivity} from '../../../source/cluster/readings/server-readings.ts';
-import {cluster, host, now, primaryReading, sample, standbyReading} from '../example-cluster.ts';
+import {cluster, host, monitorNode, now, primaryReading, sample, standbyReading} from '../example-cluster.ts';
 
 const idle: ServerActivity = {oldestTransactionSeconds: undefined, baseBackups: 0};
 
@@ -49,4 +49,20 @@ test.each([
   ['a failure on a node that is a standby now', {archiveFailure: {wal, agoSeconds: 9, sinceSuccessSeconds: 900}}, true],
 ] as const)('%s is no finding', (_name, activity, inRecovery) => {
   expect(findingsOf(activity, inRecovery)).toEqual([]);
+});
+
+test('old files that wait for the archive are no finding in the first minute of a new primary', () => {
+  const seldom = sample({setupStamp: '', clients: {only: {}, unarchived: {files: 9, oldestSeconds: 420}}});
+  const isReported = (stateAgeSeconds: number) => {
+    const nodes = [monitorNode(1, {stateAgeSeconds}), monitorNode(2), monitorNode(3)];
+    const {findings} = assess(
+      cluster({
+        nodes,
+        hosts: [host(1, {seldom, postgres: sample(primaryReading({activity: idle}))}), host(2), host(3)],
+      }),
+      now,
+    );
+    return findings.some(({code}) => code === 'archiving-fails');
+  };
+  expect([5, 70].map(isReported)).toEqual([false, true]);
 });

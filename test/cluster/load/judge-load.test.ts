@@ -11,7 +11,13 @@ import {primaryReading} from '../example-cluster.ts';
 type Work = {id: string; perSecond: number; ms: number; from?: number; to?: number; application?: string};
 
 /** Plays every single call, and samples them as a server would. Returns the load of each second. */
-function watched(seed: number, work: readonly Work[], seconds: number, usual = nothingUsual) {
+function watched(
+  seed: number,
+  work: readonly Work[],
+  seconds: number,
+  usual = nothingUsual,
+  hasStandby = (_second: number) => true,
+) {
   const throws = fc.sample(fc.noBias(fc.integer({min: 1, max: 1e6})), {seed, numRuns: 40_000});
   const chance = () => (throws.pop() ?? 5e5) / 1e6;
   const calls = work.flatMap(({id, perSecond, ms, from = 0, to = seconds, application = 'api'}) => {
@@ -39,7 +45,14 @@ function watched(seed: number, work: readonly Work[], seconds: number, usual = n
             kind: 'client',
             pid: 1,
           },
-          ...{wait: 'cpu', isCommitting: false, writes: true, count: 1, seconds: age, transactionSeconds: age},
+          ...{
+            wait: hasStandby(second) ? 'cpu' : 'standby',
+            isCommitting: false,
+            writes: true,
+            count: 1,
+            seconds: age,
+            transactionSeconds: age,
+          },
         };
       });
     const rates = {commits: done.filter(({ended}) => ended > at - 1000).length, rollbacks: 0, walBytes: 0};
@@ -51,6 +64,7 @@ function watched(seed: number, work: readonly Work[], seconds: number, usual = n
       lsn: primaryReading().currentLsn ?? expect.unreachable(),
     };
     const reading = primaryReading({
+      ...(!hasStandby(second) && {replication: []}),
       activity: {oldestTransactionSeconds: 0, baseBackups: 0, busyGroups},
       work: {rates, last, compared: last, shares: [1, 1]},
     });
@@ -150,4 +164,10 @@ test('no file makes the reader of the usual load throw, or gives it a figure tha
       expect(sums.flatMap(Object.values).every(sum => sum >= 0)).toBe(true);
     }),
   );
+});
+
+test('seconds without a standby are no slowdown, also when they are over', () => {
+  const work = [steady, {...steady, ms: 800, from: 40, to: 50}];
+  expect(watched(1, work, 80).slow).not.toEqual([]);
+  expect(watched(1, work, 80, nothingUsual, second => second < 40 || second > 50).slow).toEqual([]);
 });

@@ -26,6 +26,7 @@ test.each([
   [[], 'about 5 s without a writable primary (typical, not measured here)', 5],
   [[1], 'about 2 s without a writable primary (as in the last switchover)', 2],
   [[1, 5, 6], 'about 10 s without a writable primary (as in the last 3 switchovers)', 10],
+  [[1, 28], 'about 2 s without a writable primary (as in the last 2 switchovers)', 2],
   [[1, 300], 'about 2 s without a writable primary (as in the last switchover)', 2],
 ])('after switchovers slowed by %j the dialog promises %s', (factors, words, seconds) => {
   const plan = planAfter(switchovers(...factors));

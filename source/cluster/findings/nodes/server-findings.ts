@@ -102,7 +102,9 @@ function forgottenPrepared(node: NodeEvidence, {prepared}: ClientsReading): read
 }
 
 function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): readonly Found[] {
-  if (unarchived === undefined || unarchived.oldestSeconds < passingSeconds) return [];
+  // A new primary first archives the files that it has kept as a standby.
+  if (unarchived === undefined || Math.min(unarchived.oldestSeconds, node.stateAge ?? Infinity) < passingSeconds)
+    return [];
   return [
     {
       code: 'archiving-fails',
