@@ -1,12 +1,10 @@
 import {readFileSync, writeFileSync} from 'node:fs';
-import {dirname, join} from 'node:path';
 import {afterAll, beforeAll, expect, onTestFinished, test} from 'vitest';
 import {parseDocument} from 'yaml';
 import {witness} from '../lab/clients/witness.ts';
-import {must} from '../lab/command.ts';
-import {type Lab, planOf, raiseLab} from '../lab/lab.ts';
+import {type Lab, raiseLab} from '../lab/lab.ts';
+import {publish, startMirror} from '../lab/machines/own-mirror.ts';
 import {removeLab} from '../lab/machines/remove.ts';
-import {repositoryDirectory} from '../lab/places.ts';
 import {pooledLab} from '../router/pooled-lab.ts';
 import {customers, customersChecksum, rowsOf} from '../upgrade/customers.ts';
 
@@ -16,29 +14,16 @@ let lab: Lab;
 let pooled: ReturnType<typeof pooledLab>;
 let checksum = '';
 const inShop = (sql: string) => pooled.asSuperuser(sql, pooled.login.database);
-const mirror = () => join(lab.directory, 'mirror');
 
-/** The host of the monitor builds. It gets a stand-in for Docker Hub and Debian, whose packages the tests can change. The routers need its usual port. */
 beforeAll(async () => {
   lab = await raiseLab({name, owner: process.pid});
-  await must(['cp', '-r', join(dirname(planOf(name).image.data), 'mirror'), mirror()]);
-  const script = `sed 's/5000/5050/; s/1388/13BA/' "$1/test/lab/machines/mirror.sh" | bash -s "$2" && mkdir -p /etc/docker &&
-    echo '{"registry-mirrors": ["http://127.0.0.1:5050"]}' >/etc/docker/daemon.json && pkill -HUP -x dockerd`;
-  const started = await lab.exec(lab.monitor.host, ['sh', '-c', script, 'sh', repositoryDirectory, mirror()]);
-  expect(started.exitCode, started.stderr).toBe(0);
+  await startMirror(lab);
   pooled = pooledLab(lab);
   await pooled.add();
   await inShop(customers(rowsOf(1), pooled.login.user));
   checksum = await inShop(customersChecksum);
 }, patience);
 afterAll(() => removeLab(name));
-
-/** Debian publishes another version of the package `less`, which runs this script when it is installed. */
-async function publish(version: string, script: string): Promise<void> {
-  const repack = `cd "$1/packages" && dpkg-deb -R less_*.deb ../less && rm less_*.deb && sed -i "s/^Version: .*/Version: $2/" ../less/DEBIAN/control &&
-    printf '#!/bin/sh\\n%s\\n' "$3" >../less/DEBIAN/postinst && dpkg-deb -b ../less "less_$2.deb" && rm -r ../less && apt-ftparchive packages . >Packages`;
-  await must(['sh', '-c', repack, 'sh', mirror(), version, script]);
-}
 
 /** Compose 1 gives a container another name before it replaces it. */
 function namesIn(touched: readonly string[]): readonly string[] {
@@ -70,7 +55,7 @@ test(
   'an image that does not start stops it at the first standby, which gets its old image back',
   async () => {
     const before = await versions();
-    await publish('998', ': >/usr/lib/postgresql/15/lib/pg_stat_statements.so');
+    await publish(lab, '998', ': >/usr/lib/postgresql/15/lib/pg_stat_statements.so');
     const {touched, lostRows} = await witness(lab, async () => {
       const {exitCode, stderr} = await pooled.pgaf('update', '--yes');
       expect([exitCode, stderr]).toEqual([1, expect.stringContaining('It has its old one back, and is secondary')]);
@@ -83,7 +68,7 @@ test(
 test(
   'every container gets the new build, and four drivers see no error through the pool',
   async () => {
-    await publish('999', ':');
+    await publish(lab, '999', ':');
     const writers = await pooled.load();
     onTestFinished(writers.stop);
     expect((await pooled.act('update')).replaceAll(/\s+/g, ' ')).toMatch(
