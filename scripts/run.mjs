@@ -33,6 +33,10 @@ const scripts = {
     scripts.build();
     run(node, ['scripts/test.ts', 'test:all', ...argv]);
   },
+  'test:soak': (...argv) => {
+    scripts.build();
+    run(node, ['test/soak/cli.ts', ...argv]);
+  },
   lab: (...argv) => {
     if (argv.length > 0) return run(node, ['test/lab/cli.ts', ...argv]);
     scripts.build();

@@ -54,6 +54,8 @@ mount --bind /run/machine/disk/root /root
 mount --bind /run/machine/disk/opt /opt
 mkdir -p /var/lib/docker
 mount --rbind /run/machine/disk/docker /var/lib/docker
+# A disk of their own for the volumes, which a test can fill.
+[ ! -e /run/machine/disk/volumes.img ] || mount -o loop,nobarrier /run/machine/disk/volumes.img /var/lib/docker/volumes
 
 # The project stays visible at its own path, so that the console can run on the machine too.
 if [ ! -e "$VM_REPOSITORY/package.json" ]; then

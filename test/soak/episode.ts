@@ -1,0 +1,142 @@
+import {readFileSync} from 'node:fs';
+import {z} from 'zod';
+import {type Dice, diceOf} from '../dice.ts';
+
+/** The faults that lead to a failover if they hit the primary. */
+const nodeFaults = [
+  'power cut',
+  'cut host',
+  'cut from the other hosts',
+  'kill PostgreSQL',
+  'stop PostgreSQL',
+  'freeze PostgreSQL',
+  'kill pg_autoctl',
+] as const;
+const otherFaults = [
+  'cut link',
+  'freeze pg_autoctl',
+  'kill router',
+  'freeze router',
+  'kill watcher',
+  'freeze watcher',
+  'fill disk',
+  'end faults',
+] as const;
+const pgafFaults = ['kill pgaf', 'cut SSH'] as const;
+const usualActions = [
+  'switchover',
+  'promote',
+  'maintenance',
+  'restart',
+  'container restart',
+  'rolling restart',
+  'apply',
+  'backup',
+  'undo',
+] as const;
+
+const faultKinds = z.enum([...nodeFaults, ...otherFaults, ...pgafFaults, 'stop with most WAL']);
+const actionKinds = z.enum([...usualActions, 'update', 'upgrade']);
+
+/** The roles are those at the beginning of the episode. `that node` is the one that has shown the state of the moment. */
+const roles = z.enum(['primary', 'standby', 'other standby', 'monitor', 'that node']);
+const states = z.enum(['draining', 'report_lsn', 'prepare_promotion', 'stop_replication', 'wait_primary', 'demoted']);
+
+/** When a step comes: some seconds after the one before, when the monitor assigns a state, or at a line of progress of the latest action. */
+const moment = z.union([z.object({seconds: z.number()}), z.object({state: states}), z.object({line: z.number()})]);
+const step = z.object({kind: z.union([faultKinds, actionKinds]), role: roles, moment});
+const shape = z.object({
+  nodes: z.literal([2, 3]),
+  failover: z.enum(['quick', 'standard']),
+  postgres: z.literal([15, 17]),
+});
+
+/** The faults end `holdSeconds` after the last step. */
+const episodeSchema = z.object({name: z.string(), shape, steps: z.array(step), holdSeconds: z.number()});
+
+export type FaultKind = z.infer<typeof faultKinds>;
+export type ActionKind = z.infer<typeof actionKinds>;
+export type Moment = z.infer<typeof moment>;
+export type Step = z.infer<typeof step>;
+export type Shape = z.infer<typeof shape>;
+export type Episode = z.infer<typeof episodeSchema>;
+
+/** The episode is the first paragraph of its file. In the file of a failure, the logs follow. */
+export function readEpisode(file: string): Episode {
+  return episodeSchema.parse(JSON.parse(readFileSync(file, 'utf8').split('\n\n')[0] ?? ''));
+}
+
+export function isAction(kind: Step['kind']): kind is ActionKind {
+  return actionKinds.safeParse(kind).success;
+}
+
+/** A new cluster takes minutes, so this many seeds in a row have the same shape. */
+const seedsOfShape = 20;
+
+export function inventEpisode(seed: number): Episode {
+  const {pick} = diceOf(-1 - Math.floor(seed / seedsOfShape));
+  const shape: Shape = {
+    nodes: pick([3, 3, 2]),
+    failover: pick(['quick', 'quick', 'standard']),
+    postgres: pick([15, 15, 17]),
+  };
+  const dice = diceOf(seed);
+  const steps: Step[] = [];
+  // These two change the cluster for good, so they come at the end of its life.
+  if ((seed + 1) % seedsOfShape === 0)
+    steps.push({
+      kind: shape.postgres === 15 && dice.oneIn(2) ? 'upgrade' : 'update',
+      role: 'primary',
+      moment: {seconds: 0},
+    });
+  for (const count = 2 + dice.below(4); steps.length < count; ) steps.push(inventStep(dice, shape, steps.at(-1)));
+  return {
+    name: `seed-${seed}`,
+    shape,
+    steps,
+    holdSeconds: dice.pick([2, 5, 12, 25, shape.failover === 'quick' ? 25 : 65]),
+  };
+}
+
+function inventStep(dice: Dice, shape: Shape, previous: Step | undefined): Step {
+  const moment = previous === undefined ? {seconds: 0} : inventMoment(dice, shape, previous);
+  const faults = [
+    ...nodeFaults,
+    ...nodeFaults,
+    ...otherFaults,
+    ...('line' in moment ? [...pgafFaults, ...pgafFaults, ...pgafFaults] : []),
+  ];
+  const kind = dice.oneIn(previous === undefined ? 2 : 4) ? dice.pick(usualActions) : dice.pick(faults);
+  const role = dice.pick<Step['role']>([
+    'primary',
+    'primary',
+    'standby',
+    'other standby',
+    ...(isAction(kind) && kind !== 'container restart' ? [] : (['monitor'] as const)),
+    ...('state' in moment ? (['that node', 'that node'] as const) : []),
+  ]);
+  return {kind, role: kind === 'promote' ? 'standby' : role, moment};
+}
+
+function inventMoment(dice: Dice, {nodes}: Shape, {kind, role}: Step): Moment {
+  const movesPrimary =
+    ['switchover', 'promote'].includes(kind) || (role === 'primary' && [...nodeFaults, 'maintenance'].includes(kind));
+  if (movesPrimary && !dice.oneIn(3))
+    return {state: dice.pick(states.options.filter(state => nodes === 3 || state !== 'report_lsn'))};
+  if (isAction(kind) && !dice.oneIn(4)) return {line: 1 + dice.below(kind === 'update' || kind === 'upgrade' ? 25 : 4)};
+  return {seconds: dice.pick([0, 1, 3, 6, 9, 15])};
+}
+
+export function describeStep({kind, role, moment}: Step): string {
+  if ('seconds' in moment) return `${kind} (${role}) after ${moment.seconds} s`;
+  return `${kind} (${role}) at ${'state' in moment ? moment.state : `line ${moment.line}`}`;
+}
+
+/** Leaves out one step after the other, as long as the episode still fails. */
+export async function shrink(episode: Episode, fails: (shorter: Episode) => Promise<boolean>): Promise<Episode> {
+  for (const index of episode.steps.keys()) {
+    const shorter = {...episode, steps: episode.steps.toSpliced(index, 1)};
+    if (shorter.steps.length > 0 && (await fails(shorter))) return shrink(shorter, fails);
+  }
+  return episode;
+}

@@ -1,0 +1,43 @@
+import {expect, test} from 'vitest';
+import {inventEpisode, shrink} from './episode.ts';
+import {twoPrimaries, untoldOutages, wrongVerdicts} from './promises/of-history.ts';
+
+const commit = (node: string, reign: number, sentAt: number, at = sentAt + 1) => ({
+  id: '',
+  way: node,
+  node,
+  reign,
+  sentAt,
+  at,
+});
+
+test('a late answer of the old primary is allowed, but no new commit there', () => {
+  expect(twoPrimaries([commit('b', 2, 10), commit('a', 1, 5, 20)])).toEqual([]);
+  expect(twoPrimaries([commit('b', 2, 10), commit('a', 1, 15)])).toHaveLength(1);
+  expect(twoPrimaries([commit('b', 2, 10), commit('a', 2, 15)])).toHaveLength(1);
+});
+
+test('only a verdict that stays wrong, or is missing, breaks the promise', () => {
+  const breaches = (marks: string) =>
+    wrongVerdicts(
+      [...marks].map((mark, at) => ({at, isWrong: mark === 'x'})),
+      2,
+    ).length;
+  expect(['xxx.xxx', '.xxxx.', ''].map(breaches)).toEqual([0, 1, 1]);
+});
+
+test('an outage needs a message, or an urgent alert that is still open', () => {
+  const begin = {thread: 't', kind: 'begin', urgency: 'urgent', isOpen: true, arrivedAt: 1} as const;
+  const end = {...begin, kind: 'end', urgency: 'quiet', isOpen: false, arrivedAt: 2} as const;
+  const told = [[], [begin], [begin, end], [{...begin, arrivedAt: 15}]];
+  expect(told.map(messages => untoldOutages([{at: 10}, {at: 50}], messages, 20).length)).toEqual([1, 0, 1, 0]);
+});
+
+test('a seed always gives the same episode, which shrinks to the steps that make it fail', async () => {
+  const episode = inventEpisode(25);
+  expect(inventEpisode(25)).toEqual(episode);
+  const needed = episode.steps.filter((_, index) => index % 2 === 1);
+  expect(needed).toHaveLength(2);
+  const shortest = await shrink(episode, async ({steps}) => needed.every(step => steps.includes(step)));
+  expect(shortest.steps).toEqual(needed);
+});

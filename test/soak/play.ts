@@ -1,0 +1,184 @@
+import {setTimeout} from 'node:timers/promises';
+import {recordContainers} from '../lab/clients/container-events.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
+import {compare, storyOf} from '../lab/truth/compare.ts';
+import {startWatcher} from '../lab/truth/watcher.ts';
+import {consoleProgram} from '../robot/driver/console-program.ts';
+import {describeStep, type Episode, isAction} from './episode.ts';
+import {inventory, leftOver, lostRows, notBack, notRestored} from './promises/of-cluster.ts';
+import {twoPrimaries, untoldOutages, wrongVerdicts} from './promises/of-history.ts';
+import {changesOfRefusals, falseResult} from './promises/of-results.ts';
+import type {SoakCluster} from './soak-cluster.ts';
+import {actions} from './steps/actions.ts';
+import {endFaults, faults} from './steps/faults.ts';
+import {waitForMoment} from './steps/moments.ts';
+import {type Run, startRun, status} from './steps/runs.ts';
+import {rowsTable, startWriters, type Writers} from './writers.ts';
+
+/** `isWhole`: the cluster can play another episode. */
+export type Played = {breaches: readonly string[]; isWhole: boolean; commands: readonly string[]; story: string};
+
+/** The limits of the promises in seconds, on a machine that keeps up. */
+const limits = {alone: 45, back: 120, verdict: 15, outage: 20, action: 600, settle: 60, endOfAlert: 240};
+
+/** `slowness` multiplies the limits. */
+type Stage = {cluster: SoakCluster; writers: Writers; slowness: number; runs: Run[]; note(line: string): void};
+
+type Lines = readonly string[];
+
+/** Asks until nothing is wrong or the time is over, and returns what is still wrong. */
+async function stillWrong(seconds: number, ask: () => Lines | Promise<Lines>): Promise<Lines> {
+  for (const end = Date.now() + seconds * 1000; ; await setTimeout(1000)) {
+    const lines = await ask();
+    if (lines.length === 0 || Date.now() > end) return lines;
+  }
+}
+
+export async function play(cluster: SoakCluster, episode: Episode, slowness: number): Promise<Played> {
+  const {lab, phone} = cluster;
+  await cluster.ask(await primaryOf(lab), `set role shop; ${rowsTable}`);
+  const [began, notes] = [Date.now(), [`began at ${new Date().toISOString()}`]];
+  const note = (line: string, at = Date.now()) => void notes.push(`${((at - began) / 1000).toFixed(1)} s: ${line}`);
+  const writers = startWriters(cluster);
+  const stage: Stage = {cluster, writers, slowness, runs: [], note};
+  const watcher = startWatcher({...lab, configFile: cluster.file}, consoleProgram.bundle);
+  const containers = recordContainers(lab);
+  try {
+    const unfit = await stillWrong(limits.back * slowness, () =>
+      watcher.said.length === 0 ? ['pgaf gives no verdict'] : notBack(cluster, writers, began),
+    );
+    if (unfit.length > 0) throw new Error(`the cluster is not healthy before ${episode.name}: ${unfit.join('; ')}`);
+    const before = await inventory(cluster);
+    const {results, resume} = await playSteps(stage, episode);
+    // An upgrade that has begun holds up every repair.
+    const isUpgrade = episode.steps.some(({kind}) => kind === 'upgrade');
+    const early = isUpgrade ? [] : await heal(stage);
+    const resumed = early.length > 0 ? [] : await resume();
+    const missing = early.length > 0 ? early : await heal(stage);
+    const {commits} = writers;
+    const ids = commits.map(({id}) => id);
+    const lasting =
+      missing.length > 0
+        ? missing
+        : await stillWrong(limits.settle * slowness, async () => [
+            ...(await lostRows(cluster, ids)),
+            ...(await leftOver(cluster, before)),
+          ]);
+    const untold = await stillWrong(limits.settle * slowness, () =>
+      untoldOutages(commits, phone.got, limits.outage * 1000 * slowness),
+    );
+    const seconds = compare(
+      watcher.said,
+      commits.map(({at}) => at),
+      Date.now(),
+    );
+    for (const {arrivedAt, kind, urgency, thread, title} of phone.got)
+      if (arrivedAt > began) note(`message ${thread}, ${kind}, ${urgency}: ${title}`, arrivedAt);
+    return {
+      breaches: [
+        ...twoPrimaries(commits),
+        ...lasting,
+        ...wrongVerdicts(seconds, limits.verdict * 1000 * slowness),
+        ...results,
+        ...resumed,
+        ...(await changesOfRefusals(cluster, stage.runs, await containers.end())),
+        ...untold,
+      ],
+      isWhole: lasting.length === 0 && !isUpgrade,
+      commands: stage.runs.map(({command, end}) => `${command}: ${end?.status}`),
+      story: [...notes, '', ...storyOf(seconds, began)].join('\n'),
+    };
+  } finally {
+    for (const {kill} of stage.runs) kill();
+    writers.stop();
+    watcher.end();
+    await containers.end();
+  }
+}
+
+function type({cluster, runs, note}: Stage, argv: Lines): Run {
+  const run = startRun(cluster, argv, note);
+  runs.push(run);
+  return run;
+}
+
+/** Waits for every run, and ends those that hang. */
+async function hangingRuns({runs, slowness}: Stage): Promise<Lines> {
+  const hanging = await stillWrong(limits.action * slowness, () =>
+    runs.filter(({end}) => !end).map(({command}) => `${command} does not end`),
+  );
+  for (const {kill} of runs) kill();
+  return hanging;
+}
+
+/** Plays the steps, ends the faults, and waits for the actions. `resume` completes those that have not ended well. */
+async function playSteps(stage: Stage, {steps, holdSeconds}: Episode) {
+  const {cluster, runs, note} = stage;
+  const primary = await primaryOf(cluster.lab);
+  const [standby = primary, other = standby] = cluster.lab.nodes.filter(({name}) => name !== primary.name);
+  const cast = {primary, standby, 'other standby': other, monitor: cluster.lab.monitor, 'that node': standby};
+  const orders = [];
+  for (const {kind} of steps) orders.push(isAction(kind) ? await actions[kind](cluster) : undefined);
+  const results: Promise<Lines>[] = [];
+  const resumptions: (() => Promise<Lines>)[] = [];
+  for (const [index, step] of steps.entries()) {
+    const shown = await waitForMoment(cluster, step.moment, runs.at(-1));
+    const [target, order] = [(step.role === 'that node' && shown) || cast[step.role], orders[index]];
+    note(`${describeStep(step)}${'state' in step.moment && !shown ? ', which has not come' : ''}: ${target.name}`);
+    if (!isAction(step.kind)) await faults[step.kind](cluster, target, runs);
+    if (order === undefined) continue;
+    const run = type(stage, order.argv(target));
+    results.push(falseResult(run, order, target));
+    resumptions.push(async () => {
+      if (run.end?.status === status.done || order.resume === undefined) return [];
+      const again = type(stage, await order.resume());
+      const lines = (await Promise.all([falseResult(again, order, target), hangingRuns(stage)])).flat();
+      return again.end?.status === status.done ? lines : [...lines, `${again.command} does not complete its work`];
+    });
+  }
+  await setTimeout(holdSeconds * 1000);
+  await endFaults(cluster);
+  note('all faults have ended');
+  return {
+    results: [...(await hangingRuns(stage)), ...(await Promise.all(results)).flat()],
+    async resume() {
+      const lines: string[] = [];
+      for (const resumption of resumptions) lines.push(...(await resumption()));
+      return lines;
+    },
+  };
+}
+
+/** Gives the cluster time to heal alone, and then types `pgaf repair` while something is wrong. A maintenance ends as a person would end it. */
+async function heal(stage: Stage): Promise<Lines> {
+  const {cluster, writers, slowness, runs} = stage;
+  const since = Date.now();
+  const stuck = new Set<string>();
+  const lines = await stillWrong(limits.back * slowness, async () => {
+    const wrong = await notBack(cluster, writers, since);
+    if (wrong.length === 0 || runs.some(({end}) => !end || end.at > Date.now() - 3000)) return wrong;
+    const resting = /(\w+)\|maintenance\|maintenance/.exec(wrong.join())?.[1];
+    const isDue = Date.now() > since + limits.alone * 1000;
+    // A repair would end this too, but the containers have to prevent it.
+    if (isDue && wrong.join().includes('report_lsn|fast_forward')) stuck.add('an election was stuck');
+    if (resting !== undefined && !(isDue && runs.at(-1)?.command.includes('maintenance off')))
+      type(stage, ['maintenance', 'off', resting, '--yes']);
+    else if (isDue) type(stage, ['repair', '--yes']);
+    return wrong;
+  });
+  return [
+    ...stuck,
+    ...lines.map(line => `not back after ${limits.back * slowness} s: ${line}`),
+    ...(await hangingRuns(stage)),
+  ];
+}
+
+/** The checks that take minutes come once, after the last episode of a cluster. Outages that follow each other have one end. */
+export async function lastChecks(cluster: SoakCluster, slowness: number): Promise<Lines> {
+  const urgent = () =>
+    cluster.phone
+      .open()
+      .filter(({urgency}) => urgency === 'urgent')
+      .map(({thread, title}) => `the alert ${thread} has no end: ${title}`);
+  return (await Promise.all([notRestored(cluster), stillWrong(limits.endOfAlert * slowness, urgent)])).flat();
+}

@@ -1,0 +1,47 @@
+import type {Message} from '../../../source/serve/messages/message.ts';
+import type {Commit} from '../writers.ts';
+
+// The promises that are judged by what was recorded. Each function returns one line for each breach.
+
+const clock = (time: number) => new Date(time).toISOString().slice(11, 23);
+
+/** A commit that was sent after a newer primary had acknowledged one, or two nodes on one timeline. */
+export function twoPrimaries(commits: readonly Commit[]): readonly string[] {
+  return [...Map.groupBy(commits, ({reign}) => reign)].flatMap(([reign, own]) => {
+    const nodes = new Set(own.flatMap(({node}) => node ?? []));
+    if (nodes.size > 1) return `${[...nodes].join(' and ')} have acknowledged commits on one timeline`;
+    const next = commits.find(each => each.reign > reign);
+    const late = next && own.find(({sentAt}) => sentAt > next.at);
+    return late ? `${late.way} has acknowledged a commit at ${clock(late.at)}, after a newer primary` : [];
+  });
+}
+
+/** `seconds`: whether the verdict has contradicted the writers, oldest first. */
+export function wrongVerdicts(seconds: readonly {at: number; isWrong: boolean}[], limitMs: number): readonly string[] {
+  let since: number | undefined;
+  for (const {at, isWrong} of seconds) {
+    since = isWrong ? (since ?? at) : undefined;
+    if (since !== undefined && at - since > limitMs)
+      return [`the verdict has contradicted the writers since ${clock(since)}`];
+  }
+  return seconds.length === 0 ? ['pgaf has given no verdict'] : [];
+}
+
+type Arrived = Pick<Message, 'thread' | 'kind' | 'urgency' | 'isOpen'> & {arrivedAt: number};
+
+/** The outages of more than `limitMs` that began with no urgent alert open, and that no message about an incident or planned work has followed. */
+export function untoldOutages(
+  commits: readonly Pick<Commit, 'at'>[],
+  messages: readonly Arrived[],
+  limitMs: number,
+): readonly string[] {
+  return commits.flatMap(({at: from}, index) => {
+    const until = commits[index + 1]?.at ?? from;
+    if (until - from <= limitMs) return [];
+    const earlier = new Map(messages.filter(({arrivedAt}) => arrivedAt <= from).map(each => [each.thread, each]));
+    const isTold =
+      [...earlier.values()].some(({isOpen, urgency}) => isOpen && urgency === 'urgent') ||
+      messages.some(({arrivedAt, kind}) => arrivedAt > from && !['warning', 'cleared', 'test'].includes(kind));
+    return isTold ? [] : `no message tells of the outage from ${clock(from)} to ${clock(until)}`;
+  });
+}

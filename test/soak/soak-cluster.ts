@@ -1,0 +1,102 @@
+import {existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {parse, stringify} from 'yaml';
+import {openPhone} from '../bootstrap/watchers/first-user.ts';
+import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
+import {hastenCheckpoints} from '../lab/cluster.ts';
+import {must} from '../lab/command.ts';
+import {type Lab, type LabServer, planOf, raiseLab} from '../lab/lab.ts';
+import {diskDirectory} from '../lab/machines/machine.ts';
+import {installPackages} from '../lab/machines/packages.ts';
+import {loadRouterImage} from '../router/pooled-lab.ts';
+import type {Shape} from './episode.ts';
+
+export type SoakCluster = Awaited<ReturnType<typeof soakCluster>>;
+
+/** A cluster with all parts: routers, pools, watchers and an archive. A lab with a `standing` name is kept, and used again. */
+export async function soakCluster(shape: Shape, standing?: string) {
+  const lab = await raiseLab({
+    name: standing ?? `soak-${process.pid}`,
+    shape: shape.nodes === 2 ? 'two' : 'three',
+    suite: shape.postgres === 17 ? 'trixie' : 'bookworm',
+    bare: true,
+    ...(standing === undefined && {owner: process.pid}),
+  });
+  const home = join(lab.directory, 'person');
+  const file = join(home, 'pgaf.yaml');
+  const phone = await openPhone(lab);
+  const start = (...argv: readonly string[]) => spawnPgaf(home, ...argv);
+  const pgaf = (...argv: readonly string[]) => ended(start(...argv));
+  async function done(...argv: readonly string[]): Promise<string> {
+    const {exitCode, stdout, stderr} = await pgaf(...argv);
+    if (exitCode !== 0) throw new Error(`pgaf ${argv.join(' ')}: ${stdout}${stderr}`);
+    return stdout;
+  }
+  /** The output of a shell script on a host. Undefined if it fails, or if the host is off. */
+  async function onHost(host: string, script: string, ...words: readonly string[]): Promise<string | undefined> {
+    const result = await lab.exec(host, ['sh', '-c', script, 'sh', ...words], {timeout: 10_000}).catch(() => undefined);
+    return result?.exitCode === 0 ? result.stdout.trim() : undefined;
+  }
+  /** The answer of a server. Undefined if it gives none. */
+  function ask(server: LabServer, sql: string): Promise<string | undefined> {
+    const database = server.name === lab.monitor.name ? 'pg_auto_failover' : 'shop';
+    return onHost(
+      server.host,
+      `docker exec ${server.container} psql -XqAt -p ${server.port} -d ${database} -c "$1"`,
+      sql,
+    );
+  }
+  if (!existsSync(file)) {
+    for (const folder of [home, join(lab.directory, 'archive')]) mkdirSync(folder, {recursive: true});
+    await giveDisks(lab);
+    await loadRouterImage(lab);
+    writeFileSync(file, configurationOf(lab, shape, phone.url));
+    await done('bootstrap', '--yes');
+    await hastenCheckpoints(planOf(lab.name));
+  }
+  const password: string = JSON.parse(await done('connect', '--json', '--show-password')).password;
+  return {
+    lab,
+    shape,
+    file,
+    phone,
+    login: {user: 'shop', database: 'shop', password},
+    start,
+    pgaf,
+    done,
+    onHost,
+    ask,
+    async close() {
+      phone.close();
+      if (standing === undefined) await lab.down();
+    },
+  };
+}
+
+/** boot.sh mounts these files. They are sparse, so a full disk takes no room. */
+async function giveDisks(lab: Lab): Promise<void> {
+  await installPackages(() => undefined, [['mkfs.ext4', 'e2fsprogs']]);
+  await Promise.all(
+    lab.hosts().map(async ({name}, index) => {
+      await lab.fault('poweroff', name);
+      const image = join(diskDirectory(planOf(lab.name), index + 1), 'volumes.img');
+      await must(['mkfs.ext4', '-qF', '-m0', '-N100000', '-Elazy_journal_init', image, '100G']);
+      await lab.fault('poweron', name);
+    }),
+  );
+}
+
+function configurationOf(lab: Lab, {failover}: Shape, webhook: string): string {
+  const [cluster] = parse(readFileSync(lab.configFile, 'utf8')).clusters;
+  const bootstrap = {
+    database: {name: 'shop', user: 'shop'},
+    failover,
+    router: {pool: {size: 10}},
+    watch: true,
+    // pg_rewind copies all WAL that the primary keeps.
+    parameters: {wal_keep_size: '256MB'},
+  };
+  const hosts = cluster.hosts.map((host: object) => ({...host, user: 'oncall'}));
+  const backup = {archive: {folder: join(lab.directory, 'archive')}};
+  return stringify({clusters: [{...cluster, name: 'shop', hosts, bootstrap, backup, notify: [{webhook}]}]});
+}

@@ -1,0 +1,66 @@
+import {appendFileSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {isDeepStrictEqual} from 'node:util';
+import {evidenceOf} from '../lab/evidence.ts';
+import {repositoryDirectory} from '../lab/places.ts';
+import {describeStep, type Episode, inventEpisode} from './episode.ts';
+import {lastChecks, play} from './play.ts';
+import {type SoakCluster, soakCluster} from './soak-cluster.ts';
+
+/** `slowness` multiplies the time limits of the promises. A `standing` lab stays as the last episode has left it. */
+export type SoakOptions = {slowness?: number; standing?: string | undefined};
+
+export function* invented(firstSeed: number, {episodes = Infinity, minutes = Infinity}): Generator<Episode> {
+  const end = Date.now() + minutes * 60_000;
+  for (let seed = firstSeed; seed < firstSeed + episodes && Date.now() < end; seed++) yield inventEpisode(seed);
+}
+
+/** Plays episodes, and returns the promises that they have broken. Episodes of one shape share a cluster, as long as it heals. */
+export async function soak(
+  episodes: Iterable<Episode>,
+  {slowness = 1, standing}: SoakOptions = {},
+): Promise<readonly string[]> {
+  const broken: string[] = [];
+  let cluster: SoakCluster | undefined;
+  let last: {episode: Episode; isWhole: boolean; since: string} | undefined;
+  async function report(breaches: readonly string[], story = ''): Promise<void> {
+    if (cluster === undefined || last === undefined || breaches.length === 0) return;
+    const {episode, since} = last;
+    const file = join(repositoryDirectory, `failed-soak-${episode.name}.log`);
+    writeFileSync(
+      file,
+      [JSON.stringify(episode), ...breaches, story, await evidenceOf(cluster.lab, since)].join('\n\n'),
+    );
+    broken.push(...breaches.map(line => `${episode.name}: ${line}`));
+    console.log([...breaches.map(line => `  BROKEN: ${line}`), `  steps and logs: ${file}`].join('\n'));
+  }
+  async function leaveCluster(): Promise<void> {
+    if (cluster !== undefined && last?.isWhole) {
+      last = {...last, episode: {...last.episode, name: `${last.episode.name}-end`}};
+      await report(await lastChecks(cluster, slowness));
+    }
+    await cluster?.close();
+    cluster = undefined;
+  }
+  try {
+    for (const episode of episodes) {
+      if (last !== undefined && !(last.isWhole && isDeepStrictEqual(cluster?.shape, episode.shape))) {
+        if (standing !== undefined) break;
+        await leaveCluster();
+      }
+      if (cluster === undefined) console.log(`a cluster: ${JSON.stringify(episode.shape)}`);
+      cluster ??= await soakCluster(episode.shape, standing);
+      const since = new Date().toISOString();
+      console.log(`${episode.name}: ${episode.steps.map(describeStep).join('; ')}`);
+      const {breaches, isWhole, commands, story} = await play(cluster, episode, slowness);
+      last = {episode, isWhole, since};
+      appendFileSync(join(cluster.lab.directory, 'soak.log'), `== ${episode.name}\n${story}\n`);
+      console.log(`  ${[`${Math.round((Date.now() - Date.parse(since)) / 1000)} s`, ...commands].join('; ')}`);
+      await report(breaches, story);
+    }
+    await leaveCluster();
+    return broken;
+  } finally {
+    await cluster?.close();
+  }
+}
