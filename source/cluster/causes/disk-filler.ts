@@ -1,8 +1,10 @@
 import {size} from '../../text/size.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import type {ClientsReading} from '../application/clients-reading.ts';
 import {servedBy} from '../application/served.ts';
 import {advice, type Remedy} from '../remedies/remedy.ts';
 import {culpritName, endCulprit} from '../sessions/culprit.ts';
+import {clientWords} from '../sessions/session.ts';
 import type {Filesystem} from '../snapshot.ts';
 
 /** Temporary files count when they take this part of the room that would be free without them. */
@@ -10,24 +12,46 @@ const noteworthyPart = 0.1;
 
 const limit = 'Keep the application from sending that statement again, or set temp_file_limit for its role';
 
+/** `cause` is for the title. Only a filler whose size pgaf has measured has one. */
+type Filler = {cause?: string; seen: string; remedy: Remedy};
+
 /** What fills the disk of a node, if it would fill the disk of the next primary too. Undefined if pgaf sees nothing of that kind. */
-export function movingFiller(
-  evidence: Evidence,
-  node: NodeEvidence,
-  {freeBytes, holds}: Filesystem,
-): {seen: string; remedy: Remedy} | undefined {
-  const {temporary, errors = [], unarchived} = servedBy(evidence, node).clients;
-  if (holds === 'data' && temporary !== undefined && temporary.bytes > (temporary.bytes + freeBytes) * noteworthyPart) {
+export function movingFiller(evidence: Evidence, node: NodeEvidence, filesystem: Filesystem): Filler | undefined {
+  const {errors = [], unarchived} = servedBy(evidence, node).clients;
+  const temporary = temporaryOn(evidence, node, filesystem);
+  if (temporary !== undefined) {
     const {bytes, session} = temporary;
+    const client = session === undefined ? '' : ` of ${clientWords({...session, address: undefined})}`;
     return {
+      cause: `temporary files${client} take ${size(bytes)}`,
       seen: `temporary files take ${size(bytes)}${session === undefined ? '' : `, most of them those of ${culpritName(session)}`}`,
       remedy: session === undefined ? limit : advice`${endCulprit(node.name, session)}. ${limit}`,
     };
   }
   // PostgreSQL deletes the files of a statement that fails, and its job may start it again.
   const failure = errors.find(({text}) => text.includes('pgsql_tmp'));
-  if (holds === 'data' && failure !== undefined) return {seen: `log of ${node.name}: ${failure.text}`, remedy: limit};
+  if (filesystem.holds === 'data' && failure !== undefined)
+    return {seen: `log of ${node.name}: ${failure.text}`, remedy: limit};
   return unarchived === undefined || unarchived.files === 0
     ? undefined
     : {seen: `WAL files that wait for the archive: ${unarchived.files}`, remedy: 'Repair the archive'};
+}
+
+function temporaryOn(
+  evidence: Evidence,
+  node: NodeEvidence,
+  {freeBytes, holds}: Filesystem,
+): ClientsReading['temporary'] {
+  const {temporary} = servedBy(evidence, node).clients;
+  const bytes = holds === 'data' ? (temporary?.bytes ?? 0) : 0;
+  return bytes > (bytes + freeBytes) * noteworthyPart ? temporary : undefined;
+}
+
+/** A single reading has no trend. But the temporary files of a running statement did not exist when its transaction began. */
+export function withKnownPast(evidence: Evidence, node: NodeEvidence, filesystem: Filesystem): Filesystem {
+  const [only, second] = filesystem.trend ?? [];
+  const temporary = temporaryOn(evidence, node, filesystem);
+  if (only === undefined || second !== undefined || temporary?.session?.state !== 'active') return filesystem;
+  const at = only.at - temporary.session.transactionSeconds * 1000;
+  return {...filesystem, trend: [{at, freeBytes: only.freeBytes + temporary.bytes}, only]};
 }

@@ -170,6 +170,19 @@ describe('a switchover away from a disk that fills', () => {
     expect(actions(host(1, filling))).toEqual(['switchover']);
   });
 
+  test('a single reading names the client whose temporary files grow, and a measured rest overrules that', () => {
+    const report = {...session, role: 'shop', application: 'reports'};
+    const titles = (nodeDisk: HostSnapshot['nodeDisk'], state = 'active') =>
+      findings(
+        host(1, {...withClients({temporary: {bytes: 40 * gigabyte, session: {...report, state}}}), nodeDisk}),
+      ).map(({title}) => title);
+    expect(titles(looks([0, 40]))).toEqual([
+      expect.stringMatching(/full in about 50 s; temporary files of shop \(reports\) take 40/),
+    ]);
+    expect(titles(looks([0, 40]), 'idle in transaction')).toEqual([]);
+    expect(titles(looks([30, 40], [0, 40]))).toEqual([]);
+  });
+
   test('is not advised for temporary files, for WAL that waits for the archive, or if a standby fills too', () => {
     expect(actions(host(1, withClients({temporary: {bytes: 6 * gigabyte, session}})))).toEqual(['terminate']);
     expect(actions(host(1, withClients({errors: [loggedError(noSpace)]})))).toEqual([]);

@@ -5,7 +5,7 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import {isSoundStandby} from '../../analysis/tolerance.ts';
 import {fullBytes} from '../../analysis/writable.ts';
 import type {Found, Severity} from '../../assessment.ts';
-import {movingFiller} from '../../causes/disk-filler.ts';
+import {movingFiller, withKnownPast} from '../../causes/disk-filler.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {fillRate, freePart, secondsUntilFull} from '../../readings/disk-trend.ts';
 import {actionMove, advice, joinRemedies, type Remedy} from '../../remedies/remedy.ts';
@@ -39,6 +39,7 @@ export function diskFindings(evidence: Evidence, situations: readonly GroupSitua
         {
           ...found,
           ...harmOf(evidence, situations, disk),
+          title: filler?.cause === undefined ? found.title : `${found.title}; ${filler.cause}`,
           evidence: filler === undefined ? found.evidence : [filler.seen, ...found.evidence],
         },
       ];
@@ -88,7 +89,13 @@ function disksIn(
   if (sample === undefined || reading === undefined) return [];
   const age = Math.max(0, (evidence.now - sample.at) / 1000);
   if (age > currentForSeconds) return [];
-  return reading.filesystems.map(filesystem => ({filesystem, ...holder, reading, source: sample.source, age}));
+  return reading.filesystems.map(filesystem => ({
+    filesystem: holder.node === undefined ? filesystem : withKnownPast(evidence, holder.node, filesystem),
+    ...holder,
+    reading,
+    source: sample.source,
+    age,
+  }));
 }
 
 /** Whether two containers see the same filesystem. A disk of the host has the same device name in both. */
