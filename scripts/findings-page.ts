@@ -4,15 +4,16 @@ import {codeTopics, explainedCodes} from '../source/cluster/codes/codes.ts';
 import type {ExplainedCode} from '../source/cluster/codes/explained-code.ts';
 import {symptoms} from '../source/cluster/codes/topics.ts';
 import {isRepairedByKey} from '../test/advice/key-repairs.ts';
+import {median} from '../test/bench/statistics.ts';
 import {firstAnswers} from '../test/cluster/verdict/first-answers.ts';
-import {readResults, resultTable} from '../test/lab/truth/results.ts';
+import {readResults} from '../test/lab/truth/results.ts';
 
 /** Writes docs/findings.md: `node scripts/findings-page.ts`. A test fails when it is not current. */
 export const findingsPage = fileURLToPath(new URL('../docs/findings.md', import.meta.url));
 
 export function findingsText(): string {
   const topics = codeTopics.flatMap(({title, codes}) => [`## ${title}`, ...codes.map(section)]);
-  return `${[title, index(), introduction, ...topics, delays(), ...onRealCluster()].join('\n\n')}\n`;
+  return `${[title, index(), introduction, ...topics, delays(), onRealCluster()].join('\n\n')}\n`;
 }
 
 const title = `<!-- Written by scripts/findings-page.ts from source/cluster/findings/ and source/cluster/codes/. Do not edit it here. -->
@@ -39,9 +40,7 @@ function index(): string {
 
 const introduction = `## The verdict
 
-The first line of the console, and of \`pgaf status\`, says whether the application can write: \`can write\`, \`NO WRITES\` or
-\`writes ?\`. \`back in ~35 s\` follows if writes return without your help, and \`until repaired\` if they do not.
-[Can the application write?](writes.md) says how pgaf finds out.
+The first line of the console, and of \`pgaf status\`, says [whether the application can write](writes.md).
 
 | level | meaning | what to do |
 |---|---|---|
@@ -60,6 +59,7 @@ Each finding ends with a code, and so do many checks of actions. \`:explain R05\
 show the same text as this page, without a configuration file. In \`pgaf status --json\` it is the field \`code\`.
 
 - Type \`:container start NODE\` in the console, with the real name in place of NODE. In a shell, type \`pgaf container start NODE\`.
+- **\`!\` repairs it** marks the codes that this key and \`pgaf repair\` repair, where the finding names a command or an action.
 - CONTAINER is the name of the container on its host, and MONITOR that of the monitor, usually \`pg_monitor\`.
 - The replication quorum is the group of standbys that acknowledge commits. An election needs a report from each of them.`;
 
@@ -76,30 +76,29 @@ once a second in the simulated cluster, with the delays of SSH.
 ${rows.join('\n')}`;
 }
 
-/** How soon the verdict is correct after a fault, measured on the lab; empty if it was never measured. */
-function onRealCluster(): readonly string[] {
+/** How soon the verdict is correct after a fault, measured on the lab. */
+function onRealCluster(): string {
   const results = readResults();
-  return results.length === 0
-    ? []
-    : [
-        `### On a real cluster
+  const row = (what: string, field: 'wrong' | 'shownAfter' | 'clearedAfter') => {
+    const seconds = results.map(each => each[field] ?? Number.POSITIVE_INFINITY);
+    return `| ${what} | ${median(seconds)} s | ${Math.max(...seconds)} s |`;
+  };
+  return `### On a real cluster
 
-\`npm run lab -- truth\` and \`npm run test:all -- lab/truth\` measure this on the
-[lab](development.md#the-lab), here on two cores and with shorter timeouts of the monitor. An application writes five rows a second
-beside \`pgaf status --watch\`.
+\`npm run lab -- truth\` makes [${results.length} faults](../test/lab/truth/measured.json) on the [lab](development.md#the-lab), here on two cores
+and with shorter timeouts of the monitor. An application writes five rows a second beside \`pgaf status --watch\`.
 
-- *wrong*: for how long the verdict contradicted what the application experienced, from the fault to the end of the repair
-- *cause first after*: how long after the fault the first finding named its cause, and the code of that finding
-- *gone after the repair*: how long the finding stayed after the cause had been repaired
-
-${resultTable(results)}`,
-      ];
+| | median | worst |
+|---|--:|--:|
+${row('the verdict contradicts the application, from the fault to the end of the repair', 'wrong')}
+${row('until the first finding names the cause', 'shownAfter')}
+${row('the finding stays after the repair', 'clearedAfter')}`;
 }
 
 function section({code, name, meaning, effect, whatToDo, avoid = []}: ExplainedCode): string {
   const steps = [...whatToDo, ...avoid].map(step => `- ${step}`).join('\n');
-  const key = isRepairedByKey(code) ? 'yes, where the finding names a command or an action' : 'no';
-  return `### ${code}: ${name}\n\n${meaning}\n\nWrites and data: ${effect}\n\nRepaired by \`!\` and \`pgaf repair\`: ${key}.\n\n${steps}`;
+  const key = isRepairedByKey(code) ? ' **`!` repairs it.**' : '';
+  return `### ${code}: ${name}\n\n${meaning}${key}\n\nWrites and data: ${effect}\n\n${steps}`;
 }
 
 export function writeFindingsPage(): void {

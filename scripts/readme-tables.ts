@@ -40,12 +40,15 @@ function exitsTable(): readonly string[] {
   return ['| command | exit status |', '|---|---|', ...rows];
 }
 
+/** The keys of a screen stand together. A key of the cluster screen that works elsewhere too is listed once. */
 function keysTable(): readonly string[] {
-  const rows = bindings.map(
-    binding =>
-      `| ${binding.keys.map(shown).join(' ')} | ${binding.title} | ${where(binding)} | ${bindingName(binding, actionKinds)} |`,
-  );
-  return ['| key | what it does | where | name |', '|---|---|---|---|', ...rows];
+  const rows = [...Map.groupBy(bindings, where)].flatMap(([screen, own]) => [
+    `| **${screen}** |||`,
+    ...own.map(
+      binding => `| ${binding.keys.map(shown).join(' ')} | ${binding.title} | ${bindingName(binding, actionKinds)} |`,
+    ),
+  ]);
+  return ['| key | what it does | name |', '|---|---|---|', ...rows];
 }
 
 function actionsTable(): readonly string[] {
@@ -68,7 +71,8 @@ function shown(key: string): string {
 }
 
 function where(binding: Binding): string {
-  return binding.screens.length >= 5 ? '' : binding.screens.join(', ');
+  if (binding.screens.length >= 5) return 'most screens';
+  return binding.screens.includes('cluster') ? 'cluster' : binding.screens.join(', ');
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
