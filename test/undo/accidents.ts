@@ -32,7 +32,8 @@ export function undoesAccidents(lab: () => Lab): void {
   const newName = (printed: string) => /(\S+) is back with/.exec(printed)?.[1] ?? printed;
 
   it('a dropped table comes back with its rows, its view and all its parts, and no later row is lost', async () => {
-    await sql("insert into orders (note) values ('after the backup')");
+    // After a vacuum, the records of the catalogs also have pages of the visibility map.
+    await sql("insert into orders (note) values ('after the backup'); vacuum pg_class, pg_attribute");
     const shape = `select relowner::regrole, relacl, (select string_agg(indexdef, ';' order by indexdef) from pg_indexes where tablename = 'orders'),
       (select count(*) from pg_constraint where conrelid = pg_class.oid and convalidated) from pg_class where relname = 'orders'`;
     const before = [await checksum('orders'), await sql(shape)];

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parseLsn} from '../../source/cluster/lsn.ts';
 import {Catalogs} from '../../source/undo/wal/catalogs.ts';
+import {heapChange} from '../../source/undo/wal/heap.ts';
 import {lossReader} from '../../source/undo/wal/losses.ts';
 
 test('bytes that are no WAL record list no loss, and stop nothing', () => {
@@ -19,4 +20,14 @@ test('bytes that are no WAL record list no loss, and stop nothing', () => {
       expect(reader.losses()).toEqual([]);
     }),
   );
+});
+
+test('a page of the visibility map is not the old page of a row', () => {
+  const page = (number: number, isMain = true) => ({database: 5, file: 1259, isMain, number, data: Buffer.alloc(0)});
+  const oldPage = (info: number, ...blocks: ReturnType<typeof page>[]) =>
+    heapChange({transaction: 9, manager: 10, info, blocks, data: Buffer.alloc(14)})?.from?.block.number;
+  const [remove, update] = [0x10, 0x20];
+  expect(oldPage(remove, page(14), page(0, false))).toBe(14);
+  expect(oldPage(update, page(14), page(0, false))).toBe(14);
+  expect(oldPage(update, page(14), page(3), page(0, false))).toBe(3);
 });

@@ -29,7 +29,9 @@ const heapManager = 10;
 const [insert, remove, update, hotUpdate] = [0x00, 0x10, 0x20, 0x40];
 
 /** What an `INSERT`, `DELETE` or `UPDATE` does (`access/heapam_xlog.h`). Undefined for any other record. */
-export function heapChange({manager, info, blocks: [block, oldBlock], data}: WalRecord): HeapChange | undefined {
+export function heapChange({manager, info, blocks, data}: WalRecord): HeapChange | undefined {
+  // After a vacuum, newer releases also name the pages of the visibility map.
+  const [block, oldBlock] = blocks.filter(({isMain}) => isMain);
   if (manager !== heapManager || block === undefined) return undefined;
   const operation = info & 0x70;
   const written = (offset: number, flags: number) => ({
