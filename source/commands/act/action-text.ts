@@ -103,7 +103,7 @@ export function progressEntries(now: () => number): (before: ActionRun, after: A
     const unknown = after.outcome?.kind === 'unknown' && before.outcome === undefined ? [after.outcome.message] : [];
     const earlier = joinedSteps(before.steps);
     const ofSteps = joinedSteps(after.steps).flatMap((step, index) =>
-      isStepwise ? titleLines(earlier[index], step) : stepLines(earlier[index], step, after.steps.length > 1),
+      isStepwise ? titleLines(earlier[index], step) : stepLines(earlier[index], step, after),
     );
     const texts = [
       ...ofSteps,
@@ -156,11 +156,11 @@ function followNotes(
   };
 }
 
-function stepLines(before: StepRun | undefined, step: StepRun, several: boolean): readonly string[] {
+function stepLines(before: StepRun | undefined, step: StepRun, run: ActionRun): readonly string[] {
   const known = before?.output ?? [];
   // When the output buffer of a step is full, each new line pushes out the oldest one.
   const fresh = step.output === known ? [] : step.output.slice(step.output.length > known.length ? known.length : -1);
-  const words = before?.state === step.state ? undefined : stateWords(step, several);
+  const words = before?.state === step.state ? undefined : stateWords(step, run);
   return [
     ...fresh.filter(line => !isHarmless(line) && !isStateTable(line)).map(line => `| ${line}`),
     ...(words === undefined ? [] : [words]),
@@ -172,15 +172,14 @@ function isStateTable(line: string): boolean {
   return /^\s*(\d\d:\d\d:\d\d|Time) \||^-+\+-|INFO {2}Following table displays/.test(line);
 }
 
-/** A longer command would bury the progress, so its title stands for it. `--details` prints it with the plan. */
-const longestRunning = 240;
-
-function stateWords(step: StepRun, several: boolean): string | undefined {
+/** Commands would bury the progress, so titles stand for them while all goes well. `--details` prints them with the plan. */
+function stateWords(step: StepRun, {action, steps}: ActionRun): string | undefined {
   const command = `${step.host}: ${shownCommand(step.argv)}`;
+  const isOnly = steps.filter(({prepares}) => prepares !== true).length === 1;
+  const title = step.title ?? (isOnly ? action.title : shownCommand(step.argv, commandColumns));
   switch (step.state) {
     case 'running':
-      if (command.length <= longestRunning && step.prepares !== true) return command;
-      return `${step.host}: ${step.title ?? shownCommand(step.argv, commandColumns)}`;
+      return `${step.host}: ${title}`;
     case 'skipped':
       return `already done: ${step.title ?? command}`;
     case 'failed':
@@ -188,7 +187,7 @@ function stateWords(step: StepRun, several: boolean): string | undefined {
     case 'unknown':
       return `outcome not known: ${step.title ?? command}`;
     case 'succeeded':
-      return several && step.prepares !== true ? `done: ${step.title ?? command}` : undefined;
+      return isOnly || step.prepares === true ? undefined : `done: ${title}`;
     default:
       return undefined;
   }

@@ -37,7 +37,7 @@ test('if the connection is cut while an action runs, the outcome is unknown and 
       stderr(text) {
         written.stderr += text;
         // The command has begun; a state that lasts a moment may never be seen.
-        if (/\d s +vm3: docker exec/.test(written.stderr)) cut ??= thread.ask({ask: 'command', line: 'partition vm3'});
+        if (/\d s +vm3: Switchover/.test(written.stderr)) cut ??= thread.ask({ask: 'command', line: 'partition vm3'});
       },
       ask: askNobody,
       signal: new AbortController().signal,

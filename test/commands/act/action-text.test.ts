@@ -67,7 +67,7 @@ describe('the words of an action', () => {
     const output = ['03:12:47 1 INFO  Listening', '03:12:47 | pg_node1 | 1 | x | primary | draining'];
     const started: ActionRun = {...running, steps: [{...step, state: 'running'}]};
     expect(words(running, started)).toEqual([
-      expect.stringMatching(/^ {3}0\.1 s {2}vm3: docker exec -e PGUSER= pg_monitor/),
+      '   0.1 s  vm3: Switchover',
     ]);
     const spoke: ActionRun = {...started, steps: [{...step, state: 'running', output}]};
     expect(words(started, spoke)).toEqual(['   0.1 s  | 03:12:47 1 INFO  Listening']);
