@@ -12,7 +12,7 @@ import type {HostCheck} from '../checks/host-check.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
 import {hostsOf} from '../files/desired-cluster.ts';
 import {inOrder, laterSentences, planSentences} from '../plan/plan-sentences.ts';
-import {bootstrapPlanLines, checkLines, doubtsOf, nothingToDo} from '../plan/plan-text.ts';
+import {bootstrapPlanLines, checkLines, doubtsOf, nothingToDo, unknownPlan} from '../plan/plan-text.ts';
 import {titleOf} from '../plan/step.ts';
 import {argvOf} from '../plan/step-argv.ts';
 import {notServing} from '../survey/membership.ts';
@@ -118,6 +118,9 @@ function wholePlan(proposed: Proposed, situation: Situation, backsUp: boolean): 
   const {found, forgetting, changes, coming} = proposed;
   const {cluster, plan, checks} = found;
   const hosts = inOrder(hostsOf(cluster));
+  const unknown = unknownPlan(checks);
+  if (unknown !== undefined)
+    return {...stepwisePlan(situation, cluster.name, []), meaning: [unknown], details: checkLines(checks, hosts)};
   const [before, after] = [forgetting?.plan(situation), changes.map(change => change.plan(situation))];
   const own = plan.steps.map(step => ({
     host: step.host,

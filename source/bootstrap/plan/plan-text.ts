@@ -118,6 +118,12 @@ export function shortPlanLines(plan: BootstrapPlan, hosts?: readonly string[]): 
   ];
 }
 
+/** The text in place of a plan while a host does not answer. That plan would take the host for empty. */
+export function unknownPlan(checks: readonly HostCheck[]): string | undefined {
+  const silent = checks.filter(({id, result}) => id === 'ssh' && result === 'fail').map(({host}) => host);
+  return silent.length === 0 ? undefined : `pgaf cannot plan without an answer from ${fewNames(inOrder(silent))}.`;
+}
+
 /** The text for a plan that has no steps. */
 export function nothingToDo({renewals, drift}: BootstrapPlan): string {
   if (renewals.length > 0) return 'Nothing to create. Some changes need new containers: `pgaf apply --rolling`.';

@@ -8,6 +8,7 @@ import {
   checkMatrix,
   passedOnHosts,
   shortPlanLines,
+  unknownPlan,
   workLine,
   wrongLines,
 } from '../../bootstrap/plan/plan-text.ts';
@@ -29,6 +30,8 @@ export function bootstrapLines(
   const linesOf = (run: ActionRun) => (hasDetails ? detailedPlanLines : planLines)(run, situation);
   const [before, after] = [forgetting === undefined ? [] : linesOf(forgetting), changes.map(linesOf)];
   const warnings = wrongLines(checks.filter(({result}) => result === 'warn'));
+  const unknown = unknownPlan(checks);
+  if (unknown !== undefined) return withGaps([hasDetails ? checkMatrix(checks, hosts) : [], [unknown], warnings]);
   if (hasDetails)
     return withGaps([[...checkMatrix(checks, hosts), ...warnings], before, bootstrapPlanLines(plan), ...after]);
   const [passed, work] = [passedOnHosts(checks), workLine(plan)];

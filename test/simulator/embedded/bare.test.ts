@@ -31,6 +31,11 @@ test('pgaf bootstrap creates the cluster of the scenario bare, finds nothing mor
   expect((await pgaf('teardown', 'other', '--yes')).status).toBe(64);
   expect((await pgaf('teardown', 'demo', '--yes')).status).toBe(0);
   expect((await pgaf('bootstrap', '--yes')).text).toContain(': 3 nodes and their monitor are up');
+
+  await cluster.ask({ask: 'command', line: 'poweroff vm2'});
+  const blind = await pgaf('apply', '--yes', '--force');
+  expect(blind).toMatchObject({status: 4, text: expect.stringContaining('cannot plan without an answer from vm2')});
+  expect(blind.text).not.toMatch(/^ +1\. /m);
 });
 
 function run(command: string, argv: readonly string[]): Promise<{status: number | null; text: string}> {
