@@ -189,6 +189,14 @@ test('a node that comes and goes is one incident', () => {
   expect(new Set(slow.map(({thread}) => thread)).size).toBe(1);
 });
 
+test('a node that fails again is told at once, if a later message has not named it', () => {
+  const steps = ['5 poweroff vm2', '30 poweron vm2', '70 stop pg_node3', '100 start pg_node3', '130 poweroff vm2'];
+  const sent = messagesIn(play(steps, 170, overSsh));
+  expect(kinds(sent)).toEqual(['begin', 'worse', 'worse']);
+  expect(sent[2]?.text).toContain('vm2');
+  expect(sent[2]?.second).toBeLessThanOrEqual(130 + 10);
+});
+
 test('a cluster that pgaf cannot see is a message of its own, and is not called down', () => {
   const lost = {kind: 'timeout', message: 'no answer'} as const;
   const blind = (snapshot: Snapshot, second: number, now: number): Snapshot => {

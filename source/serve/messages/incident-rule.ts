@@ -65,12 +65,18 @@ function isRecovering(incident: Incident | undefined, stage: Stage): boolean {
 }
 
 /** New findings during an incident. One about a node that is already in trouble is mostly a passing consequence, so it has to last longer. */
-function addedTroubles({troubles}: Memory, {isPlanned}: Incident, {assessed, at}: Moment): readonly Finding[] {
+function addedTroubles(
+  {troubles, since: began}: Memory,
+  {isPlanned, toldAt}: Incident,
+  {assessed, at}: Moment,
+): readonly Finding[] {
   const known = Object.values(troubles).flatMap(({told, node}) => (told === 'incident' ? (node ?? []) : []));
   // A node in maintenance may be stopped, and nobody needs a message about that.
   const consequenceMs = isPlanned ? Number.POSITIVE_INFINITY : 300_000;
+  // If the cluster has been well since the last message, this is a new failure.
+  const newMs = (began.degraded ?? toldAt) > toldAt ? degradedSeconds * 1000 : 10_000;
   const waitMs = ({node, severity}: Finding) =>
-    node === null || !known.includes(node) ? 10_000 : severity === 'critical' ? 30_000 : consequenceMs;
+    node === null || !known.includes(node) ? newMs : severity === 'critical' ? 30_000 : consequenceMs;
   return unreported(troubles, assessed.assessment, ({since}, finding) => at - since >= waitMs(finding));
 }
 
@@ -182,13 +188,17 @@ function ended(memory: Memory, incident: Incident, moment: Moment): RuleResult {
     ],
     secondsWithoutWrites: gap.seconds,
   };
-  const after = {...memory, troubles: withoutGone(memory.troubles), gap: {...noGap, endedAt: gap.endedAt}};
+  const after = {...memory, gap: {...noGap, endedAt: gap.endedAt}};
   return withReport(after, {...incident, stage: 'over', relievedAt: at}, draft, moment);
 }
 
 function withReport(memory: Memory, incident: Incident, draft: Draft, {at}: Moment): RuleResult {
   return {
-    memory: {...memory, incident: {...incident, toldAt: at}, troubles: asReported(memory.troubles, 'incident')},
+    memory: {
+      ...memory,
+      incident: {...incident, toldAt: at},
+      troubles: asReported(withoutGone(memory.troubles), 'incident'),
+    },
     draft,
   };
 }

@@ -51,7 +51,7 @@ export function asReported(troubles: Troubles, reportedAs: NonNullable<Trouble['
   return Object.fromEntries(Object.entries(troubles).map(([key, trouble]) => [key, marked(trouble)]));
 }
 
-/** Forgets the findings of an incident that is over, so that the next incident reports them again. */
+/** Forgets the findings of an incident that have gone. A new message no longer names them, so their return is news. */
 export function withoutGone(troubles: Troubles): Troubles {
   return Object.fromEntries(
     Object.entries(troubles).filter(([, {goneAt, told}]) => goneAt === undefined || told === 'warning'),
