@@ -12,6 +12,7 @@ import {
   workLine,
   wrongLines,
 } from '../../bootstrap/plan/plan-text.ts';
+import {wrapText} from '../../terminal/width.ts';
 import {detailedPlanLines, planLines} from '../act/action-text.ts';
 
 /** A plan with the actions that run before and after it. */
@@ -25,6 +26,7 @@ export function bootstrapLines(
   {cluster, checks, plan, forgetting, changes}: Planned,
   situation: Situation,
   hasDetails: boolean,
+  columns: number | undefined,
 ): readonly string[] {
   const hosts = inOrder(hostsOf(cluster));
   const linesOf = (run: ActionRun) => (hasDetails ? detailedPlanLines : planLines)(run, situation);
@@ -40,9 +42,23 @@ export function bootstrapLines(
     ...(work === undefined ? [] : [`$ ${work}`]),
     '--details shows every check, file and command.',
   ];
-  return withGaps([before, shortPlanLines(plan, hosts), ...after, [...warnings, ...proof]]);
+  return withGaps([
+    before,
+    shortPlanLines(plan, hosts).flatMap(line => wrapStep(line, columns)),
+    ...after,
+    [...warnings, ...proof],
+  ]);
 }
 
 function withGaps(parts: readonly (readonly string[])[]): readonly string[] {
   return parts.filter(part => part.length > 0).flatMap((part, index) => (index === 0 ? part : ['', ...part]));
+}
+
+/** Breaks a numbered step between its words. Other lines stay whole, because they have commands to copy. */
+function wrapStep(line: string, columns: number | undefined): readonly string[] {
+  const [number] = /^ *\d+\. /.exec(line) ?? [];
+  if (number === undefined || columns === undefined) return [line];
+  return wrapText(line.slice(number.length), columns - number.length).map(
+    (row, index) => (index === 0 ? number : '').padEnd(number.length) + row,
+  );
 }

@@ -177,7 +177,7 @@ function printPlan(
     io.stdout(`${jsonText({...document, ...forgotten, changes: changes.map(actionDocument)}, 2)}\n`);
   } else {
     print(
-      `${bootstrapLines({cluster, checks, plan, forgetting, changes}, now, options.details === true).join('\n')}\n`,
+      `${bootstrapLines({cluster, checks, plan, forgetting, changes}, now, options.details === true, io.columns).join('\n')}\n`,
     );
   }
   return [...checks, ...(forgetting?.checks ?? []), ...changes.flatMap(each => each.checks)];
