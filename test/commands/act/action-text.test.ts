@@ -66,9 +66,7 @@ describe('the words of an action', () => {
     const words = progressLines(() => now);
     const output = ['03:12:47 1 INFO  Listening', '03:12:47 | pg_node1 | 1 | x | primary | draining'];
     const started: ActionRun = {...running, steps: [{...step, state: 'running'}]};
-    expect(words(running, started)).toEqual([
-      '   0.1 s  vm3: Switchover',
-    ]);
+    expect(words(running, started)).toEqual(['   0.1 s  vm3: Switchover']);
     const spoke: ActionRun = {...started, steps: [{...step, state: 'running', output}]};
     expect(words(started, spoke)).toEqual(['   0.1 s  | 03:12:47 1 INFO  Listening']);
     now = at + 1500;
