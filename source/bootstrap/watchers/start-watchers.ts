@@ -141,7 +141,7 @@ async function tryOut(
   if (!ran.ok) return ran;
   if (ran.value.exitCode === 0) return good(undefined);
   const detail = `${ran.value.stdout}${ran.value.stderr}`.trim();
-  const reason = /FAILED +(.*)/.exec(detail)?.[1] ?? detail.split('\n')[0];
+  const reason = /FAILED\s+(.*)/.exec(detail)?.[1] ?? detail.split('\n')[0];
   return bad('command-failed', `the watcher on ${host.name} would not work: ${reason}`, {remedy, detail});
 }
 
