@@ -21,9 +21,9 @@ export function movingFiller(evidence: Evidence, node: NodeEvidence, filesystem:
   const temporary = temporaryOn(evidence, node, filesystem);
   if (temporary !== undefined) {
     const {bytes, session} = temporary;
-    const client = session === undefined ? '' : ` of ${clientWords({...session, address: undefined})}`;
+    const client = session === undefined ? '' : `, most of them of ${clientWords({...session, address: undefined})}`;
     return {
-      cause: `temporary files${client} take ${size(bytes)}`,
+      cause: `temporary files take ${size(bytes)}${client}`,
       seen: `temporary files take ${size(bytes)}${session === undefined ? '' : `, most of them those of ${culpritName(session)}`}`,
       remedy: session === undefined ? limit : advice`${endCulprit(node.name, session)}. ${limit}`,
     };

@@ -177,7 +177,7 @@ describe('a switchover away from a disk that fills', () => {
         host(1, {...withClients({temporary: {bytes: 40 * gigabyte, session: {...report, state}}}), nodeDisk}),
       ).map(({title}) => title);
     expect(titles(looks([0, 40]))).toEqual([
-      expect.stringMatching(/full in about 50 s; temporary files of shop \(reports\) take 40/),
+      expect.stringMatching(/full in about 50 s; temporary files take 40.*, most of them of shop \(reports\)/),
     ]);
     expect(titles(looks([0, 40]), 'idle in transaction')).toEqual([]);
     expect(titles(looks([30, 40], [0, 40]))).toEqual([]);
