@@ -1,5 +1,5 @@
 import type {Progress, Situation, Step, StepTools} from '../../actions/action.ts';
-import {watcherName, workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {inOrderOfLead, watcherName, workingWatchers} from '../../cluster/readings/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
@@ -38,7 +38,8 @@ export function startSteps(
 ): readonly Step[] {
   const name = watcherName(cluster);
   const docker = (host: string) => dockerOn(dockerByHost(configuration), host);
-  const hosts = configuration.hosts.flatMap(host => (host.watcher === undefined ? [] : host.name));
+  // The first one leads even if an interrupted update leaves the others with another order.
+  const hosts = inOrderOfLead(configuration.hosts).flatMap(host => (host.watcher === undefined ? [] : host.name));
   const inVolume = (host: string, network?: string) =>
     withWatcherVolume(docker(host), {volume: name, image: cluster.image}, network);
   const step = (host: string, title: string, argv: readonly string[]): Step => ({

@@ -39,3 +39,11 @@ export function workingWatchers(
     return reading === undefined || reading.ageSeconds >= hungSeconds ? [] : [{...reading, host: name}];
   });
 }
+
+/**
+ * The hosts in the order in which their watchers take the lead. A new leader reads all nodes at once, which takes processor time from an election. So
+ * the monitor's host comes first: no election follows its loss.
+ */
+export function inOrderOfLead<Host extends {monitor?: unknown}>(hosts: readonly Host[]): readonly Host[] {
+  return hosts.toSorted((one, other) => Number(one.monitor === undefined) - Number(other.monitor === undefined));
+}

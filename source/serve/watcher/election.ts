@@ -1,6 +1,6 @@
 import type {Lead} from '../../cluster/readings/watcher-reading.ts';
 
-/** A watcher that has answered in the last seconds. `rank` is the place of its host in the configuration. */
+/** A watcher that has answered in the last seconds. `rank` is the place of its host in `inOrderOfLead`. */
 export type Candidate = {rank: number; lead?: Pick<Lead, 'since' | 'wasAlone' | 'flaw'> | undefined};
 
 /**

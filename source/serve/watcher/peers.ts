@@ -1,4 +1,4 @@
-import type {WatcherReading} from '../../cluster/readings/watcher-reading.ts';
+import {inOrderOfLead, type WatcherReading} from '../../cluster/readings/watcher-reading.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {dockerExec} from '../../docker/container-command.ts';
@@ -23,7 +23,7 @@ const silentMs = 4000;
 /** Asks the other watchers of a cluster for their status every second. This puts no load on PostgreSQL. */
 export function openPeers({hosts}: ClusterConfiguration, own: string, elapsed: () => number): Peers {
   const clock = {now: Date.now, random: Math.random};
-  const peers = hosts.flatMap(({name, ssh, docker, watcher: container}, rank) => {
+  const peers = inOrderOfLead(hosts).flatMap(({name, ssh, docker, watcher: container}, rank) => {
     if (container === undefined || name === own) return [];
     const host = openHost(ssh, {...clock, ask: askNobody});
     const prefix = dockerExec(docker, container, [], {interactive: true});

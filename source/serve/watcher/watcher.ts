@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {uptime} from 'node:os';
-import type {Lead, WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
+import {inOrderOfLead, type Lead, type WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {replaceFile} from '../../config/own-files.ts';
 import {watcherFiles} from '../../docker/watcher/watcher-status.ts';
@@ -33,7 +33,7 @@ export function startWatcher(
   environment: ServiceEnvironment,
 ): {close(): Promise<void>} {
   const {elapsed, log} = environment;
-  const rank = cluster.hosts.findIndex(({name}) => name === own);
+  const rank = inOrderOfLead(cluster.hosts).findIndex(({name}) => name === own);
   const peers = openPeers(cluster, own, elapsed);
   const handOver = openHandOver(cluster, environment);
   const backups = shareBackups(cluster, peers, log);

@@ -124,6 +124,7 @@ test('Enter, the hosts, the receiver and one confirmation give a cluster without
   expect(phone.got.map(({kind}) => kind)).toEqual(['test']);
   expect(JSON.parse(await output(`${pgaf} status --json`)).findings).toEqual([]);
   expect(await output(`${pgaf} apply --plan`)).toContain('Nothing to do');
+  expect(await leader()).toBe(vms[2]);
 });
 
 test('the printed setting writes, and an old database comes in whole or not at all', {timeout}, async () => {
