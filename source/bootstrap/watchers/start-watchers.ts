@@ -11,6 +11,7 @@ import type {BootstrapWork, Inspection} from '../apply/inspect-hosts.ts';
 import {sectionsOf, type WatchersPlan} from './plan-watchers.ts';
 import {removalSteps} from './remove-watchers.ts';
 import {watcherLabel} from './survey-watchers.ts';
+import {connectionTrial, messageTrial, tryWatcher, type WatcherTrial} from './try-watcher.ts';
 import {
   authorizedLine,
   authorizeScript,
@@ -29,7 +30,7 @@ const logging = ['--log-driver', 'json-file', '--log-opt', 'max-size=10m', '--lo
 
 type Wanted = Extract<WatchersPlan, {settings: string}> & {key: {private: string; public: string}};
 
-/** The steps that create all watchers afresh, with a new key. Each watcher tries its connections before the old one is removed. */
+/** The steps that create all watchers afresh, with a new key. All try their connections before an old one is removed. */
 export function startSteps(
   {configuration, adapters}: BootstrapWork,
   {cluster, surveys: hostSurveys}: Inspection,
@@ -55,9 +56,9 @@ export function startSteps(
       return connection === undefined ? bad('not-connected', `${host} is not connected`) : work(connection, tools);
     },
   });
-  const trial = (host: string, title: string, words: readonly string[], remedy: string): Step => {
-    const argv = [...inVolume(host, 'host'), ...watcherProgram, ...words];
-    return {...step(host, title, argv), ...onHost(host, (on, {signal}) => tryOut(on, argv, remedy, signal))};
+  const trial = (host: string, what: WatcherTrial): Step => {
+    const argv = [...inVolume(host, 'host'), ...watcherProgram, ...what.words];
+    return {...step(host, what.title, argv), ...onHost(host, (on, {signal}) => tryWatcher(on, argv, what, signal))};
   };
   const input = writeFilesScript({
     configuration: watcherConfiguration(configuration, cluster, surveys, supplies.timeZone),
@@ -75,8 +76,6 @@ export function startSteps(
     ...['--entrypoint', 'env', cluster.image, ...watcherProgram, 'serve'],
   ];
   const isTested = kind === 'start' && sectionsOf(configuration).includes('notify');
-  const ofKey =
-    'the VMs must reach each other over SSH, and sshd must read ~/.ssh/authorized_keys; or write `watch: false`';
   return [
     ...hosts.flatMap(host => [
       {
@@ -85,15 +84,13 @@ export function startSteps(
       },
       {...step(host, "write the watcher's configuration, key and secrets", [...inVolume(host), 'sh', '-s']), input},
     ]),
-    ...(isTested ? hosts.slice(0, 1) : []).map(host =>
-      trial(host, 'send a test message', ['serve', '--test'], 'correct `notify`, or let the VMs reach the receiver'),
-    ),
+    ...(isTested ? hosts.slice(0, 1) : []).map(host => trial(host, messageTrial)),
     ...surveys.flatMap(survey => [
       ...(hosts.includes(survey.host) ? [] : removalSteps(cluster, survey, docker(survey.host))),
       step(survey.host, "admit the watchers' key", [...authorize, authorizedLine(cluster, key.public, addresses)]),
     ]),
+    ...hosts.map(host => trial(host, connectionTrial)),
     ...hosts.flatMap(host => [
-      trial(host, 'try the connections of its watcher', ['config', 'check'], ofKey),
       ...(surveys.some(each => each.host === host && each.container !== undefined)
         ? [step(host, 'remove the old watcher', [...docker(host), 'rm', '--force', name])]
         : []),
@@ -129,21 +126,6 @@ async function copyProgram(
   const progress = (bytes: number) => transferred({what: 'pgaf', bytes, totalBytes: archive.value.length});
   const installed = await installArchive(host, target.value, archive.value, progress, signal);
   return installed.ok ? good(undefined) : installed;
-}
-
-/** Runs a check of pgaf, and turns its first failure into the problem. */
-async function tryOut(
-  host: HostConnection,
-  argv: readonly string[],
-  remedy: string,
-  signal: AbortSignal,
-): Promise<Outcome<undefined>> {
-  const ran = await host.run(argv, {deadlineMs: 120_000, signal});
-  if (!ran.ok) return ran;
-  if (ran.value.exitCode === 0) return good(undefined);
-  const detail = `${ran.value.stdout}${ran.value.stderr}`.trim();
-  const reason = /FAILED\s+(.*)/.exec(detail)?.[1] ?? detail.split('\n')[0];
-  return bad('command-failed', `the watcher on ${host.name} would not work: ${reason}`, {remedy, detail});
 }
 
 function oneLeads(hosts: readonly string[], before: Situation, {snapshot}: Situation): Progress {

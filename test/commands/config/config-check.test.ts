@@ -2,10 +2,11 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {connectionTrial, tryWatcher} from '../../../source/bootstrap/watchers/try-watcher.ts';
 import {configCheck} from '../../../source/commands/config/config-check.ts';
 import {configSchema} from '../../../source/commands/config/config-schema.ts';
 import type {Selection} from '../../../source/config/select-cluster.ts';
-import {bad} from '../../../source/outcome/outcome.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {container, type FakeHost, fakeAdapters} from './fake-adapters.ts';
 
 let directory = '';
@@ -308,5 +309,28 @@ describe('the receivers of messages', () => {
       stdout: expect.stringContaining('note: slack: the variable PGAF_SLACK'),
     });
     expect(stdout).not.toContain('S3cret');
+  });
+});
+
+describe('as the trial of a watcher', () => {
+  const busy = {...healthy, vm1: {...healthy.vm1, postgres: {kind: 'timeout', message: 'it is busy'}}} as const;
+  const locked = {...busy, vm2: {ssh: {kind: 'authentication', message: 'vm2 refuses ubuntu'}}} as const;
+  const failure = (reason: string, remedy: string) => ({
+    problem: {message: `the watcher on vm3 would not work: ${reason}`, remedy: expect.stringContaining(remedy)},
+  });
+
+  test.each([
+    ['it passes when a busy host answers again', [busy, busy, healthy], {ok: true}],
+    ['it names what stays silent', [busy, busy, busy, busy], failure('it is busy', 'pgaf status')],
+    ['it does not repeat a failed login', [locked], failure('vm2 refuses ubuntu', 'authorized_keys')],
+  ])('%s', async (_name, turns, outcome) => {
+    let tried = 0;
+    async function run() {
+      const {status, stdout, stderr} = await check(turns[tried++] ?? healthy);
+      return good({exitCode: status, stdout, stderr});
+    }
+    const {signal} = new AbortController();
+    expect(await tryWatcher({name: 'vm3', run}, [], connectionTrial, signal)).toMatchObject(outcome);
+    expect(tried).toBe(turns.length);
   });
 });
