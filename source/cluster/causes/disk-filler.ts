@@ -2,6 +2,7 @@ import {size} from '../../text/size.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {ClientsReading} from '../application/clients-reading.ts';
 import {servedBy} from '../application/served.ts';
+import {hasTrend} from '../readings/disk-trend.ts';
 import {advice, type Remedy} from '../remedies/remedy.ts';
 import {culpritName, endCulprit} from '../sessions/culprit.ts';
 import {clientWords} from '../sessions/session.ts';
@@ -47,11 +48,11 @@ function temporaryOn(
   return bytes > (bytes + freeBytes) * noteworthyPart ? temporary : undefined;
 }
 
-/** A single reading has no trend. But the temporary files of a running statement did not exist when its transaction began. */
-export function withKnownPast(evidence: Evidence, node: NodeEvidence, filesystem: Filesystem): Filesystem {
-  const [only, second] = filesystem.trend ?? [];
+/** The first readings have no trend. But the temporary files of a running statement did not exist when its transaction began. */
+export function withKnownPast(evidence: Evidence, node: NodeEvidence, filesystem: Filesystem, at: number): Filesystem {
   const temporary = temporaryOn(evidence, node, filesystem);
-  if (only === undefined || second !== undefined || temporary?.session?.state !== 'active') return filesystem;
-  const at = only.at - temporary.session.transactionSeconds * 1000;
-  return {...filesystem, trend: [{at, freeBytes: only.freeBytes + temporary.bytes}, only]};
+  if (hasTrend(filesystem) || temporary?.session?.state !== 'active') return filesystem;
+  const {freeBytes} = filesystem;
+  const before = {at: at - temporary.session.transactionSeconds * 1000, freeBytes: freeBytes + temporary.bytes};
+  return {...filesystem, trend: [before, {at, freeBytes}]};
 }

@@ -41,10 +41,15 @@ export function freePart({usedBytes, freeBytes}: Pick<Filesystem, 'usedBytes' | 
   return usable <= 0 ? 0 : freeBytes / usable;
 }
 
+/** Whether a filesystem has been read for long enough to say if it fills. */
+export function hasTrend({trend = []}: Pick<Filesystem, 'trend'>): boolean {
+  return (trend.at(-1)?.at ?? 0) - (trend[0]?.at ?? 0) >= shortestMs;
+}
+
 /** The rate at which a filesystem fills, in bytes per second. Undefined if it is not filling, or if the rate is not known yet. */
 export function fillRate({trend = []}: Filesystem): number | undefined {
   const [first, last] = [trend[0], trend.at(-1)];
-  if (first === undefined || last === undefined || last.at - first.at < shortestMs) return undefined;
+  if (first === undefined || last === undefined || !hasTrend({trend})) return undefined;
   const growth = first.freeBytes - last.freeBytes;
   return growth > leastGrowthBytes ? growth / ((last.at - first.at) / 1000) : undefined;
 }

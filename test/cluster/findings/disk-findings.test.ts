@@ -58,7 +58,7 @@ describe('R32', () => {
       title: 'the disk of pg_node1 on ubuntu24.04-1 is 88 % full, full in about 2 min',
       evidence: [
         'df: 88 GB of 100 GB used, 12 GB left, on /var/lib/postgres',
-        'it fills by 102 MB a second, measured over 60 s',
+        'it has filled by about 102 MB a second for 60 s',
         'pg_wal has 8.0 GB',
         'replication slot pgautofailover_standby_3 keeps 4.0 GB of WAL, and nothing reads it',
       ],
@@ -176,9 +176,12 @@ describe('a switchover away from a disk that fills', () => {
       findings(
         host(1, {...withClients({temporary: {bytes: 40 * gigabyte, session: {...report, state}}}), nodeDisk}),
       ).map(({title}) => title);
-    expect(titles(looks([0, 40]))).toEqual([
+    expect(titles({value: disk(40), at: now, source: 'df'})).toEqual([
       expect.stringMatching(/full in about 50 s; temporary files take 40.*, most of them of shop \(reports\)/),
     ]);
+    expect(titles(looks([30, 58], [0, 55]))).toEqual([expect.stringMatching(/% full; temporary files take 40/)]);
+    expect(titles(looks([2, 56], [0, 55]))).toHaveLength(1);
+    expect(titles(looks([30, 55.1], [0, 55]))).toEqual([]);
     expect(titles(looks([0, 40]), 'idle in transaction')).toEqual([]);
     expect(titles(looks([30, 40], [0, 40]))).toEqual([]);
   });

@@ -27,9 +27,9 @@ const currentForSeconds = 90;
 export function diskFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host =>
     disksOf(evidence, host).flatMap(disk => {
-      const severity = severityOf(disk);
-      if (severity === undefined) return [];
       const filler = disk.node && movingFiller(evidence, disk.node, disk.filesystem);
+      const severity = severityOf(disk) ?? (filler?.cause !== undefined && fillsSoon(disk) ? 'warning' : undefined);
+      if (severity === undefined) return [];
       const first = filler === undefined ? switchoverRemedy(evidence, situations, disk) : [filler.remedy];
       const found = finding(host, disk, {
         severity,
@@ -90,7 +90,7 @@ function disksIn(
   const age = Math.max(0, (evidence.now - sample.at) / 1000);
   if (age > currentForSeconds) return [];
   return reading.filesystems.map(filesystem => ({
-    filesystem: holder.node === undefined ? filesystem : withKnownPast(evidence, holder.node, filesystem),
+    filesystem: holder.node === undefined ? filesystem : withKnownPast(evidence, holder.node, filesystem, sample.at),
     ...holder,
     reading,
     source: sample.source,
@@ -108,6 +108,11 @@ function severityOf({filesystem, age}: Disk): Severity | undefined {
   const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
   if (free < low.critical || left < soon.critical) return 'critical';
   return free < low.warning || left < soon.warning ? 'warning' : undefined;
+}
+
+/** A disk that is over half free has no forecast, because a backup ends by itself. A statement may never end. */
+function fillsSoon({filesystem}: Disk): boolean {
+  return filesystem.freeBytes < (fillRate(filesystem) ?? 0) * soon.critical;
 }
 
 function isFull({filesystem, age}: Disk): boolean {
@@ -153,7 +158,7 @@ function rateLine(filesystem: Filesystem): readonly string[] {
   const rate = fillRate(filesystem);
   const [first, last] = [filesystem.trend?.[0], filesystem.trend?.at(-1)];
   if (rate === undefined || first === undefined || last === undefined) return [];
-  return [`it fills by ${size(rate)} a second, measured over ${duration((last.at - first.at) / 1000)}`];
+  return [`it has filled by about ${size(rate)} a second for ${duration((last.at - first.at) / 1000)}`];
 }
 
 /** The replication slots without a consumer that retain more than a few WAL segments, the largest first. */
