@@ -86,11 +86,13 @@ async function play(fault: () => Promise<void>, repair: () => Promise<void>) {
   await waitUntil('no alert is urgent', 5 * minutes, () => phone.open().every(({urgency}) => urgency !== 'urgent'));
   const [at, before] = [Date.now(), phone.got.length];
   await fault();
-  const first = await waitUntil('a message arrives', 2 * minutes, () =>
-    phone.got.slice(before).find(({kind}) => kind === 'begin' || kind === 'worse'),
-  );
-  const withoutWrites = await application?.takeLongest();
-  await repair();
+  async function observe() {
+    const first = await waitUntil('a message arrives', 2 * minutes, () =>
+      phone.got.slice(before).find(({kind}) => kind === 'begin' || kind === 'worse'),
+    );
+    return {first, withoutWrites: await application?.takeLongest()};
+  }
+  const {first, withoutWrites} = await observe().finally(repair);
   await settledStates(lab());
   await leader();
   const seen = {message: (first.arrivedAt - at) / 1000, withoutWrites, title: first.title};
