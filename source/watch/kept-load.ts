@@ -99,6 +99,7 @@ function parseUsual(row: JsonObject): UsualLoad {
           since,
           seenAt,
           isLossy: slowdown.isLossy === true,
+          resentPart: number(slowdown.resentPart) ?? 0,
           changes: records(slowdown.changes).map(parseChange),
         },
       }),

@@ -1,5 +1,5 @@
 import type {NodeLoad, Slowdown, StatementLoad} from '../load/node-load.ts';
-import {lossyPart} from '../load/slowdown.ts';
+import {lossyPart} from '../load/packet-loss.ts';
 import type {NamedTaker} from './taker.ts';
 
 /** Why a node is slow. A `taker` is on the node's machine, and is not its PostgreSQL. */

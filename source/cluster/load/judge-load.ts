@@ -1,6 +1,7 @@
 import {type LoadMemory, withChanges} from './load-memory.ts';
 import {sumOfWaits} from './load-readings.ts';
 import type {NodeLoad, StatementLoad} from './node-load.ts';
+import {losesPackets, resentPartOf} from './packet-loss.ts';
 import {isSuspect, slowdownIn} from './slowdown.ts';
 import {clientName, meanWaits, slowMs, statementLoads, type Window} from './statement-loads.ts';
 import {sumOf, tallyOf, usageOf, writeMsOf} from './tally.ts';
@@ -17,14 +18,28 @@ const quarantineMs = 12_000;
 const habitMs = 6 * 3_600_000;
 /** Another pgaf's slowdown is the same one if it has seen it this recently. */
 const adoptedMs = 90_000;
+/** Its measure of lost packets counts for this long. */
+const borrowedMs = 40_000;
 const mostStatements = 30;
 
 export type Judged = {memory: LoadMemory; usual: UsualLoad; load: NodeLoad};
 
 /** Compares the newest samples of a node with what is usual, and learns from the older ones. */
-export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Judged {
+export function judgeLoad(
+  before: LoadMemory,
+  known: UsualLoad,
+  at: number,
+  resentElsewhere: readonly number[] = [],
+): Judged {
   const {usual, learnedUntil} = learned(before, known, at);
-  const window = windowOf(before, at);
+  const startedAt = Math.round(before.server?.startedAt ?? 0);
+  // The next primary shares what is usual, but not the slowdown of this one.
+  const other =
+    usual.slowdown?.startedAt === startedAt && at - usual.slowdown.seenAt < adoptedMs ? usual.slowdown : undefined;
+  const own = windowOf(before, at);
+  // Over a lossy network, a pgaf that has just started needs long for its first counters.
+  const isBorrowed = own.resentPart === undefined && other?.isLossy === true && at - other.seenAt < borrowedMs;
+  const window = isBorrowed ? {...own, resentPart: other.resentPart} : own;
   const {moments, tally} = window;
   const statements = statementLoads(window, usual);
   const batches = new Set(statements.filter(isBatch).map(({key}) => key));
@@ -32,13 +47,10 @@ export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Jud
     writeMs: writeMsOf(tally, key => batches.has(key)),
     usualWriteMs: isKnown(usual) ? writeMsOf(usual.tally, key => isUsualBatch(usual, key)) : undefined,
   };
-  const startedAt = Math.round(before.server?.startedAt ?? 0);
-  // The next primary shares what is usual, but not the slowdown of this one.
-  const other =
-    usual.slowdown?.startedAt === startedAt && at - usual.slowdown.seenAt < adoptedMs ? usual.slowdown : undefined;
   const lingering =
     before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
-  const seen = slowdownIn(window, statements, usual, times, (lingering ?? other)?.isLossy === true);
+  const isLossy = losesPackets(window, resentElsewhere, (lingering ?? other)?.isLossy === true);
+  const seen = slowdownIn(window, statements, usual, times, isLossy);
   const slowdown = seen === undefined ? lingering : {...seen, since: (lingering ?? other ?? seen).since, seenAt: at};
   const earlier = before.changes.length === 0 ? (other?.changes ?? before.changes) : before.changes;
   const arrivals = statements
@@ -57,6 +69,7 @@ export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Jud
     busy: tally.server.busy / Math.max(1, moments.length),
     usualBusy: isKnown(usual) ? usual.tally.server.busy / usual.tally.server.samples : undefined,
     ...times,
+    resentPart: window.resentPart,
     cores: before.counters?.cores,
     hasCounters: before.counters && before.counters.statements !== undefined,
     statements: listed,
@@ -66,7 +79,9 @@ export function judgeLoad(before: LoadMemory, known: UsualLoad, at: number): Jud
     changes,
   };
   const isOver = before.slowdown !== undefined && slowdown === undefined;
-  const noted = seen && slowdown && {startedAt, since: slowdown.since, seenAt: at, isLossy: slowdown.isLossy, changes};
+  const noted = !isBorrowed &&
+    seen &&
+    slowdown && {startedAt, since: slowdown.since, seenAt: at, isLossy, resentPart: seen.resentPart, changes};
   return {
     memory: {...before, slowdown, statements: listed, changes, learnedUntil},
     usual: noted ? {...usual, slowdown: noted} : isOver ? {tally: usual.tally, clients: usual.clients} : usual,
@@ -96,7 +111,8 @@ function windowOf({moments: all, periods, counters}: LoadMemory, at: number): Wi
   const start = moments[0]?.at ?? at;
   // The newest period counts in any case, because a server with many statements has its counters read seldom.
   const recent = periods.filter(({from, to}, index) => (from + to) / 2 >= start || index === periods.length - 1);
-  return {moments, counters, tally: sumOf([...moments.map(tallyOf), ...recent.map(({tally}) => tally)])};
+  const tallies = recent.map(({tally}) => tally);
+  return {moments, counters, tally: sumOf([...moments.map(tallyOf), ...tallies]), resentPart: resentPartOf(tallies)};
 }
 
 function learned(memory: LoadMemory, known: UsualLoad, at: number): {usual: UsualLoad; learnedUntil: number} {

@@ -13,6 +13,8 @@ export type NodeLoad = {
   writeMs?: number | undefined;
   usualWriteMs?: number | undefined;
   cores?: number | undefined;
+  /** The part of its TCP segments that are sent again or arrive out of order. */
+  resentPart?: number | undefined;
   /** False if no database has pg_stat_statements. */
   hasCounters?: boolean | undefined;
   /** The statements with the most load first. */
@@ -73,7 +75,7 @@ export type Slowdown = {
   /** The part of its TCP segments that are sent again or arrive out of order, and the part of the time in which the container meets its limit of CPU. */
   resentPart: number;
   throttledPart: number;
-  /** It resends many, also to every standby. So it is not only the line to pgaf, or one standby, that loses them. */
+  /** Its own network loses the packets, and not only the line to pgaf or to one standby. */
   isLossy: boolean;
   /** How long the synchronous standbys need to receive WAL, and to have it on their disks. */
   writeLagSeconds: number;

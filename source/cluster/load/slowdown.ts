@@ -9,21 +9,16 @@ const fewestSamples = 6;
 /** This many slow statements have begun, in three or more samples. So a few forgotten transactions are none. */
 const fewestArrivals = 5;
 
-/** A healthy network loses less than one packet in a hundred. */
-export const lossyPart = 0.03;
-/** The next commit sends lost WAL again, so a standby is often late by much less than the timeout of TCP. */
-const lateSeconds = 0.025;
-
 /** The figures of the whole node that a slowdown quotes. */
 export type WriteTimes = {writeMs: number | undefined; usualWriteMs: number | undefined};
 
-/** The slowdown that the window shows, if any. Loss is a matter of chance, so it has to reach every standby only once: `wasLossy`. */
+/** The slowdown that the window shows, if any. */
 export function slowdownIn(
-  {moments, tally: {server}}: Window,
+  {moments, tally: {server}, resentPart = 0}: Window,
   statements: readonly StatementLoad[],
   usual: UsualLoad,
   times: WriteTimes,
-  wasLossy: boolean,
+  isLossy: boolean,
 ): Slowdown | undefined {
   const slow = statements.filter(({isSlow}) => isSlow);
   const keys = new Set(slow.map(({key}) => key));
@@ -48,9 +43,6 @@ export function slowdownIn(
     showing.length >= fewestSamples &&
     arrivals.filter(count => count > 0).length >= 3 &&
     arrivals.reduce((sum, count) => sum + count) >= fewestArrivals;
-  const part = (count: number, total: number) => (count < 4 ? 0 : count / Math.max(count, total));
-  const resentPart = part(server.resentSegments, server.segments);
-  const isLossy = resentPart >= lossyPart && server.commits > 0 && (wasLossy || areAllLate(moments));
   if (!isLasting && !isLossy) return undefined;
 
   const queues = moments.filter(isQueued).map(({pool}) => ({wait: 'pool', count: pool.clients}) as const);
@@ -61,6 +53,7 @@ export function slowdownIn(
   const rootWait = mainWait(meanWaits(roots, 1)) ?? wait;
   const ofRoot = roots.filter(root => root.wait === rootWait);
   const sessions = (groups: readonly BusyGroup[]) => groups.reduce((sum, {count}) => sum + count, 0);
+  const throttled = server.throttledPeriods;
   return {
     since: (first ?? moments[0])?.at ?? 0,
     ...(isLasting
@@ -73,20 +66,10 @@ export function slowdownIn(
     usualWalBytes: isKnown(usual) ? usual.tally.server.walBytes / usual.tally.server.samples : undefined,
     resentPart,
     isLossy,
-    throttledPart: part(server.throttledPeriods, server.quotaPeriods),
+    throttledPart: throttled < 4 ? 0 : throttled / Math.max(throttled, server.quotaPeriods),
     writeLagSeconds: server.writeLag / server.samples,
     flushLagSeconds: server.flushLag / server.samples,
   };
-}
-
-/** Whether each standby has once got its WAL clearly later than at its best, as it does behind a lost packet. */
-function areAllLate(moments: readonly Moment[]): boolean {
-  const standbys = [...(moments.at(-1)?.lags.keys() ?? [])];
-  const spread = (name: string) => {
-    const lags = moments.flatMap(moment => moment.lags.get(name) ?? []);
-    return Math.max(...lags) - Math.min(...lags);
-  };
-  return standbys.length > 0 && standbys.every(name => spread(name) >= lateSeconds);
 }
 
 /** Sessions that wait for a lock wait for what its holder waits for. */

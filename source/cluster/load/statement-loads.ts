@@ -5,7 +5,12 @@ import {keyOf, type Moment, noStatementSums, type Tally, type Usage, usageOf, wr
 import {isKnown, type UsualLoad} from './usual-load.ts';
 
 /** The last seconds of a node: its samples, and their tally with the counters of about the same time. */
-export type Window = {moments: readonly Moment[]; tally: Tally; counters: CountersReading | undefined};
+export type Window = {
+  moments: readonly Moment[];
+  tally: Tally;
+  counters: CountersReading | undefined;
+  resentPart?: number | undefined;
+};
 
 /** A statement is slow if a call takes this long, and this many times as long as usual. */
 export const slowMs = 100;

@@ -8,7 +8,14 @@ export type UsualLoad = {
   /** The clients that have been connected, as `role (application)`. */
   clients: readonly string[];
   /** The slowdown that was under way at `seenAt`, on the server that started at `startedAt`. A single `pgaf status` learns from it what it has not seen itself. */
-  slowdown?: {startedAt: number; since: number; seenAt: number; isLossy: boolean; changes: readonly Change[]};
+  slowdown?: {
+    startedAt: number;
+    since: number;
+    seenAt: number;
+    isLossy: boolean;
+    resentPart: number;
+    changes: readonly Change[];
+  };
 };
 
 /** What a server did this many seconds of work ago counts half. */

@@ -27,7 +27,7 @@ export type HostPlace = Pick<HostConfiguration, 'docker' | 'node' | 'monitor' | 
   /** A command that reads once watches the load for some seconds. */
   measuresLoad: boolean;
   /** What the load of a node needs from the whole cluster. */
-  loads: {usual: UsualLoads; poolQueue(): PoolQueue};
+  loads: {usual: UsualLoads; poolQueue(): PoolQueue; resentElsewhere(host: string): readonly number[]};
   sessions: HostSessions;
   seen(): HostSnapshot | undefined;
   /** Changes the snapshot of the host. The other readings see the change. */

@@ -1,5 +1,6 @@
 import {judgeLoad} from '../../cluster/load/judge-load.ts';
 import {emptyMemory, withCounters, withMoment} from '../../cluster/load/load-memory.ts';
+import {lossyPart} from '../../cluster/load/packet-loss.ts';
 import {usualKey} from '../../cluster/load/usual-load.ts';
 import {scarceOn} from '../../cluster/readings/scarce.ts';
 import {current} from '../../cluster/sample.ts';
@@ -26,10 +27,13 @@ export const nodeLoad: HostReading = {
     let key = '';
     let [usedAt, workedAt, judgedAt] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
     let pace: keyof typeof pausesMs = 'idle';
+    // Only a comparison of all nodes shows whose network loses the packets.
+    const isLossSeen = () =>
+      Math.max(current(seen()?.load)?.resentPart ?? 0, ...loads.resentElsewhere(host.name)) >= lossyPart;
     const judge = () => {
       const at = clock.now();
-      const judged = judgeLoad(memory, loads.usual.get(key), at);
-      const isEager = judged.load.isSuspect || judged.usual.tally.server.seconds < 20;
+      const judged = judgeLoad(memory, loads.usual.get(key), at, loads.resentElsewhere(host.name));
+      const isEager = judged.load.isSuspect || isLossSeen() || judged.usual.tally.server.seconds < 20;
       const next = at - workedAt > usedForMs ? 'idle' : isEager ? 'eager' : 'calm';
       if (pausesMs[next] < pausesMs[pace]) counters.readWithin(1500);
       [memory, pace, judgedAt] = [judged.memory, next, at];
@@ -55,7 +59,7 @@ export const nodeLoad: HostReading = {
         key = usualKey(reading, host.name);
         memory = withMoment(memory, reading, reading.inRecovery ? noQueue : loads.poolQueue(), clock.now());
         const {at = 0, groups = [], commits = 0, pool} = memory.moments.at(-1) ?? {};
-        if (groups.length + commits + (pool?.clients ?? 0) > 0) workedAt = at;
+        if (groups.length + commits + (pool?.clients ?? 0) > 0 || (reading.inRecovery && isLossSeen())) workedAt = at;
         if (workedAt === at || current(seen()?.seldom)?.clients?.sessions?.length) usedAt = at;
         if (place.measuresLoad || at - workedAt < usedForMs || Math.abs(at - judgedAt) >= idleMs) judge();
         counters.see();

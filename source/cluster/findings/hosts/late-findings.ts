@@ -5,6 +5,8 @@ import {assessMachine} from '../../analysis/machines.ts';
 import {isSilentForOthers} from '../../analysis/writable.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {loadOf} from '../../load/node-load.ts';
+import {lossyPart} from '../../load/packet-loss.ts';
 import {type Delay, longestDelaySeconds} from '../../readings/delays.ts';
 import {advice, inspectMove} from '../../remedies/remedy.ts';
 import {current, latest} from '../../sample.ts';
@@ -24,7 +26,8 @@ export function lateFindings(evidence: Evidence): readonly Found[] {
     const [longest] = delays.toSorted((one, other) => other.seconds - one.seconds);
     // TCP doubles its wait at each lost packet, so a short delay says nothing about the length of the next one.
     const wasLate = longest !== undefined || host.delays?.some(({at}) => evidence.now - at < punctualMs);
-    const patience = wasLate ? longestDelaySeconds : firstPatience;
+    const isLossy = (loadOf(host, evidence.now)?.resentPart ?? 0) >= lossyPart;
+    const patience = wasLate || isLossy ? longestDelaySeconds : firstPatience;
     const silences = silencesOf(host, evidence).filter(({seconds}) => seconds >= noticeableSeconds);
     if (longest === undefined && silences.length === 0) return [];
     if (silences.some(({seconds}) => seconds > patience) || hasFailed(host, evidence)) return [];

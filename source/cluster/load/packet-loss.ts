@@ -1,0 +1,42 @@
+import type {Window} from './statement-loads.ts';
+import type {Moment, Tally} from './tally.ts';
+
+/** A healthy network loses less than one packet in a hundred. */
+export const lossyPart = 0.03;
+/** The next commit sends lost WAL again, so a standby is often late by much less than the timeout of TCP. */
+const lateSeconds = 0.025;
+
+/** The part of the segments that were sent again, in the worst of some periods. One burst of WAL would hide the loss in their sum. */
+export function resentPartOf(periods: readonly Tally[]): number | undefined {
+  const parts = periods.map(({server: {resentSegments: resent, segments}}) =>
+    resent < 4 ? 0 : resent / Math.max(resent, segments),
+  );
+  return parts.length === 0 ? undefined : Math.max(...parts);
+}
+
+/**
+ * Whether the network of this server loses the packets, and not only the line to pgaf or to one standby. `elsewhere` has the resent parts of the other
+ * nodes. Loss is a matter of chance, so it has to be located only once: `wasLossy`.
+ */
+export function losesPackets(
+  {moments, tally, resentPart = 0}: Window,
+  elsewhere: readonly number[],
+  wasLossy: boolean,
+): boolean {
+  if (resentPart < lossyPart || tally.server.commits === 0) return false;
+  // All connections of a bad machine lose packets. Each standby has only some connections to it.
+  const touched = elsewhere.filter(part => part >= lossyPart / 5).length;
+  const isWorst =
+    touched >= Math.max(1, moments.at(-1)?.lags.size ?? 0) && elsewhere.every(part => resentPart >= 1.3 * part);
+  return wasLossy || isWorst || areAllLate(moments);
+}
+
+/** Whether each standby has once got its WAL clearly later than at its best, as it does behind a lost packet. */
+function areAllLate(moments: readonly Moment[]): boolean {
+  const standbys = [...(moments.at(-1)?.lags.keys() ?? [])];
+  const spread = (name: string) => {
+    const lags = moments.flatMap(moment => moment.lags.get(name) ?? []);
+    return Math.max(...lags) - Math.min(...lags);
+  };
+  return standbys.length > 0 && standbys.every(name => spread(name) >= lateSeconds);
+}
