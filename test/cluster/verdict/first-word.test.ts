@@ -261,3 +261,10 @@ test('a standby that the network keeps from its primary is not called slow', () 
   expect(found?.title).toMatch(/^pg_node2 is \d+ s behind pg_node1: it acknowledges nothing$/);
   expect(found?.remedy).toMatch(/^Look at the network between vm1 and vm2/);
 });
+
+test('a silent standby is said to hang only once the monitor gets no answer either', () => {
+  const titles = play(['5 hang pg_node2'], 60, overSsh).map(({findings}) => findings.map(({title}) => title).join());
+  const firstWith = (words: string) => titles.findIndex(title => title.includes(words));
+  expect(firstWith('could not read pg_node2 in time')).toBeGreaterThan(0);
+  expect(firstWith('pg_node2 hangs')).toBeGreaterThan(firstWith('could not read pg_node2 in time'));
+});

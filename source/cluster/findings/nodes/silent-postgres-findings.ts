@@ -83,7 +83,8 @@ function hangingFinding(
 ): Found {
   const isPrimary = ofPrimary !== undefined;
   const isProven = isSilentForOthers(node);
-  if (!isProven && isUnread(node))
+  // A standby restarts after a switchover, and on a busy VM the next psql then needs seconds to start.
+  if (!isProven && (isUnread(node) || !isPrimary))
     return {
       code: 'psql-failed',
       severity: 'warning',
