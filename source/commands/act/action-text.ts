@@ -162,7 +162,7 @@ function stepLines(before: StepRun | undefined, step: StepRun, run: ActionRun): 
   const fresh = step.output === known ? [] : step.output.slice(step.output.length > known.length ? known.length : -1);
   const words = before?.state === step.state ? undefined : stateWords(step, run);
   return [
-    ...fresh.filter(line => !isHarmless(line) && !isStateTable(line)).map(line => `| ${line}`),
+    ...fresh.filter(line => line.trim() !== '' && !isHarmless(line) && !isStateTable(line)).map(line => `| ${line}`),
     ...(words === undefined ? [] : [words]),
   ];
 }

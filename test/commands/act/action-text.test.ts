@@ -64,7 +64,7 @@ describe('the words of an action', () => {
     if (step === undefined) throw new Error('a switchover has a step');
     let now = at + 100;
     const words = progressLines(() => now);
-    const output = ['03:12:47 1 INFO  Listening', '03:12:47 | pg_node1 | 1 | x | primary | draining'];
+    const output = ['03:12:47 1 INFO  Listening', '', '03:12:47 | pg_node1 | 1 | x | primary | draining'];
     const started: ActionRun = {...running, steps: [{...step, state: 'running'}]};
     expect(words(running, started)).toEqual(['   0.1 s  vm3: Switchover']);
     const spoke: ActionRun = {...started, steps: [{...step, state: 'running', output}]};
