@@ -20,19 +20,22 @@ type Options = {
   seen?: (snapshot: Snapshot, second: number, now: number) => Snapshot;
   /** pgaf does not run from the first of these seconds until the second. */
   away?: readonly [number, number];
+  /** Another watcher continues after that time. */
+  isTakeover?: boolean;
   /** What pgaf remembers at the start. */
   known?: typeof emptyMemory;
 };
 
 function messagesIn(
   seconds: readonly Second[],
-  {seen, away = [0, 0], known = emptyMemory}: Options = {},
+  {seen, away = [0, 0], isTakeover, known = emptyMemory}: Options = {},
 ): readonly Sent[] {
   let memory = known;
   return seconds.flatMap(each => {
     const {second, now} = each;
     if (second >= away[0] && second < away[1]) return [];
     if (second === away[1]) memory = afterPause(memorySchema.parse(JSON.parse(JSON.stringify(memory))));
+    if (second === away[1] && isTakeover) memory = {...memory, since: {takeover: now}};
     const snapshot = seen?.(each.snapshot, second, now) ?? each.snapshot;
     const decision = decide(
       memory,
@@ -195,6 +198,17 @@ test('a node that fails again is told at once, if a later message has not named 
   expect(kinds(sent)).toEqual(['begin', 'worse', 'worse']);
   expect(sent[2]?.text).toContain('vm2');
   expect(sent[2]?.second).toBeLessThanOrEqual(130 + 10);
+});
+
+test('a VM that fails soon after a second outage is told at once, also by a watcher that takes over', () => {
+  const steps = ['5 poweroff vm1', '80 poweron vm1', '120 poweroff vm2', '190 poweron vm2', '240 poweroff vm3'];
+  const seconds = play(steps, 270, overSsh);
+  for (const options of [{}, {away: [240, 249], isTakeover: true}] as const) {
+    const sent = messagesIn(seconds, options);
+    expect(sent.map(({urgency}) => urgency)).toEqual(['urgent', 'normal', 'urgent', 'normal']);
+    expect(sent[3]?.title).toMatch(/^writes work again, but .*vm3/);
+    expect(sent[3]?.second).toBeLessThanOrEqual(240 + 15);
+  }
 });
 
 test('a cluster that pgaf cannot see is a message of its own, and is not called down', () => {

@@ -5,7 +5,7 @@ import {type Incident, type Memory, noGap} from './memory.ts';
 import type {Draft} from './message.ts';
 import {type Moment, newIncident, type RuleResult} from './moment.ts';
 import {isExcused, workWords} from './planned-rule.ts';
-import {asReported, troublesIn, unreported, withoutGone} from './troubles.ts';
+import {asReported, troubleKey, troublesIn, unreported, withoutGone} from './troubles.ts';
 import {causeLines, gapWords, goneRouterLines, primaryLines, verdictLine} from './wording.ts';
 import {secondsOf} from './write-gap.ts';
 
@@ -48,7 +48,8 @@ export function incidentRule(memory: Memory, moment: Moment): RuleResult | undef
     return !isPlanned && lasted('degraded', degradedSeconds) ? worsened(memory, 'degraded', moment) : undefined;
   const patience = incident.isUnsteady ? unsteady : steady;
   if (incident.stage !== 'degraded') {
-    if (!lasted('writes', patience.writes)) return undefined;
+    if (!lasted('writes', patience.writes))
+      return incident.isUnsteady && !isPlanned ? newFault(memory, incident, moment) : undefined;
     return stage === 'well' && !incident.isUnsteady
       ? ended(memory, incident, moment)
       : better(memory, incident, moment);
@@ -78,6 +79,19 @@ function addedTroubles(
   const waitMs = ({node, severity}: Finding) =>
     node === null || !known.includes(node) ? newMs : severity === 'critical' ? 30_000 : consequenceMs;
   return unreported(troubles, assessed.assessment, ({since}, finding) => at - since >= waitMs(finding));
+}
+
+/** Ends the long wait for steady writes if something else fails in it. One message says both. */
+function newFault(memory: Memory, incident: Incident, moment: Moment): RuleResult | undefined {
+  const added = addedTroubles(memory, incident, moment).filter(
+    finding => (memory.troubles[troubleKey(finding)]?.since ?? 0) >= (memory.since.writes ?? moment.at),
+  );
+  const [first] = added;
+  if (first === undefined) return undefined;
+  const relieved: Incident = {...incident, stage: 'degraded', relievedAt: moment.at};
+  const findings = [...new Set([...added, ...troublesIn(moment.assessed.assessment)])];
+  const draft = troubleDraft(memory, relieved, 'worse', moment, findings);
+  return withReport(memory, relieved, {...draft, title: `writes work again, but ${first.title}`}, moment);
 }
 
 function whileDown(memory: Memory, incident: Incident, moment: Moment): RuleResult | undefined {

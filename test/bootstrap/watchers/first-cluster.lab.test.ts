@@ -82,7 +82,7 @@ async function withPrimary(node: string) {
 /** Makes a fault, and returns how soon its message came and how long the application could not write. */
 async function play(fault: () => Promise<void>, repair: () => Promise<void>) {
   await runningApplication();
-  // While its last message is urgent, a watcher reports no smaller fault.
+  // While its last message is urgent, a watcher reports no further outage.
   await waitUntil('no alert is urgent', 5 * minutes, () => phone.open().every(({urgency}) => urgency !== 'urgent'));
   const [at, before] = [Date.now(), phone.got.length];
   await fault();
