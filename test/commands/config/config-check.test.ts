@@ -327,7 +327,7 @@ describe('as the trial of a watcher', () => {
     let tried = 0;
     async function run() {
       const {status, stdout, stderr} = await check(turns[tried++] ?? healthy);
-      return good({exitCode: status, stdout, stderr});
+      return good({exitCode: status, signal: null, stdout, stderr});
     }
     const {signal} = new AbortController();
     expect(await tryWatcher({name: 'vm3', run}, [], connectionTrial, signal)).toMatchObject(outcome);
