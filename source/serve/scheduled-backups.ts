@@ -13,11 +13,16 @@ import {cronTimes} from '../config/cron.ts';
 import {parseRate} from '../config/rate.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {askNobody} from '../ssh/ask.ts';
+import {afterFailover} from './after-failover.ts';
 import {archiveStore} from './archive-schedule.ts';
 import type {ServedCluster} from './service.ts';
 
 /** The longest delay that Node's timers accept. */
 const longestDelayMs = 2 ** 31 - 1;
+
+/** The delay rejects only when it is aborted, and the caller checks its signal. */
+const sleep: ScheduleWork['sleep'] = (milliseconds, until) =>
+  delay(Math.min(milliseconds, longestDelayMs), undefined, {signal: until}).catch(() => undefined);
 
 /** Takes, tests and deletes the backups of a cluster on its configured schedule. `close` interrupts the work, and resolves when it has ended. */
 export function scheduleBackups(
@@ -39,13 +44,18 @@ export function scheduleBackups(
   const folder = folderOf(cluster);
   const rate = rateText === undefined ? undefined : parseRate(rateText);
   const common = {cluster, signal, rate: rate?.ok ? rate.value : undefined, note: log, transferred: () => undefined};
-  const attempt = <T>(run: (work: BackupWork) => Promise<Outcome<T>>): Promise<Attempt<T>> =>
-    whileConnected(cluster, {ask: askNobody, signal}, async (collector): Promise<Attempt<T>> => {
+  async function attempt<T>(run: (work: BackupWork) => Promise<Outcome<T>>): Promise<Attempt<T>> {
+    await afterFailover(
+      () => present()?.assessment.verdict,
+      milliseconds => sleep(milliseconds, signal),
+    );
+    return whileConnected(cluster, {ask: askNobody, signal}, async (collector): Promise<Attempt<T>> => {
       const verdict = () => assess(collector.snapshot(), Date.now()).verdict;
       const {primary} = verdict();
       const ended = await run({...common, collector});
       return ended.ok ? ended : {...ended, isChanging: verdict().level === 'changing' || verdict().primary !== primary};
     }).catch(error => bad('internal', errorText(error)));
+  }
 
   const local: Pick<ScheduleWork, 'list' | 'isUndoEnding' | 'take' | 'tryOut' | 'deleteOld'> = {
     list: async () =>
@@ -78,9 +88,7 @@ export function scheduleBackups(
     nextBackup: schedule === undefined ? undefined : cronTimes(schedule, timeZone),
     nextTrial: trials === undefined ? undefined : cronTimes(trials, timeZone),
     now: Date.now,
-    // The delay rejects only when it is aborted, and the caller checks its signal.
-    sleep: (milliseconds, until) =>
-      delay(Math.min(milliseconds, longestDelayMs), undefined, {signal: until}).catch(() => undefined),
+    sleep,
     alarm,
     log,
     signal,
