@@ -92,7 +92,10 @@ async function play(fault: () => Promise<void>, repair: () => Promise<void>) {
     );
     return {first, withoutWrites: await application?.takeLongest()};
   }
-  const {first, withoutWrites} = await observe().finally(repair);
+  const observed = observe();
+  await Promise.allSettled([observed]);
+  await repair();
+  const {first, withoutWrites} = await observed;
   await settledStates(lab());
   await leader();
   const seen = {message: (first.arrivedAt - at) / 1000, withoutWrites, title: first.title};
