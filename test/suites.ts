@@ -26,7 +26,7 @@ const rows: readonly Row[] = [
   ['router/{router,rules}.lab', 'lab', 'test:lab'],
   ['actions/every-action-by-keys.lab', 'lab', 'test:lab'],
   ['{bootstrap/ubuntu,lab/postgres-17}.lab', 'lab', 'test:lab'],
-  ['{upgrade/proof,backup/backup,lab/foreign,soak/three-episodes}.lab', 'lab', 'test:lab'],
+  ['{upgrade/proof,lab/foreign,soak/three-episodes}.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
   ['{serve/night-embedded,install/documented-commands}', 'programs'],
   ['robot/solve-others.robot', 'robot'],
