@@ -1,5 +1,5 @@
 import {isDeepStrictEqual} from 'node:util';
-import {loadOf} from '../cluster/load/node-load.ts';
+import {resentElsewhere} from '../cluster/load/packet-loss.ts';
 import {poolQueueOf} from '../cluster/readings/router-reading.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
@@ -91,8 +91,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
         snapshot.hosts.map(({routing}) => routing),
         environment.now(),
       ),
-    resentElsewhere: (own: string) =>
-      snapshot.hosts.flatMap(host => (host.name === own ? [] : (loadOf(host, environment.now())?.resentPart ?? []))),
+    resentElsewhere: (own: string) => resentElsewhere(snapshot.hosts, own, environment.now()),
   };
   const hosts = cluster.hosts.map((configuration, place) =>
     watchHost(

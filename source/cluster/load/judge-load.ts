@@ -1,7 +1,7 @@
 import {type LoadMemory, withChanges} from './load-memory.ts';
 import {sumOfWaits} from './load-readings.ts';
 import type {NodeLoad, StatementLoad} from './node-load.ts';
-import {losesPackets, resentPartOf} from './packet-loss.ts';
+import {type Elsewhere, losesPackets, resentPartOf} from './packet-loss.ts';
 import {isSuspect, slowdownIn} from './slowdown.ts';
 import {clientName, meanWaits, slowMs, statementLoads, type Window} from './statement-loads.ts';
 import {sumOf, tallyOf, usageOf, writeMsOf} from './tally.ts';
@@ -29,7 +29,7 @@ export function judgeLoad(
   before: LoadMemory,
   known: UsualLoad,
   at: number,
-  resentElsewhere: readonly number[] = [],
+  elsewhere: Elsewhere = {parts: [], isWhole: true},
 ): Judged {
   const {usual, learnedUntil} = learned(before, known, at);
   const startedAt = Math.round(before.server?.startedAt ?? 0);
@@ -49,7 +49,7 @@ export function judgeLoad(
   };
   const lingering =
     before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
-  const isLossy = losesPackets(window, resentElsewhere, (lingering ?? other)?.isLossy === true);
+  const isLossy = losesPackets(window, elsewhere, (lingering ?? other)?.isLossy === true);
   const seen = slowdownIn(window, statements, usual, times, isLossy);
   const slowdown = seen === undefined ? lingering : {...seen, since: (lingering ?? other ?? seen).since, seenAt: at};
   const earlier = before.changes.length === 0 ? (other?.changes ?? before.changes) : before.changes;

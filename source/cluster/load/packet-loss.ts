@@ -1,3 +1,6 @@
+import {current} from '../sample.ts';
+import type {HostSnapshot} from '../snapshot.ts';
+import {loadOf} from './node-load.ts';
 import type {Window} from './statement-loads.ts';
 import type {Moment, Tally} from './tally.ts';
 
@@ -5,6 +8,20 @@ import type {Moment, Tally} from './tally.ts';
 export const lossyPart = 0.03;
 /** The next commit sends lost WAL again, so a standby is often late by much less than the timeout of TCP. */
 const lateSeconds = 0.025;
+
+/** The counters of the present may reach this far back. */
+const countedMs = 30_000;
+
+/** The resent parts of the other nodes. `isWhole`: no other host has been away lately. TCP also resends what goes to a machine that is off. */
+export type Elsewhere = {parts: readonly number[]; isWhole: boolean};
+
+export function resentElsewhere(hosts: readonly HostSnapshot[], own: string, now: number): Elsewhere {
+  const others = hosts.filter(({name}) => name !== own);
+  return {
+    parts: others.flatMap(host => loadOf(host, now)?.resentPart ?? []),
+    isWhole: others.every(({link}) => now - (current(link)?.connectedAt ?? now) >= countedMs),
+  };
+}
 
 /** The part of the segments that were sent again, in the worst of some periods. One burst of WAL would hide the loss in their sum. */
 export function resentPartOf(periods: readonly Tally[]): number | undefined {
@@ -15,20 +32,20 @@ export function resentPartOf(periods: readonly Tally[]): number | undefined {
 }
 
 /**
- * Whether the network of this server loses the packets, and not only the line to pgaf or to one standby. `elsewhere` has the resent parts of the other
- * nodes. Loss is a matter of chance, so it has to be located only once: `wasLossy`.
+ * Whether the network of this server loses the packets, and not only the line to pgaf or to one standby.
+ * Loss is a matter of chance, so it has to be located only once: `wasLossy`.
  */
 export function losesPackets(
   {moments, tally, resentPart = 0}: Window,
-  elsewhere: readonly number[],
+  {parts, isWhole}: Elsewhere,
   wasLossy: boolean,
 ): boolean {
   if (resentPart < lossyPart || tally.server.commits === 0) return false;
   // All connections of a bad machine lose packets. Each standby has only some connections to it.
-  const touched = elsewhere.filter(part => part >= lossyPart / 5).length;
+  const touched = parts.filter(part => part >= lossyPart / 5).length;
   const isWorst =
-    touched >= Math.max(1, moments.at(-1)?.lags.size ?? 0) && elsewhere.every(part => resentPart >= 1.3 * part);
-  return wasLossy || isWorst || areAllLate(moments);
+    touched >= Math.max(1, moments.at(-1)?.lags.size ?? 0) && parts.every(part => resentPart >= 1.3 * part);
+  return wasLossy || (isWhole && (isWorst || areAllLate(moments)));
 }
 
 /** Whether each standby has once got its WAL clearly later than at its best, as it does behind a lost packet. */

@@ -1,4 +1,5 @@
 import type {PoolQueue} from '../../cluster/load/load-readings.ts';
+import type {Elsewhere} from '../../cluster/load/packet-loss.ts';
 import type {MachineReading} from '../../cluster/readings/machine-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
@@ -27,7 +28,7 @@ export type HostPlace = Pick<HostConfiguration, 'docker' | 'node' | 'monitor' | 
   /** A command that reads once watches the load for some seconds. */
   measuresLoad: boolean;
   /** What the load of a node needs from the whole cluster. */
-  loads: {usual: UsualLoads; poolQueue(): PoolQueue; resentElsewhere(host: string): readonly number[]};
+  loads: {usual: UsualLoads; poolQueue(): PoolQueue; resentElsewhere(host: string): Elsewhere};
   sessions: HostSessions;
   seen(): HostSnapshot | undefined;
   /** Changes the snapshot of the host. The other readings see the change. */

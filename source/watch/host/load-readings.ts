@@ -28,8 +28,10 @@ export const nodeLoad: HostReading = {
     let [usedAt, workedAt, judgedAt] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
     let pace: keyof typeof pausesMs = 'idle';
     // Only a comparison of all nodes shows whose network loses the packets.
-    const isLossSeen = () =>
-      Math.max(current(seen()?.load)?.resentPart ?? 0, ...loads.resentElsewhere(host.name)) >= lossyPart;
+    const isLossSeen = () => {
+      const {parts, isWhole} = loads.resentElsewhere(host.name);
+      return isWhole && Math.max(current(seen()?.load)?.resentPart ?? 0, ...parts) >= lossyPart;
+    };
     const judge = () => {
       const at = clock.now();
       const judged = judgeLoad(memory, loads.usual.get(key), at, loads.resentElsewhere(host.name));

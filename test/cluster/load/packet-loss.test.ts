@@ -1,6 +1,7 @@
 import {expect, test} from 'vitest';
-import {losesPackets, resentPartOf} from '../../../source/cluster/load/packet-loss.ts';
+import {losesPackets, resentElsewhere, resentPartOf} from '../../../source/cluster/load/packet-loss.ts';
 import {type Moment, noServerSums, tallyOf} from '../../../source/cluster/load/tally.ts';
+import {failedSample, host, now, sample} from '../example-cluster.ts';
 
 const moment = (...lags: number[]): Moment => ({
   ...{at: 0, groups: [], commits: 10, walBytes: 0, pool: {clients: 0, seconds: 0}, writeLag: 0, flushLag: 0},
@@ -16,7 +17,8 @@ test.each([
   ['something, while a standby is not measured yet', 0.11, [0.03], [0, 0], false],
 ])('packets are lost by %s', (_where, resentPart, elsewhere, lags, isOfPrimary) => {
   const window = {moments: [moment(0, 0), moment(...lags)], counters: undefined, tally: tallyOf(moment()), resentPart};
-  expect(losesPackets(window, elsewhere, false)).toBe(isOfPrimary);
+  expect(losesPackets(window, {parts: elsewhere, isWhole: true}, false)).toBe(isOfPrimary);
+  expect(losesPackets(window, {parts: elsewhere, isWhole: false}, false)).toBe(false);
 });
 
 test('a burst of WAL does not hide the loss', () => {
@@ -25,4 +27,13 @@ test('a burst of WAL does not hide the loss', () => {
     statements: new Map(),
   });
   expect(resentPartOf([period(1000), period(29_000)])).toBe(0.1);
+});
+
+test('a VM that is off, or has just come back, explains what is sent again', () => {
+  const links = [failedSample('timeout', 'no answer'), ...[5000, 60_000].map(ago => sample({connectedAt: now - ago}))];
+  expect(links.map(link => resentElsewhere([host(1), host(2, {link})], 'vm1', now).isWhole)).toEqual([
+    false,
+    false,
+    true,
+  ]);
 });
