@@ -30,7 +30,10 @@ test('a burst of WAL does not hide the loss', () => {
 });
 
 test('a VM that is off, or has just come back, explains what is sent again', () => {
-  const links = [failedSample('timeout', 'no answer'), ...[5000, 60_000].map(ago => sample({connectedAt: now - ago}))];
+  const links = [
+    failedSample<never>('timeout', 'no answer'),
+    ...[5000, 60_000].map(ago => sample({connectedAt: now - ago, roundTripMs: 1})),
+  ];
   expect(links.map(link => resentElsewhere([host(1), host(2, {link})], 'vm1', now).isWhole)).toEqual([
     false,
     false,
