@@ -110,7 +110,7 @@ function severityOf({filesystem, age}: Disk): Severity | undefined {
   return free < low.warning || left < soon.warning ? 'warning' : undefined;
 }
 
-/** A disk that is over half free has no forecast, because a backup ends by itself. A statement may never end. */
+/** Whether the disk will soon be full at its present rate, even if over half of it is free. */
 function fillsSoon({filesystem}: Disk): boolean {
   return filesystem.freeBytes < (fillRate(filesystem) ?? 0) * soon.critical;
 }
