@@ -41,7 +41,8 @@ export function watchersChange(work: BootstrapWork, found: Inspection, isUpdate:
   return action(
     startSteps(work, found, supplies, {...watchers, key: supplies.newKey()}),
     [
-      `${isNew ? 'Start a watcher' : 'Renew the watcher'} on ${hosts}: ${dutiesOf(configuration)}.`,
+      `${isNew ? 'Start a watcher' : 'Renew the watcher'} on ${hosts}:`,
+      `${dutiesOf(configuration)}.`,
       ...(isNew ? ['Their SSH key lets each VM control the others. `watch: false` declines it.'] : []),
     ],
     `The watchers run: ${dutiesOf(configuration)}.`,
