@@ -29,7 +29,12 @@ export type ServedCluster = {
 export type Companion = (cluster: ServedCluster) => {close(): Promise<void> | void} | undefined;
 
 export type ServiceEnvironment = WatchEnvironment &
-  Omit<MessengerEnvironment, 'kept'> & {stateFolder: string; companions: readonly Companion[]};
+  Omit<MessengerEnvironment, 'kept'> & {
+    stateFolder: string;
+    companions: readonly Companion[];
+    /** Whether a cluster that is well may be polled less often. By default, that is so if there are many. */
+    mayRest?(): boolean;
+  };
 
 /** All clusters that `pgaf serve` watches. */
 export type Service = {
@@ -82,8 +87,9 @@ export function startService(given: ServiceEnvironment): Service {
   let second = 0;
   function tick(): void {
     second += 1;
+    const mayRest = environment.mayRest?.() ?? running.length > fewClusters;
     // Offset each cluster by its index, so that the clusters are not all polled in the same second.
-    for (const [place, each] of running.entries()) each.tick(second + place, running.length > fewClusters);
+    for (const [place, each] of running.entries()) each.tick(second + place, mayRest);
     former.tick();
     timer = nextTick();
   }

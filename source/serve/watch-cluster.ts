@@ -1,4 +1,5 @@
 import {type Assessed, assess} from '../cluster/assess.ts';
+import {loadOf} from '../cluster/load/node-load.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {Outcome} from '../outcome/outcome.ts';
@@ -60,7 +61,7 @@ export function watchCluster(
       const assessed = {snapshot, assessment, now};
       isWell = stageOf(assessed) === 'well';
       const wasResting = round !== undefined;
-      if (!isWell) wake();
+      if (!isWell || snapshot.hosts.some(host => loadOf(host, now)?.isSuspect)) wake();
       // An idle cluster may look unhealthy only because its readings are old. Wait for the new readings of the next second.
       if (isWell || !wasResting) see(assessed);
     },

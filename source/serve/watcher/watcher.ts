@@ -46,7 +46,12 @@ export function startWatcher(
   async function beginTerm(): Promise<Term> {
     log(`the watcher on ${own} leads`);
     handOver.takeOver();
-    const service = startService({...environment, isTakeover: elapsed() - followedAt < seamlessMs});
+    const service = startService({
+      ...environment,
+      isTakeover: elapsed() - followedAt < seamlessMs,
+      // A watcher shares its processor with the database. The silence of another one is the first sign of a lost VM.
+      mayRest: () => peers.heard().length === peers.count,
+    });
     await service.use([cluster]);
     const {heartbeat} = cluster;
     const stopHeartbeat = heartbeat && startHeartbeat(heartbeat, {...environment, flaw: service.flaw});
