@@ -7,6 +7,9 @@ export type PollSchedule = {leadMs: number; round?: PollRound | undefined};
 /** Returns the number of the current polling round, if any. A source is polled once per round, which saves CPU with many idle clusters. */
 export type PollRound = () => number | undefined;
 
+/** An idle cluster is polled once in this many seconds, and assessed a second later. With a longer interval, its readings would count as old. */
+export const roundSeconds = 3;
+
 const periodMs = 1000;
 /** The shortest time between a poll and the next drawing of the screen. It is enough for an answer on a local network. */
 const shortestLeadMs = 20;

@@ -3,6 +3,7 @@ import {loadOf} from '../cluster/load/node-load.ts';
 import type {Alerting, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {Outcome} from '../outcome/outcome.ts';
+import {roundSeconds} from '../scheduling/poll-schedule.ts';
 import {createThrottle} from '../scheduling/throttle.ts';
 import {snapshotOfMonitor} from '../watch/cluster-summary.ts';
 import {collect} from '../watch/collect.ts';
@@ -31,8 +32,6 @@ export type ClusterWatch = {
 const againMs = 60_000;
 /** After a takeover, the first verdict does not wait longer for sources that lie behind a lost host. */
 const takeoverMs = 4000;
-/** An idle cluster is polled once in this many seconds, and assessed a second later. With a longer interval, its readings would count as old. */
-const roundSeconds = 3;
 /** A cluster counts as idle, and is polled less often, after it has been healthy without news for this many seconds. */
 const idleAfterSeconds = 10;
 

@@ -60,7 +60,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     urgency ||= urgent;
     pendingNotification ??= setImmediate(notify);
   };
-  const delays = noteDelays(environment.now);
+  const delays = noteDelays(environment.now, environment.round);
   const changeHost = (place: number, more: Partial<HostSnapshot>) => {
     const before = snapshot.hosts[place];
     if (before === undefined) return;

@@ -1,6 +1,7 @@
 import {hostDelays, monitorDelays} from '../cluster/analysis/lateness.ts';
 import {type Delay, withDelay} from '../cluster/readings/delays.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
+import {type PollRound, roundSeconds} from '../scheduling/poll-schedule.ts';
 
 /** Even an idle `pgaf serve` hears something within this time. */
 const longestQuietMs = 4000;
@@ -13,16 +14,21 @@ type DelayNotes = {
 };
 
 /** Notes which answers come late. It has to see every sample, because a time without any is a pause of pgaf itself. */
-export function noteDelays(now: () => number): DelayNotes {
+export function noteDelays(now: () => number, round?: PollRound): DelayNotes {
+  let restedAt = Number.NEGATIVE_INFINITY;
   let heardAt = now();
   let pause: Delay | undefined;
   const hear = () => {
     const at = now();
     if (at - heardAt > longestQuietMs) pause = {source: 'pgaf', at, seconds: (at - heardAt) / 1000};
     heardAt = at;
+    if (round?.() !== undefined) restedAt = at;
   };
+  // A source owes no answer in the seconds in which a resting pgaf does not ask it.
+  const owed = (delay: Delay): Delay =>
+    (delay.at - restedAt) / 1000 <= delay.seconds ? {...delay, seconds: delay.seconds - (roundSeconds - 1)} : delay;
   const add = ({delays = []}: HostSnapshot, more: readonly Delay[]) =>
-    more.length === 0 ? {} : {delays: more.reduce((all, delay) => withDelay(all, delay, pause), delays)};
+    more.length === 0 ? {} : {delays: more.reduce((all, delay) => withDelay(all, owed(delay), pause), delays)};
   return {
     ofHost(before, more) {
       hear();

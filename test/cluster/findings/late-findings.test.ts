@@ -91,3 +91,20 @@ test('a primary that is lost on a late host is shown as early as on a punctual o
       ?.second ?? assert.fail();
   expect(shownAt(lateReports(0))).toBe(shownAt(snapshot => snapshot));
 });
+
+test.each([
+  {pace: 'asks every second', round: undefined, gap: 6, late: [6]},
+  {pace: 'rests', round: 0, gap: 6, late: []},
+  {pace: 'rests', round: 0, gap: 9, late: [7]},
+])('if pgaf $pace, $gap s between two answers are the delays $late', ({round, gap, late}) => {
+  const host = play([], 1)[0]?.snapshot.hosts[0] ?? assert.fail();
+  const answer = host.postgres ?? assert.fail();
+  let now = answer.at;
+  const notes = noteDelays(
+    () => now,
+    () => round,
+  );
+  for (; now < answer.at + gap * 1000; now += 1000) notes.ofHost(host, {});
+  const {delays = []} = notes.ofHost(host, {postgres: {...answer, at: now}});
+  expect(delays.map(({seconds}) => seconds)).toEqual(late);
+});
