@@ -6,6 +6,7 @@ import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openConnected} fr
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
+import {lastComplaint} from '../text/last-complaint.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupSource} from './choose-source.ts';
 import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
@@ -167,7 +168,7 @@ async function copy(
   if (!written.ok) return written;
   if (problem !== undefined) return {ok: false, problem};
   if (exitCode === 0) return written;
-  const last = words().split('\n').at(-1) ?? '';
+  const last = lastComplaint(words());
   return bad('command-failed', `${argv[0]} in ${place.node.container} on ${place.host.name} failed: ${last}`, {
     remedy: 'run `pgaf backup` again; `pgaf status` shows whether the node is healthy',
     detail: words(),

@@ -2,6 +2,7 @@ import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection, SshSession} from '../ssh/host-connection.ts';
 import {LineSplitter} from '../ssh/line-splitter.ts';
+import {lastComplaint} from '../text/last-complaint.ts';
 import {lastWords} from './node-session.ts';
 
 export const interrupted = bad('cancelled', 'it was interrupted');
@@ -19,7 +20,7 @@ export function programOf(session: SshSession, {container, host}: Place, signal:
     if (problem !== undefined) return {ok: false, problem};
     const detail = maskPasswords(words());
     const reason =
-      /(?:ERROR|FATAL|error): +(?! |the database system is )(.*)/.exec(detail)?.[1] ?? detail.split('\n').at(-1);
+      /(?:ERROR|FATAL|error): +(?! |the database system is )(.*)/.exec(detail)?.[1] ?? lastComplaint(detail);
     return bad('command-failed', `${container} on ${host}: ${reason || `exit status ${exitCode}`}`, {detail});
   });
   return {stdin: session.stdin, stdout: session.stdout, close: () => session.close(), ended};

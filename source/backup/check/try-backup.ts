@@ -4,6 +4,7 @@ import {copyFolder, limitedOptions, memoryLimit} from '../../exec/temporary-cont
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {lastComplaint} from '../../text/last-complaint.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import type {Trial} from '../trial.ts';
 import {type CheckAdapters, checkInContainer, faultStatus, type Preparation} from './check-in-container.ts';
@@ -101,5 +102,5 @@ export async function tryBackup(
 }
 
 function fault(stderr: string): Problem {
-  return bad('command-failed', stderr.split('\n').at(-1) ?? '').problem;
+  return bad('command-failed', lastComplaint(stderr)).problem;
 }

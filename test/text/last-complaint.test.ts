@@ -1,0 +1,11 @@
+import {expect, test} from 'vitest';
+import {lastComplaint} from '../../source/text/last-complaint.ts';
+
+test.each([
+  ['begun\nerror: the connection is closed\n\tone hint\n\tand its rest\n', 'error: the connection is closed'],
+  ['begun\nno space left\n\n', 'no space left'],
+  ['  only this', 'only this'],
+  ['', ''],
+])('the last complaint in %j is %j', (stderr, complaint) => {
+  expect(lastComplaint(stderr)).toBe(complaint);
+});
