@@ -47,6 +47,8 @@ export function splitFindings(evidence: Evidence, {group}: GroupSituation): read
       },
     ];
   }
+  // Without the monitor, a primary that answers late or has a full disk is not known as the primary.
+  if (group.primary === undefined && !group.monitorCurrent) return [];
   return [...unfenced(evidence, group), ...strayFindings(evidence, group, stray)];
 }
 
