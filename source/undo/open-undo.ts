@@ -15,6 +15,7 @@ import {firstCommitAfter, listLosses} from './list-losses.ts';
 import type {Losses} from './loss.ts';
 import type {Moment} from './moment.ts';
 import type {UndoWork} from './undo-work.ts';
+import {despiteRecycling} from './wal/recycled.ts';
 
 /** The steps of an undo, for the command and for the console. Each of them asks the nodes again for their WAL. */
 export type Undo = {
@@ -32,8 +33,10 @@ export function openUndo(cluster: ClusterConfiguration, collector: Collector): U
   async function withWays<T>(tools: StepTools, use: (work: UndoWork, ways: Ways) => Promise<Outcome<T>>) {
     await untilAborted(collector.settled(answerMs), tools.signal);
     const work = {...tools, cluster, collector, folder: folderOf(cluster)};
-    const ways = tools.signal.aborted ? interrupted : await findWays(work);
-    return ways.ok ? use(work, ways.value) : ways;
+    return despiteRecycling(async () => {
+      const ways = tools.signal.aborted ? interrupted : await findWays(work);
+      return ways.ok ? use(work, ways.value) : ways;
+    });
   }
 
   return {

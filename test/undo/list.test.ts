@@ -1,4 +1,6 @@
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {bad, good} from '../../source/outcome/outcome.ts';
+import {despiteRecycling} from '../../source/undo/wal/recycled.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {listedServer} from './listed-server.ts';
 
@@ -16,6 +18,19 @@ describe.skipIf(programs === undefined)('the list of losses, from the WAL of a r
     server = await listedServer(programs ?? '', `create schema sales; ${old.map(name => filled(name)).join('')}`);
   }, 300_000);
   afterAll(() => server.close());
+
+  test('it reads again if a checkpoint removes a WAL file, but not for ever', async () => {
+    await server.psql('select txid_current(); select pg_switch_wal();');
+    const listWithout = (...removed: number[]) =>
+      despiteRecycling(() =>
+        server.list(`${filled('brief')} drop table brief`, {removed: removed.shift()}).then(
+          ({shown}) => good(shown),
+          ({stderr}) => bad('command-failed', 'failed', {detail: stderr}),
+        ),
+      );
+    expect(await listWithout(0, 1)).toEqual(good([expect.stringMatching(/^DROP brief/)]));
+    expect(await listWithout(0, 0, 0)).toMatchObject({problem: {message: expect.stringContaining('removes its WAL')}});
+  });
 
   test.each<[string, string, string[]]>([
     ['a table of the backup', 'drop table orders', ['DROP orders']],

@@ -15,6 +15,9 @@ import {startPrimary} from '../connect/postgres-pair.ts';
 
 const node = {node: 'pg_node1', host: 'vm1', container: 'pg_node1', port: 5432, role: 'primary'} as const;
 
+/** `removed` is the index of a WAL file that is gone when the script comes to it. */
+type ListOptions = {until?: number; pauseMs?: number; removed?: number | undefined};
+
 /** A real PostgreSQL on this machine, with a backup after `before`. `list` runs the script of an undo on its WAL. */
 export async function listedServer(programs: string, before: string) {
   const {primary, close} = await startPrimary(programs, {user: 'admin', password: 'secret', database: 'shop'});
@@ -37,7 +40,7 @@ export async function listedServer(programs: string, before: string) {
   let end = start;
 
   /** Runs statements, and lists the losses among them, the oldest first. With `pauseMs`, each commit seems to come that long after the last. */
-  async function list(statements: string, {until, pauseMs}: {until?: number; pauseMs?: number} = {}) {
+  async function list(statements: string, {until, pauseMs, removed}: ListOptions = {}) {
     const from = end;
     end =
       (
@@ -54,7 +57,10 @@ export async function listedServer(programs: string, before: string) {
     const [way] = waysBack([{name: '', folder, description: stored}], [wal]);
     if (way === undefined) throw new Error('the WAL does not reach the backup');
     const {segmentBytes, major} = wal;
-    const links = way.segments.map(({file, number}) => `${file} ${walFileName(1, number, segmentBytes)} ${number}\n`);
+    const links = way.segments.map(
+      ({file, number}, index) =>
+        `${index === removed ? 'gone' : file} ${walFileName(1, number, segmentBytes)} ${number}\n`,
+    );
     for (let files = catalogOids; ; ) {
       const catalogs = new Catalogs(major, files);
       await readBackupCatalogs(join(folder, 'backup', 'base.tar'), catalogs, new AbortController().signal);
