@@ -14,6 +14,7 @@ type LinesAbout = (subject: string) => readonly string[];
 /** Parses the output of the setup script. Returns undefined if the script did not run to its end. */
 export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   if (!lines.includes(`${setupMark} end`)) return undefined;
+  if (lines.includes(`${setupMark} rewinding`)) return parseSetup([`${setupMark} end`]);
   const linesAbout: LinesAbout = subject => {
     const start = `${setupMark} ${subject} `;
     return lines.filter(line => line.startsWith(start)).map(line => line.slice(start.length));

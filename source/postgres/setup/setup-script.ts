@@ -112,13 +112,18 @@ ${keeperProcessLines(`${setupMark} autoctl`)}
 [ -e standby.signal ] || exit
 printf '%s\\n' ${singleQuoteWord(replicationLogin)} | ask 2>&1 | sed -n 's/^/${setupMark} replication /p'`;
 
+/** pg_rewind empties the files that it copies, and fills them later. */
+const noteRewind = `! [ -s postmaster.pid ] && grep -qsx pg_rewind /proc/[0-9]*/comm && echo '${setupMark} rewinding'`;
+
 /** Shell lines that print the setup of the PostgreSQL in `data`. They only read, and need no running server. */
 export const setupLines = `
 (
 cd "$data" && [ -e PG_VERSION ] || exit
 bad() { printf '%s\\n' "${setupMark} bad $*"; }
 ${checkFile.trim()}
+${noteRewind}
 ${ofFiles.trim()}
+${noteRewind}
 ${ofServer.trim()}
 ) 2>/dev/null </dev/null
 echo '${setupMark} end'`.trim();
