@@ -4,8 +4,10 @@ import type {Slowdown, StatementLoad} from '../../../source/cluster/load/node-lo
 import type {Taker} from '../../../source/cluster/readings/takers.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import {withoutClientText} from '../../../source/cluster/secrets/client-text.ts';
+import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {statusDocument} from '../../../source/cluster/status-document.ts';
 import {encodeObservation, ObservationReader} from '../../../source/recording/recording.ts';
+import {failedSample} from '../example-cluster.ts';
 import {play} from '../play.ts';
 
 const seconds = play(['1 load 40', '40 drop-index pg_node1'], 70);
@@ -111,4 +113,18 @@ test.each<[string, Parameters<typeof findingWith>, string | undefined]>([
   ],
 ])('the finding says "%s", and offers only what helps (%#)', (words, facts, offered) => {
   expect(findingWith(...facts)).toEqual([words, offered]);
+});
+
+test('a VM that is off is no loss of packets, and a server that has stopped is not slow', () => {
+  const titleWith = (place: number, change: Partial<HostSnapshot>) => {
+    const hosts = snapshot.hosts.map((host, index) => {
+      const load = current(host.load);
+      const value = load?.slowdown && {...load, slowdown: {...load.slowdown, ...ofStandby, resentPart: 0.1}};
+      return {...host, ...(value && {load: {at: now, source: 'test', value}}), ...(index === place && change)};
+    });
+    return assess({...snapshot, hosts}, now).findings.find(({code}) => code === 'slowdown')?.title;
+  };
+  expect(titleWith(1, {})).toContain('loses packets');
+  expect(titleWith(1, {link: failedSample<never>('timeout', 'no answer')})).toContain('standby');
+  expect(titleWith(0, {postgres: {...failedSample<never>('postgres-down', 'stopped'), at: now}})).toBeUndefined();
 });

@@ -12,6 +12,7 @@ import {factor, timeWords, waitNames} from '../../load/load-words.ts';
 import {type Change, loadOf, type NodeLoad, type StatementLoad} from '../../load/node-load.ts';
 import {clientName} from '../../load/statement-loads.ts';
 import {type Slow, slowRemedy} from '../../remedies/slow-remedy.ts';
+import {problemOf} from '../../sample.ts';
 import {clientWords} from '../../sessions/session.ts';
 import {commitsOf} from '../../writes/commits.ts';
 
@@ -26,11 +27,13 @@ export function slowdownFindings(evidence: Evidence, situation: GroupSituation):
   return group.nodes.flatMap((node): readonly Found[] => {
     const load = loadOf(node.host, evidence.now);
     const slowdown = load?.slowdown;
-    if (load === undefined || slowdown === undefined) return [];
+    if (load === undefined || slowdown === undefined || node.problem?.kind === 'postgres-down') return [];
     const isPrimary = node === group.primary;
     const hangs = slowdown.of === 'write' && (commitsOf(evidence, group).quietSeconds ?? 0) >= hangSeconds;
     if (isPrimary && hangs && slowdown.wait !== 'pool') return [];
-    const cause = slowCause(load, slowdown, {
+    // TCP also resends what goes to a machine that is off.
+    const isOneAway = evidence.snapshot.hosts.some(host => host !== node.host && problemOf(host.link) !== undefined);
+    const cause = slowCause(load, isOneAway ? {...slowdown, resentPart: 0} : slowdown, {
       processor: takersOn(node.host, 'processor', evidence.now),
       disk: takersOn(node.host, 'disk', evidence.now),
     });
