@@ -35,7 +35,7 @@ const usualActions = [
   'undo',
 ] as const;
 
-const faultKinds = z.enum([...nodeFaults, ...otherFaults, ...pgafFaults, 'stop with most WAL']);
+const faultKinds = z.enum([...nodeFaults, ...otherFaults, ...pgafFaults, 'stop with most WAL', 'freeze pg_rewind']);
 const actionKinds = z.enum([...usualActions, 'update', 'upgrade']);
 
 /** The roles are those at the beginning of the episode. `that node` is the one that has shown the state of the moment. */

@@ -27,6 +27,18 @@ function cuttingLinks(count: number): Fault {
   };
 }
 
+/** Brings an old primary back, with much WAL to copy, and freezes its pg_rewind when that has emptied the files. */
+const freezeRewind: Fault = async (cluster, {host, container}) => {
+  const {lab, ask} = cluster;
+  const wal = "select pg_logical_emit_message(false, '', ''), pg_switch_wal() from generate_series(1, 12)";
+  await Promise.all(lab.nodes.filter(node => node.host !== host).map(node => ask(node, wal)));
+  await endFaults(cluster);
+  const script = `until data=$(docker exec "$1" printenv PGDATA); do sleep 0.1; done
+    until pid=$(pgrep -ox pg_rewind) && [ "$(wc -c <"/proc/$pid/root$data/postgresql.conf")" = 0 ]; do sleep 0.05; done; kill -STOP "$pid"`;
+  const {exitCode} = await lab.exec(host, ['timeout', '60', 'sh', '-c', script, 'sh', container], {timeout: 90_000});
+  if (exitCode !== 0) throw new Error(`no pg_rewind has copied files on ${host}`);
+};
+
 /** A fault whose victim is gone already does nothing. None of them destroys data on a disk. */
 export const faults: Readonly<Record<FaultKind, Fault>> = {
   'power cut': ({lab}, {host}) => lab.fault('poweroff', host),
@@ -37,6 +49,7 @@ export const faults: Readonly<Record<FaultKind, Fault>> = {
   'stop PostgreSQL': signallingPostmaster('INT'),
   'stop with most WAL': ({lab}, victim) => stopWithMostWal(lab, victim),
   'freeze PostgreSQL': signalling('-STOP -x postgres'),
+  'freeze pg_rewind': freezeRewind,
   'kill pg_autoctl': signalling('-KILL -x pg_autoctl'),
   'freeze pg_autoctl': signalling('-STOP -x pg_autoctl'),
   'kill router': signalling('-KILL .', 'shop_router'),
