@@ -157,6 +157,7 @@ function nodeEvidence(
           reportAge: Math.max(0, row.reportAgeSeconds) + past,
           connectedAge:
             row.health !== 'good' || row.healthAgeSeconds === undefined ? undefined : row.healthAgeSeconds + past,
+          orderAge: row.assignedState === row.reportedState ? undefined : row.stateAgeSeconds + past,
         };
   return {
     name,

@@ -17,8 +17,8 @@ const outlivesSeconds = 2;
 /** A standby that the primary still lists after this time is alive. The primary drops a dead one after wal_sender_timeout, which pg_autoctl sets to 30 s. */
 export const connectionProvesSeconds = 36;
 
-/** The ages of a node's last report and of the monitor's last connection to the node, in seconds at `now`. */
-type HeardByMonitor = {reportAge: number; connectedAge: number | undefined};
+/** The ages of a node's last report, of the monitor's last connection to it, and of an order that it has yet to carry out, in seconds at `now`. */
+type HeardByMonitor = {reportAge: number; connectedAge: number | undefined; orderAge: number | undefined};
 
 /**
  * For how many seconds SSH, Docker, PostgreSQL and pg_autoctl on a machine have all been silent, as after a loss of power or network. Returns null if
@@ -42,8 +42,11 @@ export function silenceOfMachine(
   const heardAgo = Math.min(...known.filter(age => age !== undefined));
   // When only PostgreSQL hangs, SSH and pg_autoctl answer less often, so the machine gets more time.
   const psqlAgo = (now - (heardAt(host.postgres) ?? Number.NEGATIVE_INFINITY)) / 1000;
-  const isOutlived = problem === undefined && psqlAgo - heardAgo > outlivesSeconds;
-  const longest = Math.max(isOutlived ? roundTripSeconds : soonestSeconds, usual);
+  const isOutlived = psqlAgo - heardAgo > outlivesSeconds;
+  // The same holds for a node that has got a new state: pg_autoctl may stop PostgreSQL, and does not report meanwhile.
+  const hasOrder = heard?.orderAge !== undefined && heard.reportAge - heard.orderAge < outlivesSeconds;
+  const isExcused = problem === undefined && (isOutlived || hasOrder);
+  const longest = Math.max(isExcused ? roundTripSeconds : soonestSeconds, usual);
   // Return early for a machine that has just answered. The checks below visit every other host, which is slow with hundreds of hosts.
   if (heardAgo <= longest) return null;
   const acknowledgedAgo = nodeId === undefined ? undefined : acknowledgedAge(snapshot, nodeId, now);

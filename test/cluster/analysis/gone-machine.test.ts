@@ -52,6 +52,31 @@ test('a machine on which only PostgreSQL hangs is not gone between two signs of 
   expect(hanging(8)).toEqual(['ubuntu24.04-1']);
 });
 
+test.each([
+  {silent: 4, ordered: 5, machines: []},
+  {silent: 8, ordered: 9, machines: ['ubuntu24.04-1']},
+  {silent: 7, ordered: 1, machines: ['ubuntu24.04-1']},
+])(
+  'a primary is silent for $silent s, and was told to stop $ordered s ago: $machines is gone',
+  ({silent, ordered, machines}) => {
+    const at = now - silent * 1000;
+    const stopping = host(1, {
+      containers: sample([container('pg_node1')], {at}),
+      link: sample({connectedAt: 0, roundTripMs: 1}, {at}),
+      postgres: sample(primaryReading(), {at}),
+    });
+    const row = monitorNode(1, {
+      assignedState: 'draining',
+      reportAgeSeconds: silent,
+      healthAgeSeconds: silent,
+      stateAgeSeconds: ordered,
+    });
+    expect(gone(cluster({hosts: [stopping, host(2), host(3)], nodes: [row, monitorNode(2), monitorNode(3)]}))).toEqual(
+      machines,
+    );
+  },
+);
+
 test('it is not gone while its standby acknowledges commits, or is still connected after wal_sender_timeout', () => {
   const flushedAgoSeconds = new Map([['pgautofailover_standby_3', 1]]);
   expect(gone(withoutThird(20, host(1, {postgres: sample(primaryReading({flushedAgoSeconds}))})))).toEqual([]);
