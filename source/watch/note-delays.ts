@@ -6,6 +6,9 @@ import {type PollRound, roundSeconds} from '../scheduling/poll-schedule.ts';
 /** Even an idle `pgaf serve` hears something within this time. */
 const longestQuietMs = 4000;
 
+/** The sources that a resting pgaf asks less often. */
+const polledInRounds: readonly string[] = ['PostgreSQL', 'the monitor'];
+
 type DelayNotes = {
   /** The delays of a host after these new samples. Empty if they have not changed. */
   ofHost(before: HostSnapshot, more: Partial<HostSnapshot>): Pick<HostSnapshot, 'delays'>;
@@ -26,7 +29,9 @@ export function noteDelays(now: () => number, round?: PollRound): DelayNotes {
   };
   // A source owes no answer in the seconds in which a resting pgaf does not ask it.
   const owed = (delay: Delay): Delay =>
-    (delay.at - restedAt) / 1000 <= delay.seconds ? {...delay, seconds: delay.seconds - (roundSeconds - 1)} : delay;
+    polledInRounds.includes(delay.source) && (delay.at - restedAt) / 1000 <= delay.seconds
+      ? {...delay, seconds: delay.seconds - (roundSeconds - 1)}
+      : delay;
   const add = ({delays = []}: HostSnapshot, more: readonly Delay[]) =>
     more.length === 0 ? {} : {delays: more.reduce((all, delay) => withDelay(all, owed(delay), pause), delays)};
   return {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {failed} from '../../../source/cluster/sample.ts';
+import {failed, latest} from '../../../source/cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {dockerSilent} from '../../../source/docker/docker-problem.ts';
 import {noteDelays} from '../../../source/watch/note-delays.ts';
+import {failedSample, sample} from '../example-cluster.ts';
 import {play} from '../play.ts';
 
 type Change = (snapshot: Snapshot, second: number, before: Snapshot) => Snapshot | undefined;
@@ -107,4 +108,17 @@ test.each([
   for (; now < answer.at + gap * 1000; now += 1000) notes.ofHost(host, {});
   const {delays = []} = notes.ofHost(host, {postgres: {...answer, at: now}});
   expect(delays.map(({seconds}) => seconds)).toEqual(late);
+});
+
+test('a late answer of Docker counts in full, also while pgaf rests', () => {
+  const host = play([], 1)[0]?.snapshot.hosts[0] ?? assert.fail();
+  const last = latest(host.containers) ?? assert.fail();
+  const now = last.at + 6000;
+  const notes = noteDelays(
+    () => now,
+    () => 0,
+  );
+  const containers = {...failedSample('timeout', 'no answer', last), at: now - 1000, since: now - 1000};
+  const {delays} = notes.ofHost({...host, containers}, {containers: sample(last.value, {at: now})});
+  expect(delays).toEqual([{source: 'Docker', at: now, seconds: 6}]);
 });
