@@ -29,7 +29,7 @@ describe.skipIf(programs === undefined)('the list of losses, from the WAL of a r
         ),
       );
     expect(await listWithout(0, 1)).toEqual(good([expect.stringMatching(/^DROP brief/)]));
-    expect(await listWithout(0, 0, 0)).toMatchObject({problem: {message: expect.stringContaining('removes its WAL')}});
+    expect(await listWithout(0, 0, 0)).toMatchObject({problem: {message: expect.stringContaining('file was missing')}});
   });
 
   test.each<[string, string, string[]]>([

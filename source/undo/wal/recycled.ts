@@ -10,8 +10,8 @@ export async function despiteRecycling<T>(read: () => Promise<Outcome<T>>): Prom
     const detail = outcome.ok ? undefined : outcome.problem.detail;
     if (detail === undefined || !missingWal.test(detail)) return outcome;
     if (attempt === attempts)
-      return bad('command-failed', 'the node removes its WAL faster than pgaf reads it', {
-        remedy: 'raise `wal_keep_size` at once, and try again',
+      return bad('command-failed', `a WAL file was missing on the node in each of ${attempts} readings`, {
+        remedy: 'checkpoints remove old WAL: raise `wal_keep_size` at once, and try again',
         detail,
       });
   }
