@@ -122,7 +122,7 @@ function followChange(group: Group, history: History, monitor: MonitorEvidence):
     reports(node) &&
     isIn(node, rejoiningStates) &&
     !inMaintenance(node) &&
-    !last.followed.has(node.row?.id ?? -1);
+    !last.settled.has(node.row?.id ?? -1);
   const isRecent = secondsSince(last.endedAt, monitor) < followingSeconds;
   const followers = group.nodes.filter(
     node => node !== primary && (isOnItsWay(node) || (isRecent && isConnecting(group, node))),
@@ -131,7 +131,7 @@ function followChange(group: Group, history: History, monitor: MonitorEvidence):
   const awaited = group.nodes.some(
     node => node !== primary && reports(node) && !inMaintenance(node) && node.row?.assignedState !== 'dropped',
   );
-  const waits = primary.row.reportedState === 'wait_primary' || primary.row.assignedState === 'wait_primary';
+  const waits = isIn(primary, ['wait_primary']) && !last.settled.has(primary.row.id);
   // Until pgaf has asked the new primary again, it has only an answer from before the promotion.
   const isUnconfirmed =
     isRecent &&

@@ -20,8 +20,8 @@ export type Outage = {
   cause: 'switchover' | 'failover' | 'maintenance' | 'drop';
 };
 
-/** An outage that has ended. `to` is the new primary. `followed` has the standbys that have followed it; their later changes have another cause. */
-export type EndedOutage = Outage & {endedAt: number; to: string; followed: ReadonlySet<number>};
+/** An outage that has ended. `to` is the new primary. `settled` has the nodes that have reached their roles; their later changes have another cause. */
+export type EndedOutage = Outage & {endedAt: number; to: string; settled: ReadonlySet<number>};
 
 type NodeStates = {name: string; reported: ReplicationState; assigned: ReplicationState};
 
@@ -49,7 +49,7 @@ export function outagesOf(
   let unhealthySince: number | undefined;
   let outage: Outage | undefined;
   const ended: EndedOutage[] = [];
-  let followed = new Set<number>();
+  let settled = new Set<number>();
   for (const event of events) {
     if (event.group !== group) continue;
     if (event.description.startsWith('Removing node')) states.delete(event.nodeId);
@@ -58,10 +58,11 @@ export function outagesOf(
     const next = writerOf(states, event.nodeId);
     if (next !== undefined) {
       if (outage !== undefined) {
-        followed = new Set();
-        ended.push({...outage, endedAt: event.at, to: next.name, followed});
+        settled = new Set();
+        ended.push({...outage, endedAt: event.at, to: next.name, settled});
       }
-      if (event.reportedState === 'secondary' && event.assignedState === 'secondary') followed.add(event.nodeId);
+      if (event.reportedState === event.assignedState && ['primary', 'secondary'].includes(event.reportedState))
+        settled.add(event.nodeId);
       if (next.id !== writer?.id) unhealthySince = undefined;
       outage = undefined;
     } else if (writer !== undefined) {
