@@ -1,8 +1,9 @@
+import {canTakeWrites} from '../../cluster/replication-state.ts';
 import {switchoverCostWords, switchoverSeconds} from '../../cluster/writes/usual-switchover.ts';
 import {literal} from '../../text/quoting.ts';
 import type {Action, ActionKind, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';
-import {isPrimaryLike, monitorOf, nodeNamed, primaryOf} from '../checks/cluster-facts.ts';
+import {monitorOf, nodeNamed, primaryOf} from '../checks/cluster-facts.ts';
 import {electionGuards, withNode} from '../checks/guards.ts';
 import {formationIdentity, nodeIdentity} from '../checks/identity.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
@@ -29,9 +30,7 @@ export const promotion: ActionKind = {
         const known = allOf(mayChange(situation), monitorAnswers(situation), nodeIsKnown(situation, name));
         const node = nodeNamed(situation, name);
         if (!known.available || node === undefined) return known;
-        return isPrimaryLike(node) && node.assignedState === 'primary'
-          ? unavailable(`${node.name} is already the primary`)
-          : known;
+        return canTakeWrites(node.assignedState) ? unavailable(`${node.name} is already the primary`) : known;
       },
       preflight: situation =>
         withNode(situation, name, (reading, target) =>
