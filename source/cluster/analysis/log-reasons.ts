@@ -35,7 +35,7 @@ function passwordScript(node: NodeEvidence): string {
 const logReasons: readonly LogReason[] = [
   {
     code: 'R15',
-    pattern: /has been dropped from the monitor/,
+    pattern: /This node .*has been dropped from the monitor/,
     title: name => `${name} was dropped from the monitor, and Docker starts it again and again`,
     remedy: node => {
       const stop = `docker update --restart=no ${containerWord(node)} && docker stop ${containerWord(node)}`;

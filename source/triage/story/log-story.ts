@@ -107,7 +107,7 @@ const ofAutoctl: readonly Meaning[] = [
   meaning(/^[^:]*has already been restarted \d+ times/, name => `pg_autoctl on ${name} gives up and ends`, 'bad'),
   meaning(/^pg_autoctl received signal SIG(?:TERM|INT|QUIT)/, name => `pg_autoctl on ${name} is asked to stop`),
   meaning(
-    /^[^:]*has been dropped from the monitor/,
+    /^This node [^:]*has been dropped from the monitor/,
     name => `pg_autoctl on ${name} ends, because the monitor does not know the node`,
     'bad',
   ),

@@ -40,6 +40,10 @@ describe('the last error of a container that restarts again and again names the 
     ['server does not support SSL, but SSL was required', 'R44'],
     ['Failed to auto-detect the hostname of this machine, please provide one via --hostname', 'R45'],
     ['Failed to start pg_autoctl keeper service', 'R12'],
+    [
+      'Failed to determine if node 2 with current state "secondary" in formation "default" and group 0 has been dropped from the monitor, see above for details',
+      'R12',
+    ],
   ])('%s', (line, code) => {
     const own = findingsOf(looping(['Something else', line])).filter(
       finding => finding.node === 'pg_node2' && finding.code !== 'next-failover-blocks',
