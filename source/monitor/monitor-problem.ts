@@ -113,7 +113,7 @@ export function monitorProblem(error: unknown, target: MonitorTarget): Problem {
       `check whether ${host} is frozen or overloaded, and the log of ${container}`,
     );
   }
-  if (/terminated|closed|ECONNRESET|EPIPE/i.test(words)) {
+  if (/terminated|closed|write after end|ECONNRESET|EPIPE/i.test(words)) {
     return problem('closed', `the connection to the monitor at ${where} was closed`, `check the log of ${container}`);
   }
   return problem(

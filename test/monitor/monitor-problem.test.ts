@@ -37,6 +37,7 @@ test.each([
   [new Error('timeout expired'), 'timeout', 'does not answer'],
   [new Error('Query read timeout'), 'timeout', 'does not answer'],
   [new Error('Connection terminated unexpectedly'), 'closed', 'was closed'],
+  [new Error('write after end'), 'closed', 'was closed'],
   [Object.assign(new Error('write EPIPE'), {code: 'EPIPE'}), 'closed', 'was closed'],
   [new TunnelError('x', bad('refused', 'x')), 'monitor-refused', 'nothing listens on vm3:6000'],
   [new TunnelError('x', bad('closed', 'vm3 closed the connection')), 'closed', 'vm3 closed the connection'],
