@@ -18,8 +18,8 @@ import {rowsTable, startWriters, type Writers} from './writers.ts';
 /** `isWhole`: the cluster can play another episode. */
 export type Played = {breaches: readonly string[]; isWhole: boolean; commands: readonly string[]; story: string};
 
-/** The limits of the promises in seconds, on a machine that keeps up. */
-const limits = {alone: 45, back: 120, verdict: 15, outage: 20, action: 600, settle: 60, endOfAlert: 240};
+/** The limits of the promises in seconds, on a machine that keeps up. `action` only ends a command that hangs: an update can take ten minutes. */
+const limits = {alone: 45, back: 120, verdict: 15, outage: 20, action: 1200, settle: 60, endOfAlert: 240};
 
 /** `slowness` multiplies the limits. */
 type Stage = {cluster: SoakCluster; writers: Writers; slowness: number; runs: Run[]; note(line: string): void};
