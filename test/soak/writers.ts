@@ -55,6 +55,20 @@ export function startWriters({lab, login}: SoakCluster) {
         await setTimeout(500);
       }
     })();
+  // A session with a temporary table commits once more when it ends, which can keep PostgreSQL from stopping. Only the primary allows the table.
+  async function holdTemporaryTable({host, port}: (typeof places)[number]): Promise<void> {
+    const client = await connectTo(
+      {...login, host, port},
+      {connectMs: 10_000, queryMs: 15_000, complain: () => undefined},
+    );
+    try {
+      await client.query('create temporary table scratch ()');
+      while (!isOver) await setTimeout(500);
+    } finally {
+      client.connection.stream.destroy();
+    }
+  }
+  for (const place of places) if (place.node) void holdTemporaryTable(place).catch(() => undefined);
   return {
     commits,
     /** The routers and pools that have acknowledged nothing since a time, each with its last error. */

@@ -70,10 +70,10 @@ only_follows() {
     timeout -s KILL 2 pg_autoctl show file --state --contents --json 2>/dev/null | grep -qE '"current_role": *"(secondary|catchingup)"'
 }
 
-# A running PostgreSQL counts only if it is a plain standby. On a full disk pg_autoctl cannot write its state, and a restart would not help.
+# A running PostgreSQL counts only if it is a plain standby, or cannot stop. On a full disk pg_autoctl cannot write its state, and a restart would not help.
 is_hung() {
   read -r program </proc/1/comm && [ "$program" = pg_autoctl ] && find_stall || return 1
-  [ "$stall" = zombie ] && return
+  case $stall in zombie | shutdown) return 0 ;; esac
   [ "$stall" = idle ] && [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 1
   ! echo "$processes" | grep -q '^(post[a-z]*) [^Z]' || only_follows || return 1
   head -c 8192 /dev/zero 2>/dev/null >"$state.pgaf"
@@ -89,7 +89,7 @@ end_if_hung() {
     return 0
   }
   echo >>/tmp/pgaf-hangs
-  case $stall in zombie) checks=2 ;; *) checks=5 ;; esac
+  case $stall in idle) checks=5 ;; *) checks=2 ;; esac
   [ "$(wc -l </tmp/pgaf-hangs)" -ge $checks ] || return 0
   say "pg_autoctl hangs ($stall), and this server accepts no writes: the container ends, and Docker starts it again" >/proc/1/fd/1
   kill -CONT 1

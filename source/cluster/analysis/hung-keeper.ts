@@ -17,6 +17,7 @@ export function whyKeeperHangs(node: NodeEvidence): string | undefined {
   const isSilent = node.rowCurrent && (node.reportAge ?? 0) > silentAfterSeconds;
   if (look === undefined || !isSilent || node.problem?.kind !== 'postgres-down') return undefined;
   if (look.stall === 'zombie') return 'the postmaster is a zombie, and pg_autoctl still waits for it';
+  if (look.stall === 'shutdown') return 'PostgreSQL cannot stop: a session waits for a standby, and none can connect';
   return look.stall === 'idle' && look.idleSeconds >= idleSeconds && look.reachesMonitor === true
     ? 'the monitor answers there, and pg_autoctl does nothing'
     : undefined;

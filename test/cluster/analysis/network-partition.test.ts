@@ -36,6 +36,7 @@ test.each<[string, Partial<MonitorNode>]>([
 
 test.each<[KeeperLook, string | undefined]>([
   [{stall: 'zombie', idleSeconds: 1, reachesMonitor: true}, 'the postmaster is a zombie'],
+  [{stall: 'shutdown', idleSeconds: 20, reachesMonitor: true}, 'PostgreSQL cannot stop'],
   [{stall: 'idle', idleSeconds: 40, reachesMonitor: true}, 'pg_autoctl does nothing'],
   [{stall: 'idle', idleSeconds: 40, reachesMonitor: false}, undefined],
   [{stall: 'idle', idleSeconds: 20, reachesMonitor: true}, undefined],
