@@ -1,20 +1,10 @@
 import {expect, test, vi} from 'vitest';
 import type {ArchiveBackups} from '../../source/cluster/readings/backup-readings.ts';
-import {current, type Sample} from '../../source/cluster/sample.ts';
-import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
+import type {Sample} from '../../source/cluster/sample.ts';
 import {watchArchive} from '../../source/watch/watch-archive.ts';
 import {mockHost} from '../backup/mock-host.ts';
+import {archiving} from '../snapshots/archiving.ts';
 import {snapshot} from '../snapshots/snapshot.ts';
-
-function archiving(mode: string): Snapshot {
-  const withMode = (host: HostSnapshot): HostSnapshot => {
-    const setup = current(host.nodeSetup);
-    if (setup?.server === undefined) return host;
-    const server = {...setup.server, parameters: {archive_mode: {now: mode, next: mode}}};
-    return {...host, nodeSetup: {value: {...setup, server}, at: 0, source: 'the test'}};
-  };
-  return {...snapshot(), hosts: snapshot().hosts.map(withMode)};
-}
 
 test('pgBackRest is asked only on a primary that archives, and its answer outlasts a failover', async () => {
   const info = '[{"backup":[],"db":[],"name":"orders","status":{"code":1,"message":"missing stanza path"}}]';

@@ -1,17 +1,21 @@
+import {archivingPrimary} from '../../cluster/readings/archiving-primary.ts';
 import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
 import {undoReach} from '../../cluster/readings/undo-reach.ts';
 import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
-import {latest} from '../../cluster/sample.ts';
-import type {Snapshot} from '../../cluster/snapshot.ts';
+import {current, latest} from '../../cluster/sample.ts';
+import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import type {Span} from '../../terminal/span.ts';
 import {duration} from '../../text/duration.ts';
 
 /** One thing that protects the cluster, or does not: `backup` and `5 h ago, tried`. `brief` is the state for a narrow window. */
 export type Protector = {name: string; state: Span; brief?: string};
 
+const notRead: Span = {text: 'not read'};
+
 /** How many routers run, and to which node they send writes. Undefined without routers. */
 export function routerProtector(routers: readonly RouterAssessment[]): Protector | undefined {
   if (routers.length === 0) return undefined;
+  if (routers.every(({state}) => state === 'unknown')) return {name: 'routers', state: notRead};
   const targets = routers.flatMap(({writes}) => writes ?? []);
   const running = routers.filter(({state}) => state === 'running').length;
   // Without a primary no router has a node, although they all work.
@@ -22,7 +26,7 @@ export function routerProtector(routers: readonly RouterAssessment[]): Protector
 
 /** The age of the newest backup, and whether one has passed a trial. Undefined until pgaf has looked for backups. */
 export function backupProtector(
-  {newestBackup, localBackups, archiveBackups}: Snapshot,
+  {newestBackup, localBackups, archiveBackups, hosts}: Snapshot,
   now: number,
 ): Protector | undefined {
   const ago = (at: number) => `${age(at, now)} ago`;
@@ -37,7 +41,9 @@ export function backupProtector(
   }
   if (typeof newestBackup === 'number')
     return {name: 'backup', state: {text: `${ago(newestBackup)}, not checked`, tone: 'warning'}, brief: 'not checked'};
-  return newestBackup === null ? {name: 'backup', state: {text: 'none here', tone: 'warning'}} : undefined;
+  if (newestBackup === undefined) return undefined;
+  const awaitsArchive = archiveBackups === undefined && archivingPrimary({hosts}) !== undefined;
+  return {name: 'backup', state: awaitsArchive ? notRead : {text: 'none here', tone: 'warning'}};
 }
 
 /** How far back an undo reaches. */
@@ -66,8 +72,13 @@ export function alertProtector({hasNoReceiver, failingReceivers = [], alerts, ho
   if (receivers === '') return {name, state: {text: 'off'}};
   if (leader !== undefined) return {name, state: {text: `${receivers} from ${leader.host}`}, brief: 'on'};
   if (!alerts.isServed && hosts.some(({watcher}) => watcher !== undefined))
-    return {name, state: {text: 'no watcher leads', tone: 'warning'}};
+    return {name, state: hosts.some(awaitsWatcher) ? notRead : {text: 'no watcher leads', tone: 'warning'}};
   return alerts.isServed
     ? {name, state: {text: receivers}, brief: 'on'}
     : {name, state: {text: `${receivers}, no pgaf serve here`}, brief: 'not from here'};
+}
+
+/** Whether the watcher of a host runs, and its first answer is still to come. */
+function awaitsWatcher({watcher, watching, containers}: HostSnapshot): boolean {
+  return watching === undefined && current(containers)?.find(({name}) => name === watcher)?.state === 'running';
 }
