@@ -2,7 +2,7 @@ import {archivingPrimary} from '../../cluster/readings/archiving-primary.ts';
 import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
 import {undoReach} from '../../cluster/readings/undo-reach.ts';
 import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
-import {current, latest} from '../../cluster/sample.ts';
+import {current, latest, problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import type {Span} from '../../terminal/span.ts';
 import {duration} from '../../text/duration.ts';
@@ -42,7 +42,10 @@ export function backupProtector(
   if (typeof newestBackup === 'number')
     return {name: 'backup', state: {text: `${ago(newestBackup)}, not checked`, tone: 'warning'}, brief: 'not checked'};
   if (newestBackup === undefined) return undefined;
-  const awaitsArchive = archiveBackups === undefined && archivingPrimary({hosts}) !== undefined;
+  const awaitsSetup = hosts.some(
+    ({postgres, nodeSetup}) => current(postgres)?.inRecovery === false && nodeSetup === undefined,
+  );
+  const awaitsArchive = archiveBackups === undefined && (awaitsSetup || archivingPrimary({hosts}) !== undefined);
   return {name: 'backup', state: awaitsArchive ? notRead : {text: 'none here', tone: 'warning'}};
 }
 
@@ -78,7 +81,8 @@ export function alertProtector({hasNoReceiver, failingReceivers = [], alerts, ho
     : {name, state: {text: `${receivers}, no pgaf serve here`}, brief: 'not from here'};
 }
 
-/** Whether the watcher of a host runs, and its first answer is still to come. */
-function awaitsWatcher({watcher, watching, containers}: HostSnapshot): boolean {
+/** Whether the watcher of a host may run, and its first answer is still to come. */
+function awaitsWatcher({watcher, watching, containers, link}: HostSnapshot): boolean {
+  if (containers === undefined) return problemOf(link) === undefined;
   return watching === undefined && current(containers)?.find(({name}) => name === watcher)?.state === 'running';
 }
