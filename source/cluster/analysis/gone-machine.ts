@@ -43,7 +43,7 @@ export function silenceOfMachine(
   // When only PostgreSQL hangs, SSH and pg_autoctl answer less often, so the machine gets more time.
   const psqlAgo = (now - (heardAt(host.postgres) ?? Number.NEGATIVE_INFINITY)) / 1000;
   const isOutlived = psqlAgo - heardAgo > outlivesSeconds;
-  // The same holds for a node that has got a new state: pg_autoctl may stop PostgreSQL, and does not report meanwhile.
+  // A node that changes its state also gets more time. pg_autoctl does not report while it stops PostgreSQL.
   const hasOrder = heard?.orderAge !== undefined && heard.reportAge - heard.orderAge < outlivesSeconds;
   const isExcused = problem === undefined && (isOutlived || hasOrder);
   const longest = Math.max(isExcused ? roundTripSeconds : soonestSeconds, usual);
