@@ -8,7 +8,7 @@ import {archiveSettings} from '../../source/bootstrap/files/archive-files.ts';
 import {archivePushScript} from '../../source/bootstrap/files/archive-push-script.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import type {AskArchive} from '../../source/postgres/archived-wal.ts';
-import {freePort} from '../ssh/sshd.ts';
+import {freePort} from '../free-port.ts';
 
 export type Ran = {exitCode: number; stdout: string; stderr: string};
 

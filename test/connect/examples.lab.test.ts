@@ -5,8 +5,8 @@ import {pipeline} from 'node:stream';
 import {beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {applicationFile} from '../../source/bootstrap/files/application.ts';
 import {orders} from '../bootstrap/fixtures.ts';
+import {freePort} from '../free-port.ts';
 import {prepareExamples} from '../router/drivers.ts';
-import {freePort} from '../ssh/sshd.ts';
 import {example} from './examples.ts';
 import {type Server, serverPrograms, startPrimary} from './postgres-pair.ts';
 

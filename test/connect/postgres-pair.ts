@@ -4,8 +4,8 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {promisify} from 'node:util';
 import pg from 'pg';
+import {freePort} from '../free-port.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {freePort} from '../ssh/sshd.ts';
 
 const run = promisify(execFile);
 

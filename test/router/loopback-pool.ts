@@ -8,12 +8,12 @@ import {lookUpStatements} from '../../source/bootstrap/files/router/pool-files.t
 import {type Router, routerFiles, routerService} from '../../source/bootstrap/files/router/router-service.ts';
 import {routerRole} from '../../source/cluster/readings/router-reading.ts';
 import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
+import {freePort} from '../free-port.ts';
 import {must} from '../lab/command.ts';
 import {withLock} from '../lab/lock.ts';
 import {prepareRouterImage} from '../lab/machines/image.ts';
 import {installPackages} from '../lab/machines/packages.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {freePort} from '../ssh/sshd.ts';
 
 export const shopper = {user: 'shopper', password: 'secretSecretSecret', database: 'shop'};
 export const poolSize = 3;

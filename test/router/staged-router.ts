@@ -6,8 +6,8 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {onTestFinished} from 'vitest';
 import {type Router, routerFiles, routerService} from '../../source/bootstrap/files/router/router-service.ts';
+import {freePort} from '../free-port.ts';
 import {waitUntil} from '../lab/wait.ts';
-import {freePort} from '../ssh/sshd.ts';
 
 /** A fake psql that prints what the test has written for its node. `hang` prints nothing, and any other text is its last error. */
 const psql = `#!/bin/sh

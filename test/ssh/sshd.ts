@@ -1,11 +1,11 @@
 import {type ChildProcess, execFile, spawn} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {appendFile, mkdir, mkdtemp, readFile, rm, writeFile} from 'node:fs/promises';
-import {createServer} from 'node:net';
 import {tmpdir, userInfo} from 'node:os';
 import path from 'node:path';
 import {promisify} from 'node:util';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
+import {freePort} from '../free-port.ts';
 import {installPackages} from '../lab/machines/packages.ts';
 import {signalProcess} from '../lab/machines/processes.ts';
 import {localProcesses, processTree} from '../robot/driver/local-processes.ts';
@@ -149,16 +149,6 @@ export async function publicKey(file: string): Promise<string> {
 /** Adds a key to the authorized keys. */
 export async function authorize(sshd: Sshd, file: string): Promise<void> {
   await appendFile(path.join(sshd.directory, 'authorized_keys'), await readFile(`${file}.pub`));
-}
-
-/** A port of loopback on which nothing listens at the moment. */
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  await new Promise(resolve => server.close(resolve));
-  if (address === null || typeof address === 'string') throw new Error('no port');
-  return address.port;
 }
 
 function configuration(directory: string, port: number, extra: readonly string[]): string {

@@ -4,7 +4,7 @@ import {expect, onTestFinished, test} from 'vitest';
 import {blockedHosts} from '../../../source/bootstrap/survey/host/port-reach.ts';
 import {good} from '../../../source/outcome/outcome.ts';
 import type {CommandResult, HostConnection} from '../../../source/ssh/host-connection.ts';
-import {freePort} from '../../ssh/sshd.ts';
+import {freePort} from '../../free-port.ts';
 
 /** This machine as a host. With `firewall`, each connection from it gets that answer. */
 function host(name: string, firewall?: Partial<CommandResult>): Pick<HostConnection, 'name' | 'run' | 'stream'> {

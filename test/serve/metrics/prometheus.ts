@@ -1,11 +1,11 @@
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {writeFileSync} from 'node:fs';
-import {createServer} from 'node:net';
 import {join} from 'node:path';
 import {onTestFinished} from 'vitest';
 import {stringify} from 'yaml';
 import {z} from 'zod';
+import {freePort} from '../../free-port.ts';
 import {repositoryDirectory} from '../../lab/places.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
@@ -40,12 +40,4 @@ export async function startPrometheus(
     const response = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({query})}`);
     return answer.parse(await response.json()).data.result.map(({metric}) => metric);
   };
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const {port} = z.object({port: z.number()}).parse(server.address());
-  await once(server.close(), 'close');
-  return port;
 }

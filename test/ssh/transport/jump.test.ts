@@ -4,8 +4,9 @@ import {createServer} from 'node:net';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
+import {freePort} from '../../free-port.ts';
 import {change, closeAfterTest, firstResult, open, problemOfConnecting} from '../hosts.ts';
-import {freePort, haveSshd, type Sshd, startSshd} from '../sshd.ts';
+import {haveSshd, type Sshd, startSshd} from '../sshd.ts';
 import {until} from '../until.ts';
 
 const ready = await haveSshd();

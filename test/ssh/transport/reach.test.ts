@@ -2,10 +2,10 @@ import {once} from 'node:events';
 import {createServer, type Server, type Socket} from 'node:net';
 import {describe, expect, test} from 'vitest';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
+import {freePort} from '../../free-port.ts';
 import {openBlackHole} from '../../robot/driver/black-hole.ts';
 import {closeAfterTest, firstResult, open, problemOfConnecting} from '../hosts.ts';
 import {startServer} from '../ssh-server.ts';
-import {freePort} from '../sshd.ts';
 
 const nowhere: HostSettings = {
   name: 'vm2',
