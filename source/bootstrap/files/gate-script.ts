@@ -205,20 +205,52 @@ is_made() { [ -f "$configuration" ] && [ ! -f "$unfinished" ]; }
 
 pg_autoctl_can_go_on() { is_disabled || { monitor_answers && { ! is_made || ! is_without_nodes; }; }; }
 
+start_postgres() {
+  postgres -D "$PGDATA" -p "$PGAF_PORT" "$@" >>"$PGDATA/startup.log" 2>&1 &
+  postgres=$!
+  trap 'stop_postgres; exit 0' TERM INT
+}
+
+stop_postgres() {
+  kill -INT $postgres 2>/dev/null
+  wait $postgres
+  trap 'exit 0' TERM INT
+}
+
 # Postgres as it was left, until a monitor with nodes answers, or this node has to run without one.
 run_alone() {
   say "Postgres runs without pg_autoctl until the monitor answers; this node was $role"
-  postgres -D "$PGDATA" -p "$PGAF_PORT" -h '*' >>"$PGDATA/startup.log" 2>&1 &
-  postgres=$!
-  trap 'kill -INT $postgres; wait $postgres; exit 0' TERM INT
+  start_postgres -h '*'
   until pg_autoctl_can_go_on; do
     kill -0 $postgres 2>/dev/null || exit 1
     pause
   done
   say 'Postgres stops, and starts again under pg_autoctl'
-  kill -INT $postgres
-  wait $postgres
-  trap 'exit 0' TERM INT
+  stop_postgres
+}
+
+# In other states, the data may be half copied or half rewound.
+is_standby_with_old_timeline() {
+  newest=$(printf '%s\\n' "$PGDATA"/pg_wal/*.history | sed -n 's|.*/\\([0-9A-F]\\{8\\}\\)\\.history$|\\1|p' | tail -n 1)
+  [ -f "$PGDATA/standby.signal" ] && [ -n "$newest" ] && [ "$(timeline)" -lt $((0x$newest)) ] 2>/dev/null &&
+    kept current_role | grep -qxE 'secondary|catchingup|report_lsn'
+}
+
+replay_has_ended() {
+  kill -0 $postgres 2>/dev/null || return 0
+  echo "select wait_event from pg_stat_activity where backend_type = 'startup'" |
+    PGCONNECT_TIMEOUT=3 psql -X -A -t -q -w -p "$PGAF_PORT" -d postgres 2>/dev/null | grep -q '^Recovery'
+}
+
+# pg_autoctl reports the timeline of the last restartpoint. That is the old one if a standby crashes within minutes of a failover, and an election
+# would then misjudge its WAL. So Postgres first replays its own WAL, with no clients and no primary. Its stop writes a restartpoint.
+record_timeline() {
+  is_standby_with_old_timeline || return 0
+  say 'Postgres replays its WAL first, so that pg_autoctl reports no old timeline'
+  start_postgres -h '' -c primary_conninfo= -c restore_command=
+  limit=$(($(seconds) + 60))
+  until replay_has_ended || [ "$(seconds)" -ge $limit ]; do pause; done
+  stop_postgres
 }
 
 do_without_the_monitor() {
@@ -275,6 +307,7 @@ if is_made && is_without_nodes; then
 fi
 if is_disabled; then go_on_without_a_monitor; fi
 if is_made && { ! monitor_answers || is_registered; }; then
+  record_timeline
   wait_for 'the primary' primary_serves || start_without_the_primary
   exec pg_autoctl run
 fi

@@ -73,6 +73,7 @@ function monitorSays({
       'question=$(cat)',
       'case $question in',
       '*pg_sleep*) exec /bin/sleep 0.05;;',
+      `*wait_event*) [ -f ${folder}/heard ] && echo RecoveryRetrieveRetryInterval; exit;;`,
       "'select 1') name=alive;;",
       "'select now()') echo begun; exit;;",
       '*bool_or*) name=anotherStandby;;',
@@ -227,6 +228,38 @@ describe('the gate', () => {
     created();
     monitorSays({primaryServes: '1 1 0'});
     expect(await run()).toMatch(/waiting for the primary\n.*the primary: there after \d s\nbecame pg_autoctl run\n$/);
+  });
+
+  function withTimelines(role: string, histories: readonly string[], isStandby = true): void {
+    created();
+    leftBehind(role);
+    monitorSays({});
+    mkdirSync(path.join(folder, 'data/pg_wal'));
+    if (isStandby) writeFileSync(path.join(folder, 'data/standby.signal'), '');
+    for (const name of histories) writeFileSync(path.join(folder, `data/pg_wal/${name}.history`), '');
+  }
+
+  test('lets a standby replay its WAL first if its control file has an old timeline', async () => {
+    withTimelines('secondary', ['00000002', '0000000A']);
+    expect(await run()).toMatch(/replays its WAL first.*\nbecame pg_autoctl run\n$/);
+    expect(readFileSync(path.join(folder, 'heard'), 'utf8')).toBe('runs\nstops\n');
+  });
+
+  test('starts pg_autoctl also if PostgreSQL fails in that replay', async () => {
+    withTimelines('secondary', ['00000004']);
+    program('postgres', 'exit 1');
+    expect(await run()).toMatch(/replays its WAL first.*\nbecame pg_autoctl run\n$/);
+  });
+
+  test.each([
+    ['there was no failover', 'secondary', [], true],
+    ['the control file has the newest timeline', 'secondary', ['00000002', '00000003'], true],
+    ['the node is being rewound', 'demoted', ['00000004'], true],
+    ['PostgreSQL would start as a primary', 'report_lsn', ['00000004'], false],
+  ])('replays nothing when %s', async (_, role, histories, isStandby) => {
+    withTimelines(role, histories, isStandby);
+    expect(await run()).toBe('became pg_autoctl run\n');
+    expect(environment).toMatch(/^postgresql:\S+$/);
   });
 
   const impatient = {PGAF_PATIENCE: '0'};
