@@ -118,10 +118,15 @@ export function shortPlanLines(plan: BootstrapPlan, hosts?: readonly string[]): 
   ];
 }
 
-/** The text in place of a plan while a host does not answer. That plan would take the host for empty. */
+/** The text in place of a plan while a host or its Docker does not answer. That plan would take the host for empty. */
 export function unknownPlan(checks: readonly HostCheck[]): string | undefined {
-  const silent = checks.filter(({id, result}) => id === 'ssh' && result === 'fail').map(({host}) => host);
-  return silent.length === 0 ? undefined : `pgaf cannot plan without an answer from ${fewNames(inOrder(silent))}.`;
+  const failing = (check: HostCheck['id']) =>
+    inOrder(checks.filter(({id, result}) => id === check && result === 'fail').map(({host}) => host));
+  const [withoutSsh, withoutDocker] = [failing('ssh'), failing('docker')];
+  if (withoutSsh.length > 0) return `pgaf cannot plan without an answer from ${fewNames(withoutSsh)}.`;
+  return withoutDocker.length === 0
+    ? undefined
+    : `pgaf cannot plan without an answer from Docker on ${fewNames(withoutDocker)}.`;
 }
 
 /** The text for a plan that has no steps. */

@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
 import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
+import {unknownPlan} from '../../../source/bootstrap/plan/plan-text.ts';
 import {surveyHost} from '../../../source/bootstrap/survey/host/host.ts';
 import {readScript} from '../../../source/bootstrap/survey/host/read-host-file.ts';
 import {surveyStorage} from '../../../source/bootstrap/survey/host/storage.ts';
@@ -66,6 +67,14 @@ test('the passwords are not called missing while a host that may have them was n
   expect(ids(lost)).toContain('passwords');
   const unread = {...bareHost('vm3', {docker: {problem: slow.problem}}), secrets: undefined};
   expect(ids([unread, ...lost.slice(1)])).not.toContain('passwords');
+});
+
+test('no plan is shown while Docker on a host was not read', () => {
+  const surveys = [madeHost('vm1'), madeHost('vm2'), bareHost('vm3', {docker: {problem: slow.problem}})];
+  expect(unknownPlan(hostChecks(orders, surveys, undefined))).toBe(
+    'pgaf cannot plan without an answer from Docker on vm3.',
+  );
+  expect(unknownPlan(hostChecks(orders, hosts.map(madeHost), undefined))).toBeUndefined();
 });
 
 test('a timeout that looks like milliseconds is a warning before a bootstrap', () => {
