@@ -292,6 +292,17 @@ describe('says what is wrong', () => {
     expect(inspect(updates, {depth: 20})).not.toMatch(/'wrong'/);
   });
 
+  test('it asks for a password, which pgaf finds, and shuts down before pgaf can give it', async () => {
+    const shutdown = {code: '57P03', message: 'the database system is shutting down'};
+    const {startups} = server;
+    Object.defineProperty(server, 'welcome', {get: () => (startups.length === 1 ? 'password' : shutdown)});
+    fake.write('password', 'open sesame\n');
+    fake.write('uri', '');
+    start();
+    await vi.waitFor(() => expect(problem()?.kind).toBe('postgres-down'), soon);
+    expect(inspect(updates, {depth: 20})).not.toContain('pgaf has none');
+  });
+
   test('pg_hba.conf lets us not in', async () => {
     server.welcome = {code: '28000', message: 'no pg_hba.conf entry for host "10.0.0.1", user "autoctl_node"'};
     start();

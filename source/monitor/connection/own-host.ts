@@ -153,10 +153,12 @@ export async function connectThroughOwnHost(
   for (const ofHost of asksForPassword ? await passwordsOnHost(host, container, options.folder) : []) {
     const withIt = await tryPlainly({password: ofHost});
     if (withIt.ok) return loggedIn(withIt.value, 'host');
+    if (isUnanswered(withIt)) return withIt;
   }
   const kept = asksForPassword ? await passwordInContainer(host, docker, container) : undefined;
   const again = kept === undefined ? first : await tryPlainly({password: kept});
   // A monitor that is only down says nothing about its password.
+  if (asksForPassword && isUnanswered(again)) return again;
   if (asksForPassword) options.lastLogin?.keep(again.ok ? 'container' : undefined);
   if (again.ok) return again;
   const credentials = await credentialsOfContainer(host, docker, container, pgdata);
@@ -229,6 +231,11 @@ async function tryInside(
 }
 
 type Failure = Extract<Outcome<MonitorConnection>, {ok: false}>;
+
+/** Whether the monitor was too slow or not running, so that the login itself may be right. */
+function isUnanswered(outcome: Outcome<MonitorConnection>): boolean {
+  return !outcome.ok && ['timeout', 'postgres-down', 'monitor-refused', 'closed'].includes(outcome.problem.kind);
+}
 
 function better(first: Failure, second: Outcome<MonitorConnection>): Outcome<MonitorConnection> {
   return second.ok || isMoreInformative(second.problem, first.problem) ? second : first;
