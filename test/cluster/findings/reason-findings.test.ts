@@ -26,6 +26,14 @@ const looping = (lastWords: readonly string[]): HostSnapshot =>
 const findingsOf = (second: HostSnapshot, reading: Partial<MonitorReading> = {}) =>
   assess(cluster({hosts: [host(1), second, host(3)], reading}), now).findings;
 
+test('a container that runs again after one restart is not said to be restarting', () => {
+  const second = host(2, {
+    containers: sample([container('pg_node2', {restarts: 1, startedAt: serverTime - 5000})]),
+    postgres: failedSample('postgres-down', 'the database system is starting up'),
+  });
+  expect(findingsOf(second).find(({code}) => code === 'R12')?.title).toMatch(/pg_node2 on \S+ has just restarted$/);
+});
+
 describe('the last error of a container that restarts again and again names the finding', () => {
   test.each([
     ['This node with id 2 in formation "default" and group 0 has been dropped from the monitor', 'R15'],

@@ -38,7 +38,7 @@ export function monitorContainer(evidence: Evidence, host: HostSnapshot): readon
       severity:
         container.stalePidfile !== undefined ? 'critical' : answers && isBack(evidence, seen) ? 'info' : 'warning',
       node: null,
-      title: `the monitor's container ${name} ${loopWords(container) ?? containerState(container)}${pidfileWords(container)}`,
+      title: `the monitor's container ${name} ${stateWords(container, seen)}`,
       evidence: containerEvidence(host, container),
       remedy: isAllStopped
         ? startAll
@@ -111,7 +111,7 @@ export function stoppedFinding(
     ...(isOver && {kind: 'past-loop'}),
     severity,
     node: node.name,
-    title: `container ${container.name} on ${host.name} ${loopWords(container) ?? containerState(container)}${pidfileWords(container)}`,
+    title: `container ${container.name} on ${host.name} ${stateWords(container, evidence.nodeOn(host)?.container)}`,
     evidence: [...quoted, ...containerEvidence(host, container), ...reportLine(node)],
     remedy: stoppedRemedy(evidence, host, node, situation),
   };
@@ -119,6 +119,12 @@ export function stoppedFinding(
 
 function isMonitorDown({monitor, snapshot, nodeOn}: Evidence): boolean {
   return monitor?.current !== true && monitorReachability(snapshot, nodeOn).state === 'down';
+}
+
+/** `seen` is the container as Docker shows it, which may run at this moment. */
+function stateWords(container: Container, seen: Container | undefined): string {
+  const state = seen?.state === 'running' ? 'has just restarted' : containerState(container);
+  return `${loopWords(container) ?? state}${pidfileWords(container)}`;
 }
 
 function pidfileWords({stalePidfile}: Container): string {
