@@ -86,7 +86,7 @@ function isOnNewestTimeline(situation: Situation, {nodes}: MonitorReading, node:
   if (own === undefined)
     return check('setup-timeline', false, title, 'not known', {
       fault: `pgaf could not read the timeline of ${node.name} from its control file`,
-      remedy: `in its container, pg_controldata has to show timeline ${newest} or higher`,
+      remedy: `try again; before you force it, pg_controldata in its container has to show timeline ${newest} or higher`,
     });
   return {
     ...check('setup-timeline', own >= newest, title, `its control file has timeline ${own}`, {

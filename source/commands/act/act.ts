@@ -1,5 +1,6 @@
 import type {Action, ActionKind, ActionOutcome, Request, Situation} from '../../actions/action.ts';
 import {type ActionRun, confirmationOf, openAction, refusalReason, refusedRun} from '../../actions/run/action-run.ts';
+import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {withTarget} from '../../actions/target.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -94,6 +95,9 @@ export async function act(
       collector.sessions?.want('nodes');
       await collector.sessions?.read();
     }
+    // On a busy host, the first reading of a server's files may be late or may have failed.
+    if (restsOnSetup(openAction(action, situation()).checks.filter(({result}) => result === 'fail')))
+      await untilAborted(Promise.resolve(collector.readSetup?.()), io.signal);
     const first = situation();
     const identity = action.identity(first);
     const opened = openAction(action, first, options.force);
