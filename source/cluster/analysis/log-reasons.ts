@@ -1,5 +1,6 @@
 import {typedWord} from '../../text/quoting.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
+import {divergedRemedy} from '../remedies/diverged-remedy.ts';
 import {containerWord, execCommand, portOptions} from '../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../remedies/remedy.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
@@ -72,8 +73,7 @@ const logReasons: readonly LogReason[] = [
     pattern: /is not a child of this server's history|is behind recovery timeline|forked off current database system/,
     ofStandby: true,
     title: name => `the data of ${name} has diverged from the primary`,
-    remedy: ({name}, primary) =>
-      advice`Save what was written on ${name} alone, if you need it. Then copy the data of ${primary} again: ${inCase(actionMove('reclone', name))}`,
+    remedy: (node, primary, _found, evidence) => divergedRemedy(evidence, node, primary),
   },
   {
     code: 'R31',

@@ -204,3 +204,23 @@ test('errors are taken from both kinds of log, each once, without passwords', ()
     expect.stringMatching(/^Failed to connect to "postgres:\/\/a:\*+@vm3/),
   ]);
 });
+
+test.each([
+  ['at once, if an election has kept it from its rewind', ['report_lsn', 'join_secondary'], 'now'],
+  ['only as a choice, if it has followed a primary since', ['report_lsn', 'secondary', 'report_lsn'], 'case'],
+] as const)('the new copy of a diverged standby is offered %s', (_, later, use) => {
+  const events = ['demoted' as const, ...later].map((reportedState, id) => ({
+    ...{id, at: serverTime - 60_000, group: 0, nodeId: 2, nodeName: 'pg_node2', reportedState},
+    ...{
+      assignedState: 'report_lsn' as const,
+      timeline: 1,
+      lsn: undefined,
+      candidatePriority: 50,
+      replicationQuorum: true,
+      description: '',
+    },
+  }));
+  const hosts = [host(1), looping(["FATAL:  requested timeline 3 is not a child of this server's history"]), host(3)];
+  const {findings} = assess({...cluster({hosts}), events}, now);
+  expect(findings.find(({code}) => code === 'R28')?.moves).toMatchObject([{action: 'reclone', use}]);
+});

@@ -13,6 +13,7 @@ import {servedBy, sqlOn} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {bringOneBack} from '../../remedies/bring-back.ts';
+import {divergedRemedy} from '../../remedies/diverged-remedy.ts';
 import {psqlCommand, readLogRemedy} from '../../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
 import {nodeFacts} from '../../verdict/node-facts.ts';
@@ -150,7 +151,7 @@ function timelines(evidence: Evidence, {group, change}: GroupSituation): readonl
         node: node.name,
         title,
         evidence: nodeFacts(evidence, node),
-        remedy: advice`Save what was written on ${node.name} alone, if you need it. Then copy the data of ${primary.name} again: ${inCase(actionMove('reclone', node.name))}`,
+        remedy: divergedRemedy(evidence, node, primary.name),
       } satisfies Found,
     ];
   });

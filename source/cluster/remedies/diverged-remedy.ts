@@ -1,0 +1,18 @@
+import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {actionMove, advice, inCase, type Remedy} from './remedy.ts';
+
+/** The remedy for a standby whose data has diverged (R28). The user decides, unless a new copy discards only what every failover discards. */
+export function divergedRemedy(evidence: Evidence, {name, row}: NodeEvidence, primary: string): Remedy {
+  const reclone = actionMove('reclone', name);
+  return row !== undefined && hasMissedRewind(evidence, row.id)
+    ? advice`${name} is a former primary that an election kept from being rewound. Copy the data of ${primary} again: ${reclone}`
+    : advice`Save what was written on ${name} alone, if you need it. Then copy the data of ${primary} again: ${inCase(reclone)}`;
+}
+
+/** The monitor calls a demoted node to an election, and treats it as an ordinary standby afterwards. */
+function hasMissedRewind({snapshot}: Evidence, id: number): boolean {
+  const before = snapshot.events.findLast(
+    ({nodeId, reportedState}) => nodeId === id && reportedState !== 'report_lsn' && reportedState !== 'join_secondary',
+  );
+  return before?.reportedState === 'demoted' && before.assignedState === 'report_lsn';
+}
