@@ -1,6 +1,12 @@
-import {fetchesFromItself} from '../../cluster/analysis/election.ts';
+import {
+  candidateSetup,
+  fetchesFromItself,
+  isLeftBehind,
+  lostPrimaryStates,
+  rightfulWinners,
+} from '../../cluster/analysis/election.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import {writableStates} from '../../cluster/replication-state.ts';
+import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
@@ -14,22 +20,24 @@ import {withinGroupOfNode} from '../checks/one-group.ts';
 import {monitorQuery, withNodesLocked} from '../commands.ts';
 import {keeperProcessOf, restartGuards, restartKeeperStep} from '../maintenance/restart-service.ts';
 import {both} from '../procedures/procedure.ts';
-import {setupsIn} from '../setup/setup-guards.ts';
 import {followerOf, movingNodes} from './new-primary.ts';
 
-/** Ends an election in which the monitor has told the winner to fetch WAL from itself (R09). The winner has all WAL, so it is promoted at once. */
+/**
+ * Ends an election in which the monitor has told the winner to fetch WAL from itself (R09). It promotes the node that has all WAL of the newest
+ * timeline. That is the winner, unless the winner is a former primary that was never rewound.
+ */
 export const finishElection: ActionKind = {
   id: 'finish-election',
   usage: 'finish-election NODE',
   title: 'Finish election',
-  help: 'promote the winner of an election that waits for WAL it has',
+  help: 'end a stuck election: promote the node with the newest WAL',
   tier: 'service',
   of(request) {
     const name = request.node ?? '';
     return withinGroupOfNode({
       kind: finishElection,
       request,
-      title: `Promotion of ${request.node ?? 'a node'}, which has won the election`,
+      title: `Promotion of ${request.node ?? 'a node'}, to end the election`,
       tier: 'service',
       available(situation) {
         const known = allOf(
@@ -37,20 +45,21 @@ export const finishElection: ActionKind = {
           hostIsReachable(situation, monitorPlace(situation)?.container),
         );
         if (!known.available) return known;
-        return nodeNamed(situation, name)?.assignedState === 'fast_forward'
+        return winnerBeside(situation, name) !== undefined
           ? available
           : unavailable(`no election waits for ${name} to fetch WAL`);
       },
       preflight: situation =>
         withNode(situation, name, (reading, node) => [
           monitorIsFresh(situation),
-          hasNewestWal(reading, node),
+          ...hasAllCommits(situation, reading, node),
           isOnNewestTimeline(situation, reading, node),
           keeperReports(situation, node),
         ]),
       plan: situation => plan(situation, name),
-      verify(_before, now, steps) {
-        const restart = steps[1]?.state;
+      verify(before, now, steps) {
+        // Only the winner has tried to fetch WAL.
+        const restart = winnerBeside(before, name)?.name === name ? steps[1]?.state : 'succeeded';
         const isRestarting = restart === 'waiting' || restart === 'running' || restart === 'watching';
         return both(isPrimary(now, name), () =>
           isRestarting
@@ -63,10 +72,39 @@ export const finishElection: ActionKind = {
   },
 };
 
-function hasNewestWal({nodes}: MonitorReading, node: MonitorNode): Check {
+/** The node that was told to fetch WAL, in the group of this node. */
+function winnerBeside(situation: Situation, name: string): MonitorNode | undefined {
+  const own = nodeNamed(situation, name)?.group;
+  return monitorOf(situation)?.nodes.find(
+    ({group, assignedState}) => group === own && assignedState === 'fast_forward',
+  );
+}
+
+function setupOf(situation: Situation, node: MonitorNode): SetupReading | undefined {
+  return candidateSetup(placeOf(situation, node.name)?.host.nodeSetup, node, situation.now);
+}
+
+function hasAllCommits(situation: Situation, {nodes}: MonitorReading, node: MonitorNode): readonly Check[] {
+  const winner = winnerBeside(situation, node.name) ?? node;
+  const isStuck = fetchesFromItself(winner, nodes);
+  if (winner.id === node.id) return [hasNewestWal(node, isStuck)];
+  const isOld = isLeftBehind(setupOf(situation, winner), nodes);
+  return [
+    hasNewestWal(node, isStuck && rightfulWinners(winner, nodes).some(({id}) => id === node.id)),
+    {
+      ...check('setup-winner', isOld, `the WAL of ${winner.name} is of an old timeline`, '', {
+        fault: `${winner.name} has won the election, and may have commits that ${node.name} lacks`,
+        remedy: 'the finding R09 names the node to promote',
+      }),
+      absolute: true,
+    },
+  ];
+}
+
+function hasNewestWal(node: MonitorNode, holds: boolean): Check {
   const position = node.lsn === undefined ? 'its position is not known' : `it is at ${formatLsn(node.lsn)}`;
   return {
-    ...check('newest-wal', fetchesFromItself(node, nodes), `no node has more WAL than ${node.name}`, position, {
+    ...check('newest-wal', holds, `no node has newer WAL than ${node.name}`, position, {
       fault: `another node has more WAL than ${node.name}: its promotion would lose commits`,
       remedy: `let ${node.name} fetch that WAL: pgaf explain R09`,
     }),
@@ -76,7 +114,7 @@ function hasNewestWal({nodes}: MonitorReading, node: MonitorNode): Check {
 
 /** The monitor's row has the timeline that pg_autoctl remembers. Only the control file has the real one. */
 function isOnNewestTimeline(situation: Situation, {nodes}: MonitorReading, node: MonitorNode): Check {
-  const own = setupsIn(situation).setups.get(node.name)?.timeline;
+  const own = setupOf(situation, node)?.timeline;
   const others = nodes.filter(other => other !== node);
   const newest = Math.max(
     0,
@@ -91,7 +129,7 @@ function isOnNewestTimeline(situation: Situation, {nodes}: MonitorReading, node:
   return {
     ...check('setup-timeline', own >= newest, title, `its control file has timeline ${own}`, {
       fault: `${node.name} is on timeline ${own}, and another node on ${newest}: its promotion would lose the commits since that failover`,
-      remedy: `let the election choose another node: :force drop ${typedWord(node.name)}`,
+      remedy: 'the finding R09 names the node to promote',
     }),
     absolute: true,
   };
@@ -109,18 +147,23 @@ function keeperReports(situation: Situation, {name, reportAgeSeconds}: MonitorNo
 
 function plan(situation: Situation, name: string): Plan {
   const node = nodeNamed(situation, name);
-  const promotion = node && monitorQuery(situation, withNodesLocked(promotionStatement(node)));
+  const winner = winnerBeside(situation, name) ?? node;
+  const promotion = node && winner && monitorQuery(situation, withNodesLocked(promotionStatement(node, winner)));
+  const passedOver = winner?.name === name ? undefined : winner?.name;
   return {
     meaning: [
-      `${name} becomes the primary within seconds, and the other nodes follow it`,
-      'it has the newest WAL, so no commit is lost and no node needs a new copy',
+      `${name} becomes the primary within seconds`,
+      'it has the newest WAL, so no commit is lost',
+      passedOver === undefined
+        ? 'the other nodes follow it, and need no new copy'
+        : `${passedOver} cannot follow it, and needs a new copy afterwards`,
     ],
     steps:
       promotion === undefined
         ? []
         : [
             {...promotion, title: `Tell ${name} to promote`, until: (_before, now) => isPrimary(now, name)},
-            ...forgetTarget(situation, name),
+            ...(passedOver === undefined ? forgetTarget(situation, name) : []),
           ],
     confirmation: name,
     usualSeconds: 15,
@@ -128,13 +171,17 @@ function plan(situation: Situation, name: string): Plan {
   };
 }
 
-/** The statement repeats the condition of `fetchesFromItself`, because a node may have reported since the checks ran. */
-function promotionStatement({id}: MonitorNode): string {
+/** The statement repeats the checks of states and LSNs, because a node may have reported since. A winner that is passed over stops fetching. */
+function promotionStatement({id}: MonitorNode, winner: MonitorNode): string {
   return [
-    "UPDATE pgautofailover.node n SET goalstate = 'prepare_promotion', statechangetime = now()",
-    `WHERE nodeid = ${id} AND reportedstate = 'report_lsn' AND goalstate = 'fast_forward'`,
-    'AND NOT EXISTS (SELECT FROM pgautofailover.node WHERE formationid = n.formationid AND groupid = n.groupid',
-    `AND reportedlsn > n.reportedlsn AND reportedstate NOT IN (${writableStates.map(literal).join(', ')}))`,
+    'UPDATE pgautofailover.node n SET statechangetime = now(),',
+    "goalstate = CASE n.nodeid WHEN chosen.nodeid THEN 'prepare_promotion' ELSE n.reportedstate END",
+    'FROM pgautofailover.node chosen, pgautofailover.node winner',
+    `WHERE chosen.nodeid = ${id} AND winner.nodeid = ${winner.id} AND n.nodeid IN (chosen.nodeid, winner.nodeid)`,
+    "AND chosen.reportedstate = 'report_lsn' AND chosen.goalstate IN ('report_lsn', 'fast_forward')",
+    "AND winner.reportedstate = 'report_lsn' AND winner.goalstate = 'fast_forward'",
+    'AND NOT EXISTS (SELECT FROM pgautofailover.node WHERE formationid = n.formationid AND groupid = n.groupid AND nodeid <> winner.nodeid',
+    `AND reportedlsn > chosen.reportedlsn AND reportedstate NOT IN (${lostPrimaryStates.map(literal).join(', ')}))`,
   ].join(' ');
 }
 
@@ -165,7 +212,7 @@ function targetWords(name: string): string {
 function isPrimary(now: Situation, name: string): Progress {
   const [reading, node] = [monitorOf(now), nodeNamed(now, name)];
   if (reading === undefined || node === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
-  if (node.assignedState === 'fast_forward')
+  if (winnerBeside(now, name) !== undefined)
     return {state: 'unchanged', message: `${name} was not promoted: another node has reported more WAL`};
   const other = reading.nodes.find(each => each !== node && each.group === node.group && acceptsWrites(each));
   if (other !== undefined && !acceptsWrites(node))

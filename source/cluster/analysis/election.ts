@@ -1,4 +1,6 @@
-import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
+import {type ReplicationState, writableStates} from '../replication-state.ts';
+import {current, latest, type Sample} from '../sample.ts';
+import type {SetupReading} from '../setup/setup-reading.ts';
 import type {MonitorMessage, MonitorNode} from '../snapshot.ts';
 import {type Group, type GroupNode, reports} from './group.ts';
 import {canBePromoted, isMissingNode} from './tolerance.ts';
@@ -86,9 +88,48 @@ export function isChosen(node: GroupNode): boolean {
  * advanced node by timeline first, and the winner's timeline may be stale. Like the monitor, this ignores the last report of a lost primary.
  */
 export function fetchesFromItself(node: MonitorNode, nodes: readonly MonitorNode[]): boolean {
-  const {lsn, group, reportedState, assignedState} = node;
-  if (reportedState !== 'report_lsn' || assignedState !== 'fast_forward' || lsn === undefined) return false;
-  return !nodes.some(other => other.group === group && !canTakeWrites(other.reportedState) && (other.lsn ?? 0n) > lsn);
+  return node.reportedState === 'report_lsn' && node.assignedState === 'fast_forward' && hasMostWal(node, nodes);
+}
+
+/** The states in which the monitor has only the LSN of a node's last report as the primary. */
+export const lostPrimaryStates: readonly ReplicationState[] = [...writableStates, 'draining', 'demote_timeout'];
+
+function hasMostWal({lsn, group}: MonitorNode, nodes: readonly MonitorNode[]): boolean {
+  const rivals = nodes.filter(other => other.group === group && !lostPrimaryStates.includes(other.reportedState));
+  return lsn !== undefined && rivals.every(other => (other.lsn ?? 0n) <= lsn);
+}
+
+/** A candidate's timeline does not change while it waits. So if a busy host misses a reading, the last one from this wait still counts. */
+export function candidateSetup(
+  sample: Sample<SetupReading> | undefined,
+  {stateAgeSeconds}: MonitorNode,
+  now: number,
+): SetupReading | undefined {
+  const last = latest(sample);
+  return current(sample) ?? (last !== undefined && now - last.at < stateAgeSeconds * 1000 ? last.value : undefined);
+}
+
+/**
+ * Whether a node has nothing of the newest timeline, as a former primary that was never rewound. Its LSN may still be the highest. Only its files
+ * show this, because pg_autoctl may report an old timeline.
+ */
+export function isLeftBehind(setup: SetupReading | undefined, nodes: readonly MonitorNode[]): boolean {
+  const {timeline = Infinity, walTimeline = Infinity} = setup ?? {};
+  return nodes.some(other => other.timeline > Math.max(timeline, walTimeline));
+}
+
+/** The candidates that have all WAL of the newest timeline, if `winner` does not count. `nodes` are those of its group. The best comes first. */
+export function rightfulWinners(winner: MonitorNode, nodes: readonly MonitorNode[]): readonly MonitorNode[] {
+  const others = nodes.filter(({id}) => id !== winner.id);
+  return others
+    .filter(({reportedState, assignedState}) => reportedState === 'report_lsn' && assignedState === 'report_lsn')
+    .filter(
+      node =>
+        node.candidatePriority > 0 &&
+        hasMostWal(node, others) &&
+        others.every(({timeline}) => timeline <= node.timeline),
+    )
+    .toSorted((one, other) => other.candidatePriority - one.candidatePriority);
 }
 
 export function inMaintenance(node: Pick<GroupNode, 'row'>): boolean {

@@ -41,6 +41,8 @@ export type SetupReading = {
   keeper?: KeeperProcess | undefined;
   /** The newest timeline in the control file. */
   timeline?: number;
+  /** The newest timeline of which pg_wal has a segment. After a crash, the control file of a standby may not know it yet. */
+  walTimeline?: number;
   /** The part of the setup that only a running server can report. Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
 };

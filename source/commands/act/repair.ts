@@ -1,6 +1,7 @@
 import type {Situation} from '../../actions/action.ts';
 import {actionKinds} from '../../actions/registry.ts';
 import type {Finding} from '../../cluster/assessment.ts';
+import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {isInTrouble} from '../../postgres/server-errors.ts';
@@ -29,6 +30,7 @@ export async function repair(
   if (!explained.ok) return complain(explained.problem, usageStatus, io);
   const choose = async (situation: () => Situation, collector: Collector) => {
     await logsAreRead(collector);
+    if (lacksSetup(collector.snapshot())) await collector.readSetup?.();
     return chooseRepair(situation(), code, options.yes && !options.dryRun);
   };
   return act(cluster, {choose}, options, io, record);
@@ -74,4 +76,9 @@ function hasLogs({hosts}: Snapshot): boolean {
   return hosts.every(
     ({postgres, serverErrors}) => postgres === undefined || !isInTrouble(postgres) || serverErrors !== undefined,
   );
+}
+
+/** A remedy may depend on the files of a node, and a busy host may not have sent them yet. */
+function lacksSetup({hosts}: Snapshot): boolean {
+  return hosts.some(({postgres, nodeSetup}) => postgres !== undefined && current(nodeSetup) === undefined);
 }

@@ -35,6 +35,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   const keeper = parseKeeperProcess(linesAbout('autoctl')[0] ?? '');
   const monitorReach = parseMonitorReach(linesAbout('reach')[0] ?? '');
   const timeline = Math.max(0, ...linesAbout('timeline').map(Number));
+  const walTimeline = Number.parseInt(linesAbout('wal-timeline')[0] ?? '', 16);
   const memory = {
     totalBytes: (count('MemTotal') + count('SwapTotal')) * 1024,
     hugeBytes: count('HugePages_Total') * count('Hugepagesize') * 1024,
@@ -52,6 +53,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(keeper && {keeper}),
     ...(monitorReach === undefined ? {} : {monitorReach}),
     ...(timeline > 0 ? {timeline} : {}),
+    ...(walTimeline > 0 ? {walTimeline} : {}),
     ...(blocks > 0 ? {sharedMemoryBytes: block * blocks} : {}),
     ...(memory.totalBytes > 0 ? {memory} : {}),
     ...(certificate === undefined ? {} : {certificate}),

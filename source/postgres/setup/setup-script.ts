@@ -23,6 +23,7 @@ done
 read -r program _ <postmaster.opts
 [ -x "$program" ] || program=$(command -v postgres)
 LC_ALL=C "\${program%/*}/pg_controldata" -D "$data" | sed -n -E "s/^(Latest checkpoint's TimeLineID|Min recovery ending loc's timeline): */${setupMark} timeline /p"
+LC_ALL=C ls -r pg_wal/ | sed -n -E '/^([0-9A-F]{8})[0-9A-F]{16}$/{s//${setupMark} wal-timeline \\1/p;q;}'
 if [ -n "$program" ] && ! words=$("$program" -C port -D "$data" -c lc_messages=C -c log_line_prefix= -c log_destination=stderr -c log_error_verbosity=default -c log_min_messages=warning 2>&1); then
   printf '%s\\n' "$words" | sed -n 's/^/${setupMark} refusal /p'
 elif ! { sed -n 8p postmaster.pid | grep -q ready && [ -d "/proc/$(sed -n 1p postmaster.pid)" ]; }; then

@@ -5,7 +5,7 @@ import {finishElection} from '../../../source/actions/primary/finish-election.ts
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {mayRun, openAction} from '../../../source/actions/run/action-run.ts';
 import {parseLsn} from '../../../source/cluster/lsn.ts';
-import {current} from '../../../source/cluster/sample.ts';
+import {current, failed} from '../../../source/cluster/sample.ts';
 import type {MonitorNode, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {parseKeeperProcess} from '../../../source/docker/keeper-process.ts';
 import {remedyOffer} from '../../../source/triage/remedy-action.ts';
@@ -67,6 +67,61 @@ describe('an election whose winner waits for WAL from itself', () => {
     );
     expect(mayRun(openAction(finishElection.of(request), situationOf(forked), true))).toBe(false);
     expect(checksOf(finishElection, request, election('0/6000', {}, {})).failed).toEqual(['setup-timeline']);
+  });
+});
+
+describe('an election that a former primary has won with WAL of an old timeline', () => {
+  const old = {timeline: 20, walTimeline: 20};
+  function forked(setup: SetupChanges, second: Partial<MonitorNode> = {lsn: parseLsn('0/4000')}): Snapshot {
+    const of = election('0/6000', second, setup);
+    const nodeSetup = {value: setupReading(at - 1000, {timeline: 21}), at, source: 'test'};
+    return {...of, hosts: of.hosts.map((host, index) => (index === 0 ? host : {...host, nodeSetup}))};
+  }
+  const promotable = (of: Snapshot) =>
+    ['pg_node1', 'pg_node2', 'pg_node3'].filter(node =>
+      mayRun(openAction(finishElection.of({node}), situationOf(of), true)),
+    );
+
+  test('ends with the node that has the most WAL of the newest timeline, and not even force promotes another', () => {
+    const situation = situationOf(forked(old));
+    expect(situation.assessment.findings[0]?.title).toContain('lacks the commits since the last failover');
+    expect(remedyOffer(situation, actionKinds).action).toMatchObject({
+      kind: finishElection,
+      request: {node: 'pg_node3'},
+    });
+    expect(checksOf(finishElection, {node: 'pg_node3'}, forked(old))).toEqual({failed: [], warned: []});
+    expect(promotable(forked(old))).toEqual(['pg_node3']);
+  });
+
+  test.each([
+    ['counts, if it is from this election', 0, ['pg_node3']],
+    ['does not count, if it is older', 60_000, []],
+  ])('when a reading of the winner fails, the one before it %s', (_, ageMs, names) => {
+    const of = forked(old);
+    const before = {value: setupReading(at, old), at: at - ageMs, source: 'test'};
+    const nodeSetup = failed(before, {kind: 'timeout', message: 'no answer'}, at, 'test');
+    const hosts = of.hosts.map((host, index) => (index === 0 ? {...host, nodeSetup} : host));
+    expect(promotable({...of, hosts}).filter(name => name !== 'pg_node1')).toEqual(names);
+  });
+
+  test('does not wait for the lost primary, which has stopped itself', () => {
+    const lost = {reportedState: 'demote_timeout', assignedState: 'draining', lsn: parseLsn('0/5500')} as const;
+    expect(promotable(forked(old, lost))).toEqual(['pg_node3']);
+  });
+
+  test.each([
+    [
+      'the winner has WAL of the newest timeline that its control file does not know',
+      forked({...old, walTimeline: 21}),
+    ],
+    ['the WAL of the winner was not read', forked({timeline: 20})],
+    [
+      'another node has more WAL, and may only report an old timeline',
+      forked(old, {timeline: 20, lsn: parseLsn('0/5500')}),
+    ],
+    ['only a node with priority 0 has all WAL', forked(old, {candidatePriority: 0, lsn: parseLsn('0/5500')})],
+  ])('promotes nobody if %s', (_, snapshot) => {
+    expect(promotable(snapshot)).toEqual([]);
   });
 });
 

@@ -1,6 +1,15 @@
 import {furthest, isBlockedByPriority} from '../../analysis/blocked-failover.ts';
 import {onlyKeeperIsSilent} from '../../analysis/countdown.ts';
-import {electionObstacle, fetchesFromItself, inMaintenance, type Obstacle, rowsOf} from '../../analysis/election.ts';
+import {
+  candidateSetup,
+  electionObstacle,
+  fetchesFromItself,
+  inMaintenance,
+  isLeftBehind,
+  type Obstacle,
+  rightfulWinners,
+  rowsOf,
+} from '../../analysis/election.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import {type GroupNode, reports} from '../../analysis/group.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
@@ -26,7 +35,9 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
   if (election?.stuck === undefined) return [];
   const {candidate} = election;
   if (election.stuck === 'R09' && candidate?.row !== undefined && fetchesFromItself(candidate.row, rowsOf(group)))
-    return [waitsForItself(evidence, candidate)];
+    return isLeftBehind(candidateSetup(candidate.host?.nodeSetup, candidate.row, evidence.now), rowsOf(group))
+      ? [wrongWinner(evidence, candidate, rightfulWinners(candidate.row, rowsOf(group))[0]?.name)]
+      : [waitsForItself(evidence, candidate)];
   const words = election.message === undefined ? [] : [`monitor: ${election.message}`];
   const critical = {severity: 'critical' as const};
   switch (election.stuck) {
@@ -141,6 +152,25 @@ function waitsForItself(evidence: Evidence, candidate: GroupNode): Found {
       ...nodeFacts(evidence, candidate),
     ],
     remedy: advice`Promote it, which loses no commit: ${actionMove('finish-election', name)}`,
+  };
+}
+
+/** Reports a winner whose WAL is the longest, but of a timeline that the cluster has left. */
+function wrongWinner(evidence: Evidence, candidate: GroupNode, rightful: string | undefined): Found {
+  const {name} = candidate;
+  return {
+    code: 'R09',
+    severity: 'critical',
+    node: name,
+    title: `no primary: ${name} has won the election, but lacks the commits since the last failover`,
+    evidence: [
+      `${name} has the highest LSN, but on an old timeline, so its fast_forward never ends`,
+      ...nodeFacts(evidence, candidate),
+    ],
+    remedy:
+      rightful === undefined
+        ? advice`Do not promote it. Let the election choose another node: ${forceDrop(candidate)}`
+        : advice`Promote ${rightful}, which has these commits: ${actionMove('finish-election', rightful)}`,
   };
 }
 
@@ -283,10 +313,10 @@ export const electionCodes = [
     symptoms: ['noTakeover'],
     name: 'the next primary cannot fetch the WAL it lacks',
     meaning:
-      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. If the chosen node has reported an old timeline (stale-timeline), the monitor may also order it to copy WAL from itself, which never ends.',
+      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. If the chosen node has reported an old timeline (stale-timeline), or is a former primary that was never rewound, the monitor may also order it to copy WAL from itself, which never ends.',
     effect: 'Nobody can write. If a standby is away, it has the newest commits.',
     whatToDo: [
-      'If the finding says that the node waits for WAL from itself: `:finish-election NODE`, or press `!`. No commit is lost',
+      'If the finding names a node to promote: `:finish-election NODE`, or press `!`. No commit is lost',
       'Otherwise bring the standby with the newest data back: `:container start NODE`',
       'If it runs: check that its pg_hba.conf lets the chosen node connect for replication',
     ],
