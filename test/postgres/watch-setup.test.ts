@@ -60,3 +60,26 @@ test('a visit that takes too long leaves the rest of the setup known, and is not
   await vi.advanceTimersByTimeAsync(25 * minutes);
   expect(seen.visits).toBe(1);
 });
+
+test.each([
+  ['is read, if its container answers other readings', true, {value: {timeline: 3, walTimeline: 26}}],
+  ['is given up soon, if its container is silent', false, {error: {kind: 'timeout'}}],
+])('a setup that takes 20 s %s', async (_, answers, expected) => {
+  const stdout = ['timeline 3', 'wal-timeline 0000001A', 'end'].map(line => `${setupMark} ${line}\n`).join('');
+  const run: HostConnection['run'] = async (_argv, {deadlineMs}) => {
+    await new Promise(resolve => setTimeout(resolve, Math.min(20_000, deadlineMs)));
+    return deadlineMs < 20_000
+      ? bad('timeout', 'it does not answer')
+      : good({exitCode: 0, signal: null, stderr: '', stdout});
+  };
+  const place = {host: {run, name: 'vm1'}, docker: ['docker'], container: 'pg_node1', port: 5432};
+  const samples: Sample<SetupReading>[] = [];
+  const watch = watchSetup(
+    {...place, clock: {now: () => Date.now(), random: () => 0}},
+    sample => samples.push(sample),
+    () => answers,
+  );
+  onTestFinished(watch.close);
+  await vi.advanceTimersByTimeAsync(21_000);
+  expect(samples).toMatchObject([expected]);
+});

@@ -17,6 +17,8 @@ import type {ActRecord} from './follow-action.ts';
 
 /** How long to wait for the log of a server that is in trouble. pgaf reads it after 5 s, and the remedy may depend on it. */
 const logMs = 9000;
+/** How long to wait for the files of an election's candidates. A stuck election keeps their hosts busy. */
+const timelineMs = 45_000;
 
 /** `pgaf repair [CODE]`: runs the action that the key `!` of the console would start. */
 export async function repair(
@@ -29,8 +31,7 @@ export async function repair(
   const explained = explain(code === undefined ? [] : [code], undefined);
   if (!explained.ok) return complain(explained.problem, usageStatus, io);
   const choose = async (situation: () => Situation, collector: Collector) => {
-    await logsAreRead(collector);
-    if (lacksSetup(collector.snapshot())) await collector.readSetup?.();
+    await Promise.all([waitFor(collector, hasLogs, logMs), waitFor(collector, hasTimelines, timelineMs)]);
     return chooseRepair(situation(), code, options.yes && !options.dryRun);
   };
   return act(cluster, {choose}, options, io, record);
@@ -64,12 +65,16 @@ function refusal({code, title, remedy}: Finding, why: string): Chosen {
   return {lines: [`${code}  ${title}`, `  do: ${remedy}`, `nothing was changed: ${why}`], status: actionStatus.refused};
 }
 
-async function logsAreRead(collector: Collector): Promise<void> {
+async function waitFor(
+  collector: Collector,
+  holds: (snapshot: Snapshot) => boolean,
+  deadlineMs: number,
+): Promise<void> {
   const {promise, resolve} = Promise.withResolvers<void>();
-  const look = () => (hasLogs(collector.snapshot()) ? resolve() : undefined);
+  const look = () => (holds(collector.snapshot()) ? resolve() : undefined);
   const leave = collector.subscribe(look);
   look();
-  await withinMs(promise, logMs).finally(leave);
+  await withinMs(promise, deadlineMs).finally(leave);
 }
 
 function hasLogs({hosts}: Snapshot): boolean {
@@ -78,7 +83,10 @@ function hasLogs({hosts}: Snapshot): boolean {
   );
 }
 
-/** A remedy may depend on the files of a node, and a busy host may not have sent them yet. */
-function lacksSetup({hosts}: Snapshot): boolean {
-  return hosts.some(({postgres, nodeSetup}) => postgres !== undefined && current(nodeSetup) === undefined);
+/** Only the files of the nodes show which one may end a stuck election. */
+function hasTimelines({monitor, hosts}: Snapshot): boolean {
+  if (!current(monitor)?.nodes.some(({assignedState}) => assignedState === 'fast_forward')) return true;
+  return hosts.every(
+    ({node, link, nodeSetup}) => node === undefined || current(link) === undefined || nodeSetup !== undefined,
+  );
 }

@@ -32,11 +32,14 @@ const stoppedMs = 4000;
 const restPerVisit = 500;
 const longestRestMs = 1_800_000;
 const deadlineMs = 12_000;
+/** The deadline while the container answers other readings. The script starts many programs, which takes long on a busy host. */
+const busyDeadlineMs = 45_000;
 
 /** Reads the setup of a container's PostgreSQL at once, after every change, and every five minutes. One reading at a time. */
 export function watchSetup(
   options: Omit<PostgresOptions, 'host'> & {host: Pick<HostConnection, 'run' | 'name'>},
   listener: (sample: Sample<SetupReading>) => void,
+  containerAnswers: () => boolean = () => false,
 ): SetupWatch {
   const {clock} = options;
   let owner: ContainerOwner | undefined;
@@ -47,7 +50,7 @@ export function watchSetup(
   const read = async (stdin: string, signal: AbortSignal): Promise<Outcome<SetupReading>> => {
     const {host, docker, container} = options;
     const outcome = await host.run(watchingPsql(options, owner, setupScript), {
-      deadlineMs,
+      deadlineMs: stdin === setupInput && containerAnswers() ? busyDeadlineMs : deadlineMs,
       signal,
       stdin,
     });

@@ -143,8 +143,9 @@ export const nodeDisk = ofNode(afterPsql, (node, {report}) => {
   };
 });
 
-export const nodeSetup = ofNode(afterPsql, (node, {report}) => {
-  const setup = watchSetup(node, sample => report({nodeSetup: sample}));
+export const nodeSetup = ofNode(afterPsql, (node, {report, seen}) => {
+  const answers = () => current(seen()?.postgres) !== undefined || isDown(seen() ?? {});
+  const setup = watchSetup(node, sample => report({nodeSetup: sample}), answers);
   return {
     ...setup,
     readSetup: setup.readAgain,

@@ -151,7 +151,7 @@ function waitsForItself(evidence: Evidence, candidate: GroupNode): Found {
       `no node has more WAL than ${name}, so the fast_forward that the monitor has assigned never ends`,
       ...nodeFacts(evidence, candidate),
     ],
-    remedy: advice`Promote it, which loses no commit: ${actionMove('finish-election', name)}`,
+    remedy: advice`Promote it; pgaf first checks that no commit is lost: ${actionMove('finish-election', name)}`,
   };
 }
 
