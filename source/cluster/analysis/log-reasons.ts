@@ -70,7 +70,8 @@ const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R28',
-    pattern: /is not a child of this server's history|is behind recovery timeline|forked off current database system/,
+    pattern:
+      /is not (?:a child of|in) this server's history|does not contain minimum recovery point|is behind recovery timeline|forked off current database system/,
     ofStandby: true,
     title: name => `the data of ${name} has diverged from the primary`,
     remedy: (node, primary, _found, evidence) => divergedRemedy(evidence, node, primary),

@@ -39,6 +39,8 @@ describe('the last error of a container that restarts again and again names the 
     ['This node with id 2 in formation "default" and group 0 has been dropped from the monitor', 'R15'],
     ['Failed to read configuration file "pg_autoctl.cfg"', 'R16'],
     ['Unknown PostgreSQL system identifier: 1, expected 2', 'R31'],
+    ['requested timeline 3 does not contain minimum recovery point 0/8050A28 on timeline 1', 'R28'],
+    ["requested starting point 0/9000000 on timeline 1 is not in this server's history", 'R28'],
     [
       'pg_autoctl version "2.0" requires monitor extension version "2.0" and current version on the monitor is "2.1"',
       'R33',
