@@ -54,7 +54,7 @@ const ofPostgres: readonly Meaning[] = [
     'bad',
   ),
   meaning(
-    /^(?:requested timeline \d+ is not a child of|highest timeline \d+ of the primary is behind|new timeline \d+ forked off)/,
+    /^(?:requested timeline \d+ (?:is not a child of|does not contain)|highest timeline \d+ of the primary is behind|new timeline \d+ forked off)/,
     name => `${name} cannot follow the primary: their data differs`,
     'bad',
   ),

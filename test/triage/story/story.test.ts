@@ -197,6 +197,7 @@ describe('the words of a log', () => {
     ['could not resize shared memory segment "/PostgreSQL.7" to 8388608 bytes: No space left on device', '/dev/shm'],
     ['background worker "logical replication launcher" (PID 31) was terminated by signal 11: Segfault', 'signal 11'],
     ["requested timeline 3 is not a child of this server's history", 'their data differs'],
+    ['requested timeline 3 does not contain minimum recovery point 0/90074D0 on timeline 1', 'their data differs'],
     ['database system was interrupted', 'recovers from a crash'],
   ])('%s is told, but not where an application has written it', (message, words) => {
     expect(told(message)).toEqual([expect.stringContaining(words)]);
