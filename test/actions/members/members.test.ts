@@ -116,6 +116,14 @@ describe('dropping a node', () => {
     expect(commandsOf({nodes: {3: dead(30)}})[0]).toBe(dropping);
   });
 
+  it('for a new copy keeps docker from bringing back a silent node too, which may only be busy', () => {
+    const {steps} = reclone.of({node: 'pg_node3'}).plan(situationOf(cluster({nodes: {3: dead(11)}})));
+    expect(steps.slice(1, 3).map(({title}) => title)).toEqual([
+      'keep docker from starting it again (R15)',
+      'drop pg_node3',
+    ]);
+  });
+
   it.each(['started 0 0 0', 'restarted 0 0 0', 'created 0 0 0', ''])(
     'first holds the restart of pg_autoctl, because its last reading "%s" may be old',
     words => {
