@@ -31,21 +31,22 @@ export const silentSeconds = 10;
 /**
  * The steps that remove a node from the cluster and keep it out. Docker must not restart its container: with `pg_autoctl create postgres … --run` the
  * node registers within a second under its old id, and with `pg_autoctl run` it keeps exiting with status 12 (R15). So the restart policy is changed
- * first, and a running keeper gets to see the drop before it is stopped. `needsHost`: the action cannot do without the node's machine anyway.
+ * first, and a running keeper gets to see the drop before it is stopped.
  */
-export function leavingSteps(
-  situation: Situation,
-  node: MonitorNode,
-  place: Place | undefined,
-  {needsHost = false} = {},
-): readonly Step[] {
+export function leavingSteps(situation: Situation, node: MonitorNode, place: Place | undefined): readonly Step[] {
   const drop = dropStep(situation, node);
   if (place === undefined || !canBeStopped(place)) return drop === undefined ? [] : [drop];
   const [before, after] = [keepDown(situation, place), stopContainer(situation, place)];
   if (drop === undefined) return [before, after];
   if (!isSilent(situation, node)) return [before, ...holdRestart(situation, place), drop, after];
-  // A silent keeper may only be busy. But its machine may also be down without pgaf knowing yet, and Docker commands there must not hold up a plain drop.
-  return needsHost ? [before, drop, after] : [drop, before, after];
+  // A silent keeper may only be busy. But its machine may also be down without pgaf knowing yet, and Docker commands there must not hold up the drop.
+  return hasOutlivedReports(situation, node, place) ? [before, drop, after] : [drop, before, after];
+}
+
+/** Whether the machine of a node has answered over SSH well after the node's last report. */
+function hasOutlivedReports(situation: Situation, node: MonitorNode, {host}: Place): boolean {
+  const answerAgeSeconds = (situation.now - (host.link?.at ?? -Infinity)) / 1000;
+  return node.reportAgeSeconds + monitorAge(situation) - answerAgeSeconds > silentSeconds / 2;
 }
 
 /**

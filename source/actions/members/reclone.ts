@@ -112,10 +112,7 @@ function plan(situation: Situation, name = '', deleteFirst: boolean): Plan {
 
 function steps(situation: Situation, place: Place, deleteFirst: boolean): readonly Step[] {
   const node = nodeIn(situation, place);
-  const leaving =
-    node === undefined
-      ? []
-      : [...leavingSteps(situation, node, place, {needsHost: true}), ...forgetSteps(situation, node)];
+  const leaving = node === undefined ? [] : [...leavingSteps(situation, node, place), ...forgetSteps(situation, node)];
   return [
     checkFolders(situation, place, deleteFirst),
     ...leaving,

@@ -113,7 +113,14 @@ describe('dropping a node', () => {
     const holding = expect.stringContaining(holdRestartScript);
     expect(commandsOf({})).toEqual(['update --restart=no pg_node3', holding, dropping, 'stop -t 60 pg_node3']);
     expect(commandsOf({nodes: {3: dead(30)}, hosts: {3: away}})).toEqual([dropping]);
-    expect(commandsOf({nodes: {3: dead(30)}})[0]).toBe(dropping);
+  });
+
+  it.each([
+    [1, 'keep docker from starting it again (R15)'],
+    [10, 'drop pg_node3'],
+  ])('that is silent for 11 s, on a machine that answered %i s ago, begins with: %s', (seconds, title) => {
+    const link = {value: {connectedAt: 0, roundTripMs: 1}, at: at - seconds * 1000, source: 'ssh vm3'};
+    expect(planOf({nodes: {3: dead(11)}, hosts: {3: {link}}}).steps[0]?.title).toBe(title);
   });
 
   it('for a new copy keeps docker from bringing back a silent node too, which may only be busy', () => {
