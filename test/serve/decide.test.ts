@@ -154,7 +154,7 @@ test('a switchover is one quiet message with its operator, also where pgaf did n
   expect(sent[0]?.text).toMatch(
     /^HEALTHY: .*\nThe primary has moved from pg_node1 to .*\nAbout \d s without writes\.$/,
   );
-  expect(messagesIn(switchover)).toMatchObject([{kind: 'planned', title: expect.stringContaining('without pgaf')}]);
+  expect(messagesIn(switchover)).toMatchObject([{kind: 'planned', title: expect.stringContaining('not seen by whom')}]);
 });
 
 test('a maintenance is one quiet message, and its end is another', () => {

@@ -42,7 +42,7 @@ export function followPlanned({planned, primary, gap}: Memory, assessed: Assesse
 export function plannedDraft(planned: Planned | undefined, {assessed}: Moment, lines: readonly string[]): Draft {
   const title = planned?.by
     ? `planned action by ${planned.by}${workWords(planned)}`
-    : 'a switchover or a maintenance was done without pgaf';
+    : 'a switchover or a maintenance was done; pgaf has not seen by whom';
   return {
     thread: `planned-${new Date(assessed.now).toISOString()}`,
     kind: 'planned',
