@@ -159,8 +159,7 @@ async function heal(stage: Stage): Promise<Lines> {
     if (wrong.length === 0 || runs.some(({end}) => !end || end.at > Date.now() - 3000)) return wrong;
     const resting = /(\w+)\|maintenance\|maintenance/.exec(wrong.join())?.[1];
     // No container heals this, so waiting is of no use.
-    const isForked =
-      /\|(report_lsn\|fast_forward|join_secondary\|secondary)/.test(wrong.join()) && (await missesRewind(cluster));
+    const isForked = wrong.join().includes('report_lsn|fast_forward') && (await missesRewind(cluster));
     const isDue = isForked || Date.now() > since + limits.alone * 1000;
     // A repair would end this too, but the containers have to prevent it.
     if (isDue && !isForked && wrong.join().includes('report_lsn|fast_forward')) stuck.add('an election was stuck');

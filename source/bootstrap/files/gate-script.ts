@@ -25,6 +25,7 @@ set -u
 
 configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"
 unfinished="$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.init"
+state_file="$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.state"
 made_here="$HOME/pgdata-is-being-made"
 
 # Where a node finds the monitor its own configuration says once there is one: it follows when the monitor moves.
@@ -32,6 +33,9 @@ registration=$(sed -n 's/^monitor *= *//p' "$configuration" 2>/dev/null)
 case "$registration" in *@*) PGAF_MONITOR=\${registration##*@} ;; esac
 
 say() { echo "$(date '+%H:%M:%S') gate: $*"; }
+
+# A word of what pg_autoctl keeps of this node.
+kept() { pg_autoctl show file --state --contents --json 2>/dev/null | sed -n "s/.*\\"$1\\": *\\"\\([a-z_]*\\)\\".*/\\1/p"; }
 
 ${upkeepFunction}
 
@@ -167,9 +171,6 @@ SQL
   )
   [ "$answer" = t ]
 }
-
-# A word of what pg_autoctl keeps of this node.
-kept() { pg_autoctl show file --state --contents --json 2>/dev/null | sed -n "s/.*\\"$1\\": *\\"\\([a-z_]*\\)\\".*/\\1/p"; }
 
 timeline() { pg_controldata "$PGDATA" 2>/dev/null | sed -n "s/^Latest checkpoint's TimeLineID: *//p"; }
 
@@ -307,6 +308,7 @@ if is_made && is_without_nodes; then
 fi
 if is_disabled; then go_on_without_a_monitor; fi
 if is_made && { ! monitor_answers || is_registered; }; then
+  return_to_demoted
   record_timeline
   wait_for 'the primary' primary_serves || start_without_the_primary
   exec pg_autoctl run

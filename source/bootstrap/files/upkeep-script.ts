@@ -1,6 +1,7 @@
 import {restartingVersions} from '../../cluster/readings/keeper-process.ts';
 import {findKeeperFunction, restartNotes} from '../../docker/keeper-process.ts';
 import {findStallFunction} from '../../docker/keeper-stall.ts';
+import {rewindFunctions} from './rewind-script.ts';
 
 /**
  * The part of gate.sh that the health check of each container runs every 10 s. It lets a cluster stay able to fail over with no pgaf running. It
@@ -25,10 +26,14 @@ recovery_target_lsn = '' # Keep or delete both lines." "$PGDATA/postgresql.conf"
 
 ${findKeeperFunction}
 
+ask_about_me() {
+  PGCONNECT_TIMEOUT=2 psql "postgresql://autoctl_node@$PGAF_MONITOR" -X -A -t -q -v "me=$PGAF_NAME" -v "formation=$PGAF_FORMATION" 2>/dev/null
+}
+
 # pg_autoctl ends when its service node-active starts without an answer of the monitor, as during an election.
 is_at_rest() {
   answer=$(
-    PGCONNECT_TIMEOUT=2 psql "postgresql://autoctl_node@$PGAF_MONITOR" -X -A -t -q -v "me=$PGAF_NAME" -v "formation=$PGAF_FORMATION" 2>/dev/null <<'SQL'
+    ask_about_me <<'SQL'
 select bool_or(nodename = :'me' and goalstate in ('primary', 'wait_primary', 'secondary')) and bool_or(goalstate in ('primary', 'wait_primary'))
   from pgautofailover.node
  where formationid = :'formation' and reportedstate = goalstate and reportedpgisrunning and reporttime > now() - interval '3 seconds'
@@ -99,6 +104,8 @@ end_if_hung() {
   kill -KILL -1
 }
 
+${rewindFunctions}
+
 keep_up() {
   data=$PGDATA
   trim_logs
@@ -107,5 +114,6 @@ keep_up() {
   end_if_hung
   [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 0
   override_recovery_target
+  end_for_rewind
   forget_timeline
 }`.trim();
