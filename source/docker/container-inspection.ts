@@ -1,3 +1,4 @@
+import {gatePath} from '../cluster/readings/own-container.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import {shownCommand} from '../ssh/quote.ts';
 import {isJsonObject, number, parseJson, record, text} from '../text/json.ts';
@@ -121,9 +122,6 @@ function dataDirectoryIn(words: readonly string[]): string | undefined {
   const [, options = ''] = /\bpg_autoctl\b(.*)$/s.exec(line) ?? [];
   return /\s(?:--pgdata[=\s]|-D)\s*["']?(\/[^\s"';]*)/.exec(options)?.[1];
 }
-
-/** The start script of containers that a bootstrap created. Like `pg_autoctl create`, it registers a node that the monitor does not know. */
-export const gatePath = '/pgaf/gate.sh';
 
 /** Classifies a container's command. The command itself is not kept, because the monitor's URI in it may contain a password. */
 function commandOf(words: readonly string[]): 'create' | 'run' | 'other' {

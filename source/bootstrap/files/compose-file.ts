@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import {parse, Scalar, stringify} from 'yaml';
+import {gatePath} from '../../cluster/readings/own-container.ts';
 import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
-import {gatePath} from '../../docker/container-inspection.ts';
 import {archiveMount} from './archive-files.ts';
 import {certificateMounts, sslOptions} from './certificates.ts';
 import {configurationLabel, projectName, signature} from './compose-project.ts';

@@ -3,6 +3,7 @@ import {size} from '../../text/size.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
+import {isCreatedByPgaf} from '../readings/own-container.ts';
 import {latest} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
 import {versionFindings} from './version-findings.ts';
@@ -83,7 +84,7 @@ function sharedMachine({snapshot, monitor, nodeOn}: Evidence): readonly Found[] 
     const node = nodeOn(host);
     if (host.monitor === undefined || node?.row === undefined) return [];
     // Three VMs allow no better layout, and `pgaf config init` has said so.
-    if (snapshot.hosts.length === 3 && node.container?.mounts?.includes('/pgaf/gate.sh') === true) return [];
+    if (snapshot.hosts.length === 3 && isCreatedByPgaf(node.container)) return [];
     return [
       {
         code: 'R19',

@@ -3,6 +3,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {endOfSupport} from '../end-of-support.ts';
+import {isCreatedByPgaf} from '../readings/own-container.ts';
 import {latest} from '../sample.ts';
 
 const dayMs = 86_400_000;
@@ -15,9 +16,7 @@ type NodeSoftware = {name: string; version: number; installedAt?: number; isOwn:
 export function versionFindings({nodes, now}: Evidence): readonly Found[] {
   const all = nodes.flatMap(({name, host, container}): readonly NodeSoftware[] => {
     const software = latest(host?.nodeSetup)?.value.server?.software;
-    return software === undefined
-      ? []
-      : [{name, ...software, isOwn: container?.mounts?.includes('/pgaf/gate.sh') === true}];
+    return software === undefined ? [] : [{name, ...software, isOwn: isCreatedByPgaf(container)}];
   });
   const remedy = all.every(({isOwn}) => isOwn)
     ? 'Type `pgaf update`'

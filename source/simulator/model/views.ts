@@ -1,4 +1,4 @@
-import {gatePath} from '../../docker/container-inspection.ts';
+import {gatePath} from '../../cluster/readings/own-container.ts';
 import {callFunction} from '../monitor-functions/functions.ts';
 import {autoctlFiles} from './machines/container-files.ts';
 import {homeDirectory} from './machines/places.ts';

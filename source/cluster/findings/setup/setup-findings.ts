@@ -3,6 +3,7 @@ import {fewNames} from '../../../text/words.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {isCreatedByPgaf} from '../../readings/own-container.ts';
 import {monitorPsqlCommand} from '../../remedies/exec-command.ts';
 import {actionMove, advice, inCase, joinRemedies, type Remedy} from '../../remedies/remedy.ts';
 import {isOnMachine} from '../../setup/access-comparison.ts';
@@ -21,7 +22,11 @@ export function setupFindings(evidence: Evidence): readonly Found[] {
   const all = [...nodes, ...[monitorServer(evidence) ?? []].flat()];
   const primaries = nodes.filter(({postgres}) => postgres?.inRecovery === false);
   return [
-    ...timeoutFindings(evidence, nodes, nodes.every(isCreatedByPgaf)),
+    ...timeoutFindings(
+      evidence,
+      nodes,
+      nodes.every(({container}) => isCreatedByPgaf(container)),
+    ),
     ...timelineFindings(evidence),
     ...notInEffect(evidence, all),
     ...loopbackTrust(evidence, all),
@@ -32,10 +37,6 @@ export function setupFindings(evidence: Evidence): readonly Found[] {
 
 function names(servers: readonly ServerWithSetup[]): string {
   return fewNames(servers.map(({name}) => name));
-}
-
-function isCreatedByPgaf({container}: ServerWithSetup): boolean {
-  return container?.mounts?.includes('/pgaf/gate.sh') === true;
 }
 
 function reloadOf({snapshot}: Evidence, {name}: ServerWithSetup): Remedy {
@@ -115,7 +116,7 @@ function loopbackTrust(evidence: Evidence, servers: readonly ServerWithSetup[]):
           ? []
           : [`connected that way now: ${fewNames([...new Set(users.map(({user}) => user))])}`]),
       ],
-      remedy: open.every(isCreatedByPgaf)
+      remedy: open.every(({container}) => isCreatedByPgaf(container))
         ? 'Make connections from 127.0.0.1 log in as all others do: pgaf apply --rolling'
         : advice`If every program that connects there has a password, ask for it, ${inCase(inFiles(first, ['sed', '-i', ...edits, rule.file]))}. Then: ${reloadOf(evidence, first)}`,
     },
@@ -175,7 +176,7 @@ function smallSharedMemory(nodes: readonly ServerWithSetup[]): readonly Found[] 
       node: null,
       title: `/dev/shm has only ${size(small[0]?.setup.sharedMemoryBytes ?? 0)}: ${names(small)}`,
       evidence: ['a parallel query or a large VACUUM fails with "could not resize shared memory segment"'],
-      remedy: small.every(isCreatedByPgaf)
+      remedy: small.every(({container}) => isCreatedByPgaf(container))
         ? 'Recreate the containers with more shared memory: pgaf apply --rolling'
         : 'Add `shm_size: 1g` to their services in the Compose files, and create one container after the other again. :explain small-shared-memory shows how',
     },
