@@ -478,3 +478,11 @@ test.each([
     expect(findings.some(({code}) => code === 'single')).toBe(isSingle);
   },
 );
+
+test('a primary that has stepped down on its own is left alone during the election', () => {
+  const nodes = [
+    monitorNode(1, {reportedState: 'demote_timeout', assignedState: 'draining', stateAgeSeconds: 10}),
+    ...[2, 3].map(id => monitorNode(id, {reportedState: 'secondary', assignedState: 'report_lsn'})),
+  ];
+  expect(found({nodes}, 'R41')).toMatchObject({severity: 'warning', remedy: expect.stringMatching(/^Leave pg_node1/)});
+});

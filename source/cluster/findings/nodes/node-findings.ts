@@ -63,6 +63,13 @@ const impossible: Rule = (node, evidence, {group}) => {
   const version = evidence.monitor?.reading.version ?? '';
   if (row === undefined || !knowsEdgesOf(version) || isPossible(row.reportedState, row.assignedState)) return undefined;
   if ((node.stateAge ?? 0) <= 5) return undefined;
+  if (row.reportedState === 'demote_timeout' && row.assignedState === 'draining')
+    return {
+      code: 'R41',
+      severity: 'warning',
+      title: `${node.name} has stepped down on its own, and cannot take part in the election`,
+      remedy: `Leave ${node.name} as it is. It follows the winner automatically`,
+    };
   return {
     code: 'R41',
     severity: 'critical',
@@ -347,6 +354,7 @@ export const nodeCodes = [
     effect: 'If it is the primary, nobody can write until its assigned state is correct.',
     whatToDo: [
       'From wait_primary to draining: wait for primary_demote_timeout (30 s by default), the monitor then assigns another state',
+      'From demote_timeout to draining: wait, the monitor assigns another state when the election has a winner',
       `From demote_timeout to wait_primary, if no other node accepts writes: correct the assigned state on the host of the monitor (if the role does not exist, with \`-u postgres\` after \`exec\`): \`docker exec MONITOR psql -d pg_auto_failover -c "update pgautofailover.node set goalstate = 'primary' where nodeid = ID"\``,
       'In any other case read the log of the node first: press `l` on its row',
     ],
