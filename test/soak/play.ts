@@ -161,8 +161,9 @@ async function heal(stage: Stage): Promise<Lines> {
     // No container heals this, so waiting is of no use.
     const isForked = wrong.join().includes('report_lsn|fast_forward') && (await missesRewind(cluster));
     const isDue = isForked || Date.now() > since + limits.alone * 1000;
-    // A repair would end this too, but the containers have to prevent it.
+    // A repair would end these too, but the containers have to prevent them.
     if (isDue && !isForked && wrong.join().includes('report_lsn|fast_forward')) stuck.add('an election was stuck');
+    if (wrong.join().includes('|dropped|')) stuck.add('a node has needed a new copy');
     if (resting !== undefined && !(isDue && runs.at(-1)?.command.includes('maintenance off')))
       type(stage, ['maintenance', 'off', resting, '--yes']);
     else if (isDue) type(stage, ['repair', '--yes']);

@@ -156,7 +156,7 @@ function plan(situation: Situation, name: string): Plan {
       'it has the newest WAL, so no commit is lost',
       passedOver === undefined
         ? 'the other nodes follow it, and need no new copy'
-        : `${passedOver} cannot follow it, and needs a new copy afterwards`,
+        : `${passedOver} can follow it only after a rewind or a new copy`,
     ],
     steps:
       promotion === undefined

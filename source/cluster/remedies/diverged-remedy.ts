@@ -1,12 +1,20 @@
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
+import {isCreatedByPgaf} from '../readings/own-container.ts';
 import {actionMove, advice, inCase, type Remedy} from './remedy.ts';
 
+/** A container of pgaf begins a missed rewind within this time, unless it has the start script of an older pgaf. */
+const rewindSeconds = 90;
+
 /** The remedy for a standby whose data has diverged (R28). The user decides, unless a new copy discards only what every failover discards. */
-export function divergedRemedy(evidence: Evidence, {name, row}: NodeEvidence, primary: string): Remedy {
+export function divergedRemedy(evidence: Evidence, {name, row, container}: NodeEvidence, primary: string): Remedy {
   const reclone = actionMove('reclone', name);
-  return row !== undefined && hasMissedRewind(evidence, row.id)
-    ? advice`${name} is a former primary that an election kept from being rewound. Copy the data of ${primary} again: ${reclone}`
-    : advice`Save what was written on ${name} alone, if you need it. Then copy the data of ${primary} again: ${inCase(reclone)}`;
+  if (row?.reportedState === 'demoted')
+    return `Wait: pg_autoctl rewinds ${name}, or copies the data of ${primary} again`;
+  if (row === undefined || !hasMissedRewind(evidence, row.id))
+    return advice`Save what was written on ${name} alone, if you need it. Then copy the data of ${primary} again: ${inCase(reclone)}`;
+  return isCreatedByPgaf(container) && row.stateAgeSeconds < rewindSeconds
+    ? `Wait a minute: ${name} is a former primary, and its container restarts to rewind it`
+    : advice`${name} is a former primary that an election kept from being rewound. Copy the data of ${primary} again: ${reclone}`;
 }
 
 /** The monitor calls a demoted node to an election, and treats it as an ordinary standby afterwards. */

@@ -51,6 +51,7 @@ type Answers = {
   primaryServes?: string;
   anotherStandby?: string;
   peer?: string;
+  missedRewind?: string;
 };
 
 function monitorSays({
@@ -61,8 +62,9 @@ function monitorSays({
   primaryServes = '0',
   anotherStandby = 't',
   peer = '',
+  missedRewind = '',
 }: Answers): void {
-  const answers = {alive, database, nodes, registered, primaryServes, anotherStandby, peer};
+  const answers = {alive, database, nodes, registered, primaryServes, anotherStandby, peer, missedRewind};
   for (const [name, words] of Object.entries(answers))
     writeFileSync(path.join(folder, name), `${words.split(' ').join('\n')}\n`);
   writeFileSync(path.join(folder, 'peer'), peer);
@@ -76,6 +78,7 @@ function monitorSays({
       `*wait_event*) [ -f ${folder}/heard ] && echo RecoveryRetrieveRetryInterval; exit;;`,
       "'select 1') name=alive;;",
       "'select now()') echo begun; exit;;",
+      '*eventid*) name=missedRewind;;',
       '*bool_or*) name=anotherStandby;;',
       // A report from before the gate script started does not count.
       '*reportedpgisrunning*) case "$*" in *asked=begun*) name=primaryServes;; *) exit 1;; esac;;',
@@ -260,6 +263,25 @@ describe('the gate', () => {
     withTimelines(role, histories, isStandby);
     expect(await run()).toBe('became pg_autoctl run\n');
     expect(environment).toMatch(/^postgresql:\S+$/);
+  });
+
+  test.each([
+    ['demotes a node that has missed its rewind', 'report_lsn', 18, 't', 6],
+    ['demotes it also on its way to the winner', 'join_secondary', 20, 't', 6],
+    ['demotes no other node of an election', 'report_lsn', 18, 'f', 18],
+    ['demotes no node while the monitor is silent', 'report_lsn', 18, '-', 18],
+    ['demotes no node that has become the primary', 'primary', 3, 't', 3],
+    ['changes no state file that pg_autoctl reads in another way', 'primary', 18, 't', 18],
+  ])('%s', async (_, role, before, missedRewind, after) => {
+    created();
+    leftBehind(role);
+    monitorSays({missedRewind});
+    const stateWith = (number: number) => Buffer.alloc(1024, 1).fill(number, 56, 57);
+    const file = path.join(folder, '.local/share/pg_autoctl', folder, 'data/pg_autoctl.state');
+    mkdirSync(path.dirname(file), {recursive: true});
+    writeFileSync(file, stateWith(before));
+    expect(await run()).toMatch(/became pg_autoctl run\n$/);
+    expect(readFileSync(file)).toEqual(stateWith(after));
   });
 
   const impatient = {PGAF_PATIENCE: '0'};

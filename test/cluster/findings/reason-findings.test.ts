@@ -1,6 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import {logErrorsIn} from '../../../source/cluster/readings/log-errors.ts';
+import type {ReplicationState} from '../../../source/cluster/replication-state.ts';
 import type {HostSnapshot, MonitorReading, PostgresReading} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,
@@ -17,9 +18,9 @@ import {
 } from '../example-cluster.ts';
 import {both} from '../verdict/verdict-case.ts';
 
-const looping = (lastWords: readonly string[]): HostSnapshot =>
+const looping = (lastWords: readonly string[], mounts: readonly string[] = []): HostSnapshot =>
   host(2, {
-    containers: sample([container('pg_node2', {state: 'restarting', exitCode: 12, restarts: 7, lastWords})]),
+    containers: sample([container('pg_node2', {state: 'restarting', exitCode: 12, restarts: 7, lastWords, mounts})]),
     postgres: failedSample('container-not-running', 'pg_node2 restarts'),
   });
 
@@ -207,22 +208,35 @@ test('errors are taken from both kinds of log, each once, without passwords', ()
   ]);
 });
 
-test.each([
-  ['at once, if an election has kept it from its rewind', ['report_lsn', 'join_secondary'], 'now'],
-  ['only as a choice, if it has followed a primary since', ['report_lsn', 'secondary', 'report_lsn'], 'case'],
-] as const)('the new copy of a diverged standby is offered %s', (_, later, use) => {
-  const events = ['demoted' as const, ...later].map((reportedState, id) => ({
-    ...{id, at: serverTime - 60_000, group: 0, nodeId: 2, nodeName: 'pg_node2', reportedState},
-    ...{
-      assignedState: 'report_lsn' as const,
-      timeline: 1,
-      lsn: undefined,
-      candidatePriority: 50,
-      replicationQuorum: true,
-      description: '',
-    },
-  }));
-  const hosts = [host(1), looping(["FATAL:  requested timeline 3 is not a child of this server's history"]), host(3)];
-  const {findings} = assess({...cluster({hosts}), events}, now);
-  expect(findings.find(({code}) => code === 'R28')?.moves).toMatchObject([{action: 'reclone', use}]);
+describe('a diverged standby that was demoted', () => {
+  function findingAfter(later: readonly ReplicationState[], mounts: readonly string[] = [], stateAgeSeconds = 20) {
+    const events = ['demoted' as const, ...later].map((reportedState, id) => ({
+      ...{id, at: serverTime - 60_000, group: 0, nodeId: 2, nodeName: 'pg_node2', reportedState},
+      ...{assignedState: 'report_lsn' as const, timeline: 1, lsn: undefined, description: ''},
+      ...{candidatePriority: 50, replicationQuorum: true},
+    }));
+    const lastWords = ["FATAL:  requested timeline 3 is not a child of this server's history"];
+    const hosts = [host(1), looping(lastWords, mounts), host(3)];
+    const second = monitorNode(2, {reportedState: later.at(-1) ?? 'demoted', stateAgeSeconds});
+    const {findings} = assess({...cluster({hosts, nodes: [monitorNode(1), second, monitorNode(3)]}), events}, now);
+    return findings.find(({code}) => code === 'R28');
+  }
+
+  test.each([
+    ['at once, if an election has kept it from its rewind', ['report_lsn', 'join_secondary'], 'now'],
+    ['only as a choice, if it has followed a primary since', ['report_lsn', 'secondary', 'report_lsn'], 'case'],
+  ] as const)('is offered a new copy %s', (_, later, use) => {
+    expect(findingAfter(later)?.moves).toMatchObject([{action: 'reclone', use}]);
+  });
+
+  test('is left to the start script of pgaf, until that is overdue', () => {
+    expect(findingAfter(['report_lsn'], ['/pgaf/gate.sh'])?.remedy).toMatch(/^Wait a minute/);
+    expect(findingAfter(['report_lsn'], ['/pgaf/gate.sh'], 100)?.moves).toMatchObject([
+      {action: 'reclone', use: 'now'},
+    ]);
+  });
+
+  test('is left to pg_autoctl while it is still demoted', () => {
+    expect(findingAfter([])?.remedy).toMatch(/^Wait: pg_autoctl rewinds/);
+  });
 });
