@@ -5,7 +5,7 @@ import {compare, storyOf} from '../lab/truth/compare.ts';
 import {startWatcher} from '../lab/truth/watcher.ts';
 import {consoleProgram} from '../robot/driver/console-program.ts';
 import {describeStep, type Episode, isAction} from './episode.ts';
-import {inventory, leftOver, lostRows, missesRewind, notBack, notRestored} from './promises/of-cluster.ts';
+import {inventory, leftOver, lostRows, notBack, notRestored} from './promises/of-cluster.ts';
 import {twoPrimaries, untoldOutages, wrongVerdicts} from './promises/of-history.ts';
 import {changesOfRefusals, falseResult} from './promises/of-results.ts';
 import type {SoakCluster} from './soak-cluster.ts';
@@ -154,15 +154,15 @@ async function heal(stage: Stage): Promise<Lines> {
   const {cluster, writers, slowness, runs} = stage;
   const since = Date.now();
   const stuck = new Set<string>();
+  let fetchesSince: number | undefined;
   const lines = await stillWrong(limits.back * slowness, async () => {
     const wrong = await notBack(cluster, writers, since);
     if (wrong.length === 0 || runs.some(({end}) => !end || end.at > Date.now() - 3000)) return wrong;
     const resting = /(\w+)\|maintenance\|maintenance/.exec(wrong.join())?.[1];
-    // No container heals this, so waiting is of no use.
-    const isForked = wrong.join().includes('report_lsn|fast_forward') && (await missesRewind(cluster));
-    const isDue = isForked || Date.now() > since + limits.alone * 1000;
+    fetchesSince = wrong.join().includes('report_lsn|fast_forward') ? (fetchesSince ?? Date.now()) : undefined;
+    const isDue = Date.now() > (fetchesSince ?? since) + limits.alone * 1000;
     // A repair would end these too, but the containers have to prevent them.
-    if (isDue && !isForked && wrong.join().includes('report_lsn|fast_forward')) stuck.add('an election was stuck');
+    if (isDue && fetchesSince !== undefined) stuck.add('an election was stuck');
     if (wrong.join().includes('|dropped|')) stuck.add('a node has needed a new copy');
     if (resting !== undefined && !(isDue && runs.at(-1)?.command.includes('maintenance off')))
       type(stage, ['maintenance', 'off', resting, '--yes']);

@@ -22,13 +22,6 @@ export async function notBack({lab, ask}: SoakCluster, writers: Writers, since: 
   return streaming === String(standbys.length) ? writers.silentSince(after) : [`${streaming} standbys stream`];
 }
 
-/** Whether a demoted primary was called to a later election, and has followed no primary since. */
-export async function missesRewind({lab, ask}: SoakCluster): Promise<boolean> {
-  const sql = `select bool_or(reportedstate = 'demoted' and goalstate = 'report_lsn') from (select distinct on (nodename) * from pgautofailover.event
-    where reportedstate not in ('report_lsn', 'join_secondary') order by nodename, eventid desc) last`;
-  return (await ask(lab.monitor, sql)) === 't';
-}
-
 export async function lostRows({lab, ask}: SoakCluster, ids: readonly string[]): Promise<readonly string[]> {
   const lines = lab.nodes.map(async node => {
     const stored = new Set((await ask(node, 'table written'))?.split('\n'));
