@@ -10,7 +10,7 @@ const stateNumbers = {demoted: 6, reportLsn: 18, joinSecondary: 20} as const;
 export const rewindFunctions = `
 # Whether this node went from demoted into an election, and has failed for 10 s to follow a healthy primary.
 has_missed_rewind() {
-  case $(od -An -tu1 -j${currentStateOffset} -N1 "$state_file" 2>/dev/null) in *' ${stateNumbers.reportLsn}' | *' ${stateNumbers.joinSecondary}') ;; *) return 1 ;; esac
+  od -An -tu1 -j${currentStateOffset} -N1 "$state_file" 2>/dev/null | grep -qwE '${stateNumbers.reportLsn}|${stateNumbers.joinSecondary}' || return 1
   answer=$(
     ask_about_me <<'SQL'
 select (select reportedstate = 'demoted' and goalstate = 'report_lsn' from pgautofailover.event
