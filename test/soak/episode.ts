@@ -70,6 +70,10 @@ export function isAction(kind: Step['kind']): kind is ActionKind {
   return actionKinds.safeParse(kind).success;
 }
 
+export function hasUpgrade({steps}: Episode): boolean {
+  return steps.some(({kind}) => kind === 'upgrade');
+}
+
 /** A new cluster takes minutes, so this many seeds in a row have the same shape. */
 const seedsOfShape = 20;
 

@@ -4,7 +4,7 @@ import {primaryOf} from '../lab/clients/witness.ts';
 import {compare, storyOf} from '../lab/truth/compare.ts';
 import {startWatcher} from '../lab/truth/watcher.ts';
 import {consoleProgram} from '../robot/driver/console-program.ts';
-import {describeStep, type Episode, isAction} from './episode.ts';
+import {describeStep, type Episode, hasUpgrade, isAction} from './episode.ts';
 import {inventory, leftOver, lostRows, notBack, notRestored} from './promises/of-cluster.ts';
 import {twoPrimaries, untoldOutages, wrongVerdicts} from './promises/of-history.ts';
 import {changesOfRefusals, falseResult} from './promises/of-results.ts';
@@ -15,7 +15,7 @@ import {waitForMoment} from './steps/moments.ts';
 import {type Run, startRun, status} from './steps/runs.ts';
 import {rowsTable, startWriters, type Writers} from './writers.ts';
 
-/** `isWhole`: the cluster can play another episode. */
+/** `isWhole`: the cluster has healed, and nothing is left over. */
 export type Played = {breaches: readonly string[]; isWhole: boolean; commands: readonly string[]; story: string};
 
 /** The limits of the promises in seconds, on a machine that keeps up. `action` only ends a command that hangs: an update can take ten minutes. */
@@ -51,8 +51,7 @@ export async function play(cluster: SoakCluster, episode: Episode, slowness: num
     const before = await inventory(cluster);
     const {results, resume} = await playSteps(stage, episode);
     // An upgrade that has begun holds up every repair.
-    const isUpgrade = episode.steps.some(({kind}) => kind === 'upgrade');
-    const early = isUpgrade ? [] : await heal(stage);
+    const early = hasUpgrade(episode) ? [] : await heal(stage);
     const resumed = early.length > 0 ? [] : await resume();
     const missing = early.length > 0 ? early : await heal(stage);
     const {commits} = writers;
@@ -84,7 +83,7 @@ export async function play(cluster: SoakCluster, episode: Episode, slowness: num
         ...(await changesOfRefusals(cluster, stage.runs, await containers.end())),
         ...untold,
       ],
-      isWhole: lasting.length === 0 && !isUpgrade,
+      isWhole: lasting.length === 0,
       commands: stage.runs.map(({command, end}) => `${command}: ${end?.status}`),
       story: [...notes, '', ...storyOf(seconds, began)].join('\n'),
     };

@@ -3,7 +3,7 @@ import {join} from 'node:path';
 import {isDeepStrictEqual} from 'node:util';
 import {evidenceOf} from '../lab/evidence.ts';
 import {repositoryDirectory} from '../lab/places.ts';
-import {describeStep, type Episode, inventEpisode} from './episode.ts';
+import {describeStep, type Episode, hasUpgrade, inventEpisode} from './episode.ts';
 import {lastChecks, play} from './play.ts';
 import {type SoakCluster, soakCluster} from './soak-cluster.ts';
 
@@ -44,7 +44,8 @@ export async function soak(
   }
   try {
     for (const episode of episodes) {
-      if (last !== undefined && !(last.isWhole && isDeepStrictEqual(cluster?.shape, episode.shape))) {
+      const fits = last?.isWhole && !hasUpgrade(last.episode) && isDeepStrictEqual(cluster?.shape, episode.shape);
+      if (last !== undefined && !fits) {
         if (standing !== undefined) break;
         await leaveCluster();
       }
