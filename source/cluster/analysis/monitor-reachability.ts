@@ -1,7 +1,7 @@
 import type {Problem} from '../../outcome/outcome.ts';
 import {current, problemOf} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
-import type {Evidence} from './evidence.ts';
+import {type Evidence, problemSince} from './evidence.ts';
 
 /**
  * Why pgaf has no reading of the monitor. `down`: the monitor's host cannot connect to it either, or the machine is gone, so the nodes have lost the
@@ -37,7 +37,8 @@ export function monitorReachability({monitor, hosts}: Snapshot, nodeOn?: Evidenc
   const stopped = container !== undefined && container.state !== 'running';
   // If the node on the same host times out too, the cause may be a hung SSH connection or a cut network, and not the monitor.
   const isHostSilent = problem?.kind === 'timeout' && problemOf(host.postgres)?.kind === 'timeout';
-  const down = stopped || (problem !== undefined && saysDown.includes(problem.kind) && !isHostSilent);
+  const kind = problemSince(host, monitor)?.kind;
+  const down = stopped || (kind !== undefined && saysDown.includes(kind) && !isHostSilent);
   return {state: down ? 'down' : 'unseen', problem, host};
 }
 

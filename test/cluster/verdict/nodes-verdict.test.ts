@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {cluster, deadHost, host, hostWithStoppedNode, now} from '../example-cluster.ts';
+import {cluster, deadHost, failedSample, host, hostWithStoppedNode, now, sample} from '../example-cluster.ts';
 import {expectVerdict, monitorAway, seeing, type VerdictCase} from './verdict-case.ts';
 
 const table: readonly VerdictCase[] = [
@@ -12,6 +12,18 @@ const table: readonly VerdictCase[] = [
     tolerates: 0,
     summary: 'pg_node1 accepts writes; the monitor is down: no failover',
     findings: ['R18 null'],
+  },
+  {
+    name: 'SSH to the host of the monitor is back, and the monitor has not been asked again yet',
+    snapshot: cluster({
+      hosts: [host(1), host(2), host(3, {link: sample({connectedAt: now - 100, roundTripMs: 1})})],
+      snapshot: {monitor: {...monitorAway(), ...failedSample('closed', 'the connection to vm3 is lost')}},
+    }),
+    level: 'degraded',
+    writable: true,
+    tolerates: 0,
+    summary: 'pg_node1 accepts writes; pgaf cannot see the monitor',
+    findings: ['monitor-unseen null'],
   },
   {
     name: 'the monitor is away and no standby streams (R19)',
