@@ -56,7 +56,7 @@ export function stoppingGuards(
         warning(
           'outage',
           false,
-          `R56: ${node.name} is the primary: a switchover first costs 3 s`,
+          `R56: ${node.name} is the primary: a switchover first costs less`,
           `${stopping.what} costs ${stopping.outage}`,
           {
             fault: `${node.name} is the primary: ${stopping.what} stops writes for ${stopping.outage}`,

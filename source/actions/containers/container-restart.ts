@@ -1,4 +1,5 @@
 import {monitorRestartWords} from '../../cluster/analysis/failover-timeouts.ts';
+import {restartTimeWords} from '../../cluster/writes/usual-switchover.ts';
 import type {ActionKind, Check, Plan, Request, Situation} from '../action.ts';
 import {isMonitor, monitorOf, nodeNamed, placeOf, primaryOf, settingsOf} from '../checks/cluster-facts.ts';
 import {isAlone} from '../checks/node-states.ts';
@@ -38,7 +39,7 @@ function guards(situation: Situation, {node: name}: Request): readonly Check[] {
       ? []
       : stoppingGuards(situation, reading, node, {
           what: 'a restart of its container',
-          outage: 'about 10 s',
+          outage: restartTimeWords(situation.snapshot),
           startsAgain: true,
         })),
   ];
@@ -60,7 +61,7 @@ function plan(situation: Situation, {node: name}: Request): Plan {
         : isPrimary
           ? [
               `${what} stops and starts again; the monitor treats that as a failure and starts a failover`,
-              'clients see about 10 s without a writable primary; any standby may become the primary',
+              `clients see ${restartTimeWords(situation.snapshot)} without a writable primary; any standby may become the primary`,
             ]
           : [`${what} stops and starts again; it catches up, and is secondary again after 5 to 10 s`],
     steps: containerStep(situation, name, 'restart'),

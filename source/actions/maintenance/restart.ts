@@ -1,4 +1,5 @@
 import {holdsStaleTimeline, restartsOnSignal} from '../../cluster/readings/keeper-process.ts';
+import {restartTimeWords} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Situation, Step} from '../action.ts';
 import {
@@ -64,7 +65,11 @@ export const restart: ActionKind = {
       },
       preflight: situation =>
         withNode(situation, request.node, (reading, node) => [
-          ...stoppingGuards(situation, reading, node, {what: 'a restart', outage: '5 to 10 s', startsAgain: true}),
+          ...stoppingGuards(situation, reading, node, {
+            what: 'a restart',
+            outage: restartTimeWords(situation.snapshot),
+            startsAgain: true,
+          }),
           ...restartGuards(situation, node.name, 'postgres'),
           ...keeperIsKnown(situation, node.name),
         ]),
@@ -83,7 +88,9 @@ function plan(situation: Situation, name: string): Plan {
     meaning: isPrimary
       ? [
           'PostgreSQL stops, ends every session and open transaction, and starts again',
-          `clients see 5 to 10 s without a writable primary${isAlone(node) ? '' : '; there may be a failover, and any standby may become the primary'}`,
+          isAlone(node)
+            ? 'clients see 5 to 10 s without a writable primary'
+            : `clients see ${restartTimeWords(situation.snapshot)} without a writable primary; there may be a failover, and any standby may become the primary`,
         ]
       : [
           'PostgreSQL stops, ends every session, and starts again',

@@ -9,6 +9,8 @@ import type {ClusterEvent, Snapshot} from '../snapshot.ts';
 
 /** The seconds without writes that pgaf promises for a cluster whose monitor shows no switchover. Clients of the lab see that much. */
 const typicalSeconds = 5;
+/** A node stops and starts within about this many seconds. */
+const startSeconds = 5;
 const mostSwitchovers = 5;
 /** A switchover that took more seconds than this was stuck, and says nothing about the next one. */
 const stuckSeconds = 60;
@@ -28,6 +30,11 @@ const lastSwitchovers = memoize((events: readonly ClusterEvent[]): readonly numb
 export function switchoverSeconds({events}: Snapshot): number {
   const times = lastSwitchovers(events).toSorted((one, other) => one - other);
   return Math.max(1, times[Math.floor((times.length - 1) / 2)] ?? typicalSeconds);
+}
+
+/** The expected time without writes when a restart of the primary causes a failover. The election is as slow as that of a switchover. */
+export function restartTimeWords(snapshot: Snapshot): string {
+  return `about ${duration(Math.max(typicalSeconds, switchoverSeconds(snapshot)) + startSeconds)}`;
 }
 
 /** The expected time without writes in a switchover, with its source: `about 2 s (as in the last 3 switchovers)`. `what` follows the time. */

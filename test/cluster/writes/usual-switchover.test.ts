@@ -1,13 +1,15 @@
 import {expect, test} from 'vitest';
+import {containerRestart} from '../../../source/actions/containers/container-restart.ts';
+import {restart} from '../../../source/actions/maintenance/restart.ts';
 import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {ClusterEvent} from '../../../source/cluster/snapshot.ts';
 import {at, snapshot} from '../../snapshots/snapshot.ts';
 import {readTrace} from '../trace.ts';
 
-function planAfter(events: readonly ClusterEvent[]) {
+function planAfter(events: readonly ClusterEvent[], action = switchover.of({})) {
   const seen = {...snapshot(), events};
-  return switchover.of({}).plan({snapshot: seen, assessment: assess(seen, at), now: at, docker: new Map()});
+  return action.plan({snapshot: seen, assessment: assess(seen, at), now: at, docker: new Map()});
 }
 
 /** The recorded switchover of 1.9 s, once for each factor by which it is slowed down. */
@@ -32,4 +34,10 @@ test.each([
   const plan = planAfter(switchovers(...factors));
   expect(plan.meaning.join('\n')).toContain(`clients see ${words};`);
   expect(Math.round(plan.usualSeconds)).toBe(seconds);
+});
+
+test.each([restart, containerRestart])('$id of the primary never promises to be quicker than a switchover', kind => {
+  const promise = (...factors: number[]) => planAfter(switchovers(...factors), kind.of({node: 'pg_node1'})).meaning[1];
+  expect(promise(1)).toContain('clients see about 10 s without');
+  expect(promise(1, 5, 6)).toContain('clients see about 15 s without');
 });
