@@ -27,8 +27,9 @@ recovery_target_lsn = '' # Keep or delete both lines." "$PGDATA/postgresql.conf"
 
 ${findKeeperFunction}
 
+# Without the timeout, psql would stay behind if the monitor is lost during the query.
 ask_about_me() {
-  PGCONNECT_TIMEOUT=2 psql "postgresql://autoctl_node@$PGAF_MONITOR" -X -A -t -q -v "me=$PGAF_NAME" -v "formation=$PGAF_FORMATION" 2>/dev/null
+  PGCONNECT_TIMEOUT=2 timeout 10 psql "postgresql://autoctl_node@$PGAF_MONITOR" -X -A -t -q -v "me=$PGAF_NAME" -v "formation=$PGAF_FORMATION" 2>/dev/null
 }
 
 # pg_autoctl ends when its service node-active starts without an answer of the monitor, as during an election.
