@@ -55,8 +55,8 @@ export function announcement(isForced: boolean): string {
 }
 
 /** Describes the oldest transaction that may have come through a pool. Its statement is left out, because it may hold secrets. */
-const findCulprit = `select format(': session %s of %s (%s) is %s, and its transaction began %s s ago',
-    pid, usename, application_name, state, round(extract(epoch from clock_timestamp() - xact_start))) into culprit
+const findCulprit = `select format(': session %s of %s%s is %s, and its transaction began %s s ago',
+    pid, usename, ' (' || nullif(application_name, '') || ')', state, round(extract(epoch from clock_timestamp() - xact_start))) into culprit
   from pg_stat_activity where xact_start < now() + interval '1 s' and backend_type = 'client backend' and application_name not like 'pgaf%'
    and (client_addr << '127.0.0.0/8' or client_addr in (select client_addr from pg_stat_activity where ${isPoolCheck}))
  order by xact_start limit 1;`;
