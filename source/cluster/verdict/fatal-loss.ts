@@ -55,5 +55,6 @@ function absence(node: GroupNode): string {
   }
   if (node.row?.health === 'bad') return 'unhealthy';
   if (isSoundStandby(node)) return 'is not connected to the primary';
-  return node.row?.assignedState === node.row?.reportedState ? `is ${node.row?.reportedState ?? '?'}` : 'joins';
+  if (node.row?.assignedState !== node.row?.reportedState) return 'joins';
+  return node.row?.postgresRunning === false ? 'is down' : `is ${node.row?.reportedState ?? '?'}`;
 }
