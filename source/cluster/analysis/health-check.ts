@@ -30,6 +30,11 @@ export function refusesHealthCheck(
   );
 }
 
+/** Whether pg_autoctl has just been told to stop PostgreSQL, or has just done so. A failed health check then shows no fault. */
+export function isBeingStopped({reportedState, assignedState}: MonitorNode, stateAge: number): boolean {
+  return stateAge <= settledSeconds && [reportedState, assignedState].some(state => stoppedByDesign.includes(state));
+}
+
 /** The nodes whose PostgreSQL runs but fails the monitor's health check (R26). */
 export function refusedNodes({nodes}: MonitorReading): readonly MonitorNode[] {
   return nodes.filter(node =>

@@ -142,3 +142,14 @@ test('what failed before the connection came back is no trouble of now', () => {
   // Docker has answered, psql not yet.
   expect(codes(cluster({hosts: [host(1), {...back, containers: host(2).containers}, host(3)]}))).toEqual([]);
 });
+
+test('a silent standby is not said to hang while pg_autoctl restarts it for a new primary', () => {
+  const findingAfter = (stateAgeSeconds: number) => {
+    const joining = monitorNode(2, {reportedState: 'join_secondary', health: 'bad', stateAgeSeconds});
+    const hosts = [host(1), host(2, {postgres: silent(8), containers: sample([container('pg_node2')])}), host(3)];
+    const {findings} = assess(cluster({nodes: [monitorNode(1), joining, monitorNode(3)], hosts}), now);
+    return findings.find(({code}) => code === 'psql-failed');
+  };
+  expect(findingAfter(5)).toMatchObject({severity: 'info', remedy: expect.stringMatching(/^Wait/)});
+  expect(findingAfter(20)?.title).toContain('pg_node2 hangs');
+});

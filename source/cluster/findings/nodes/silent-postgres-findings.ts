@@ -1,5 +1,6 @@
 import type {Problem} from '../../../outcome/outcome.ts';
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
+import {isBeingStopped} from '../../analysis/health-check.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {isSoundStandby} from '../../analysis/tolerance.ts';
 import {isSilentForOthers, isUnread} from '../../analysis/writable.ts';
@@ -23,7 +24,7 @@ export function silentPostgres(
 ): Found {
   const {problem} = node;
   if (problem.kind === 'session-limit') return sessionLimitFinding(node, problem);
-  if (node.silent === 'postgres') return hangingFinding(evidence, host, node, ofPrimary);
+  if (node.silent === 'postgres' && !isOnItsWay(node, problem)) return hangingFinding(evidence, host, node, ofPrimary);
   const text = /FATAL: +(.*)/.exec(problem.detail ?? '')?.[1] ?? '';
   if (
     ofPrimary !== undefined &&
@@ -127,11 +128,12 @@ function hangingPrimaryRemedy(host: HostSnapshot, node: NodeEvidence, {group}: G
   return advice`${restart}. ${isKept ? 'No acknowledged commit is lost' : 'A standby may take over without the newest commits'}`;
 }
 
-/** Whether PostgreSQL is down only for a change of roles. pg_autoctl stops and starts PostgreSQL in every such change. */
+/** Whether PostgreSQL is down or silent only for a change of roles. pg_autoctl stops and starts PostgreSQL in every such change. */
 function isOnItsWay(node: NodeEvidence, problem: Problem): boolean {
   const row = node.row;
-  if (problem.kind !== 'postgres-down' || !node.rowCurrent || row === undefined) return false;
+  if (!node.rowCurrent || row === undefined) return false;
   const age = node.stateAge ?? 0;
+  if (problem.kind !== 'postgres-down') return node.silent === 'postgres' && isBeingStopped(row, age);
   return ['primary', 'single', 'secondary'].includes(row.assignedState) && row.reportedState === row.assignedState
     ? age < 5
     : age < 45;
