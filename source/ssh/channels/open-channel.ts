@@ -105,7 +105,7 @@ export function sessionLimit({settings}: SshConnection, error?: Error): Problem 
   }).problem;
 }
 
-function startTimeout({settings}: SshConnection): Problem {
+export function startTimeout({settings}: SshConnection): Problem {
   return bad('timeout', `${hostLabel(settings)} did not start the command in time`, {
     remedy: 'look at that host: it is overloaded or frozen, or its network is slow',
   }).problem;

@@ -3,7 +3,7 @@ import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
 import type {RemoteProcess, SshSession} from '../host-connection.ts';
 import type {SshConnection} from '../transport/connection.ts';
-import {execute, sessionLimit} from './open-channel.ts';
+import {execute, sessionLimit, startTimeout} from './open-channel.ts';
 
 /** The most sessions on one connection. sshd allows ten (MaxSessions); two are left as a margin. */
 const usualLimit = 8;
@@ -102,15 +102,15 @@ export class SshSessionPool {
   }
 
   /**
-   * Reserves a slot on one of the connections, or returns undefined if the signal aborts first. The slot is reserved in the same step in which it is
-   * found free, because several callers may wait for it.
+   * Reserves a slot on one of the connections, or returns undefined if the signal aborts while all are taken. The slot is reserved in the same step in
+   * which it is found free, because several callers may wait for it.
    */
   async #takePlace(signal: AbortSignal, isLasting: boolean): Promise<Outcome<Slots | undefined>> {
     while (!signal.aborted) {
       if (suits(this.#first, isLasting) || this.#first.limit === 0) return good(taken(this.#first));
       this.#second ??= this.#openSecond();
       const second = await untilAborted(this.#second, signal);
-      if (second === undefined) break;
+      if (second === undefined) return {ok: false, problem: startTimeout(this.#first.connection)};
       if (second.ok && suits(second.value, isLasting)) return good(taken(second.value));
       const all = [this.#first, ...(second.ok ? [second.value] : [])];
       const free = all.find(({used, limit}) => used < limit);

@@ -188,6 +188,18 @@ test('what lasts takes every place when there is no second connection', async ()
   expect(running).toHaveLength(8);
 });
 
+test('MaxSessions is not blamed when a busy host is slow to accept the second connection', async () => {
+  const pool = new SshSessionPool(
+    connectionOf(() => undefined),
+    () => new Promise(() => undefined),
+  );
+  const deadline = new AbortController();
+  for (let each = 0; each < 8; each++) await pool.start('sleep', deadline.signal);
+  const waiting = pool.start('true', deadline.signal);
+  deadline.abort();
+  expect(await waiting).toMatchObject({problem: {kind: 'timeout', remedy: expect.stringContaining('overloaded')}});
+});
+
 test('a connection does not keep the output of commands that have ended', async () => {
   setFlagsFromString('--expose_gc');
   const collectGarbage: () => void = runInNewContext('gc');
