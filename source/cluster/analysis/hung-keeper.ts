@@ -18,7 +18,9 @@ export function whyKeeperHangs(node: NodeEvidence): string | undefined {
   if (look === undefined || !isSilent || node.problem?.kind !== 'postgres-down') return undefined;
   if (look.stall === 'zombie') return 'the postmaster is a zombie, and pg_autoctl still waits for it';
   if (look.stall === 'shutdown') return 'PostgreSQL cannot stop: a session waits for a standby, and none can connect';
-  return look.stall === 'idle' && look.idleSeconds >= idleSeconds && look.reachesMonitor === true
+  // pg_autoctl may have reported since the look, and be busy with a rewind now.
+  const idle = Math.min(look.idleSeconds, node.reportAge ?? 0);
+  return look.stall === 'idle' && idle >= idleSeconds && look.reachesMonitor === true
     ? 'the monitor answers there, and pg_autoctl does nothing'
     : undefined;
 }

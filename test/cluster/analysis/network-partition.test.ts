@@ -49,3 +49,10 @@ test.each<[KeeperLook, string | undefined]>([
   expect(hangs.map(finding => finding.evidence[0])).toEqual(evidence ? [expect.stringContaining(evidence)] : []);
   expect(findings[0]?.remedy.includes(':container restart pg_node2')).toBe(evidence !== undefined);
 });
+
+test('pg_autoctl does not hang if it has reported since pgaf saw it idle', () => {
+  const keeperLook = sample<KeeperLook>({stall: 'idle', idleSeconds: 90, reachesMonitor: true}, {at: now - 20_000});
+  const second = host(2, {postgres: failedSample('postgres-down', 'no server running'), keeperLook});
+  expect(findingsOf(second, {reportAgeSeconds: 90}).join()).toContain('pg_autoctl of pg_node2 hangs');
+  expect(findingsOf(second, {reportAgeSeconds: 12}).join()).not.toContain('hangs');
+});
