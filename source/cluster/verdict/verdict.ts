@@ -147,7 +147,9 @@ function judge(situation: GroupSituation, findings: readonly Finding[], blindSpo
   const proven = group.primary?.proof.writable === true && group.primary.proof.source === 'node';
   if (silence !== undefined && !proven) return silenceVerdict(situation);
   if (silence?.countdown !== undefined && group.primary?.row?.health === 'bad') return silenceVerdict(situation);
-  if (change !== undefined && !change.overdue) {
+  // The change of a standby does not end the outage of a primary that hangs.
+  const hangs = group.primary?.silent === 'postgres' && group.primary.proof.writable === false;
+  if (change !== undefined && !change.overdue && !(hangs && concernsStandby(situation))) {
     return {level: 'changing', summary: changingWords(situation), sinceSeconds: change.sinceSeconds};
   }
   if (group.primary?.proof.writable === true) return runningWords(situation, findings, blindSpots);
@@ -241,6 +243,10 @@ function silenceVerdict(situation: GroupSituation): Judgement {
   };
 }
 
+function concernsStandby({group, change}: GroupSituation): boolean {
+  return change?.from === null && change.to !== null && change.to !== group.primary?.name;
+}
+
 function changingWords(situation: GroupSituation): string {
   const {group, change, noWritesSeconds, countdown} = situation;
   if (change === undefined) return '';
@@ -250,7 +256,7 @@ function changingWords(situation: GroupSituation): string {
   }
   // Say first that the primary accepts writes if the change concerns another node. An election states its own time without writes.
   const {primary} = group;
-  const isAside = silent === '' && change.from === null && change.to !== null && change.to !== primary?.name;
+  const isAside = silent === '' && concernsStandby(situation);
   const writes = isAside && primary?.proof.writable === true ? `${primary.name} accepts writes; ` : '';
   return `${writes}${changeWords(change)}${silent}`;
 }

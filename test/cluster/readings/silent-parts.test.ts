@@ -153,3 +153,14 @@ test('a silent standby is not said to hang while pg_autoctl restarts it for a ne
   expect(findingAfter(5)).toMatchObject({severity: 'info', remedy: expect.stringMatching(/^Wait/)});
   expect(findingAfter(20)?.title).toContain('pg_node2 hangs');
 });
+
+test('a standby that joins does not hide that the primary hangs', () => {
+  const joining = monitorNode(2, {assignedState: 'catchingup', stateAgeSeconds: 1});
+  const nodes = [monitorNode(1, {replicationState: 'unknown'}), joining, monitorNode(3)];
+  const hanging = host(1, {postgres: silent(60), containers: sample([container('pg_node1')])});
+  expect(assess(cluster({nodes, hosts: [hanging, host(2), host(3)]}), now).verdict).toMatchObject({
+    level: 'down',
+    summary: 'PostgreSQL of pg_node1 does not answer',
+    change: {kind: 'join'},
+  });
+});
