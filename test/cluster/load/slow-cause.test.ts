@@ -128,3 +128,14 @@ test('a VM that is off is no loss of packets, and a server that has stopped is n
   expect(titleWith(1, {link: failedSample<never>('timeout', 'no answer')})).toContain('standby');
   expect(titleWith(0, {postgres: {...failedSample<never>('postgres-down', 'stopped'), at: now}})).toBeUndefined();
 });
+
+test('the slow writes of a primary are no finding once the monitor replaces it', () => {
+  const reading = current(snapshot.monitor);
+  if (reading === undefined) throw new Error('the monitor was not read');
+  const nodes = reading.nodes.map(
+    node => ({...node, assignedState: node.name === 'pg_node1' ? 'draining' : 'report_lsn'}) as const,
+  );
+  const {findings} = assess({...snapshot, monitor: {at: now, source: 'test', value: {...reading, nodes}}}, now);
+  expect(slow.findings.map(({code}) => code)).toContain('slowdown');
+  expect(findings.map(({code}) => code)).not.toContain('slowdown');
+});

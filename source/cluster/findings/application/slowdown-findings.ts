@@ -29,6 +29,8 @@ export function slowdownFindings(evidence: Evidence, situation: GroupSituation):
     const slowdown = load?.slowdown;
     if (load === undefined || slowdown === undefined || node.problem?.kind === 'postgres-down') return [];
     const isPrimary = node === group.primary;
+    // The last writes of a replaced primary were slow because of its outage.
+    if (!isPrimary && slowdown.of === 'write') return [];
     const hangs = slowdown.of === 'write' && (commitsOf(evidence, group).quietSeconds ?? 0) >= hangSeconds;
     if (isPrimary && hangs && slowdown.wait !== 'pool') return [];
     // TCP also resends what goes to a machine that is off.
