@@ -138,7 +138,7 @@ function wasCutOff(node: GroupNode, events: readonly ClusterEvent[], time: numbe
         `the monitor did not reach it from ${new Date(began.at).toISOString()} to ${new Date(ended.at).toISOString()}`,
         'its container was not restarted',
       ],
-      remedy: `Look for the cause in the network of ${node.host?.name ?? 'its host'}: it may happen again. A paused container looks the same`,
+      remedy: `Look for the cause in the network of ${node.host?.name ?? 'its host'}: it may happen again. A paused container or a slow stop of PostgreSQL looks the same`,
     },
   ];
 }
@@ -167,7 +167,7 @@ export const pastCodes = [
       'The monitor did not reach the node for a while, although its container ran. If it was the primary, the monitor has replaced it. The finding is shown for 10 minutes.',
     effect: 'It is over. If the node was the primary, nobody could write until another one was promoted.',
     whatToDo: [
-      'Look for the cause in the network between the hosts: it may happen again. A paused container looks the same',
+      'Look for the cause in the network between the hosts: it may happen again. A paused container or a slow stop of PostgreSQL looks the same',
     ],
   },
 ] as const satisfies readonly ExplainedCode[];
