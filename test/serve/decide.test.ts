@@ -157,6 +157,13 @@ test('a switchover is one quiet message with its operator, also where pgaf did n
   expect(messagesIn(switchover)).toMatchObject([{kind: 'planned', title: expect.stringContaining('not seen by whom')}]);
 });
 
+test('a node that follows a switchover late causes no second message', () => {
+  const following = switchover.findLast(({verdict}) => verdict.change?.kind === 'switchover');
+  expect(following?.verdict.writable).toBe(true);
+  const late = switchover.map(each => (each.second === 50 ? {...each, ...following, second: 50, now: each.now} : each));
+  expect(kinds(messagesIn(late))).toEqual(['planned']);
+});
+
 test('a maintenance is one quiet message, and its end is another', () => {
   const seconds = play(['5 maintenance on pg_node1', '400 maintenance off pg_node1'], 500, overSsh);
   const seen: Options['seen'] = (snapshot, second, now) =>

@@ -20,8 +20,10 @@ const mostWorks = 4;
 /** Records when a planned action begins and ends. The lock on the monitor names the operator, whichever machine runs the action. */
 export function followPlanned({planned, primary, gap}: Memory, assessed: Assessed, at: number): Planned | undefined {
   const by = assessed.snapshot.lockedBy ?? null;
-  if (by === null && !isSteered(assessed.assessment.verdict))
-    return planned && {...planned, endedAt: planned.endedAt ?? at};
+  const {verdict} = assessed.assessment;
+  // A node that follows late belongs to a switchover that has had its message.
+  const isTold = planned === undefined && primary !== null && verdict.change?.to === primary;
+  if (by === null && (isTold || !isSteered(verdict))) return planned && {...planned, endedAt: planned.endedAt ?? at};
   const {lockedFor: work} = assessed.snapshot;
   const isNew = work !== undefined && work !== planned?.works?.at(-1);
   // Work on the whole cluster starts afresh, because the cluster may be down for it whatever happened before.
