@@ -6,7 +6,7 @@ import type {Run} from './runs.ts';
 
 /** Waits for the moment of a step, and returns the node that has shown its state. A moment that does not come is given up. */
 export async function waitForMoment(
-  {lab, shape}: SoakCluster,
+  cluster: SoakCluster,
   moment: Moment,
   latest: Run | undefined,
 ): Promise<LabServer | undefined> {
@@ -17,10 +17,16 @@ export async function waitForMoment(
     while (latest && !latest.end && lines() < moment.line && Date.now() < deadline) await setTimeout(20);
     return undefined;
   }
+  // On a busy machine, the checks of an action can take up the whole first wait.
+  const node = await waitForState(cluster, moment.state);
+  return node === undefined && latest && !latest.end ? waitForState(cluster, moment.state) : node;
+}
+
+async function waitForState({lab, shape}: SoakCluster, state: string): Promise<LabServer | undefined> {
   const seconds = shape.failover === 'quick' ? 22 : 60;
   // The commit gives back the lock on the table, for which a switchover would wait.
   const sql = `do $$ declare name text; begin for turn in 1..${seconds * 50} loop
-    select nodename into name from pgautofailover.node where goalstate = '${moment.state}';
+    select nodename into name from pgautofailover.node where goalstate = '${state}';
     commit; exit when name is not null; perform pg_sleep(0.02); end loop; raise notice '%', name; end $$`;
   const {host, container, port} = lab.monitor;
   const psql = ['psql', '-Xq', '-p', String(port), '-d', 'pg_auto_failover', '-c', sql];
