@@ -4,6 +4,7 @@ import {composeFile} from '../bootstrap/files/compose-file.ts';
 import {hostsOf} from '../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
 import {foundTimeouts} from '../bootstrap/survey/found-timeouts.ts';
+import {ownPriority} from '../cluster/analysis/candidate-priority.ts';
 import {roundOf} from '../cluster/readings/upgrade-note.ts';
 import type {MonitorReading} from '../cluster/snapshot.ts';
 import {choiceOf} from '../config/schema/failover-schema.ts';
@@ -137,7 +138,10 @@ function firstRecord(
 ): UpgradeRecord {
   const {inPlaceOf: _inPlaceOf, ...cluster} = found.cluster;
   const nodes = Object.fromEntries(
-    reading.nodes.map(({name, candidatePriority, replicationQuorum}) => [name, {candidatePriority, replicationQuorum}]),
+    reading.nodes.map(({name, candidatePriority, replicationQuorum}) => [
+      name,
+      {candidatePriority: ownPriority(candidatePriority), replicationQuorum},
+    ]),
   );
   const timeouts = foundTimeouts(cluster.nodes, found.surveys, reading);
   const withFiles = (version: Target) => {

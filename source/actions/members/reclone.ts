@@ -1,3 +1,4 @@
+import {ownPriority} from '../../cluster/analysis/candidate-priority.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
@@ -145,13 +146,13 @@ function withItsSettings(before: Situation, now: Situation, place: Place): Progr
   const same =
     was === undefined ||
     (was.replicationQuorum === is?.replicationQuorum &&
-      (isUsual(was.candidatePriority) || was.candidatePriority === is.candidatePriority));
+      (isUsual(was.candidatePriority) || ownPriority(was.candidatePriority) === is.candidatePriority));
   return progress.state === 'done' && !same ? {state: 'pending', waitingFor: 'its earlier settings'} : progress;
 }
 
-/** Whether a candidate priority need not be restored. 50 is the default, and only an election sets a value outside of 0 to 100 (R50). */
+/** Whether a candidate priority need not be restored. 50 is the default. */
 function isUsual(priority: number): boolean {
-  return priority === 50 || priority < 0 || priority > 100;
+  return ownPriority(priority) === 50;
 }
 
 /** Restores the settings that somebody had changed, because a node that registers again gets its settings from its command line. */
@@ -172,9 +173,10 @@ function settingsAgain(
         : {state: 'pending', waitingFor: 'the primary to apply it'};
     return step === undefined ? [] : [{...step, title: 'restore the earlier setting', holds: isSet, until}];
   };
-  const priority = `set_node_candidate_priority(${of}, ${candidatePriority})`;
+  const own = ownPriority(candidatePriority);
+  const priority = `set_node_candidate_priority(${of}, ${own})`;
   return [
-    ...(isUsual(candidatePriority) ? [] : again(priority, node => node.candidatePriority === candidatePriority)),
+    ...(isUsual(own) ? [] : again(priority, node => node.candidatePriority === own)),
     ...(replicationQuorum ? [] : again(`set_node_replication_quorum(${of}, false)`, node => !node.replicationQuorum)),
   ];
 }

@@ -1,3 +1,4 @@
+import {areSameStandbys} from '../../cluster/analysis/standby-names.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Check, Progress, Request, Situation, Step} from '../action.ts';
@@ -120,7 +121,7 @@ export function settingApplied(
     return {state: 'pending', waitingFor: movingNodes(reading)};
   const names = postgresOf(now, primary.name)?.synchronousStandbyNames;
   // The monitor's synchronous_standby_names covers only group 0.
-  if (primary.group === 0 && names !== undefined && names !== reading.synchronousStandbyNames)
+  if (primary.group === 0 && names !== undefined && !areSameStandbys(names, reading.synchronousStandbyNames))
     return {state: 'pending', waitingFor: `${primary.name} to set synchronous_standby_names`};
   return {state: 'done', message: `${message}, and ${primary.name} is ${primary.reportedState} with it`};
 }

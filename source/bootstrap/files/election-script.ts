@@ -1,8 +1,9 @@
+import {priorityShift} from '../../cluster/analysis/candidate-priority.ts';
 import {lostPrimaryStates} from '../../cluster/analysis/election.ts';
 import {literal} from '../../text/quoting.ts';
 
 /**
- * Ends an election that a former primary has won with WAL of an old timeline, and returns the name of the node that is promoted instead. The monitor
+ * Ends an election that a former primary has won with WAL of an old timeline, and says which node is promoted instead. The monitor
  * compares only LSNs, and tells that winner to fetch WAL from itself for ever. The statement acts only if the monitor's events prove that no
  * acknowledged commit is lost. All other stuck elections are left to `pgaf finish-election`, which reads the files of the nodes.
  */
@@ -34,24 +35,39 @@ with pair as (
   update pgautofailover.node set statechangetime = now(), goalstate = case nodeid when chosen then 'prepare_promotion' else reportedstate end
     from pair where nodeid in (winner, chosen) returning nodename, goalstate
 )
-select nodename from changed where goalstate = 'prepare_promotion'`.trim();
+select nodename || ' has the newest commits, and is promoted: a former primary had won the election with WAL of an old timeline'
+  from changed where goalstate = 'prepare_promotion'`.trim();
 
-/** The part of gate.sh with which the monitor's health check runs that statement. The lock keeps a report from undoing it. It needs the gate's `say`. */
-export const passOverFunction = `
-pass_over_old_primary() {
+/** Holds for a node that has failed during a switchover, and so has kept a shifted priority although its group has a primary again. */
+const hasKeptShift = `
+candidatepriority not between 0 and 100
+   and (formationid, groupid) in (select formationid, groupid from pgautofailover.node
+                                   where reportedstate = goalstate and goalstate in ('primary', 'wait_primary', 'single'))`.trim();
+
+/** Takes such shifts back. The monitor's own function would send the primary to `apply_settings`, where it waits for a dead standby (R04). */
+export const restorePriorityStatement = `
+update pgautofailover.node set candidatepriority = (candidatepriority % ${priorityShift} + ${priorityShift}) % ${priorityShift}
+ where ${hasKeptShift}
+returning format('%s has its candidate priority %s again, which a switchover had changed', nodename, candidatepriority)`.trim();
+
+/** The part of gate.sh with which the monitor's health check runs both statements. The lock keeps a report from undoing them. It needs the gate's `say`. */
+export const mendElectionsFunction = `
+mend_elections() {
   grep -qx pg_autoctl /proc/1/comm || return 0
-  chosen=$(
+  mended=$(
     PGCONNECT_TIMEOUT=2 psql -X -A -t -q -w -v ON_ERROR_STOP=1 -p "$PGAF_PORT" -d pg_auto_failover 2>/dev/null <<'SQL'
 set statement_timeout = '2s';
 set idle_in_transaction_session_timeout = '2s';
-select exists (select from pgautofailover.node where reportedstate = 'report_lsn' and goalstate = 'fast_forward') as fetches \\gset
-\\if :fetches
+select exists (select from pgautofailover.node where reportedstate = 'report_lsn' and goalstate = 'fast_forward'
+    or ${hasKeptShift}) as needed \\gset
+\\if :needed
 begin;
 lock table pgautofailover.node;
 ${passOverStatement};
+${restorePriorityStatement};
 commit;
 \\endif
 SQL
-  ) && [ -n "$chosen" ] || return 0
-  say "a former primary has won the election with WAL of an old timeline: $chosen has the newest commits, and is promoted instead" >/proc/1/fd/1
+  ) && [ -n "$mended" ] || return 0
+  say "$mended" >/proc/1/fd/1
 }`.trim();

@@ -1,3 +1,4 @@
+import {ownPriority} from '../../cluster/analysis/candidate-priority.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {
   type ApplicationDatabase,
@@ -70,7 +71,7 @@ export function readBack(
       ...(ofMonitor && {monitor: {...stored(ofMonitor.container), ...ofMonitor}}),
       ...(node && {
         node: {
-          ...(row && {candidatePriority: row.candidatePriority, replicationQuorum: row.replicationQuorum}),
+          ...(row && {candidatePriority: ownPriority(row.candidatePriority), replicationQuorum: row.replicationQuorum}),
           ...stored(node.container),
           ...node,
         },

@@ -1,6 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import type {Change, ChangeKind} from '../assessment.ts';
 import {canTakeWrites, type ReplicationState, statesOf} from '../replication-state.ts';
+import {isElectionPriority} from './candidate-priority.ts';
 import {demoteTimeout} from './countdown.ts';
 import {type Election, inMaintenance, isChosen} from './election.ts';
 import type {MonitorEvidence} from './evidence.ts';
@@ -79,11 +80,6 @@ function electionKind(group: Group, history: History): 'switchover' | 'failover'
   if (cause !== undefined) return cause === 'drop' ? 'failover' : cause;
   const steered = group.nodes.some(node => isElectionPriority(node.row?.candidatePriority));
   return steered ? 'switchover' : 'failover';
-}
-
-/** The monitor moves priorities out of 0 to 100 while it carries out an operator's switchover. */
-export function isElectionPriority(priority: number | undefined): boolean {
-  return priority !== undefined && (priority < 0 || priority > 100);
 }
 
 function electionStep(group: Group, election: Election): string {

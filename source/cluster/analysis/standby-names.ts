@@ -27,6 +27,17 @@ export function synchronousStandbyNames(members: readonly GroupMember[], numberS
   return listed(Math.max(1, numberSyncStandbys), byPriority);
 }
 
+/** Whether a primary's value means the same as the monitor's. That begins with `ANY`, so the order of the names has no effect. */
+export function areSameStandbys(own: string, computed: string): boolean {
+  const words = (names: string) =>
+    names
+      .toLowerCase()
+      .match(/[\w*]+/g)
+      ?.toSorted()
+      .join();
+  return words(own) === words(computed);
+}
+
 function listed(required: number, standbys: readonly GroupMember[]): string {
   if (standbys.length === 0) return '';
   return `ANY ${required} (${standbys.map(({id}) => `pgautofailover_standby_${id}`).join(', ')})`;

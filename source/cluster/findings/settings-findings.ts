@@ -1,6 +1,7 @@
-import {isElectionPriority} from '../analysis/change.ts';
+import {isElectionPriority, ownPriority} from '../analysis/candidate-priority.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
+import {areSameStandbys} from '../analysis/standby-names.ts';
 import {isSoundStandby} from '../analysis/tolerance.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
@@ -60,7 +61,7 @@ function notApplied(evidence: Evidence, {group}: GroupSituation): readonly Found
   const computed = evidence.monitor?.reading.synchronousStandbyNames;
   // pgaf reads the monitor's synchronous_standby_names only for group 0.
   if (group.number !== 0 || own === undefined || computed === undefined) return [];
-  if (normal(own) === normal(computed) || (group.primary?.stateAge ?? 0) <= 10) return [];
+  if (areSameStandbys(own, computed) || (group.primary?.stateAge ?? 0) <= 10) return [];
   return [
     {
       code: 'R49',
@@ -84,7 +85,7 @@ function stalePriorities({group}: GroupSituation): readonly Found[] {
       node: node.name,
       title: `${node.name} has candidate priority ${node.row?.candidatePriority ?? '?'}, left over from a switchover`,
       evidence: ['values outside 0 to 100 are set during a switchover only'],
-      remedy: advice`Set it to what it was before: ${actionMove('set-priority', node.name, {value: 50})}`,
+      remedy: advice`Set it to what it was before: ${actionMove('set-priority', node.name, {value: ownPriority(node.row?.candidatePriority ?? 0)})}`,
     }));
 }
 
@@ -109,10 +110,6 @@ function quorumStandbys<N extends {row: {replicationQuorum: boolean; assignedSta
   nodes: readonly N[],
 ): readonly N[] {
   return nodes.filter(node => node.row?.replicationQuorum === true && node.row.assignedState !== 'dropped');
-}
-
-function normal(names: string): string {
-  return names.replaceAll(/[\s"']/g, '').toLowerCase();
 }
 
 export const settingsCodes = [
@@ -142,9 +139,9 @@ export const settingsCodes = [
     symptoms: ['nextFailure'],
     name: 'a candidate priority is left over from an election',
     meaning:
-      'The monitor changes priorities to values outside 0 to 100 during a switchover. An interrupted switchover leaves such a value behind.',
-    effect: 'Writes work. The next failover may choose another node than you expect.',
-    whatToDo: ['Set it to what it was before: `:set NODE priority 50`'],
+      'The monitor raises or lowers priorities by 101 during a switchover. A node that fails in these seconds keeps such a value.',
+    effect: 'Writes work. No failover chooses a node below 0, and the next one prefers a node above 100.',
+    whatToDo: ['Set it to what it was before, for example from -51: `:set NODE priority 50`'],
   },
 ] as const satisfies readonly ExplainedCode[];
 

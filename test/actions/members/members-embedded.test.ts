@@ -28,10 +28,12 @@ describe.each(['run', 'create'] as const)('a container whose command is %s', nod
     await operator.sees('all well', isHealthy);
   });
 
-  it('is copied anew from the primary, and keeps its settings', async () => {
+  it.each([70, 70 - 101])('is copied anew with the priority %i, and keeps its own settings', async shown => {
     const {world, operator} = await clusterWithOperator({nodeCommand});
     world.monitor.call({call: 'set_node_candidate_priority', formation: 'default', node: 'pg_node2', priority: 70});
     await operator.sees('applied', now => nodeNamed(now, 'pg_node2')?.candidatePriority === 70 && isHealthy(now));
+    Object.assign(world.monitor.nodes()[1] ?? {}, {candidatepriority: shown});
+    await operator.sees('the priority', now => nodeNamed(now, 'pg_node2')?.candidatePriority === shown);
     const run = await operator.act(reclone, {node: 'pg_node2'});
     expect(outcomeOf(run)).toEqual(done);
     expect(run.steps.map(step => step.title)).toEqual(

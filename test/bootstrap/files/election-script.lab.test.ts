@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {passOverStatement} from '../../../source/bootstrap/files/election-script.ts';
+import {passOverStatement, restorePriorityStatement} from '../../../source/bootstrap/files/election-script.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
 
 const lab = await sharedLab();
@@ -18,16 +18,18 @@ insert into event (eventid, nodeid, reportedstate, goalstate) values
   (5, 2, 'primary', 'draining'), (6, 1, 'demoted', 'report_lsn'), (7, 1, 'report_lsn', 'fast_forward');
 update event set formationid = 'default', groupid = 0`;
 
-/** What the statement returns after a change to that election, and then the assigned state of each node. */
-async function passOver(change: string): Promise<readonly string[]> {
+/** The nodes that a statement names after a change to that election, and then a column of each node. */
+async function outcome(statement: string, change: string, column: string): Promise<readonly string[]> {
   const {host, container, port} = lab.monitor;
-  const onCopies = passOverStatement.replaceAll('pgautofailover.', 'pg_temp.');
-  const commands = [`${stuckElection}; ${change}`, onCopies, 'select goalstate from node order by nodeid'];
+  const onCopies = statement.replaceAll('pgautofailover.', 'pg_temp.');
+  const commands = [`${stuckElection}; ${change}`, onCopies, `select ${column} from node order by nodeid`];
   const psql = ['psql', '-XAtq', '-p', String(port), '-d', 'pg_auto_failover'];
   const {stdout, stderr} = await lab.dockerExec(host, container, [...psql, ...commands.flatMap(sql => ['-c', sql])]);
   expect(stderr).not.toContain('ERROR');
-  return stdout.trim().split('\n');
+  return stdout.match(/^\S+/gm) ?? [];
 }
+
+const passOver = (change: string) => outcome(passOverStatement, change, 'goalstate');
 
 test('the standby with the newest commits is promoted, and the old primary stops fetching', async () => {
   expect(await passOver('')).toEqual(['third', 'report_lsn', 'draining', 'prepare_promotion']);
@@ -54,4 +56,17 @@ test.each([
   ],
 ])('no node is promoted if %s', async (_, change) => {
   expect(await passOver(change)).toEqual(['fast_forward', 'draining', 'report_lsn']);
+});
+
+const shifted = ['-101', '100', '181'];
+
+test.each([
+  ['are restored beside a primary', "'primary', 'primary', 0", ['first', 'third', '0', '100', '80']],
+  ['stay while the primary steps down', "'primary', 'draining', 0", shifted],
+  ['stay while a node is promoted', "'stop_replication', 'wait_primary', 0", shifted],
+  ['stay if only another group has a primary', "'primary', 'primary', 1", shifted],
+])('the priorities of a switchover %s', async (_, second, expected) => {
+  const change = `update node set candidatepriority = (array[${shifted}])[nodeid];
+    update node set (reportedstate, goalstate, groupid) = (${second}) where nodeid = 2`;
+  expect(await outcome(restorePriorityStatement, change, 'candidatepriority')).toEqual(expected);
 });

@@ -486,3 +486,18 @@ test('a primary that has stepped down on its own is left alone during the electi
   ];
   expect(found({nodes}, 'R41')).toMatchObject({severity: 'warning', remedy: expect.stringMatching(/^Leave pg_node1/)});
 });
+
+test.each([
+  [-51, 50],
+  [-101, 0],
+  [-1, 100],
+  [181, 80],
+  [252, 50],
+])('the left-over candidate priority %i is set back to %i', (candidatePriority, own) => {
+  expect(found(withNode3({candidatePriority}), 'R50')?.remedy).toContain(`pg_node3 priority ${own}`);
+});
+
+test('another order of the synchronous standbys is no finding', () => {
+  const synchronousStandbyNames = 'ANY 1 (pgautofailover_standby_3, pgautofailover_standby_2)';
+  expect(found({reading: {synchronousStandbyNames}}, 'R49')).toBeUndefined();
+});

@@ -48,7 +48,7 @@ export const settingsTroubles: readonly Trouble[] = [
       sql(
         lab,
         lab.monitor,
-        `update pgautofailover.node set candidatepriority = 150 where nodename = '${standby.name}'`,
+        `update pgautofailover.node set candidatepriority = 151 where nodename = '${standby.name}'`,
       ),
     codes: ['R50'],
     about: ({standby}) => standby,
