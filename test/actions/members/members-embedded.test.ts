@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest';
 import type {Situation} from '../../../source/actions/action.ts';
-import {monitorOf, nodeNamed} from '../../../source/actions/checks/cluster-facts.ts';
+import {monitorOf, nodeNamed, placeOf} from '../../../source/actions/checks/cluster-facts.ts';
 import {drop} from '../../../source/actions/members/drop.ts';
 import {reclone} from '../../../source/actions/members/reclone.ts';
 import {rejoin} from '../../../source/actions/members/rejoin.ts';
@@ -105,12 +105,6 @@ it('says that a node whose data went another way has to be copied anew, and that
   world.faults.heal();
   world.advance(60_000);
   await operator.sees('silent, and writes', isLost('pg_node1'));
-  await operator.sees('its container has stopped', now =>
-    drop
-      .of({node: 'pg_node1', options: ['lost']})
-      .preflight(now)
-      .every(({id, result}) => id !== 'lost' || result === 'pass'),
-  );
   expect(outcomeOf(await operator.act(drop, {node: 'pg_node1', options: ['lost']}))).toEqual(done);
   const run = await operator.act(rejoin, {node: 'pg_node1'});
   expect(outcomeOf(run)).toMatchObject({kind: 'failed', said: expect.stringContaining(':reclone pg_node1')});
@@ -125,5 +119,8 @@ function containerOf(world: World, host: string) {
 
 /** Whether a node has been silent long enough to count as lost, while the others keep reporting. */
 function isLost(name: string): (situation: Situation) => boolean {
-  return now => (nodeNamed(now, name)?.reportAgeSeconds ?? 0) > 60 && now.assessment.verdict.writable === true;
+  return now =>
+    (nodeNamed(now, name)?.reportAgeSeconds ?? 0) > 60 &&
+    placeOf(now, name)?.inspected?.state === 'exited' &&
+    now.assessment.verdict.writable === true;
 }
