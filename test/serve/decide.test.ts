@@ -158,9 +158,9 @@ test('a switchover is one quiet message with its operator, also where pgaf did n
 });
 
 test('a node that follows a switchover late causes no second message', () => {
-  const following = switchover.findLast(({verdict}) => verdict.change?.kind === 'switchover');
-  expect(following?.verdict.writable).toBe(true);
-  const late = switchover.map(each => (each.second === 50 ? {...each, ...following, second: 50, now: each.now} : each));
+  const change = switchover.findLast(({verdict}) => verdict.change?.kind === 'switchover')?.verdict.change;
+  if (change === undefined) throw new Error('pgaf has not seen the switchover');
+  const late = switchover.map(each => (each.second === 50 ? {...each, verdict: {...each.verdict, change}} : each));
   expect(kinds(messagesIn(late))).toEqual(['planned']);
 });
 
