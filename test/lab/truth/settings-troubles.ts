@@ -44,6 +44,15 @@ export const settingsTroubles: readonly Trouble[] = [
   },
   {
     name: 'an interrupted switchover leaves its candidate priority',
+    // The trigger keeps the monitor's container from restoring the priority, as in a cluster that pgaf has not created.
+    prepare: ({lab}) =>
+      sql(
+        lab,
+        lab.monitor,
+        `create function skip_row() returns trigger language plpgsql as 'begin return null; end';
+         create trigger no_upkeep before update of candidatepriority on pgautofailover.node for each row
+           when (current_query() like '%which a switchover had changed%') execute function skip_row()`,
+      ),
     make: ({lab, standby}) =>
       sql(
         lab,
@@ -53,6 +62,7 @@ export const settingsTroubles: readonly Trouble[] = [
     codes: ['R50'],
     about: ({standby}) => standby,
     repair: ({pgaf, standby}) => pgaf('set', standby.name, 'priority', '50', '--yes'),
+    tidy: ({lab}) => sql(lab, lab.monitor, 'drop function skip_row cascade'),
   },
   {
     name: 'the disk of a standby is full',
