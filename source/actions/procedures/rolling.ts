@@ -24,9 +24,11 @@ import {
   quorumReports,
   someoneCanBePromoted,
 } from '../checks/guards.ts';
+import {acceptsWrites} from '../checks/node-states.ts';
 import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
 import {maintenanceOff, maintenanceOn} from '../maintenance/maintenance.ts';
 import {promotion} from '../primary/promotion.ts';
+import {resumes} from '../run/why-ended.ts';
 import {readyForElection} from '../setup/setup-guards.ts';
 import {both, canReachAll, nothingMoves, stepsOf} from './procedure.ts';
 
@@ -140,7 +142,6 @@ function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
   const {name, command, isRestarted} = restart;
   const node = (now: Situation) => nodeNamed(now, name);
   const resting = (now: Situation) => node(now)?.reportedState === 'maintenance';
-  const serving = (now: Situation) => isServing(node(now));
   return [
     ...stepsOf(situation, maintenanceOn.of({node: name}), now => isRestarted(now) || resting(now)),
     {
@@ -156,17 +157,23 @@ function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
     ...stepsOf(
       situation,
       maintenanceOff.of({node: name}),
-      now => isRestarted(now) && serving(now),
-      (_before, now) =>
-        both(serving(now) ? standbysServe(now) : {state: 'pending', waitingFor: wordsOf(node(now))}, () =>
-          nothingMoves(now),
-        ),
+      now => isRestarted(now) && isServing(node(now)),
+      (_before, now) => both(follows(node(now)), () => both(standbysServe(now), () => nothingMoves(now))),
     ),
   ];
 }
 
 function isServing(node: MonitorNode | undefined): boolean {
   return node !== undefined && isSecondary(node) && node.health === 'good' && node.postgresRunning;
+}
+
+/** Waits for a node whose maintenance was ended. The wait also ends if the node has settled in another state. */
+function follows(node: MonitorNode | undefined): Progress {
+  if (node !== undefined && acceptsWrites(node))
+    return {state: 'unchanged', message: `a failover has made ${node.name} the primary; ${resumes}`};
+  if (node?.assignedState === 'maintenance')
+    return {state: 'unchanged', message: `${node.name} is still in maintenance; ${resumes}`};
+  return isServing(node) ? done : {state: 'pending', waitingFor: wordsOf(node)};
 }
 
 /** Restarts a standby that has not come back from its restart. Its maintenance may have ended already. */
@@ -180,7 +187,7 @@ export function repeatedRestartSteps(situation: Situation, restart: Restart): re
       host: command.host,
       argv: [],
       title: `wait until ${name} follows the primary`,
-      until: (_before, now) => (isServing(node(now)) ? done : {state: 'pending', waitingFor: wordsOf(node(now))}),
+      until: (_before, now) => follows(node(now)),
     },
   ];
 }

@@ -61,7 +61,7 @@ function reasonToEnd(run: ActionRun, progress: Progress): string {
 /** The "waiting for" text of a run whose last step has not begun yet. */
 export function waitingStep(run: ActionRun): string {
   const steps = joinedSteps(run.steps);
-  const step = steps.find(each => each.state === 'running' || each.state === 'watching');
+  const step = steps.find(({state}) => state === 'running' || state === 'watching' || state === 'unknown');
   if (step === undefined) return 'its next step';
   if (run.plan.isStepwise === true) return `step ${steps.indexOf(step) + 1} of ${steps.length}`;
   return step.title === undefined ? `the command on ${step.host}` : `this step: ${step.title}`;

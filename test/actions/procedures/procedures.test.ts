@@ -381,3 +381,18 @@ function started(name: string, startedAt: number): Partial<HostSnapshot> {
   const others = name === 'pg_node3' ? [container('pg_monitor')] : [];
   return {containers: {value: [container(name, {startedAt}), ...others], at: at - 800, source: 'docker'}};
 }
+
+it.each([
+  ['catchingup', {state: 'pending'}],
+  ['secondary', {state: 'done'}],
+  ['wait_primary', {state: 'unchanged', message: expect.stringContaining('a failover has made pg_node2 the primary')}],
+  ['maintenance', {state: 'unchanged', message: expect.stringContaining('pg_node2 is still in maintenance')}],
+] as const)('a rolling restart waits for a restarted node only while it can still follow: %s', (state, progress) => {
+  const before = situationOf(cluster());
+  const step = rollingRestart
+    .of({})
+    .plan(before)
+    .steps.find(({title}) => title === 'End of maintenance of pg_node2');
+  const now = situationOf(cluster({nodes: {2: {reportedState: state, assignedState: state}}}));
+  expect(step?.until?.(before, now)).toMatchObject(progress);
+});
