@@ -4,7 +4,7 @@ import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
-import type {Outcome} from '../../outcome/outcome.ts';
+import {bad, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';
 import {type DesiredArchive, stanzaIn} from '../files/archive-files.ts';
@@ -16,7 +16,7 @@ import {withArchive} from '../plan/archive-steps.ts';
 import {type CheckedPlan, checksAndPlan} from '../plan/checks-and-plan.ts';
 import {withRestore} from '../plan/restore.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
+import {type HostSurvey, problemOn} from '../survey/host/facts.ts';
 import type {WatchersPlan} from '../watchers/plan-watchers.ts';
 import {planWatchers} from '../watchers/plan-watchers.ts';
 import type {WatcherSupplies} from '../watchers/watcher-files.ts';
@@ -118,4 +118,23 @@ export function inspectWithProgress(
 ): Promise<Outcome<Inspection>> {
   const {adapters} = work;
   return followSurvey(host => inspectHosts({...work, adapters: {...adapters, host}}, options), adapters.host, tools);
+}
+
+/** The same between two changes, where no check stops the plan. An unread host would look empty, so it gets a second try, and then is a failure. */
+export async function inspectEveryHost(
+  work: BootstrapWork,
+  tools: Pick<StepTools, 'note' | 'signal'>,
+): Promise<Outcome<Inspection>> {
+  const first = await inspectWithProgress(work, tools);
+  if (unreadHost(first) === undefined) return first;
+  const second = await inspectWithProgress(work, tools);
+  return unreadHost(second) ?? second;
+}
+
+function unreadHost(found: Outcome<Inspection>): Outcome<never> | undefined {
+  for (const survey of found.ok ? found.value.surveys : []) {
+    const problem = problemOn(survey);
+    if (problem !== undefined) return bad(problem.kind, `pgaf could not read ${survey.host}: ${problem.message}`);
+  }
+  return undefined;
 }

@@ -1,11 +1,11 @@
-import type {Action, ActionOutcome, Parts} from '../../actions/action.ts';
+import type {Action, ActionOutcome, Parts, StepTools} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {resumes} from '../../actions/run/why-ended.ts';
 import {closingBackup} from '../../backup/work/backup-action.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import type {Ask} from '../../ssh/ask.ts';
-import {type Inspection, inspectWithProgress} from '../apply/inspect-hosts.ts';
+import {type Inspection, inspectEveryHost, inspectWithProgress} from '../apply/inspect-hosts.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
 import {laterSentences} from '../plan/plan-sentences.ts';
@@ -48,11 +48,13 @@ export async function conductBootstrap(
   const done: string[] = [];
   let later: readonly string[] = [];
 
-  function inspect(choices?: BootstrapChoices, of = work): Promise<Outcome<Inspection>> {
+  function announceSurvey(): Pick<StepTools, 'note' | 'signal'> {
     const what = 'the hosts to be checked again';
     waitFor(what);
-    return inspectWithProgress(of, {note: line => waitFor(`${what}: ${line}`), signal}, choices);
+    return {note: line => waitFor(`${what}: ${line}`), signal};
   }
+
+  const inspect = (of = work): Promise<Outcome<Inspection>> => inspectEveryHost(of, announceSurvey());
 
   async function run(action: Action, isForced = false): Promise<Stop> {
     const outcome = await perform(action, isForced);
@@ -62,7 +64,7 @@ export async function conductBootstrap(
   }
 
   async function checkAgain(): Promise<Stop> {
-    const again = confirmed.wasRead ? await inspect(options) : good(found);
+    const again = confirmed.wasRead ? await inspectWithProgress(work, announceSurvey(), options) : good(found);
     const reason = again.ok ? differenceOf(found, again.value) : again.problem.message;
     return reason === undefined ? undefined : {kind: 'refused', message: `${reason}; nothing was changed`};
   }
@@ -81,7 +83,7 @@ export async function conductBootstrap(
   }
 
   async function goBack(stop: ActionOutcome): Promise<Stop> {
-    const now = await inspect();
+    const now = await inspectWithProgress(work, announceSurvey());
     const action = now.ok ? imageReturn(work, found, now.value) : undefined;
     if (action === undefined) return stop;
     done.push(stop.message);
@@ -102,7 +104,7 @@ export async function conductBootstrap(
     if (!mayBuild || withOwnImage(cluster) === undefined) return failure(whyStopped(stop, of, signal));
     // The checks have announced that pgaf's own image replaces one that cannot be pulled.
     const withOwn = {...of, choices: {...of.choices, isPullRefused: true}};
-    const again = await inspect(undefined, withOwn);
+    const again = await inspect(withOwn);
     const isFit = again.ok && again.value.cluster.inPlaceOf !== undefined && firstFault(again.value) === undefined;
     return isFit ? apply(again, withOwn) : failure(stop.message);
   }

@@ -5,7 +5,7 @@ import {resumes} from '../../actions/run/why-ended.ts';
 import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {actionSteps} from '../apply/action-steps.ts';
-import {type BootstrapWork, type Inspection, inspectWithProgress} from '../apply/inspect-hosts.ts';
+import {type BootstrapWork, type Inspection, inspectEveryHost} from '../apply/inspect-hosts.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
 import {type BootstrapStep, titleOf} from '../plan/step.ts';
@@ -48,7 +48,7 @@ export function planAction(
     argv: [],
     title,
     async work(tools) {
-      const found = await inspectWithProgress(work, tools);
+      const found = await inspectEveryHost(work, tools);
       if (!found.ok) return found;
       left = found.value.plan;
       return then(left);

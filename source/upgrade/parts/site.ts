@@ -4,10 +4,9 @@ import type {Waits} from '../../bootstrap/apply/wait-steps.ts';
 import type {ChangingWork} from '../../bootstrap/changes/asked-changes.ts';
 import type {DesiredContainer, DesiredNode} from '../../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
-import type {HostSurvey} from '../../bootstrap/survey/host/facts.ts';
+import {type HostSurvey, problemOn} from '../../bootstrap/survey/host/facts.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
-import type {Problem} from '../../outcome/outcome.ts';
 import type {UpgradeWork} from '../upgrade-work.ts';
 
 /** The hosts of a cluster that pgaf has created, as they were surveyed. `records` has the note of the upgrade on each host that has one. */
@@ -17,11 +16,6 @@ export type Site = {
   found: Inspection;
   records: ReadonlyMap<string, UpgradeRecord>;
 };
-
-/** Why pgaf cannot work on a host. */
-export function problemOn({unreachable, docker}: HostSurvey): Problem | undefined {
-  return unreachable ?? (docker !== undefined && 'problem' in docker ? docker.problem : undefined);
-}
 
 /** The hosts of the configuration that do not answer. */
 export function lostHosts({found}: Site): readonly string[] {

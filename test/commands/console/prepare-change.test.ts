@@ -1,10 +1,12 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {checkWithRemedy} from '../../../source/actions/checks/check.ts';
 import type {ActionRun} from '../../../source/actions/run/action-run.ts';
+import {hostFactsScript} from '../../../source/bootstrap/survey/host/facts.ts';
+import {current} from '../../../source/cluster/sample.ts';
 import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
 import {startConsole} from '../../../source/console/console.ts';
-import {good} from '../../../source/outcome/outcome.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {scenarioNamed} from '../../../source/simulator/scenarios/scenarios.ts';
 import {adaptersWithout} from '../../bootstrap/work-adapters.ts';
 import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
@@ -12,7 +14,7 @@ import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
 const see = (look: () => void) => vi.waitFor(look, {timeout: 280_000, interval: 20});
 
 /** A console on the simulated cluster of a scenario. `file` is what its configuration file says now. */
-async function consoleOn(name: string, readOnly = false) {
+async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWithout) {
   const scenario = scenarioNamed(name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   const cluster = await startEmbedded({scenario, speed: 10});
@@ -27,7 +29,7 @@ async function consoleOn(name: string, readOnly = false) {
     operator: {user: 'ann', sudoUser: undefined, machine: 'bastion', sshConnection: undefined},
     record: run => good(void records.push(run)),
     recordExec: () => good(undefined),
-    prepared: preparedCommands({isSimulated: true, adaptersOn: adaptersWithout, readAgain: async () => good(file.now)}),
+    prepared: preparedCommands({isSimulated: true, adaptersOn, readAgain: async () => good(file.now)}),
   });
   onTestFinished(() => running.close());
   running.setVisibilityCheck(() => true);
@@ -84,6 +86,31 @@ test('B creates a cluster on three bare machines and goes on while its screen is
   expect(await type('teardown other')).toContain('the configuration describes demo, not other');
   expect(await type('teardown demo')).toContain('deletes every container of demo');
   expect(await confirm('demo/demo')).toMatchObject({kind: 'done'});
+});
+
+test.each([
+  [1, {kind: 'done', message: '3 nodes and their monitor are up'}],
+  [2, {kind: 'failed', message: 'pgaf could not read vm1: SSH was cut; run the same command again to continue'}],
+])('a host that misses %i of the surveys during a bootstrap is not taken for empty', async (misses, outcome) => {
+  let left = misses;
+  const {type, confirm} = await consoleOn('bare', false, (...about) => {
+    const adapters = adaptersWithout(...about);
+    const isCut = (argv: readonly string[]) =>
+      argv.includes(hostFactsScript) && current(adapters.snapshot().monitor) !== undefined && left-- > 0;
+    return {
+      ...adapters,
+      host(name) {
+        const host = adapters.host(name);
+        if (name !== 'vm1' || host === undefined) return host;
+        return {
+          ...host,
+          run: async (argv, options) => (isCut(argv) ? bad('closed', 'SSH was cut') : host.run(argv, options)),
+        };
+      },
+    };
+  });
+  await type('bootstrap');
+  expect(await confirm()).toEqual(outcome);
 });
 
 test('a plan is refused if the hosts have changed since it was shown', async () => {

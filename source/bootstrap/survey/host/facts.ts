@@ -83,6 +83,11 @@ export type HostSurvey = {
   peers: readonly PeerView[];
 };
 
+/** Why pgaf cannot work on a host. */
+export function problemOn({unreachable, docker}: HostSurvey): Problem | undefined {
+  return unreachable ?? (docker !== undefined && 'problem' in docker ? docker.problem : undefined);
+}
+
 export type RouterSurvey = {
   container: ContainerSurvey | undefined;
   /** The id of the router's image; undefined if the host does not have the image. */
