@@ -170,7 +170,7 @@ function isServing(node: MonitorNode | undefined): boolean {
 /** Waits for a node whose maintenance was ended. The wait also ends if the node has settled in another state. */
 function follows(node: MonitorNode | undefined): Progress {
   if (node !== undefined && acceptsWrites(node))
-    return {state: 'unchanged', message: `a failover has made ${node.name} the primary; ${resumes}`};
+    return {state: 'unchanged', message: `a failover has promoted ${node.name}; ${resumes}`};
   if (node?.assignedState === 'maintenance')
     return {state: 'unchanged', message: `${node.name} is still in maintenance; ${resumes}`};
   return isServing(node) ? done : {state: 'pending', waitingFor: wordsOf(node)};

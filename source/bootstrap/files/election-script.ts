@@ -51,10 +51,10 @@ update pgautofailover.node set candidatepriority = (candidatepriority % ${priori
 returning format('%s has its candidate priority %s again, which a switchover had changed', nodename, candidatepriority)`.trim();
 
 /** The part of gate.sh with which the monitor's health check runs both statements. The lock keeps a report from undoing them. It needs the gate's `say`. */
-export const mendElectionsFunction = `
-mend_elections() {
+export const repairElectionsFunction = `
+repair_elections() {
   grep -qx pg_autoctl /proc/1/comm || return 0
-  mended=$(
+  repaired=$(
     PGCONNECT_TIMEOUT=2 psql -X -A -t -q -w -v ON_ERROR_STOP=1 -p "$PGAF_PORT" -d pg_auto_failover 2>/dev/null <<'SQL'
 set statement_timeout = '2s';
 set idle_in_transaction_session_timeout = '2s';
@@ -68,6 +68,6 @@ ${restorePriorityStatement};
 commit;
 \\endif
 SQL
-  ) && [ -n "$mended" ] || return 0
-  say "$mended" >/proc/1/fd/1
+  ) && [ -n "$repaired" ] || return 0
+  say "$repaired" >/proc/1/fd/1
 }`.trim();

@@ -1,7 +1,7 @@
 import {restartingVersions} from '../../cluster/readings/keeper-process.ts';
 import {findKeeperFunction, restartNotes} from '../../docker/keeper-process.ts';
 import {findStallFunction} from '../../docker/keeper-stall.ts';
-import {mendElectionsFunction} from './election-script.ts';
+import {repairElectionsFunction} from './election-script.ts';
 import {rewindFunctions} from './rewind-script.ts';
 
 /**
@@ -108,7 +108,7 @@ end_if_hung() {
 
 ${rewindFunctions}
 
-${mendElectionsFunction}
+${repairElectionsFunction}
 
 keep_up() {
   data=$PGDATA
@@ -116,7 +116,7 @@ keep_up() {
   [ -n "\${PGAF_ROLE:-}" ] && [ -f "$configuration" ] || return 0
   end_orphans
   end_if_hung
-  [ "$PGAF_ROLE" != monitor ] || mend_elections
+  [ "$PGAF_ROLE" != monitor ] || repair_elections
   [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 0
   override_recovery_target
   end_for_rewind

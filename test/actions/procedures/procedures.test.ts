@@ -385,7 +385,7 @@ function started(name: string, startedAt: number): Partial<HostSnapshot> {
 it.each([
   ['catchingup', {state: 'pending'}],
   ['secondary', {state: 'done'}],
-  ['wait_primary', {state: 'unchanged', message: expect.stringContaining('a failover has made pg_node2 the primary')}],
+  ['wait_primary', {state: 'unchanged', message: expect.stringContaining('a failover has promoted pg_node2')}],
   ['maintenance', {state: 'unchanged', message: expect.stringContaining('pg_node2 is still in maintenance')}],
 ] as const)('a rolling restart waits for a restarted node only while it can still follow: %s', (state, progress) => {
   const before = situationOf(cluster());
