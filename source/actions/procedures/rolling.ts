@@ -26,7 +26,9 @@ import {
 } from '../checks/guards.ts';
 import {acceptsWrites} from '../checks/node-states.ts';
 import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
+import {unchangedContainer} from '../containers/container-target.ts';
 import {maintenanceOff, maintenanceOn} from '../maintenance/maintenance.ts';
+import {containerOfPlace} from '../members/leaving.ts';
 import {promotion} from '../primary/promotion.ts';
 import {resumes} from '../run/why-ended.ts';
 import {readyForElection} from '../setup/setup-guards.ts';
@@ -152,7 +154,7 @@ function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
           fault: `${name} is ${node(now)?.reportedState ?? 'not known to the monitor'}, not in maintenance`,
         }),
       ],
-      until: (_before, now) => isBack(now, restart),
+      until: (before, now) => isBack(before, now, restart),
     },
     ...stepsOf(
       situation,
@@ -181,7 +183,7 @@ export function repeatedRestartSteps(situation: Situation, restart: Restart): re
   const {name, command} = restart;
   const node = (now: Situation) => nodeNamed(now, name);
   return [
-    {...command, until: (_before, now) => isBack(now, restart)},
+    {...command, until: (before, now) => isBack(before, now, restart)},
     ...stepsOf(situation, maintenanceOff.of({node: name}), now => node(now)?.assignedState !== 'maintenance'),
     {
       host: command.host,
@@ -223,10 +225,16 @@ function switchAway(situation: Situation, {name, isRestarted}: Restart, successo
   );
 }
 
+/** Docker kills a container that has not stopped after 60 s. After twice that time, a lost command has not reached the host. */
+const restartMs = 120_000;
+
 /** Done when the restarted node reports. pgaf cannot expect more, because the keeper does not start PostgreSQL during maintenance (R47). */
-function isBack(now: Situation, {name, isRestarted}: Restart): Progress {
+function isBack(before: Situation, now: Situation, {name, place, isRestarted}: Restart): Progress {
   const node = nodeNamed(now, name);
-  if (!isRestarted(now)) return {state: 'pending', waitingFor: `the container of ${name} to start`};
+  if (!isRestarted(now))
+    return now.now - before.now > restartMs && containerOfPlace(now, place) !== undefined
+      ? unchangedContainer(now, name, `was not restarted; ${resumes}`)
+      : {state: 'pending', waitingFor: `the container of ${name} to start`};
   return node !== undefined && reportsNow(now, node)
     ? {state: 'done', message: `pg_autoctl of ${name} reports`}
     : {state: 'pending', waitingFor: `pg_autoctl of ${name} to report`};

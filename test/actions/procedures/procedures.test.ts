@@ -396,3 +396,17 @@ it.each([
   const now = situationOf(cluster({nodes: {2: {reportedState: state, assignedState: state}}}));
   expect(step?.until?.(before, now)).toMatchObject(progress);
 });
+
+it.each([
+  [70, {}, {state: 'pending'}],
+  [130, {}, {state: 'unchanged', message: expect.stringContaining('the container of pg_node2 was not restarted')}],
+  [130, {2: {containers: undefined}}, {state: 'pending'}],
+])('a rolling restart ends only when Docker shows that its command was lost: %d s, %o', (seconds, hosts, progress) => {
+  const start = situationOf(cluster());
+  const step = rollingRestart
+    .of({})
+    .plan(start)
+    .steps.find(({argv}) => argv.includes('restart'));
+  const before = {...start, now: start.now - seconds * 1000};
+  expect(step?.until?.(before, situationOf(cluster({hosts})))).toMatchObject(progress);
+});
