@@ -53,8 +53,8 @@ test.each([
 
 test('old files that wait for the archive are no finding in the first minute of a new primary', () => {
   const seldom = sample({setupStamp: '', clients: {only: {}, unarchived: {files: 9, oldestSeconds: 420}}});
-  const isReported = (stateAgeSeconds: number) => {
-    const nodes = [monitorNode(1, {stateAgeSeconds}), monitorNode(2), monitorNode(3)];
+  const isReported = (row: Parameters<typeof monitorNode>[1]) => {
+    const nodes = [monitorNode(1, row), monitorNode(2), monitorNode(3)];
     const {findings} = assess(
       cluster({
         nodes,
@@ -64,5 +64,7 @@ test('old files that wait for the archive are no finding in the first minute of 
     );
     return findings.some(({code}) => code === 'archiving-fails');
   };
-  expect([5, 70].map(isReported)).toEqual([false, true]);
+  expect([5, 70].map(stateAgeSeconds => isReported({stateAgeSeconds}))).toEqual([false, true]);
+  const standby = {reportedState: 'secondary', assignedState: 'secondary', stateAgeSeconds: 900} as const;
+  expect([5, 70].map(reportAgeSeconds => isReported({...standby, reportAgeSeconds}))).toEqual([false, true]);
 });

@@ -9,6 +9,7 @@ import type {ServerActivity} from '../../readings/server-readings.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
 import type {Remedy} from '../../remedies/remedy.ts';
 import {advice, inCase, inspectMove} from '../../remedies/remedy.ts';
+import {canTakeWrites} from '../../replication-state.ts';
 import {culpritName, culpritState, endCulprit} from '../../sessions/culprit.ts';
 import {readAge} from '../../verdict/node-facts.ts';
 
@@ -103,7 +104,7 @@ function forgottenPrepared(node: NodeEvidence, {prepared}: ClientsReading): read
 
 function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): readonly Found[] {
   // A new primary first archives the files that it has kept as a standby.
-  if (unarchived === undefined || Math.min(unarchived.oldestSeconds, node.stateAge ?? Infinity) < passingSeconds)
+  if (unarchived === undefined || Math.min(unarchived.oldestSeconds, secondsAsPrimary(node)) < passingSeconds)
     return [];
   return [
     {
@@ -118,6 +119,11 @@ function stalledArchive(node: NodeEvidence, {unarchived}: ClientsReading): reado
       remedy: advice`${archiverRemedy(node, unarchived.archiver)}. Do not delete files in pg_wal`,
     },
   ];
+}
+
+/** A node whose last known report is that of a standby was promoted after that report. */
+function secondsAsPrimary({row, reportAge, stateAge}: NodeEvidence): number {
+  return (row === undefined || canTakeWrites(row.reportedState) ? stateAge : reportAge) ?? Infinity;
 }
 
 function archiverRemedy(node: NodeEvidence, archiver: 'waits' | 'unset' | undefined): Remedy {
