@@ -10,7 +10,13 @@ import {keepLastReading} from '../watch/last-reading.ts';
 import {claimant, claimCluster} from './claim.ts';
 import {identityOf, openFormerClusters, stateFileOf} from './former-clusters.ts';
 import {stageOf} from './messages/conditions.ts';
-import {type MessengerEnvironment, openMessenger, receiverKey, type Subject} from './messages/messenger.ts';
+import {
+  type Messenger,
+  type MessengerEnvironment,
+  openMessenger,
+  receiverKey,
+  type Subject,
+} from './messages/messenger.ts';
 import {type ClusterWatch, type WatchEnvironment, watchCluster} from './watch-cluster.ts';
 
 /** A cluster that `pgaf serve` watches. */
@@ -21,6 +27,7 @@ export type ServedCluster = {
   present(): Assessed | undefined;
   /** Notifies the receivers of a problem outside the verdict, such as a failed backup. `undefined` means that the topic's problem is over. */
   alarm(topic: string, problem: Problem | undefined): void;
+  correct: Messenger['correct'];
   /** Prints a line about this cluster to the log of the service. */
   log(line: string): void;
 };
@@ -176,6 +183,7 @@ function serveCluster(
     configuration,
     present: () => present,
     alarm: messenger.alarm,
+    correct: messenger.correct,
     log,
   };
   const companions = environment.companions.flatMap(start => start(served) ?? []);

@@ -10,6 +10,8 @@ export function watcherName({name}: {name: string}): string {
 export type WatcherStatus = {
   /** Present while it sends the messages and takes the backups. */
   lead?: Lead | undefined;
+  /** Present after it has given the lead to another watcher. */
+  formerLead?: FormerLead | undefined;
   /** Its newest usable backup. `stamp` changes with a newer one, and with a trial. */
   backup?: {at: number; stamp: string; local: LocalBackups} | undefined;
 };
@@ -23,6 +25,9 @@ export type Lead = {
   flaw?: string | undefined;
   failingReceivers: readonly {name: string; why: string}[];
 };
+
+/** Until when a watcher may have sent messages, and the urgency of its last one in each thread. */
+export type FormerLead = {until: number; urgencies: Readonly<Record<string, string>>};
 
 /** A watcher writes its status every second, so an old status means that it hangs. */
 export type WatcherReading = WatcherStatus & {ageSeconds: number};

@@ -42,6 +42,7 @@ const statusSchema = z.object({
       failingReceivers: z.array(z.object({name: z.string(), why: z.string()})),
     })
     .optional(),
+  formerLead: z.object({until: z.number(), urgencies: z.record(z.string(), z.string())}).optional(),
   backup: z.object({at: z.number(), stamp: z.string(), local: localSchema}).optional(),
 });
 

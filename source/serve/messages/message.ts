@@ -56,6 +56,17 @@ export function messageOf(
   };
 }
 
+/** The thread of a message without the name of its cluster, as a draft has it. */
+export function draftThread({thread}: Message): string {
+  return thread.slice(thread.lastIndexOf('/') + 1);
+}
+
+/** The message with a new time and ID, so that no receiver drops it as a duplicate. */
+export function repeated(message: Message, now: number): Message {
+  const at = new Date(now).toISOString();
+  return {...message, id: `${message.thread}/${message.kind}-${at}`, at};
+}
+
 export function plainLine(text: string, longest = longestLine): string {
   const letters = [...maskPasswords(safeLine(text))];
   return letters.length <= longest ? letters.join('') : `${letters.slice(0, longest - 1).join('')}…`;

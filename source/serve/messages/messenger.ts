@@ -1,5 +1,6 @@
 import {createHash} from 'node:crypto';
 import type {Assessed} from '../../cluster/assess.ts';
+import type {FormerLead} from '../../cluster/readings/watcher-reading.ts';
 import {withoutClientText} from '../../cluster/secrets/client-text.ts';
 import type {FailingReceiver} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -9,10 +10,18 @@ import {withinMs} from '../../scheduling/timer.ts';
 import {decide, decideAlarm} from './decide.ts';
 import {type LaneEnvironment, openLane} from './lane.ts';
 import {afterPause, emptyMemory} from './memory.ts';
-import {messageOf} from './message.ts';
+import {draftThread, messageOf} from './message.ts';
 import type {Decision} from './moment.ts';
 import {changeHook} from './on-change.ts';
-import {asOfNow, nameInThread, waitingFor, withDelivery, withMessage, withoutFinished} from './outbox.ts';
+import {
+  asOfNow,
+  nameInThread,
+  waitingFor,
+  withCorrections,
+  withDelivery,
+  withMessage,
+  withoutFinished,
+} from './outbox.ts';
 import {decideOnReceiver, formerReceivers} from './receiver-rule.ts';
 import {type MessageState, openStateFile, type StateEnvironment} from './stored-state.ts';
 
@@ -36,6 +45,8 @@ export type Messenger = {
   /** Takes every assessment, and sends what is due. */
   see(assessed: Assessed): void;
   alarm(topic: string, problem: Problem | undefined): void;
+  /** Repeats the messages that another watcher has contradicted. */
+  correct(former: FormerLead): void;
   /** Ends every open thread, because the cluster is no longer watched. Call it until it returns true: all messages are delivered then. */
   takeLeave(farewell: {title: string; reason: string}): boolean;
   failingReceivers(): readonly FailingReceiver[];
@@ -131,11 +142,15 @@ export function openMessenger(subject: Subject, file: string, environment: Messe
       store(decideAlarm(state.memory, topic, problem, steady()));
       if (phase === 'open') advance();
     },
+    correct(former) {
+      update({outbox: withCorrections(state.outbox, former, environment.now())});
+      if (phase === 'open') advance();
+    },
     takeLeave(farewell) {
       const open = state.outbox.filter(({message}) => message.isOpen);
-      const drafts = open.map(({message: {thread, title}}) => {
-        const own = thread.slice(thread.lastIndexOf('/') + 1);
-        const lines = [farewell.reason, `The last message was: ${title}`];
+      const drafts = open.map(({message}) => {
+        const own = draftThread(message);
+        const lines = [farewell.reason, `The last message was: ${message.title}`];
         const kind = own.startsWith('incident-') ? 'end' : 'cleared';
         return {
           thread: own,

@@ -1,7 +1,8 @@
 import * as z from 'zod';
 import type {Assessed} from '../../cluster/assess.ts';
+import type {FormerLead} from '../../cluster/readings/watcher-reading.ts';
 import {duration} from '../../text/duration.ts';
-import {type Draft, type Message, messageSchema, plainLine} from './message.ts';
+import {type Draft, draftThread, type Message, messageSchema, plainLine, repeated} from './message.ts';
 import {verdictLine} from './wording.ts';
 
 /** The messages that some receiver still lacks, oldest first. Messages about ongoing problems stay too, for receivers that are added later. */
@@ -33,6 +34,16 @@ export function nameInThread(outbox: Outbox, {thread}: Draft): string | undefine
 
 export function withDelivery(outbox: Outbox, {id}: Message, receiver: string): Outbox {
   return outbox.map(each => (each.message.id === id ? {...each, deliveredTo: [...each.deliveredTo, receiver]} : each));
+}
+
+/** Makes each message due again that a former leader may have followed with one of another urgency. The new time prevents a second repetition. */
+export function withCorrections(outbox: Outbox, {until, urgencies}: FormerLead, now: number): Outbox {
+  return outbox.map(letter => {
+    const {message} = letter;
+    const urgency = urgencies[draftThread(message)] ?? message.urgency;
+    if (urgency === message.urgency || Date.parse(message.at) >= until) return letter;
+    return {...letter, message: repeated(message, Math.max(now, until)), deliveredTo: []};
+  });
 }
 
 /** Drops the messages that nobody needs any more. The receivers in `alerting` keep an alert open until they get its end, however late. */

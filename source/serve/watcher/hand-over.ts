@@ -1,15 +1,19 @@
 import {join} from 'node:path';
+import type {FormerLead} from '../../cluster/readings/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {replaceFile} from '../../config/own-files.ts';
 import {stateFileOf} from '../former-clusters.ts';
 import {emptyMemory} from '../messages/memory.ts';
+import {draftThread} from '../messages/message.ts';
 import {type Messenger, type MessengerEnvironment, openMessenger} from '../messages/messenger.ts';
-import {moveState, parseStateText, readState} from '../messages/stored-state.ts';
+import {type MessageState, moveState, parseStateText, readState} from '../messages/stored-state.ts';
 
 /** Passes the state of the messages from one watcher to the next, so that every alert is ended. */
 export type HandOver = {
   /** Keeps the state that the leader has published. A thread that only this watcher knows is ended. */
   follow(text: string, leader: string): Promise<void>;
+  /** What this watcher has said while it led. The leader corrects it in the threads that both have used. */
+  formerLead(): FormerLead | undefined;
   /** Makes the last state of the leader that of this watcher. */
   takeOver(): void;
   /** Delivers what is due. */
@@ -29,6 +33,7 @@ export function openHandOver(
   const open = () => openMessenger({name, notify}, leftOver, {...environment, kept: new Map()});
   let leaving: Messenger | undefined = read(leftOver) && open();
   let followed: string | undefined;
+  let formerLead: FormerLead | undefined;
   let leaderName = 'another VM';
 
   return {
@@ -39,6 +44,7 @@ export function openHandOver(
       replaceFile(copy, `${text}\n`);
       const mine = read(own);
       if (mine === undefined) return;
+      formerLead = {until: mine.savedAt.machine, urgencies: lastUrgencies(mine)};
       const threads = new Set(state.outbox.map(({message}) => message.thread));
       await leaving?.close();
       const outbox = [
@@ -50,8 +56,9 @@ export function openHandOver(
       moveState(own, undefined, new Map());
       leaving = open();
     },
+    formerLead: () => formerLead,
     takeOver() {
-      followed = undefined;
+      [followed, formerLead] = [undefined, undefined];
       const state = read(own) === undefined ? read(copy) : undefined;
       if (state !== undefined) replaceFile(own, `${JSON.stringify(state)}\n`);
     },
@@ -66,5 +73,13 @@ export function openHandOver(
       moveState(leftOver, undefined, new Map());
     },
     close: async () => leaving?.close(),
+  };
+}
+
+/** The outbox no longer has the end of an incident that was delivered. */
+function lastUrgencies({memory: {incident}, outbox}: MessageState): FormerLead['urgencies'] {
+  return {
+    ...(incident?.stage === 'over' ? {[incident.thread]: 'quiet'} : {}),
+    ...Object.fromEntries(outbox.map(({message}) => [draftThread(message), message.urgency])),
   };
 }

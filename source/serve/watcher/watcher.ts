@@ -81,7 +81,7 @@ export function startWatcher(
     if (messages !== undefined && messages !== published) replaceFile(watcherFiles.messages, messages);
     published = messages ?? '';
     const version = published === '' ? '-' : createHash('sha256').update(published).digest('hex').slice(0, 12);
-    const status: WatcherStatus = {lead: lead(), backup: backups.newest()};
+    const status: WatcherStatus = {lead: lead(), formerLead: handOver.formerLead(), backup: backups.newest()};
     replaceFile(watcherFiles.status, `${uptime()} ${version} ${JSON.stringify(status)}\n`);
   }
 
@@ -111,6 +111,7 @@ export function startWatcher(
     }
     if (leads) term ??= await beginTerm();
     if (term !== undefined) checkCopies(term.service, heard);
+    for (const {formerLead} of heard) if (formerLead !== undefined) term?.service.clusters()[0]?.correct(formerLead);
     await handOver.tick();
     publish();
   }

@@ -53,3 +53,57 @@ test('a thread that the leader continues stays open, and a damaged state changes
   await former.handOver.close();
   expect(webhook.got.map(({kind}) => kind)).toEqual(['begin']);
 });
+
+/** Two watchers continue one incident. The leader has reported that writes work again. */
+async function parted() {
+  const webhook = await openWebhook();
+  const notify = [webhookAt(webhook.url)];
+  const leader = start(notify);
+  leader.until(12);
+  await leader.stores(1);
+  const stateFolder = temporaryFolder();
+  const handOver = openHandOver({name: 'orders', notify}, {...leader.environment, stateFolder});
+  onTestFinished(handOver.close);
+  const follow = () => handOver.follow(readFileSync(leader.file, 'utf8'), 'vm3');
+  await follow();
+  handOver.takeOver();
+  const other = start(notify, {}, stateFileOf(stateFolder, 'orders'), 12);
+  leader.until(80);
+  await leader.stores(1);
+  /** Resolves with the messages that the leader sends when they meet again. */
+  async function meet() {
+    await other.messenger.close();
+    const before = webhook.got.length;
+    await follow();
+    for (let turn = 0; turn < 3; turn++) {
+      leader.messenger.correct(handOver.formerLead() ?? expect.fail('the watcher has not led'));
+      await leader.stores(1);
+    }
+    return webhook.got.slice(before);
+  }
+  return {webhook, other, meet};
+}
+
+test.each([
+  ['reminder', 13, 320],
+  ['end', 190, 0],
+])('the leader corrects a late %s of another watcher, once', async (kind, second, heldSeconds) => {
+  const {webhook, other, meet} = await parted();
+  const last = webhook.got.at(-1);
+  other.until(second);
+  other.hold(heldSeconds);
+  await vi.waitFor(() => expect(webhook.got.at(-1)?.kind).toBe(kind), patience);
+  const sent = await meet();
+  expect(sent).toMatchObject([{thread: last?.thread, title: last?.title, urgency: 'normal', isOpen: true}]);
+  expect(sent[0]?.id).not.toBe(last?.id);
+});
+
+test.each([
+  ['has fallen silent before', 13],
+  ['has said the same', 90],
+])('the leader repeats nothing if the other watcher %s', async (_, second) => {
+  const {other, meet} = await parted();
+  other.until(second);
+  await other.stores(1);
+  expect(await meet()).toEqual([]);
+});
