@@ -1,9 +1,9 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {expect, onTestFinished, test} from 'vitest';
+import {expect, onTestFinished, test, vi} from 'vitest';
 import {connectMonitor} from '../../source/monitor/connection/connect.ts';
 import type {MonitorOptions, WayMemory} from '../../source/monitor/connection/own-host.ts';
-import {good} from '../../source/outcome/outcome.ts';
+import {bad, good} from '../../source/outcome/outcome.ts';
 import {lastLoginIn} from '../../source/watch/last-login.ts';
 import {fakeDocker} from '../docker/fake-docker.ts';
 import {openLocalHost} from '../docker/local-host.ts';
@@ -14,6 +14,8 @@ const script = `
 case "$*" in
   inspect*) cat "$folder/inspected" 2>/dev/null || exit 1 ;;
   *"s/^[^#]*:autoctl_node://p;T;q"*) cat "$folder/password" 2>/dev/null || exit 1 ;;
+  *"id -u"*) test -f "$folder/uri" && echo '999 999 /data' ;;
+  *"show uri"*) cat "$folder/uri" ;;
   *) exit 1 ;;
 esac`;
 
@@ -57,7 +59,7 @@ async function stage() {
     await connection.value.close();
     return monitor.startups.length - before;
   }
-  return {monitor, fake, keepOnHost, start, file: join(state, 'login.json')};
+  return {monitor, host, fake, keepOnHost, start, file: join(state, 'login.json')};
 }
 
 test('the second start connects once, and the file has only the place of the password', async () => {
@@ -123,4 +125,11 @@ test.each<[string, Partial<MonitorOptions>, string]>([
   monitor.passwords.length = 0;
   expect(await start(more)).toBe(problem);
   expect(monitor.passwords).not.toContain(secret);
+});
+
+test('a monitor that begins to listen during the login gets the password of its host', async () => {
+  const {start, monitor, fake, host} = await stage();
+  fake.write('uri', `postgres://autoctl_node@127.0.0.1:${monitor.port}/pg_auto_failover\n`);
+  vi.spyOn(host, 'forward').mockResolvedValueOnce(bad('refused', 'nothing listens'));
+  expect(await start()).toBe(1);
 });

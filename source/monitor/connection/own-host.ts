@@ -171,7 +171,7 @@ export async function connectThroughOwnHost(
       ? first
       : better(first, await tryInside(first.problem, {...plain, route: inside}, tryAll));
   }
-  const secret = password ?? credentials.value.password ?? kept ?? (await passwordInContainer(host, docker, container));
+  const secret = password ?? credentials.value.password ?? kept ?? (await keptPassword(options));
   // The monitor knows only its port inside the container. On the host, the monitor of another cluster may have that number.
   const isKnown = (hostPort ?? found) !== undefined;
   const target = {...credentials.value, password: secret, ...(isKnown ? {port: options.port} : {})};
@@ -204,6 +204,12 @@ function passwordAsBefore(
   };
 }
 
+/** The password that a bootstrap has left in the container or on its host. */
+async function keptPassword({host, docker, container, folder, user}: MonitorOptions): Promise<string | undefined> {
+  if ((user ?? defaultUser) !== defaultUser) return undefined;
+  return (await passwordInContainer(host, docker, container)) ?? (await passwordsOnHost(host, container, folder))[0];
+}
+
 /** Connects through `docker exec`, for a monitor without a published port. */
 async function connectInside(
   options: MonitorOptions,
@@ -216,7 +222,7 @@ async function connectInside(
   if (first.ok || first.problem.kind !== 'monitor-authentication') return first;
   const credentials = await credentialsOfContainer(host, docker, container, pgdata);
   if (!credentials.ok) return first;
-  const secret = password ?? credentials.value.password ?? (await passwordInContainer(host, docker, container));
+  const secret = password ?? credentials.value.password ?? (await keptPassword(options));
   return better(first, await tryAll([wayOf({...credentials.value, password: secret}, options, inside)]));
 }
 
