@@ -86,6 +86,12 @@ describe('the verdict says how it knows', () => {
 });
 
 describe('an error that no rule knows', () => {
+  test('does not count if the WAL receiver has logged it before the promotion', () => {
+    const level = (text: string) => judged({errors: [{...loggedError(text), severity: 'FATAL'}]}).verdict.level;
+    expect(level('could not connect to the primary server: Connection refused')).toBe('healthy');
+    expect(level('could not load library "audit.so"')).toBe('degraded');
+  });
+
   test('is a finding with the words of PostgreSQL, its count, and its role and database', () => {
     const {verdict, first} = judged({errors: [{...missingColumn, detail: 'A detail.', hint: 'A hint.'}]});
     expect(verdict).toMatchObject({level: 'degraded', writable: null});

@@ -94,6 +94,10 @@ export function isOfServer(error: LoggedError): boolean {
   return serverFaultOf(error) !== undefined;
 }
 
+/** The errors with which the WAL receiver of a standby ends. */
+export const ofWalReceiver =
+  /^(?:could not (?:connect to the primary|start WAL streaming|receive data from WAL)|terminating walreceiver due to timeout)/;
+
 /** Whether applications provoke such errors on purpose, and handle them: bad input, constraints, conflicts, NOWAIT, RAISE and a cancel. */
 export function isExpected({text, sqlState = '', isRaised}: LoggedError): boolean {
   return (

@@ -1,6 +1,7 @@
 import {fewNames} from '../../text/words.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {reasonIn} from '../analysis/log-reasons.ts';
+import {ofWalReceiver} from '../application/logged-error.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
 import type {Remedy} from '../remedies/remedy.ts';
 import {errorsOf} from './node-errors.ts';
@@ -8,8 +9,6 @@ import {errorsOf} from './node-errors.ts';
 /** The reason why running standbys receive no WAL from a running primary. `cause` is set if pgaf recognizes the error. */
 type NoStream = {cause?: {code: FindingCode; title: string}; evidence: readonly string[]; remedy: Remedy};
 
-const ofReceiver =
-  /^(?:could not (?:connect to the primary|start WAL streaming|receive data from WAL)|terminating walreceiver due to timeout)/;
 const unanswered = /timeout|timed out|No route to host|unreachable/i;
 /** Errors that mean that an old connection ended or the primary was not up yet. They do not explain why there is no new connection. */
 const passing = /server closed the connection|closed unexpectedly|administrator command|the database system is/;
@@ -20,7 +19,7 @@ export function whyNoStream(evidence: Evidence, primary: string, standbys: reado
   const network = `the network between ${primary} and ${names}`;
   for (const standby of standbys) {
     const errors = errorsOf(evidence, standby);
-    const line = errors?.lines.findLast(each => ofReceiver.test(each));
+    const line = errors?.lines.findLast(each => ofWalReceiver.test(each));
     if (errors === undefined || line === undefined || passing.test(line)) continue;
     const quote = [`${errors.source}: ${line}`];
     const known = reasonIn([line], false);

@@ -6,6 +6,7 @@ import {
   isExpected,
   isRepeated,
   type LoggedError,
+  ofWalReceiver,
   perMinute,
   type ServerFault,
   serverFaultOf,
@@ -96,6 +97,8 @@ function unusualFinding(served: Served, error: LoggedError, commits: Commits): F
 /** Whether an error of a client is new, or much more frequent than before. One that stops all writes is never usual. */
 function isUnusual(served: Served, {group}: GroupSituation, error: LoggedError, commits: Commits): boolean {
   if (!goesOn(error) || isOfStranger(served, error)) return false;
+  // A new primary has these in its log from its time as a standby.
+  if (error.severity === 'FATAL' && ofWalReceiver.test(error.text)) return false;
   // After a failover, the log of the old primary knows what is usual.
   const counts = group.nodes.flatMap(
     ({host}) => latest(host?.nodeSetup)?.value.server?.usualErrors?.[error.shape] ?? [],
