@@ -62,11 +62,11 @@ export class SshSessionPool {
   }
 
   /** Closes the second connection. The first one belongs to the caller, who closes it. */
-  async close(): Promise<void> {
+  async close(cause?: Problem): Promise<void> {
     clearTimeout(this.#idleTimer);
     for (const timer of this.#recoveries) clearTimeout(timer);
     const second = await this.#second;
-    if (second?.ok === true) await second.value.connection.close();
+    if (second?.ok === true) await second.value.connection.close(cause);
   }
 
   /** Starts a script in a slot that was reserved for it, and frees the slot when the script ends. */

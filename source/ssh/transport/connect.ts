@@ -69,8 +69,8 @@ export async function connect(
   const last = hops.pop();
   if (last === undefined) return bad('internal', `pgaf has no address for ${settings.name}`);
   void last.closed.then(closeHops);
-  const close = async () => {
-    await last.close();
+  const close = async (cause?: Problem) => {
+    await last.close(cause);
     await closeHops();
   };
   return good({...last, close});
@@ -256,10 +256,10 @@ function session(
     roundTripMs: life.roundTripMs,
     onRoundTrip: life.onRoundTrip,
     probe: life.probe,
-    async close() {
+    async close(cause) {
       client.end();
       await withinMs(closed, politeMs);
-      fail(bad('cancelled', `pgaf closed the connection to ${settings.name}`).problem);
+      fail(cause ?? bad('cancelled', `pgaf closed the connection to ${settings.name}`).problem);
     },
   };
 }

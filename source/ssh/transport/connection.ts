@@ -17,5 +17,6 @@ export type SshConnection = {
   onRoundTrip(listener: () => void): void;
   /** Sends a keepalive request at once, for example after a command that did not answer. */
   probe(): void;
-  close(): Promise<void>;
+  /** The commands that still run end with `cause`, if it is given. */
+  close(cause?: Problem): Promise<void>;
 };

@@ -154,7 +154,7 @@ export class Reconnecting {
     if (this.#over.signal.aborted) await connection.close();
     const problem = await connection.closed;
     this.#up = undefined;
-    void sessions.close();
+    void sessions.close(problem);
     this.#failures = this.#environment.now() - connectedAt >= settledMs ? 0 : this.#failures + 1;
     return problem;
   }

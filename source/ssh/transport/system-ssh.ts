@@ -81,8 +81,8 @@ export async function connectBySystem(
     roundTripMs: pulse.roundTripMs,
     onRoundTrip: pulse.onRoundTrip,
     probe: pulse.probe,
-    async close() {
-      end(bad('cancelled', `pgaf closed the connection to ${settings.name}`).problem);
+    async close(cause) {
+      end(cause ?? bad('cancelled', `pgaf closed the connection to ${settings.name}`).problem);
       await closed.promise;
     },
   });

@@ -219,3 +219,15 @@ test('a connection does not keep the output of commands that have ended', async 
   // The last channel may still be referenced from the stack.
   expect(channels.filter(channel => channel.deref() !== undefined).length).toBeLessThan(3);
 });
+
+test('the second connection is closed with the cause for which the first was lost', async () => {
+  const second = {...connectionOf(() => undefined), close: vi.fn()};
+  const pool = new SshSessionPool(
+    connectionOf(() => undefined),
+    async () => good(second),
+  );
+  for (let count = 0; count < 9; count++) await pool.start('sleep', new AbortController().signal);
+  const {problem} = bad('timeout', 'it has sent nothing for 15 s');
+  await pool.close(problem);
+  expect(second.close).toHaveBeenCalledWith(problem);
+});
