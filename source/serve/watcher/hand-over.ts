@@ -58,7 +58,7 @@ export function openHandOver(
     },
     formerLead: () => formerLead,
     takeOver() {
-      [followed, formerLead] = [undefined, undefined];
+      followed = undefined;
       const state = read(own) === undefined ? read(copy) : undefined;
       if (state !== undefined) replaceFile(own, `${JSON.stringify(state)}\n`);
     },

@@ -111,7 +111,9 @@ export function startWatcher(
     }
     if (leads) term ??= await beginTerm();
     if (term !== undefined) checkCopies(term.service, heard);
-    for (const {formerLead} of heard) if (formerLead !== undefined) term?.service.clusters()[0]?.correct(formerLead);
+    // The leader in between may have been lost before it has corrected this watcher.
+    for (const former of [handOver.formerLead(), ...heard.map(({formerLead}) => formerLead)])
+      if (former !== undefined) term?.service.clusters()[0]?.correct(former);
     await handOver.tick();
     publish();
   }
