@@ -19,7 +19,7 @@ import {rowsTable, startWriters, type Writers} from './writers.ts';
 export type Played = {breaches: readonly string[]; isWhole: boolean; commands: readonly string[]; story: string};
 
 /** The limits of the promises in seconds, on a machine that keeps up. `action` only ends a command that hangs: an update can take ten minutes. */
-const limits = {alone: 45, back: 120, verdict: 15, outage: 20, action: 1200, settle: 60, endOfAlert: 240};
+const limits = {alone: 45, back: 120, verdict: 15, outage: 20, action: 1200, settle: 60, endOfAlert: 120};
 
 /** `slowness` multiplies the limits. */
 type Stage = {cluster: SoakCluster; writers: Writers; slowness: number; runs: Run[]; note(line: string): void};
@@ -182,5 +182,7 @@ export async function lastChecks(cluster: SoakCluster, slowness: number): Promis
       .open()
       .filter(({urgency}) => urgency === 'urgent')
       .map(({thread, title}) => `the alert ${thread} has no end: ${title}`);
-  return (await Promise.all([notRestored(cluster), stillWrong(limits.endOfAlert * slowness, urgent)])).flat();
+  // After a relapse, a watcher waits for two minutes of steady writes, on a machine of any speed.
+  const seconds = 120 + limits.endOfAlert * slowness;
+  return (await Promise.all([notRestored(cluster), stillWrong(seconds, urgent)])).flat();
 }

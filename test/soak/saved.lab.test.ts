@@ -4,7 +4,9 @@ import {readEpisode} from './episode.ts';
 import {soak} from './soak.ts';
 
 test('the saved episodes break no promise', {timeout: 80 * 60_000}, async () => {
-  const episodes = globSync(`${import.meta.dirname}/saved/*.json`).map(readEpisode);
+  const episodes = globSync(`${import.meta.dirname}/saved/*.json`)
+    .toSorted()
+    .map(readEpisode);
   expect(episodes).not.toEqual([]);
   expect(await soak(episodes, {slowness: 5})).toEqual([]);
 });
