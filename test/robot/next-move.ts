@@ -22,10 +22,10 @@ const repairs: ReadonlyArray<readonly [pattern: RegExp, faults: (name: string) =
   [/make the disk of ([\w-]+) larger/i, host => [`disk ${host} 40`]],
 ];
 
-/** The first step of a finding's remedy. `node` is the node that the finding is about. */
+/** The first step of a finding's remedy, but never the last resort, `:force`. `node` is the node that the finding is about. */
 export function nextMove(remedy: string, node: string | null): NextMove {
   if (/^(?:wait|do nothing)\b/i.test(remedy)) return {kind: 'wait'};
-  const words = /(?<![\w`:]):((?!explain )[a-z][\w-]*(?: (?:--)?[\w@-]+)*)/.exec(remedy)?.[1];
+  const words = /(?<![\w`:]):((?!explain |force )[a-z][\w-]*(?: (?:--)?[\w@-]+)*)/.exec(remedy)?.[1];
   if (words !== undefined) return {kind: 'type', words};
   if (/^look at the network/i.test(remedy)) return {kind: 'repair', faults: [`lag ${node} off`]};
   for (const [pattern, faults] of repairs) {
