@@ -308,6 +308,11 @@ export const circumstances: ReadonlyArray<readonly [what: string, code: FindingC
     'R38',
     {steps: ['5 poweroff vm2', '20 drop pg_node2'], later: 60, holds: /gone for good/},
   ],
+  [
+    'the container of a dropped node is stopped',
+    'R38',
+    {steps: ['5 kill pg_node2', '20 drop pg_node2'], later: 60, holds: /leave the table/},
+  ],
   ['the primary and a standby are silent', 'R27', {steps: ['5 kill pg_node3', '20 poweroff vm1']}],
   ['the container of the primary is stopped', 'R37', {steps: ['5 stop pg_node1']}],
   [

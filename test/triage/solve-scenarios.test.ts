@@ -1,4 +1,4 @@
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test} from 'vitest';
 import type {Finding} from '../../source/cluster/assessment.ts';
 import {moveText} from '../../source/cluster/remedies/remedy.ts';
 import {runCommand} from '../../source/simulator/model/command.ts';
@@ -74,3 +74,24 @@ async function make(move: NextMove, reader: Reader, repair: (fault: string) => u
       return '';
   }
 }
+
+test('whoever has dropped a stopped node gets it back by what the first finding names', async () => {
+  const world = settledWorld(4);
+  const reader = openReader(world, {});
+  onTestFinished(() => reader.close());
+  for (const fault of ['kill pg_node3', 'drop pg_node3']) {
+    runCommand(world, fault);
+    await reader.wait(40);
+  }
+  for (const words of ['drop pg_node3 --lost', 'rejoin pg_node3']) {
+    expect(reader.situation().assessment.findings[0]?.remedy).toContain(`:${words}`);
+    await reader.act(words);
+    await reader.wait(calm);
+  }
+  expect(reader.situation().assessment.findings.filter(({node}) => node === 'pg_node3')).toEqual([]);
+});
+
+test('the reader does not take the last resort of a remedy', () => {
+  const remedy = 'The election completes once it reports. Only if pg_node3 is lost for good: :force drop pg_node3';
+  expect(nextMove(remedy, 'pg_node3')).toEqual({kind: 'wait'});
+});

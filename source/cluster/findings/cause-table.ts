@@ -170,7 +170,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R59: onGoneMachine,
   R12: onNode('gone-machine', 'R31', 'R40', ...ofLog),
   'past-loop': onNode('R31', 'R40'),
-  R37: onNode('gone-machine', ...ofLog),
+  R37: onNode('gone-machine', 'R38', ...ofLog),
   'postgres-down': onNode('gone-machine', 'full-disk', 'cut-off', 'hung-keeper', 'R47', ...ofLog),
   'psql-failed': onNode('gone-machine', 'connections', ...late),
   R31: {},

@@ -47,13 +47,15 @@ export const lostSeconds = 60;
 const dropped: Rule = node => {
   if (node.row?.assignedState !== 'dropped') return undefined;
   if (reports(node)) return undefined;
+  const isStopped = node.containerCurrent && node.container?.state === 'exited';
+  const condition = isStopped ? 'If it should leave the table or join again' : 'If its machine is gone for good';
   return {
     code: 'R38',
     severity: 'warning',
     title: `${node.name} was dropped and does not report, so it stays in the table`,
     remedy:
       (node.reportAge ?? 0) > lostSeconds
-        ? advice`Nothing depends on it. If its machine is gone for good: ${inCase(actionMove('drop', node.name, {options: ['lost']}))}`
+        ? advice`Nothing depends on it. ${condition}: ${inCase(actionMove('drop', node.name, {options: ['lost']}))}`
         : 'Nothing depends on it. It leaves the table when it reports again',
   };
 };
