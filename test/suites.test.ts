@@ -21,7 +21,7 @@ test('every test file runs in `npm test`, in `test:slow`, or as a job of the nig
 test('`npm test` needs no lab, and CI has an upgrade, a restore, an undo and the hung keeper', () => {
   const others = testFiles().filter(({command, project}) => command === 'test' && project !== 'unit');
   expect(others.map(({path}) => path)).toEqual(['test/robot/switchover.robot.test.ts']);
-  expect(read('.ci/run')).toContain('npm test\nnpm run test:slow\nnpm run test:lab\n');
+  expect(read('.ci/run').match(/^npm .*/gm)).toEqual(['npm test', 'npm run test:slow', 'npm run test:lab']);
   expect(pathsOf('test:lab', 'upgrade/lifecycle', 'hung-keeper')).toHaveLength(2);
 });
 

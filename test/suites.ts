@@ -21,7 +21,6 @@ const rows: readonly Row[] = [
   ['router/{router,rules}.lab', 'lab', 'test:lab'],
   ['actions/every-action-by-keys.lab', 'lab', 'test:lab'],
   ['{soak/hung-keeper,upgrade/lifecycle,bootstrap/ubuntu}.lab', 'lab', 'test:lab'],
-  ['soak/known-episodes.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
   ['{serve/night-embedded,install/documented-commands}', 'programs'],
   ['robot/solve-others.robot', 'robot'],
@@ -34,7 +33,11 @@ const rows: readonly Row[] = [
   // These need sshd, PostgreSQL or other programs.
   ['{ssh,install,robot,shell,simulator/embedded,simulator/host-server}/**/*', 'programs', 'test:slow'],
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'test:slow'],
-  ['{postgres/{write-probe,client-errors,load-queries},triage/reach,undo/{cases,invented}}', 'programs', 'test:slow'],
+  [
+    '{postgres/{write-probe,client-errors,load-queries},triage/reach,undo/{cases,invented,live}}',
+    'programs',
+    'test:slow',
+  ],
   ['{logs/sources/{postgres-files,damaged-log,tar-archive},backup/unpack,terminal/terminal}', 'programs', 'test:slow'],
   ['{commands/console/prepare-change,commands/act/act-cut-off,actions/run/run-steps}', 'programs', 'test:slow'],
   ['bootstrap/apply/{container-scripts,host-scripts,write-file}', 'programs', 'test:slow'],

@@ -6,6 +6,7 @@ import {configurationFile} from './cluster-files.ts';
 import {faults, injectFault} from './faults/faults.ts';
 import {openLab, planOf, raiseLab} from './lab.ts';
 import {releaseLocks} from './lock.ts';
+import {prepareImages} from './machines/prepare-images.ts';
 import {removeLab} from './machines/remove.ts';
 import {checkedName, defaultName, repositoryDirectory} from './places.ts';
 import {readPlan, shapeNames, suiteNames} from './plan.ts';
@@ -22,6 +23,7 @@ const usage = [
   '                       --suite trixie: machines and containers of Debian 13, with newer versions of everything;',
   '                       --suite forky: the same of Debian testing;',
   '                       --bare: three machines with Docker and the image, for a bootstrap; --machines 4: four of them',
+  '  images               build the container images ahead of time',
   '  down                 remove it and all it made',
   '  status               its machines and the state of the cluster',
   '  config               print the console’s configuration for it, and where that is',
@@ -35,6 +37,7 @@ const usage = [
 
 const commands: Readonly<Record<string, () => Promise<void>>> = {
   up,
+  images: () => prepareImages(say),
   down: () => removeLab(name),
   status: async () => console.log(await status(planOf(name))),
   config: async () => {

@@ -1,4 +1,6 @@
 import {spawn} from 'node:child_process';
+import {writeFile} from 'node:fs';
+import {getPriority} from 'node:os';
 import {createInterface} from 'node:readline';
 import {signalProcess} from './machines/processes.ts';
 
@@ -38,6 +40,8 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
       stdio: ['pipe', 'pipe', 'pipe'],
       detached: true,
     });
+    // Linux shares the CPU between sessions first, so a low priority has to be that of the session. A kernel without this file does not.
+    if (getPriority() > 0) writeFile(`/proc/${child.pid}/autogroup`, `${getPriority()}`, () => undefined);
     const deadline = setTimeout(() => killGroup(child.pid), options.timeout ?? 60_000);
     let stdout = '';
     let stderr = '';

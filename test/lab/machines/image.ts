@@ -1,12 +1,12 @@
 import {createHash} from 'node:crypto';
-import {existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync} from 'node:fs';
+import {existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {routerImage} from '../../../source/bootstrap/files/router/router-image.ts';
 import {must, plainEnvironment, run} from '../command.ts';
 import {withLock} from '../lock.ts';
 import {cacheDirectory, repositoryDirectory, stateRoot} from '../places.ts';
-import type {SuiteName} from '../plan.ts';
+import {type SuiteName, suiteNames} from '../plan.ts';
 import {buildArguments, imageOf, imagePackages, machinePackages, packagesOf} from '../suite.ts';
 import {proxies} from './packages.ts';
 import {killProcesses} from './processes.ts';
@@ -27,15 +27,22 @@ export async function prepareImage(suite: SuiteName, say: (line: string) => void
   return prepareBuild({suite, name: imageOf(suite), dockerfile, packages: imagePackages(suite)}, say);
 }
 
+export function stopBuilds(): Promise<unknown> {
+  return Promise.all(suiteNames.map(suite => killProcesses(makersOf(suite).PGAF_LAB, () => true)));
+}
+
 /** An image, with the Dockerfile that builds it and the packages that this installs. */
 type Recipe = {suite: SuiteName; name: string; dockerfile: string; packages: readonly string[]};
 
 async function prepareBuild(recipe: Recipe, say: (line: string) => void): Promise<Image> {
   const {suite} = recipe;
+  mkdirSync(stateRoot, {recursive: true});
+  const storageDriver = await storageDriverFor(stateRoot);
+  const folder = join(cacheDirectory(), `${await versionKey(recipe)}-${storageDriver}`);
+  const data = join(folder, 'docker');
+  // The lock may be held for the build of another image.
+  if (existsSync(data)) return {data, storageDriver};
   return withLock(lockOf(suite), async () => {
-    const storageDriver = await storageDriverFor(stateRoot);
-    const folder = join(cacheDirectory(), `${await versionKey(recipe)}-${storageDriver}`);
-    const data = join(folder, 'docker');
     if (existsSync(data)) return {data, storageDriver};
     // A build that was killed leaves child processes that still work in its folder.
     await killProcesses(makersOf(suite).PGAF_LAB, () => true);
@@ -84,6 +91,7 @@ export async function preparePackages(suite: SuiteName, more: readonly string[])
 /** Returns a file for `docker load` with an image. */
 export async function savedImage({data, storageDriver}: Image, name: string): Promise<string> {
   const saved = `${data}.tar`;
+  if (existsSync(saved)) return saved;
   const script = `mount -t tmpfs tmpfs /run
     dockerd --bridge none --iptables=false --exec-root /run/docker --data-root "$1" --storage-driver "$2" >/dev/null 2>&1 &
     until docker version >/dev/null 2>&1; do kill -0 $!; sleep 0.1; done
@@ -265,7 +273,7 @@ async function buildImage({suite, name, dockerfile: file}: Recipe, folder: strin
 
 // overlay2 needs a file system that can be the upper layer of an overlay; where it cannot (an overlay itself), vfs copies.
 async function storageDriverFor(folder: string): Promise<Image['storageDriver']> {
-  const trial = join(folder, '.overlay-trial');
+  const trial = mkdtempSync(join(folder, '.overlay-trial-'));
   for (const name of ['lower', 'upper', 'work', 'merged']) mkdirSync(join(trial, name), {recursive: true});
   const options = `lowerdir=${trial}/lower,upperdir=${trial}/upper,workdir=${trial}/work`;
   const mount = `mount -t overlay -o ${options} overlay ${trial}/merged`;
