@@ -2,19 +2,28 @@ import * as z from 'zod';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
 /** The version of the layout of a backup's folder. pgaf does not touch a backup with a version that it does not know. */
-export const backupFormat = 1;
+export const backupFormat = 2;
 
 /** The name of the file that describes a backup. It is in the backup's folder. */
 export const descriptionFile = 'backup.json';
 
 /** The files of a backup, in the order in which they are unpacked: PGDATA with its manifest, then the content of pg_wal. */
-export const dataFile = 'base.tar';
-export const walFile = 'pg_wal.tar';
+export const dataFile = 'base.tar.gz';
+export const walFile = 'pg_wal.tar.gz';
 
-const storedFile = z.object({name: z.enum([dataFile, walFile]), bytes: z.number(), sha256: z.string()});
+/** Format 1 has them without compression. */
+export const storedFileNames = [dataFile, walFile, 'base.tar', 'pg_wal.tar'] as const;
+
+/** `bytes` and `sha256` are those of the file as it is stored. */
+const storedFile = z.object({
+  name: z.enum(storedFileNames),
+  bytes: z.number(),
+  sha256: z.string(),
+  unpackedBytes: z.number().optional(),
+});
 
 const schema = z.object({
-  format: z.literal(backupFormat),
+  format: z.literal([1, backupFormat]),
   cluster: z.string(),
   formation: z.string(),
   systemIdentifier: z.string(),
@@ -26,6 +35,8 @@ const schema = z.object({
   /** The backup contains every commit that was acknowledged before this time. Null if the primary did not answer. */
   completeUntil: z.iso.datetime().nullable(),
   wal: z.object({timeline: z.number(), start: z.string(), end: z.string()}),
+  /** The size of all databases. The files also have the WAL that was written during the backup. */
+  databaseBytes: z.number().optional(),
   files: z.array(storedFile).length(2),
   /** When pg_verifybackup confirmed the backup; null if it was not run. */
   verifiedAt: z.iso.datetime().nullable(),
@@ -56,6 +67,20 @@ export function descriptionText(description: BackupDescription): string {
   return `${JSON.stringify(description, null, 2)}\n`;
 }
 
+/** The size without compression. */
 export function bytesOf({files}: Pick<BackupDescription, 'files'>): number {
+  return files.reduce((sum, {bytes, unpackedBytes = bytes}) => sum + unpackedBytes, 0);
+}
+
+/** The same for the first file. The receiver of a backup needs it to separate the files. */
+export function dataBytes({files}: Pick<BackupDescription, 'files'>): number {
+  return bytesOf({files: files.slice(0, 1)});
+}
+
+export function storedBytesOf({files}: Pick<BackupDescription, 'files'>): number {
   return files.reduce((sum, {bytes}) => sum + bytes, 0);
+}
+
+export function databaseBytesOf(description: BackupDescription): number {
+  return Math.min(description.databaseBytes ?? Number.POSITIVE_INFINITY, dataBytes(description));
 }

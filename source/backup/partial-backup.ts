@@ -121,7 +121,7 @@ export async function roomFor(folder: string, databaseBytes: number): Promise<Ou
   });
 }
 
-/** The likely size of a backup, with its WAL. */
-export function backupBytes(databaseBytes: number): number {
+/** The size of a backup with its WAL, if the data cannot be compressed. */
+function backupBytes(databaseBytes: number): number {
   return databaseBytes * 1.05 + 128 * 1024 ** 2;
 }

@@ -1,11 +1,11 @@
 import {lstat, readdir, rm, rmdir} from 'node:fs/promises';
 import {join} from 'node:path';
 import {inUsePattern, writerFile} from './backups-folder.ts';
-import {dataFile, descriptionFile, walFile} from './description.ts';
+import {descriptionFile, storedFileNames} from './description.ts';
 import {trialFile} from './trial.ts';
 
 /** The files that pgaf writes into a backup's folder, apart from the in-use marks. The last one names the process that deletes them. */
-const ownFiles: readonly string[] = [dataFile, walFile, descriptionFile, trialFile, writerFile];
+const ownFiles: readonly string[] = [...storedFileNames, descriptionFile, trialFile, writerFile];
 
 /** Says why a backup's folder is not pgaf's alone. Returns undefined if pgaf has written everything in it. */
 export async function whyForeign(folder: string): Promise<string | undefined> {

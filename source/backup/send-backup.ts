@@ -30,7 +30,7 @@ type Received = {exitCode: number | null; stderr: string};
 const startDeadlineMs = 30_000;
 const chunkBytes = 1024 * 1024;
 
-/** The quickest level costs less than ssh and Docker need for the bytes that it saves. Each chunk is flushed, so the receiver sees a slow transfer move. */
+/** For format 1. The quickest level costs less than ssh and Docker need for the bytes that it saves. Each chunk is flushed, so the receiver sees a slow transfer move. */
 const compression = {level: constants.Z_BEST_SPEED, flush: constants.Z_SYNC_FLUSH, chunkSize: chunkBytes};
 
 /**
@@ -72,8 +72,8 @@ export async function sendBackup(
         hash.update(chunk);
         // The command has exited, perhaps because this file is damaged. The rest of the file is only read for its checksum.
         if (end !== undefined) continue;
-        sent += chunk.length;
-        progress(sent, totalBytes);
+        sent += (chunk.length * (file.unpackedBytes ?? file.bytes)) / file.bytes;
+        progress(Math.round(sent), totalBytes);
         yield chunk;
         const early =
           bytesPerSecond === undefined ? 0 : (sent / bytesPerSecond) * 1000 - (performance.now() - startedAt);
@@ -85,7 +85,9 @@ export async function sendBackup(
   let damage: {ok: false; problem: Problem} | undefined;
   try {
     if (before !== '') session.stdin.write(before);
-    await pipeline(chunks, createGzip(compression), session.stdin);
+    await (description.format === 1
+      ? pipeline(chunks, createGzip(compression), session.stdin)
+      : pipeline(chunks, session.stdin));
   } catch (error) {
     session.close();
     damage =

@@ -65,11 +65,11 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
       return bad('command-failed', 'the primary changed during the backup', {remedy: 'run `pgaf backup` again'});
     const end = await endOfCommits(held.value, place.value, primary, range, adapters);
     if (!end.ok) return end;
-    const copied = base.value.bytes;
+    const copied = base.value.unpackedBytes;
     const progress = (bytes: number, walBytes: number) => order.progress(copied + bytes, copied + walBytes);
     const wal = await copyWal(place.value, {...order, progress}, range, end.value.lsn, facts.segmentBytes, adapters);
     if (!wal.ok) return wal;
-    progress(wal.value.bytes, wal.value.bytes);
+    progress(wal.value.unpackedBytes, wal.value.unpackedBytes);
     const {cluster, formation} = order;
     return good({
       format: backupFormat,
@@ -82,9 +82,10 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
       endedAt: adapters.now().toISOString(),
       completeUntil: end.value.askedAt?.toISOString() ?? null,
       wal: {timeline: range.timeline, start: formatLsn(range.start), end: formatLsn(end.value.lsn)},
+      databaseBytes: facts.bytes,
       files: [
-        {name: dataFile, bytes: base.value.bytes, sha256: base.value.sha256},
-        {name: walFile, bytes: wal.value.bytes, sha256: wal.value.sha256},
+        {name: dataFile, bytes: base.value.bytes, sha256: base.value.sha256, unpackedBytes: base.value.unpackedBytes},
+        {name: walFile, bytes: wal.value.bytes, sha256: wal.value.sha256, unpackedBytes: wal.value.unpackedBytes},
       ],
       verifiedAt: null,
     });

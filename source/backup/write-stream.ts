@@ -2,30 +2,39 @@ import {createHash} from 'node:crypto';
 import {createWriteStream} from 'node:fs';
 import type {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
+import {constants, createGzip} from 'node:zlib';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
-export type WrittenFile = {bytes: number; sha256: string; tail: string};
+export type WrittenFile = {bytes: number; sha256: string; unpackedBytes: number; tail: string};
 
 const tailBytes = 8192;
 
-/** Writes a stream to a new file that only its owner may read, and flushes it to disk. `progress` is called with the bytes so far. */
+/** Compresses a stream into a new file that only its owner may read, and flushes it to disk. `progress` is called with the bytes read so far. */
 export async function writeStream(
   source: Readable,
   path: string,
   progress: (bytes: number) => void,
 ): Promise<Outcome<WrittenFile>> {
   const hash = createHash('sha256');
-  let bytes = 0;
+  let [bytes, unpackedBytes] = [0, 0];
   let tail = Buffer.alloc(0);
   try {
     await pipeline(
       source,
       async function* (chunks: AsyncIterable<Buffer>) {
         for await (const chunk of chunks) {
+          unpackedBytes += chunk.length;
+          tail = Buffer.concat([tail, chunk.subarray(-tailBytes)]).subarray(-tailBytes);
+          progress(unpackedBytes);
+          yield chunk;
+        }
+      },
+      // A higher level is much slower, and a watcher shares its CPU with the database.
+      createGzip({level: constants.Z_BEST_SPEED, chunkSize: 256 * 1024}),
+      async function* (chunks: AsyncIterable<Buffer>) {
+        for await (const chunk of chunks) {
           hash.update(chunk);
           bytes += chunk.length;
-          tail = Buffer.concat([tail, chunk.subarray(-tailBytes)]).subarray(-tailBytes);
-          progress(bytes);
           yield chunk;
         }
       },
@@ -36,5 +45,5 @@ export async function writeStream(
       remedy: 'make room there, or give another folder',
     });
   }
-  return good({bytes, sha256: hash.digest('hex'), tail: tail.toString('latin1')});
+  return good({bytes, unpackedBytes, sha256: hash.digest('hex'), tail: tail.toString('latin1')});
 }

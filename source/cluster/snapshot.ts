@@ -330,6 +330,8 @@ export type PostgresReading = {
 
 /** The results of `df` and `du` in a container, in bytes, and other facts that change slowly. */
 export type DiskReading = ContainerChecks & {
+  /** pgaf had a copy of its own under way on the host, at some time since the reading before. */
+  ownCopy?: 'temporary' | 'backup';
   /** The filesystem of PGDATA, and the filesystem of pg_wal if that is a different one. */
   filesystems: readonly Filesystem[];
   walBytes: number | undefined;

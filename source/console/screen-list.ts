@@ -11,7 +11,7 @@ import type {ScreenRecord} from './screen-record.ts';
 import {sessionsScreen} from './sessions/sessions-screen.ts';
 import type {ConsoleState} from './store.ts';
 import {helpScreen, pageScreen} from './text-screens.ts';
-import {undoCopyScreen, undoScreen} from './undo/undo-screens.ts';
+import {undoCopyScreen, undoPartsScreen, undoScreen} from './undo/undo-screens.ts';
 import {editedFilter} from './window-state.ts';
 
 /** Every screen of a console. The footer and the help show the keys in this order. A later record of the same name only adds keys. */
@@ -27,6 +27,7 @@ export const screenRecords: readonly ScreenRecord[] = [
   sessionsScreen,
   undoScreen,
   undoCopyScreen,
+  undoPartsScreen,
   actionScreen,
   helpScreen,
   pageScreen,

@@ -1,6 +1,7 @@
 import {isFilling, withTrend} from '../cluster/readings/disk-trend.ts';
+import {type OwnCopy, ownCopyOn} from '../cluster/readings/own-copies.ts';
 import {current, type Sample} from '../cluster/sample.ts';
-import type {DiskReading, Filesystem} from '../cluster/snapshot.ts';
+import type {DiskReading, Filesystem, HostSnapshot} from '../cluster/snapshot.ts';
 import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
@@ -41,6 +42,8 @@ export type DiskWatch = {
   refresh(): void;
   /** Receives the free space that the psql session has reported. A large change triggers a disk reading at once. */
   see(space: Space): void;
+  /** Receives each change of the host, to learn of pgaf's own copies. */
+  seeHost(more: Partial<HostSnapshot>, before: HostSnapshot): void;
 };
 
 /** Reads the disk of a container's PGDATA at once, then every minute, and more often while it is low or filling. Readings never overlap. */
@@ -61,12 +64,17 @@ export function watchDisk(
   },
   listener: (sample: Sample<DiskReading>) => void,
 ): DiskWatch {
+  let [present, sinceLast]: (OwnCopy | undefined)[] = [];
   const poller = pollSamples(
     {
       source: `df ${container}@${host.name}`,
       clock,
       read: signal => readDisk(host, docker, container, signal, pgdata),
-      refine: withTrend,
+      refine(before, after) {
+        const ownCopy = sinceLast;
+        sinceLast = present;
+        return withTrend(before, {...after, value: {...after.value, ...(ownCopy && {ownCopy})}});
+      },
       restMs: reading => (isFilling(reading) ? soonMs : idleMs),
       backOff: {firstMs: soonMs, maxMs: hangingMs},
     },
@@ -75,6 +83,10 @@ export function watchDisk(
   return {
     close: poller.close,
     refresh: poller.refresh,
+    seeHost(more, before) {
+      present = ownCopyOn({...before, ...more});
+      if (sinceLast !== 'temporary') sinceLast = present ?? sinceLast;
+    },
     see(space) {
       const reading = current(poller.latest());
       if (reading !== undefined && hasMoved(reading, space)) poller.refresh();

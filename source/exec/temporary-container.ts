@@ -1,3 +1,4 @@
+import {freeParts} from '../cluster/disk-budget.ts';
 import {dockerRun} from '../docker/container-command.ts';
 import {dockerProblem} from '../docker/docker-problem.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
@@ -8,8 +9,6 @@ import {size} from '../text/size.ts';
 export const copyFolder = '/tmp/backup';
 
 const shortDeadlineMs = 30_000;
-/** The fraction of a host's disk that must stay free, for the WAL of the databases on that disk. As in df, blocks that only root may use do not count. */
-const freePart = 0.1;
 
 /** A shell condition: less than a twentieth of the container's disk is free. */
 export const isDiskLow = `df -Pk /tmp | awk 'NR == 2 && $4 * 20 < $3 + $4 { print "low" }' | grep -q low`;
@@ -31,10 +30,10 @@ export async function imageWithRoom(
   };
   const image = other === undefined ? await run(['inspect', '--format', '{{.Image}}', container]) : good(other);
   if (!image.ok) return image;
-  const disk = await run(dockerRun([], image.value, ['df', '-Pk', '/']));
+  const disk = await run(dockerRun([], image.value, ['df', '-Pk', '/tmp'], {options: ['--volume', '/tmp']}));
   if (!disk.ok) return disk;
   const [, , used = 0, free = 0] = (disk.value.split('\n').at(-1) ?? '').split(/\s+/).map(word => Number(word) * 1024);
-  const spare = (used + free) * freePart;
+  const spare = (used + free) * freeParts.temporary;
   if (bytes + spare <= free) return image;
   return bad(
     'command-failed',

@@ -22,7 +22,7 @@ import {OverviewScreen} from './overview/overview-screen.tsx';
 import {PageScreen} from './page/page-screen.tsx';
 import {SessionsScreen} from './sessions/sessions-screen.tsx';
 import {TriageScreen} from './triage/triage-screen.tsx';
-import {UndoScreen} from './undo/undo-screen.tsx';
+import {UndoPartsScreen, UndoScreen} from './undo/undo-screen.tsx';
 
 /** A window that is smaller than this shows only the verdict. */
 const smallest = {columns: 40, rows: 8};
@@ -93,6 +93,8 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
       return <TriageScreen screen={screen} />;
     case 'sessions':
       return <SessionsScreen screen={screen} />;
+    case 'undo-parts':
+      return <UndoPartsScreen screen={screen} />;
     case 'undo':
       return <UndoScreen screen={screen} />;
     case 'log':

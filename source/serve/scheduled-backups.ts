@@ -1,10 +1,10 @@
 import {setTimeout as delay} from 'node:timers/promises';
 import {thisWriter} from '../backup/backups-folder.ts';
 import {listBackups} from '../backup/list-backups.ts';
-import {backupBytes, processRuns} from '../backup/partial-backup.ts';
+import {processRuns} from '../backup/partial-backup.ts';
 import {deleteOld} from '../backup/schedule/delete-old.ts';
 import {type Attempt, runSchedule, type ScheduleWork} from '../backup/schedule/run-schedule.ts';
-import type {leaveRoom} from '../backup/watchers/leave-room.ts';
+import {nextBytes} from '../backup/watchers/leave-room.ts';
 import {outcomeLines, trialLine} from '../backup/work/backup-text.ts';
 import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from '../backup/work/backup-work.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
@@ -16,6 +16,7 @@ import {askNobody} from '../ssh/ask.ts';
 import {afterFailover} from './after-failover.ts';
 import {archiveStore} from './archive-schedule.ts';
 import type {ServedCluster} from './service.ts';
+import type {SharedBackups} from './watcher/shared-backups.ts';
 
 /** The longest delay that Node's timers accept. */
 const longestDelayMs = 2 ** 31 - 1;
@@ -24,10 +25,13 @@ const longestDelayMs = 2 ** 31 - 1;
 const sleep: ScheduleWork['sleep'] = (milliseconds, until) =>
   delay(Math.min(milliseconds, longestDelayMs), undefined, {signal: until}).catch(() => undefined);
 
-/** Takes, tests and deletes the backups of a cluster on its configured schedule. `close` interrupts the work, and resolves when it has ended. */
+/**
+ * Takes, tests and deletes the backups of a cluster on its configured schedule. `close` interrupts the work, and resolves when it has ended. On a `watcher`,
+ * it only begins no further work.
+ */
 export function scheduleBackups(
   {configuration: cluster, alarm, log, present}: Pick<ServedCluster, 'configuration' | 'alarm' | 'log' | 'present'>,
-  makeRoom?: typeof leaveRoom,
+  watcher?: SharedBackups,
 ): {close(): Promise<void>} | undefined {
   // Without backups, an archive would keep its WAL for ever.
   const {
@@ -43,18 +47,22 @@ export function scheduleBackups(
   const {signal} = closing;
   const folder = folderOf(cluster);
   const rate = rateText === undefined ? undefined : parseRate(rateText);
-  const common = {cluster, signal, rate: rate?.ok ? rate.value : undefined, note: log, transferred: () => undefined};
+  const common = {cluster, rate: rate?.ok ? rate.value : undefined, note: log, transferred: () => undefined};
   async function attempt<T>(run: (work: BackupWork) => Promise<Outcome<T>>): Promise<Attempt<T>> {
     await afterFailover(
       () => present()?.assessment.verdict,
       milliseconds => sleep(milliseconds, signal),
     );
-    return whileConnected(cluster, {ask: askNobody, signal}, async (collector): Promise<Attempt<T>> => {
-      const verdict = () => assess(collector.snapshot(), Date.now()).verdict;
-      const {primary} = verdict();
-      const ended = await run({...common, collector});
-      return ended.ok ? ended : {...ended, isChanging: verdict().level === 'changing' || verdict().primary !== primary};
-    }).catch(error => bad('internal', errorText(error)));
+    const connected = (until: AbortSignal) =>
+      whileConnected(cluster, {ask: askNobody, signal: until}, async (collector): Promise<Attempt<T>> => {
+        const verdict = () => assess(collector.snapshot(), Date.now()).verdict;
+        const {primary} = verdict();
+        const ended = await run({...common, collector, signal: until});
+        return ended.ok
+          ? ended
+          : {...ended, isChanging: verdict().level === 'changing' || verdict().primary !== primary};
+      }).catch(error => bad('internal', errorText(error)));
+    return watcher === undefined || signal.aborted ? connected(signal) : watcher.take(connected);
   }
 
   const local: Pick<ScheduleWork, 'list' | 'isUndoEnding' | 'take' | 'tryOut' | 'deleteOld'> = {
@@ -65,7 +73,10 @@ export function scheduleBackups(
     isUndoEnding: () => present()?.assessment.findings.some(({code}) => code === 'undo-ends') === true,
     take: isExtra =>
       attempt(async work => {
-        const room = makeRoom && ((bytes: number) => makeRoom(folder, backupBytes(bytes), log));
+        const room = watcher && {
+          isShort: watcher.room.isShort,
+          make: (bytes: number) => watcher.room.makeRoom(stored => nextBytes(stored, bytes)),
+        };
         const stored = await storeBackup(work, folder, isExtra ? 'extra' : 'schedule', room);
         if (!stored.ok) return stored;
         for (const line of outcomeLines(stored.value.backup.description, stored.value.verification)) log(line);
@@ -87,9 +98,10 @@ export function scheduleBackups(
   const times: Omit<ScheduleWork, keyof typeof local> = {
     nextBackup: schedule === undefined ? undefined : cronTimes(schedule, timeZone),
     nextTrial: trials === undefined ? undefined : cronTimes(trials, timeZone),
+    free: watcher?.free,
     now: Date.now,
     sleep,
-    alarm,
+    alarm: (topic, problem) => (signal.aborted ? undefined : alarm(topic, problem)),
     log,
     signal,
   };
@@ -104,7 +116,7 @@ export function scheduleBackups(
   return {
     close() {
       closing.abort();
-      return running;
+      return watcher === undefined ? running : Promise.resolve();
     },
   };
 }

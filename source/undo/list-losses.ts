@@ -1,5 +1,5 @@
 import {join} from 'node:path';
-import {dataFile} from '../backup/description.ts';
+import {dataBytes, dataFile} from '../backup/description.ts';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {walFileName} from '../cluster/wal-files.ts';
 import {interrupted, readLines} from '../exec/program.ts';
@@ -39,7 +39,7 @@ export async function listLosses(work: UndoWork, ways: Ways): Promise<Outcome<Lo
     unread === 0 ? cut : `pgaf could not read ${counted(unread, 'change')} of the catalogs, so a line may be missing`;
   const since = reachOf(ways);
   const listedSince = isCut ? (read.value.beganAt() ?? Number.POSITIVE_INFINITY) : since;
-  return good({since, listedSince, losses: read.value.losses(), tables: read.value.tables(), doubt});
+  return good({since, listedSince, ...read.value.found(), doubt});
 }
 
 function longestStretch({wals}: Ways, {stanza}: ArchiveWay): Stretch | undefined {
@@ -47,15 +47,19 @@ function longestStretch({wals}: Ways, {stanza}: ArchiveWay): Stretch | undefined
   return all.toSorted((one, other) => Number(one.start - other.start))[0];
 }
 
+/** Unpacking a larger backup for its catalogs takes longer than a second reading of the WAL. */
+const mostUnpackedBytes = 4 * 1024 ** 3;
+
 /** It reads again if a `VACUUM FULL` has moved a catalog to a file that it did not follow. */
 async function sinceBackup(
   work: UndoWork,
   way: Way,
   files: ReadonlyMap<number, Catalog> = catalogOids,
 ): Promise<Outcome<LossReader>> {
-  if (way.backup.watcher !== undefined) return sinceOldestWal(work, way);
+  if (way.backup.watcher !== undefined || dataBytes(way.backup.description) > mostUnpackedBytes)
+    return sinceOldestWal(work, way);
   const catalogs = new Catalogs(way.wal.major, files);
-  const archive = join(way.backup.folder, dataFile);
+  const archive = join(way.backup.folder, way.backup.description.files[0]?.name ?? dataFile);
   const failure = await readBackupCatalogs(archive, catalogs, work.signal).catch(errorText);
   if (failure !== undefined) return bad('internal', `${archive} cannot be read: ${failure}`);
   const followed = catalogs.files.size;

@@ -1,7 +1,10 @@
 import type {Lsn} from '../cluster/lsn.ts';
 import {counted, fewNames} from '../text/words.ts';
+import type {History} from './wal/history.ts';
 
-export const changeKinds = [
+const harmlessKinds = ['CREATE', 'RENAME', 'ADD COLUMN', 'COPY', 'INSERT'] as const;
+
+const changeKinds = [
   'DROP DATABASE',
   'DROP SCHEMA',
   'DROP',
@@ -10,15 +13,32 @@ export const changeKinds = [
   'ALTER TYPE',
   'DELETE',
   'UPDATE',
+  ...harmlessKinds,
 ] as const;
 
-/**
- * What happened to one table, column, schema or database. `name` is as SQL takes it. `oid` is that of the table for a column. Only `DELETE` and `UPDATE`
- * have a number of rows.
- */
-export type Change = {kind: (typeof changeKinds)[number]; oid: number; name: string; rows?: number};
+/** What happened to one table, column, schema or database. `name` is as SQL takes it. For a column, `oid` is that of the table. */
+export type Change = {
+  kind: (typeof changeKinds)[number];
+  oid: number;
+  name: string;
+  column?: number;
+  rows?: number;
+  /** With `rows`: the other tables in the foreign keys of this one. */
+  refersTo?: readonly number[];
+};
 
-/** A committed transaction. Its worst change comes first. One that only changes the schema may have none. */
+export function destroys({kind}: Change): boolean {
+  return !harmlessKinds.some(each => each === kind);
+}
+
+/** Any request of an application may change fewer rows than this, so such a commit is no evidence of a script. */
+export const bulkRows = 10;
+
+export function rowsIn(changes: readonly Change[]): number {
+  return changes.reduce((sum, {rows = 0}) => sum + rows, 0);
+}
+
+/** A committed transaction. */
 export type Commit = {
   /** Its own ID, and those of its subtransactions. */
   transactions: readonly number[];
@@ -28,10 +48,12 @@ export type Commit = {
   lsn: Lsn;
   /** The last position at which its database was whole. A DROP DATABASE does its work before it commits. */
   whole: Lsn;
+  /** What it has destroyed, the worst first. */
   changes: readonly Change[];
+  additions: readonly Change[];
 };
 
-/** An accident: the commits in one database that belong together, and have destroyed data. The other fields are those of the first commit. */
+/** A line of the list, or a part of one: commits in one database that seem to belong together. The other fields are those of the first commit. */
 export type Loss = Pick<Commit, 'at' | 'lsn'> & {
   transaction: number;
   database: string;
@@ -52,7 +74,10 @@ export type Losses = {
   listedSince: number;
   /** The newest comes first. */
   losses: readonly Loss[];
+  /** Unusual commits that have destroyed nothing. Only the preview of a loss beside them shows them. */
+  harmless: readonly Loss[];
   tables: readonly KnownTable[];
+  history: History;
   /** Why the list may lack something. */
   doubt: string | undefined;
 };
@@ -89,10 +114,13 @@ export function lossOf(database: string, unsorted: readonly Commit[], alike = 0)
 }
 
 /** The cells of a loss in a list. */
-export function lossCells({changes, commits, alike}: Loss): {what: string; rows: string; names: string} {
-  const kind = changes[0]?.kind ?? '';
+export function lossCells(
+  {commits, alike, ...loss}: Loss,
+  changes: readonly Change[] = loss.changes,
+): {what: string; rows: string; names: string} {
+  const kind = changes[0]?.kind ?? 'other DDL';
   const own = changes.filter(change => change.kind === kind);
-  const rows = own.reduce((sum, change) => sum + (change.rows ?? 0), 0);
+  const rows = rowsIn(own);
   const others = changes.slice(own.length).map(change => `${change.kind} ${change.name}`);
   const names = fewNames([...own.map(({name}) => name), ...others]);
   const notes = [
@@ -102,7 +130,7 @@ export function lossCells({changes, commits, alike}: Loss): {what: string; rows:
   return {
     what: kind,
     rows: rows === 0 ? '' : rows.toLocaleString('en'),
-    names: notes.length === 0 ? names : `${names} (${notes.join(', ')})`,
+    names: notes.length === 0 ? names : `${names} (${notes.join(', ')})`.trim(),
   };
 }
 

@@ -2,9 +2,12 @@ import type {Lsn} from '../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {fewNames} from '../text/words.ts';
 import type {Positions} from './copy/replay.ts';
-import {type Loss, type Losses, lossOf} from './loss.ts';
+import {bulkRows, type Loss, type Losses, lossOf, rowsIn} from './loss.ts';
+import type {Window} from './others/turns.ts';
+import {chosenOf, dropsDatabase, type Part, partsOf, partText, type Selection, wholeLine} from './parts.ts';
 import type {Span} from './rows/difference.ts';
 import {tableNamed} from './table-name.ts';
+import {openSince} from './wal/history.ts';
 
 /** What an undo goes back before. `table` is a name as the user has typed it. Without `span`, pgaf does not know which commits were the accident. */
 export type Moment = Positions & {
@@ -12,10 +15,36 @@ export type Moment = Positions & {
   table: string | undefined;
   span: Span | undefined;
   isDropped: boolean;
+  selection: Selection | undefined;
+  parts: readonly Part[];
+  /** The user has given a time, and pgaf has chosen the line. */
+  isGuess: boolean;
 };
 
-export function momentOfLoss({at, database, commits, changes}: Loss, table?: string): Moment {
-  const isDropped = changes[0]?.kind === 'DROP DATABASE';
+/** With `since`, the earlier copy is that of a time before the first commit. */
+export function momentOfLine(
+  listed: Losses,
+  selection: Selection,
+  table?: string,
+  since?: {at: number; lsn: Lsn},
+): Outcome<Moment> {
+  const parts = partsOf(listed, selection);
+  const chosen = chosenOf(parts, selection);
+  if (!chosen.ok) return chosen;
+  const {database, commits} = chosen.value;
+  const {at, lsn} = since ?? {at: commits[0].at, lsn: commits[0].whole};
+  const known = {...momentOfTime(at, lsn, database, table), selection, parts};
+  if (dropsDatabase(chosen.value)) return good({...known, isDropped: true});
+  const end = commits.at(-1)?.lsn ?? lsn;
+  return good({
+    ...known,
+    end,
+    span: spanOf(chosen.value),
+    window: lsn === end ? undefined : windowOf(listed, chosen.value, lsn, end),
+  });
+}
+
+function spanOf({commits}: Loss): Span {
   const transactions: [number, number][] = [];
   for (const id of commits.flatMap(commit => commit.transactions).sort((one, other) => one - other)) {
     const last = transactions.at(-1);
@@ -25,21 +54,26 @@ export function momentOfLoss({at, database, commits, changes}: Loss, table?: str
   const tables = commits
     .flatMap(commit => commit.changes)
     .flatMap(({kind, oid}) => (/^(?:TRUNCATE|DELETE|UPDATE)$/.test(kind) ? oid : []));
-  const span = {transactions, isOneCommit: commits.length === 1, tables: [...new Set(tables)]};
+  return {transactions, tables: [...new Set(tables)]};
+}
+
+function windowOf({history, tables}: Losses, {database, commits}: Loss, from: Lsn, to: Lsn): Window {
   return {
-    at,
-    database,
-    table,
-    isDropped,
-    lsn: commits[0].whole,
-    end: isDropped ? undefined : commits.at(-1)?.lsn,
-    span: isDropped ? undefined : span,
+    ...{start: openSince(history, from), from, to, files: history.files},
+    own: commits.flatMap(({transactions}) => transactions),
+    schemaCommits: history.schemaCommits.flatMap(each =>
+      each.database === database && each.lsn >= from && each.lsn <= to ? each.lsn : [],
+    ),
+    namesakes: tables.flatMap(each => (each.database === database ? [each.oids] : [])),
   };
 }
 
 /** The data of a time, whatever happened afterwards. `lsn` is that of the first commit after it. */
 export function momentOfTime(at: number, lsn: Lsn | undefined, database: string, table: string | undefined): Moment {
-  return {at, lsn, end: undefined, database, table, span: undefined, isDropped: false};
+  return {
+    ...{at, lsn, end: undefined, window: undefined, database, table},
+    ...{span: undefined, isDropped: false, selection: undefined, parts: [], isGuess: false},
+  };
 }
 
 /** The OIDs of the table that the user has typed. Fails if its database has had no such table. */
@@ -57,12 +91,56 @@ export function oidsOf({tables}: Losses, database: string, typed: string): Outco
   return found.ok ? good(found.value.oids) : found;
 }
 
-/** The accidents of a table after a time, as one. Undefined if the list has none. */
-export function lossAfter({losses}: Losses, time: number, database: string, oids: readonly number[]): Loss | undefined {
-  const later = losses
+/** The accident of a table since a time, if the list leaves no doubt about it. With `isCopy`, the user wants the data of that time itself. */
+export function momentSince(listed: Losses, plain: Moment, isCopy: boolean): Outcome<Moment> {
+  const {at, lsn, database, table} = plain;
+  const later = listed.losses
     .filter(loss => loss.database === database)
-    .map(({commits}) => commits.filter(({at}) => at > time));
-  const concerning = later.filter(commits => commits.some(({changes}) => changes.some(({oid}) => oids.includes(oid))));
-  const dropping = later.filter(([first]) => first?.changes[0]?.kind === 'DROP DATABASE');
-  return lossOf(database, dropping.at(-1) ?? concerning.flat());
+    .flatMap(
+      ({commits, alike}) =>
+        lossOf(
+          database,
+          commits.filter(each => each.at > at),
+          alike,
+        ) ?? [],
+    )
+    .reverse();
+  const dropping = later.find(dropsDatabase);
+  // The first commit after the time may be that of a DROP DATABASE, which has done its work by then.
+  if (dropping !== undefined && (lsn === undefined || dropping.commits[0].whole <= lsn))
+    return momentOfLine(listed, wholeLine(dropping), table);
+  if (dropping !== undefined) return good(plain);
+  const oids = table === undefined ? good([]) : oidsOf(listed, database, table);
+  if (!oids.ok) return oids;
+  if (isCopy) return good(plain);
+
+  const changesOf = ({changes}: Loss) => changes.filter(({oid}) => oids.value.some(each => each === oid));
+  const lines = later.filter(loss => changesOf(loss).length > 0);
+  const parts = lines.map(each => ({...each, isChosen: false}));
+  const isLarge = (loss: Loss) => changesOf(loss).some(({rows = bulkRows}) => rows >= bulkRows);
+  const line = lines.find(loss => loss.alike === 0 && isLarge(loss));
+  if (line === undefined) return good({...plain, parts});
+  // A time alone also brings deleted rows back, but it overwrites no value. So an UPDATE needs more proof.
+  const overwrites = changesOf(line).some(({kind}) => kind === 'UPDATE');
+  const rivals = lines.filter(loss => isLarge(loss) || (overwrites && rowsIn(changesOf(loss)) > loss.commits.length));
+  if (rivals.length > 1)
+    return bad(
+      'configuration',
+      `several lines have changed ${table} since then, and some may be the application's: ${fewNames(rivals.map(each => `${each.transaction} ${partText(each)}`))}`,
+      {
+        remedy: 'type `pgaf undo ID` for the accident, and `--with ID` for more of it',
+      },
+    );
+  const hasOtherSchema = listed.history.schemaCommits.some(
+    each => each.database === database && each.lsn >= (lsn ?? 0n) && each.lsn < line.lsn,
+  );
+  const moment = momentOfLine(
+    listed,
+    wholeLine(line),
+    table,
+    lsn === undefined || hasOtherSchema ? undefined : {at, lsn},
+  );
+  if (!moment.ok) return moment;
+  const further = parts.filter(({transaction}) => !moment.value.parts.some(each => each.transaction === transaction));
+  return good({...moment.value, parts: [...moment.value.parts, ...further], isGuess: true});
 }

@@ -39,6 +39,10 @@ export function openUndo(cluster: ClusterConfiguration, collector: Collector): U
     });
   }
 
+  async function close(): Promise<void> {
+    for (const copy of await Promise.all(copies.splice(0))) if (copy.ok) await copy.value.remove();
+  }
+
   return {
     list: tools => withWays(tools, listLosses),
     after: (time, tools) =>
@@ -50,13 +54,12 @@ export function openUndo(cluster: ClusterConfiguration, collector: Collector): U
           : firstCommitAfter(work, ways, time);
       }),
     copy(moment, tools, isWhole) {
-      const copy = withWays(tools, (work, ways) => openCopy(work, ways, moment, isWhole));
+      // The disk has room for only one.
+      const copy = close().then(() => withWays(tools, (work, ways) => openCopy(work, ways, moment, isWhole)));
       copies.push(copy);
       return copy;
     },
-    async close() {
-      for (const copy of await Promise.all(copies.splice(0))) if (copy.ok) await copy.value.remove();
-    },
+    close,
   };
 }
 

@@ -77,6 +77,14 @@ export async function withPsql<Value>(
   }
 }
 
+export const psqlProgram = ['psql', '-XAtq'];
+
+/** A prepared transaction of the past still holds its locks. */
+export async function endPrepared(psql: Psql): Promise<void> {
+  const query = "select format('rollback prepared %L', gid) from pg_prepared_xacts where database = current_database()";
+  await psql.runAll(await psql.run(query));
+}
+
 function psqlOn(program: Program): Psql {
   const mark = `pgaf_${randomBytes(8).toString('hex')}`;
   const waiting: ((answer: Answer) => void)[] = [];

@@ -11,6 +11,7 @@ export type NodeWal = {
   systemIdentifier: string;
   major: number;
   segmentBytes: number;
+  databaseBytes: number;
   files: ReadonlySet<string>;
   isArchiving: boolean;
   /** The timelines that lead to the present one, the oldest first, each with its end. */
@@ -29,6 +30,7 @@ select jsonb_build_object('lsn', lsn, 'timeline', timeline, 'role', current_user
   'system', (select system_identifier::text from pg_control_system()),
   'major', current_setting('server_version_num')::int / 10000,
   'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
+  'databaseBytes', (select sum(pg_database_size(oid)) from pg_database),
   'isArchiving', current_setting('archive_mode') <> 'off',
   'files', (select json_agg(name) from pg_ls_dir('pg_wal') as name)) from place;`;
 
@@ -42,6 +44,7 @@ export function parseNodeWal(node: ServingNode, line: string): NodeWal | undefin
     systemIdentifier: text(row.system) ?? '',
     major: number(row.major) ?? 0,
     segmentBytes: number(row.segmentBytes) ?? 1,
+    databaseBytes: number(row.databaseBytes) ?? 0,
     files: new Set(texts(row.files)),
     isArchiving: row.isArchiving === true,
     timelines: [...timelinesIn(text(row.history) ?? ''), {timeline: number(row.timeline) ?? 1, end}],

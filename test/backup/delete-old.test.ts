@@ -90,7 +90,7 @@ test.each<[string, () => void]>([
   ['is of an earlier cluster with the same name', () => store(1, {systemIdentifier: '1'})],
   [
     'is of a later format',
-    () => writeFileSync(join(store(1), 'backup.json'), JSON.stringify({...described(1), format: 2})),
+    () => writeFileSync(join(store(1), 'backup.json'), JSON.stringify({...described(1), format: 3})),
   ],
   ['has a file of somebody else', () => writeFileSync(join(store(1), 'notes.txt'), '')],
   ['was taken while the clock was ahead', () => store(1, {startedAt: '2036-01-01T00:00:00.000Z'})],
@@ -116,7 +116,7 @@ test('a backup stays while it is tried or restored', async () => {
   store(2);
   const machine = {writer, runs: () => true, now: Date.now};
   expect(await deleteOld(parent, '2', 1, machine)).toEqual([
-    expect.stringMatching(/1 is outdated, but stays: it is being tried/),
+    expect.stringMatching(/1 is outdated, but stays: a test restore/),
   ]);
   await release();
   expect(await leftAfter(2, 1)).toBe('2');

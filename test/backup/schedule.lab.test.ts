@@ -1,6 +1,7 @@
 import {createHash} from 'node:crypto';
 import {cpSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
+import {gunzipSync, gzipSync} from 'node:zlib';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {parseDocument} from 'yaml';
 import {listBackups} from '../../source/backup/list-backups.ts';
@@ -87,7 +88,7 @@ test(
     const serve = startServe(temporaryFolder(), config);
     await serve.says(/Backup of \S+ from pg_node\d on vm\d, a standby/);
     const isCopied = () =>
-      readdirSync(folder, {recursive: true}).some(name => String(name).endsWith('.partial/base.tar'));
+      readdirSync(folder, {recursive: true}).some(name => String(name).endsWith('.partial/base.tar.gz'));
     await waitUntil('the backup is being copied', minutes, isCopied);
     expect(await ended(start('switchover', '--yes'))).toMatchObject({exitCode: 0});
     expect(await stored()).toEqual([]);
@@ -147,13 +148,14 @@ async function damagedCopy(name: string, damage: 'on this disk' | 'on the way' |
     (await stored()).findLast(({trial}) => trial?.result === 'passed') ?? (await newest());
   const copy = join(folder, name);
   cpSync(original, copy, {recursive: true, filter: path => !path.endsWith('trial.json')});
-  const data = readFileSync(join(copy, 'base.tar'));
+  const data = gunzipSync(readFileSync(join(copy, 'base.tar.gz')));
   // The content of a file follows the 512 bytes of its header.
   if (damage !== 'none') data[data.indexOf('global/1262\0') + 600] = 0x55;
-  writeFileSync(join(copy, 'base.tar'), data);
-  const sha256 = createHash('sha256').update(data).digest('hex');
+  const packed = gzipSync(data);
+  writeFileSync(join(copy, 'base.tar.gz'), packed);
+  const sha256 = createHash('sha256').update(packed).digest('hex');
   const files = description.files.map(file =>
-    damage === 'on the way' && file.name === 'base.tar' ? {...file, sha256} : file,
+    damage !== 'on this disk' && file.name === 'base.tar.gz' ? {...file, sha256, bytes: packed.length} : file,
   );
   const other = damage === 'none' ? {systemIdentifier: '1'} : {};
   writeFileSync(
@@ -163,7 +165,7 @@ async function damagedCopy(name: string, damage: 'on this disk' | 'on the way' |
 }
 
 test.each([
-  ['changed', 'on this disk', /base\.tar has changed since the backup was taken/],
+  ['changed', 'on this disk', /base\.tar\.gz has changed since the backup was taken/],
   ['garbled', 'on the way', /pg_verifybackup found a fault: .*checksum mismatch for file "global\/1262"/],
   ['foreign', 'none', /the data is of another cluster/],
 ] as const)('a %s backup fails its trial, and is not counted', async (name, damage, reason) => {

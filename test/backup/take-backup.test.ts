@@ -75,11 +75,11 @@ describe('taking a backup', () => {
         takenFrom: {node: 'pg_node2', role: 'standby'},
         completeUntil: '2026-01-15T03:12:47.000Z',
         wal: {timeline: 3, start: '0/2000028', end: '0/5000100'},
-        files: [{name: 'base.tar'}, {name: 'pg_wal.tar', bytes: 14}],
+        files: [{name: 'base.tar.gz'}, {name: 'pg_wal.tar.gz', unpackedBytes: 14}],
         verifiedAt: null,
       },
     });
-    expect(readFileSync(join(folder, 'base.tar'), 'utf8')).toBe(`the data ${manifest}`);
+    expect(String(gunzipSync(readFileSync(join(folder, 'base.tar.gz'))))).toBe(`the data ${manifest}`);
     expect(openSessions()).toBe(0);
   });
 

@@ -114,6 +114,7 @@ export async function startPrimary(
     '-U',
     user,
     '-N',
+    '--wal-segsize=1',
     `--pwfile=${passwordFile}`,
     '--auth-local=trust',
     '--auth-host=scram-sha-256',

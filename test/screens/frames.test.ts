@@ -25,7 +25,7 @@ import {logOf} from './fixtures/log-lines.ts';
 import {eventful} from './fixtures/past.ts';
 import {connecting, partlyDown, seenWithEvents, withSilentNode} from './fixtures/snapshots.ts';
 import {consoleState, curveHistory, logPaneState} from './fixtures/states.ts';
-import {undoCopy, undoList} from './fixtures/undo.ts';
+import {undoCopy, undoList, undoParts} from './fixtures/undo.ts';
 
 const small = {columns: 80, rows: 24};
 const medium = {columns: 120, rows: 35};
@@ -250,6 +250,7 @@ const frames: ReadonlyArray<readonly [name: string, state: ConsoleState, size: F
   ],
   ['undo', on(calm, undoList), small],
   ['undo', on(calm, undoList), medium],
+  ['undo-parts', on(calm, undoParts), small],
   ['undo-copy', on(calm, undoCopy), small],
   [
     'question-host-key',

@@ -415,3 +415,22 @@ test('an automatic repair causes one quiet alert although it repeats, and its fa
     {kind: 'repair', urgency: 'normal', title: 'automatic repair hung-keeper failed on pg_node2'},
   ]);
 });
+
+test('backups that are deleted early cause one quiet alert for all VMs, and another only when fewer are left', () => {
+  const seen: Options['seen'] = (snapshot, second, at) => {
+    const room = {
+      kind: second < 15 ? 'deleted' : 'emergency',
+      at: 1e12 + second,
+      backups: second < 10 ? 4 : 3,
+    } as const;
+    return {
+      ...snapshot,
+      hosts: snapshot.hosts.map(host => ({...host, watching: {value: {ageSeconds: 0, room}, at, source: 'test'}})),
+    };
+  };
+  expect(messagesIn(play([], 20, overSsh), {seen})).toMatchObject([
+    {urgency: 'quiet', title: 'a backup was deleted early on vm1', text: expect.stringContaining('4 backups')},
+    {urgency: 'quiet', text: expect.stringContaining('3 backups')},
+    {urgency: 'normal', title: 'a nearly full disk has cost backups on vm1'},
+  ]);
+});

@@ -4,10 +4,8 @@ import {parse, stringify} from 'yaml';
 import {openPhone} from '../bootstrap/watchers/first-user.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {hastenCheckpoints} from '../lab/cluster.ts';
-import {must} from '../lab/command.ts';
 import {type Lab, type LabServer, planOf, raiseLab} from '../lab/lab.ts';
-import {diskDirectory} from '../lab/machines/machine.ts';
-import {installPackages} from '../lab/machines/packages.ts';
+import {giveDisks} from '../lab/machines/own-disks.ts';
 import {loadRouterImage} from '../router/pooled-lab.ts';
 import type {Shape} from './episode.ts';
 
@@ -48,7 +46,7 @@ export async function soakCluster(shape: Shape, standing?: string) {
   }
   if (!existsSync(file)) {
     for (const folder of [home, join(lab.directory, 'archive')]) mkdirSync(folder, {recursive: true});
-    await giveDisks(lab);
+    await giveDisks(lab, '100G');
     await loadRouterImage(lab);
     writeFileSync(file, configurationOf(lab, shape, phone.url));
     await done('bootstrap', '--yes');
@@ -71,19 +69,6 @@ export async function soakCluster(shape: Shape, standing?: string) {
       if (standing === undefined) await lab.down();
     },
   };
-}
-
-/** boot.sh mounts these files. They are sparse, so a full disk takes no room. */
-async function giveDisks(lab: Lab): Promise<void> {
-  await installPackages(() => undefined, [['mkfs.ext4', 'e2fsprogs']]);
-  await Promise.all(
-    lab.hosts().map(async ({name}, index) => {
-      await lab.fault('poweroff', name);
-      const image = join(diskDirectory(planOf(lab.name), index + 1), 'volumes.img');
-      await must(['mkfs.ext4', '-qF', '-m0', '-N100000', '-Elazy_journal_init', image, '100G']);
-      await lab.fault('poweron', name);
-    }),
-  );
 }
 
 function configurationOf(lab: Lab, {failover}: Shape, webhook: string): string {

@@ -129,10 +129,18 @@ describe.each([
     fc.assert(
       fc.property(seconds, fc.integer({min: 0, max: 80_000}), (second, age) => {
         const [at, later] = [second * 1000, (second + age) * 1000];
-        const commits = [{transactions: [7], at, lsn, whole: lsn, changes: []}] as const;
+        const commits = [{transactions: [7], at, lsn, whole: lsn, changes: [], additions: []}] as const;
         const loss = {transaction: 7, at, lsn, database: 'shop', commits, changes: [], alike: 0};
         const [, row = ''] = lossLines(
-          {since: at, listedSince: at, tables: [], losses: [loss], doubt: undefined},
+          {
+            since: at,
+            listedSince: at,
+            tables: [],
+            harmless: [],
+            history: {files: [], running: [], schemaCommits: []},
+            losses: [loss],
+            doubt: undefined,
+          },
           machineZone,
         );
         const [, day, time = ''] = row.trim().split(/ +/);

@@ -1,10 +1,9 @@
 import fc from 'fast-check';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
-import {psqlProgram} from '../../source/undo/bring-back/accident.ts';
 import {createTables, newTablesOf} from '../../source/undo/bring-back/new-tables.ts';
 import {leftoverFile, previewLines, resultLines} from '../../source/undo/bring-back/return-words.ts';
 import {createDatabase} from '../../source/undo/bring-back/whole-database.ts';
-import {orProblem, outputOf, withPsql} from '../../source/undo/psql.ts';
+import {orProblem, outputOf, psqlProgram, withPsql} from '../../source/undo/psql.ts';
 import {parseArchive} from '../../source/undo/schema/archive.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {type PlainServer, plainServer} from './plain-server.ts';
@@ -78,33 +77,6 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
     expect(previewLines(await preview())).toEqual(['Nothing differs: all that the accident changed is as before.']);
     expect(await undo()).toMatchObject({isComplete: true});
     for (const table of ['customers', 'invoices']) expect(await checksum(table)).toBe(await checksum(table, 'before'));
-  });
-
-  test('what the application has written between the commits of an accident stays', async () => {
-    await server.copy('live');
-    await live(shop);
-    await server.copy('before', 'live');
-    const commit = async (statement: string) =>
-      Number(await live(`begin; ${statement}; select txid_current(); commit`));
-    const first = await commit('update invoices set total = 0 where id <= 10');
-    await live(
-      'insert into invoices (customer, total) values (1, 777); update invoices set total = 888 where id = 30; update customers set city = null',
-    );
-    const last = await commit('update invoices set total = 0 where id between 11 and 20');
-    await server.copy('after', 'live');
-    const tables = [Number(await live("select 'invoices'::regclass::oid"))];
-    await (
-      await server.compare({
-        transactions: [
-          [first, first],
-          [last, last],
-        ],
-        isOneCommit: false,
-        tables,
-      })
-    ).undo();
-    expect(await live('select id, total from invoices where total <> id order by id')).toBe('30|888\n31|777');
-    expect(await live('select count(city) from customers')).toBe('0');
   });
 
   test('with only a time, what is missing comes back, and a row that differs is a conflict', async () => {

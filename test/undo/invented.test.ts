@@ -1,32 +1,72 @@
-import {afterAll, beforeAll, describe, test} from 'vitest';
+import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {type Commit, lossOf} from '../../source/undo/loss.ts';
+import {momentOfLine} from '../../source/undo/moment.ts';
+import {wholeLine} from '../../source/undo/parts.ts';
+import {must} from '../../source/undo/psql.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {seedsOf} from '../effort.ts';
 import {playSeed, type Stage} from './invented/play.ts';
-import {type PlainServer, plainServer} from './plain-server.ts';
+import {type ReplayedServer, replayedServer} from './replayed-server.ts';
 
 /** These have each found a fault. */
-const known = [130, 140, 395, 468];
-const seeds = [...new Set([...seedsOf({usual: 6, thorough: 30}), ...known])];
+const known = {'one commit': [130, 140, 395, 468], interleaved: [85]};
 const programs = serverPrograms();
 
 describe.skipIf(programs === undefined)('invented accidents', () => {
-  let server: PlainServer;
+  let server: ReplayedServer;
+  let backup: Awaited<ReturnType<ReplayedServer['begin']>>;
   beforeAll(async () => {
-    server = await plainServer(programs ?? '');
+    server = await replayedServer(programs ?? '');
   }, 300_000);
   afterAll(() => server.close());
 
-  const prepare: Stage['prepare'] = async (schema, mistakes) => {
-    await server.copy('live');
-    await server.sql('live', schema);
-    const span = await server.accident(mistakes);
-    await server.copy('oracle', 'before');
-    return async () => {
-      const {isComplete, tallies, leftovers, reordered} = await (await server.compare(span)).undo();
-      const told = JSON.stringify({tallies, leftovers});
-      return {isComplete, isReordered: reordered.length > 0, leftovers: leftovers.map(({label}) => label), told};
-    };
-  };
+  const stage = (): Stage => ({
+    ...server,
+    async prepare(schema) {
+      await server.sql('postgres', 'drop database if exists oracle with (force)');
+      backup = await server.begin(schema);
+      await server.sql('postgres', 'create database oracle template live owner app strategy file_copy', 'admin');
+    },
+    commit: statements => server.sql('live', statements),
+    async undo(ids, takesGuess) {
+      const {listed, compare} = await backup.list();
+      const isOwn = ({transactions: [id = 0]}: Commit) => ids.includes(id);
+      const own = lossOf(
+        'live',
+        [...listed.losses, ...listed.harmless].flatMap(({commits}) => commits.filter(isOwn)),
+      );
+      if (own === undefined) return {isComplete: true, isReordered: false, leftovers: [], told: 'the list has nothing'};
+      const lines = listed.losses.filter(({commits}) => commits.some(isOwn));
+      const shape = ({changes}: Commit) => changes.map(({kind, name}) => `${kind} ${name}`);
+      for (const line of lines) {
+        const shapes = line.commits.filter(isOwn).flatMap(shape);
+        expect(
+          line.commits.filter(each => !isOwn(each) && !shape(each).some(one => shapes.includes(one))),
+          'the application has joined a line',
+        ).toEqual([]);
+        const shown = must(momentOfLine(listed, wholeLine(line))).parts.flatMap(({commits}) => commits);
+        expect(shown, 'the preview lacks a commit').toEqual(expect.arrayContaining([...own.commits, ...line.commits]));
+      }
+      const line = (takesGuess && lines.findLast(({commits}) => commits.every(isOwn))) || own;
+      const {isComplete, tallies, leftovers, reordered} = await (
+        await compare(must(momentOfLine(listed, wholeLine(line))))
+      ).undo();
+      return {
+        ...{isComplete, isReordered: reordered.length > 0, isPart: line.commits.length < own.commits.length},
+        leftovers: leftovers.map(({label}) => label),
+        told: JSON.stringify({
+          undone: line.commits.map(({transactions}) => ids.indexOf(transactions[0] ?? 0)),
+          tallies,
+          leftovers,
+        }),
+      };
+    },
+  });
 
-  test.each(seeds)('seed %i', seed => playSeed(seed, {...server, prepare}));
+  test.each([...new Set([...seedsOf({usual: 0, thorough: 30}), ...known['one commit']])])('one commit, seed %i', seed =>
+    playSeed(seed, stage()),
+  );
+  test.each([...new Set([...seedsOf({usual: 2, thorough: 60}), ...known.interleaved])])('interleaved, seed %i', seed =>
+    playSeed(seed, stage(), 'interleaved'),
+  );
 });

@@ -1,5 +1,7 @@
+import {execFileSync} from 'node:child_process';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {bad, good} from '../../source/outcome/outcome.ts';
+import {programText} from '../../source/programs/program-text.ts';
 import {despiteRecycling} from '../../source/undo/wal/recycled.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {listedServer} from './listed-server.ts';
@@ -167,4 +169,19 @@ describe.skipIf(programs === undefined)('the list of losses, from the WAL of a r
     const found = lines.find((line: string) => line.startsWith('first ')).split(/[ /]/);
     expect((BigInt(`0x${found[1]}`) << 32n) + BigInt(`0x${found[2]}`)).toBe(losses[0]?.lsn);
   });
+});
+
+test('once single rows are usual, only a second with many more of them leaves the node, with the seconds around it', () => {
+  const seconds = Array.from({length: 60}, (_, second) => Array(second === 40 ? 200 : 10).fill(second)).flat();
+  const records = seconds.flatMap((second, id) =>
+    [
+      'DELETE off 1 flags 0x00 KEYS_UPDATED , blkref #0: rel 1663/5/20000 blk 0',
+      `COMMIT 2027-01-02 03:00:${`${second}`.padStart(2, '0')}.000000 UTC`,
+    ].map(words => `rmgr: any len (rec/tot): 54/ 54, tx: ${id + 9}, lsn: 0/1, prev 0/1, desc: ${words}`),
+  );
+  const program = programText('undo/reduce-wal.awk', {MOST_COMMITS: 100});
+  const printed = execFileSync('awk', [program], {input: records.join('\n'), encoding: 'utf8'});
+  expect(printed.match(/(?<=03:00:)\d+/g)?.map(Number)).toEqual(
+    seconds.filter(each => each < 10 || Math.abs(each - 40) < 2),
+  );
 });

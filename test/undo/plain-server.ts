@@ -3,10 +3,10 @@ import {dirname} from 'node:path';
 import {text} from 'node:stream/consumers';
 import pg from 'pg';
 import {bad, good} from '../../source/outcome/outcome.ts';
-import {findAccident, psqlProgram} from '../../source/undo/bring-back/accident.ts';
+import {type Accident, findAccident} from '../../source/undo/bring-back/accident.ts';
 import {bringBack, isComplete} from '../../source/undo/bring-back/bring-back.ts';
 import {previewOf} from '../../source/undo/bring-back/preview.ts';
-import {type Database, withPsql} from '../../source/undo/psql.ts';
+import {type Database, psqlProgram, withPsql} from '../../source/undo/psql.ts';
 import type {Span} from '../../source/undo/rows/difference.ts';
 import type {Patience} from '../../source/undo/schema/change-schema.ts';
 import {inDatabase} from '../../source/undo/undo-work.ts';
@@ -22,7 +22,7 @@ export async function plainServer(programs: string) {
   const {primary, close} = await startPrimary(
     programs,
     {user: 'admin', password: 'secret', database: 'shop'},
-    'full_page_writes = off',
+    'full_page_writes = off\nwal_keep_size = 256MB\nautovacuum = off',
   );
   const admin = await primary.client();
   const folder = dirname(String((await admin.query('show data_directory')).rows[0].data_directory));
@@ -30,10 +30,10 @@ export async function plainServer(programs: string) {
   const env = {PGHOST: folder, PGPORT: `${primary.port}`, PGUSER: 'admin', PATH: `${programs}:${process.env.PATH}`};
 
   const database =
-    (name: string): Database =>
+    (name: string, server = {}): Database =>
     async argv => {
       const [program = '', ...words] = inDatabase(name, argv);
-      const child = spawn(program, words, {env});
+      const child = spawn(program, words, {env: {...env, ...server}});
       const errors = text(child.stderr);
       const status = new Promise(resolve => child.on('close', resolve));
       const ended = status.then(async code => (code === 0 ? good(undefined) : bad('command-failed', await errors)));
@@ -68,7 +68,7 @@ export async function plainServer(programs: string) {
 
   async function copy(name: string, template = 'template0'): Promise<void> {
     await admin.query(`drop database if exists ${name} with (force)`);
-    await admin.query(`create database ${name} template ${template} owner app`);
+    await admin.query(`create database ${name} template ${template} owner app strategy file_copy`);
   }
   const transaction = async () => Number((await admin.query('select txid_current() as id')).rows[0].id);
 
@@ -79,12 +79,15 @@ export async function plainServer(programs: string) {
     await sql('live', statements, user);
     const last = await transaction();
     await copy('after', 'live');
-    return {transactions: [[first, last]], isOneCommit: true, tables: []};
+    return {transactions: [[first, last]], tables: []};
   }
 
   async function compare(span: Span | undefined, table?: string) {
     const after = span && {database: database('after'), span};
-    const found = await findAccident({before: database('before'), after, folder}, table, () => undefined);
+    return undoOf(await findAccident({before: database('before'), after, folder}, table, () => undefined));
+  }
+
+  function undoOf(found: Accident) {
     let [runs, bytes] = [0, 0];
     async function undo(patience = muchPatience) {
       const sent = (more: number) => {
@@ -105,7 +108,7 @@ export async function plainServer(programs: string) {
   }
 
   return {
-    ...{folder, client, database, run, sql, copy, transaction, accident, compare},
+    ...{folder, env, undoOf, client, database, run, sql, copy, transaction, accident, compare},
     async close() {
       await admin.end();
       await close();

@@ -17,7 +17,7 @@ test('bytes that are no WAL record list no loss, and stop nothing', () => {
       const reader = lossReader(new Catalogs(15), 2 ** 24, from);
       reader.read(`record 1/${position.toString(16)} ${bytes.toString('hex')}`);
       reader.read(`commit 2/0 2026-12-20 03:00:00.000000 ${bytes.readUInt32LE(4)}`);
-      expect(reader.losses()).toEqual([]);
+      expect(reader.found().losses).toEqual([]);
     }),
   );
 });

@@ -12,7 +12,7 @@ import type {Recovery} from './stanza.ts';
  * Restores a backup, replays the WAL, and stops the server. Arguments: the label of the backup, the lines of the target, and the node's PGDATA, which
  * has the WAL that is not archived yet. The server has a network here, so it listens nowhere and starts no job.
  */
-const recoverScript = `
+export const recoverScript = `
 ${fetchFunction}
 wal=\${3:-$PGDATA}/pg_wal
 ${copyVariables}
@@ -24,7 +24,8 @@ restore_command = 'pgbackrest \\$options --pg1-path=$PGDATA --no-archive-async -
 $2
 END
 ${startServerLines}
-pg_ctl stop --silent --timeout 3600`.trim();
+kill -INT $server 2>/dev/null
+wait $server`.trim();
 
 /** Gives a held container the data of a moment. A second container does the work, with the network and the settings of the node, and ends with the first. */
 export function recoverInto(
@@ -33,12 +34,13 @@ export function recoverInto(
   recovery: Recovery,
   tools: StepTools,
   wal: 'archive only' | 'also from the node',
+  action: 'promote' | 'shutdown' = 'promote',
 ): Promise<Outcome<void>> {
   const [held, node] = [place.node.container, source.node.container];
   const container = `${held}-recovery`;
   const words = [
     recovery.backup.label,
-    targetLines(recovery),
+    targetLines(recovery, action),
     wal === 'archive only' ? '/none' : (source.owner.pgdata ?? ''),
   ];
   const argv = dockerRun(place.docker, image, backrestArgv(options, recoverScript, words), {

@@ -8,7 +8,10 @@ export const fetchFunction = `fetch() { folder=$1 label=$2; shift 2
 }`;
 
 /** The lines of postgresql.conf that end a recovery at its target. */
-export function targetLines({timeline, target}: Pick<Recovery, 'target'> & {timeline: number | 'latest'}): string {
+export function targetLines(
+  {timeline, target}: Pick<Recovery, 'target'> & {timeline: number | 'latest'},
+  action: 'promote' | 'shutdown' = 'promote',
+): string {
   const stop =
     'time' in target
       ? `recovery_target_time = '${new Date(target.time).toISOString().replace('T', ' ').replace('Z', '+00')}'`
@@ -17,7 +20,7 @@ export function targetLines({timeline, target}: Pick<Recovery, 'target'> & {time
     stop,
     `recovery_target_inclusive = ${'before' in target ? 'off' : 'on'}`,
     `recovery_target_timeline = '${timeline}'`,
-    'recovery_target_action = promote',
+    `recovery_target_action = ${action}`,
   ].join('\n');
 }
 

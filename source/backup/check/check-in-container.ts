@@ -4,7 +4,7 @@ import type {ServingNode} from '../../exec/node-session.ts';
 import {copyFolder, imageWithRoom, isDiskLow} from '../../exec/temporary-container.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {type BackupDescription, bytesOf, dataFile} from '../description.ts';
+import {type BackupDescription, bytesOf, dataBytes} from '../description.ts';
 import {keptImageFor} from '../kept-version.ts';
 import {sendBackup, unpackFunction} from '../send-backup.ts';
 
@@ -84,11 +84,11 @@ export async function checkInContainer(
     if (!prepared.ok && adapters.signal.aborted) break;
     if (!prepared.ok || !image.ok) continue;
     const name = `pgaf-${check.name}-${adapters.mark}`;
-    const base = description.files.find(file => file.name === dataFile)?.bytes ?? 0;
+    const base = dataBytes(description);
     const guarded = ['sh', '-c', guardScript, 'guard', String(base), check.script, ...prepared.value.argv];
     const argv = dockerRun(docker, image.value, guarded, {
       interactive: true,
-      options: ['--name', name, ...prepared.value.options],
+      options: ['--volume', '/tmp', '--name', name, ...prepared.value.options],
     });
     const remove = [...docker, 'rm', '--force', '--volumes', name];
     const received = await sendBackup({folder, description}, {host, argv, afterLoss: remove}, adapters);

@@ -38,8 +38,9 @@ unset PGOPTIONS PGSERVICE PGHOSTADDR`;
 export const startServerLines = `: >/tmp/server.log
 nice postgres </dev/null >>/tmp/server.log 2>&1 &
 server=$!
-until grep -q 'ready to accept connections' /tmp/server.log; do
-  kill -0 $server 2>/dev/null || { grep -E 'PANIC:|FATAL:|ERROR: \\[|by signal' /tmp/server.log >&2 || tail -n 1 /tmp/server.log >&2; exit 1; }
+has_ended() { grep -q -E 'ready to accept|shutdown at recovery target' /tmp/server.log; }
+until has_ended; do
+  kill -0 $server 2>/dev/null || has_ended || { grep -E 'PANIC:|FATAL:|ERROR: \\[|by signal' /tmp/server.log >&2 || tail -n 1 /tmp/server.log >&2; exit 1; }
   grep -ahos 'recovering [0-9A-F][0-9A-F]*' /proc/[0-9]*/cmdline
   sleep 0.3
 done`;

@@ -92,6 +92,7 @@ export async function deleteBackup(folder: string, machine: Machine): Promise<st
 
 async function reasonToStay(folder: string, {writer, runs, now}: Machine): Promise<string | undefined> {
   for (const name of (await readdir(folder)).filter(each => inUsePattern.test(each)))
-    if (await isStillUsed(join(folder, name), writer, runs, now())) return 'it is being tried or restored';
+    if (await isStillUsed(join(folder, name), writer, runs, now()))
+      return 'a test restore, a restore or an undo reads it';
   return whyForeign(folder);
 }

@@ -16,6 +16,8 @@ export type ScheduleWork<Backup extends Scheduled = StoredBackup> = {
   nextTrial: NextTime | undefined;
   /** The stored backups of the cluster, the newest first. */
   list(): Promise<readonly Backup[]>;
+  /** Resolves when nobody else takes a backup. */
+  free?: ((signal: AbortSignal) => Promise<void>) | undefined;
   take(isExtra: boolean): Promise<Attempt<Backup>>;
   /** Whether the WAL since the newest backup is about to go. */
   isUndoEnding?(): boolean;
@@ -77,6 +79,7 @@ export async function runSchedule<Backup extends Scheduled>(work: ScheduleWork<B
   };
 
   while (!signal.aborted) {
+    await work.free?.(signal);
     const stored = await work.list();
     if (signal.aborted) return;
     const now = work.now();

@@ -1,57 +1,54 @@
-import {mkdir, statfs} from 'node:fs/promises';
-import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
-import {size} from '../../text/size.ts';
-import {thisWriter} from '../backups-folder.ts';
-import {bytesOf} from '../description.ts';
-import {isChecked, listBackups} from '../list-backups.ts';
-import {processRuns} from '../partial-backup.ts';
-import {deleteBackup} from '../schedule/delete-old.ts';
+import {
+  type Disk,
+  freeParts,
+  leastBackups,
+  undoReserve,
+  usableBytes,
+  usualCompression,
+} from '../../cluster/disk-budget.ts';
+import {bytesOf, databaseBytesOf, storedBytesOf} from '../description.ts';
+import {isChecked} from '../list-backups.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 
-/** A watcher's backups share their disk with a node, so they leave this part of it free. */
-const freePart = 0.2;
+/* Which backups of a watcher have to go before their time. `backups` has the newest first. */
 
-type Disk = {freeBytes: number; totalBytes: number};
+/** `lackingBytes` is what is missing even without all that may go. Then none goes. */
+export type Shortage = {doomed: readonly StoredBackup[]; lackingBytes: number};
 
-/**
- * The backups that have to go, the oldest first, so that `bytes` more fit. `lackingBytes` is what is missing even then. The newest good backup always
- * stays, and no backup goes for a new one that does not fit anyway. `backups` has the newest first.
- */
-export function inTheWay(
-  backups: readonly StoredBackup[],
-  {freeBytes, totalBytes}: Disk,
-  bytes: number,
-): {doomed: readonly StoredBackup[]; lackingBytes: number} {
-  const kept = backups.find(isChecked) ?? backups[0];
+/** The oldest go first. The newest `kept` good ones always stay. */
+function freeing(backups: readonly StoredBackup[], bytes: number, kept: number): Shortage {
   const doomed: StoredBackup[] = [];
-  let lackingBytes = bytes + totalBytes * freePart - freeBytes;
-  for (const backup of backups.toReversed()) {
-    if (lackingBytes <= 0 || backup === kept) continue;
+  let lackingBytes = bytes;
+  for (const backup of spare(backups, kept)) {
+    if (lackingBytes <= 0) break;
     doomed.push(backup);
-    lackingBytes -= bytesOf(backup.description);
+    lackingBytes -= storedBytesOf(backup.description);
   }
-  return {doomed: lackingBytes > 0 && bytes > 0 ? [] : doomed, lackingBytes: Math.max(0, lackingBytes)};
+  return lackingBytes > 0 ? {doomed: [], lackingBytes} : {doomed, lackingBytes: 0};
 }
 
-/** Deletes old backups until `bytes` more fit, and the node still has its room. With 0, it only gives room back to a node that has grown. */
-export async function leaveRoom(folder: string, bytes: number, log: (line: string) => void): Promise<Outcome<void>> {
-  const look = async () => {
-    const [{backups}, {bavail, blocks, bsize}] = await Promise.all([listBackups(folder), statfs(folder)]);
-    return inTheWay(backups, {freeBytes: bavail * bsize, totalBytes: blocks * bsize}, bytes);
-  };
-  try {
-    await mkdir(folder, {recursive: true, mode: 0o700});
-    const {doomed, lackingBytes} = await look();
-    for (const backup of doomed) {
-      const reason = await deleteBackup(backup.folder, {writer: thisWriter(), runs: processRuns, now: Date.now});
-      if (reason !== undefined) return bad('configuration', `${backup.folder} is in the way, and stays: ${reason}`);
-      log(`${backup.folder} was deleted, to leave room for the node`);
-    }
-    if (lackingBytes === 0 || bytes === 0) return good(undefined);
-    return bad('configuration', `another backup would leave the node on ${thisWriter().machine} too little room`, {
-      remedy: `enlarge the disks by ${size(lackingBytes / (1 - freePart))}, or keep the backups in an archive: \`backup.archive\``,
-    });
-  } catch (error) {
-    return bad('internal', `${folder}: ${errorText(error)}`);
-  }
+/** The backups that may go, the oldest first. */
+export function spare(backups: readonly StoredBackup[], kept = 1): readonly StoredBackup[] {
+  const best = backups.toSorted((one, other) => Number(isChecked(other)) - Number(isChecked(one))).slice(0, kept);
+  return backups.filter(each => !best.includes(each)).reverse();
+}
+
+export function forNewBackup(backups: readonly StoredBackup[], disk: Disk, bytes: number): Shortage {
+  return freeing(backups, bytes + usableBytes(disk) * freeParts.stored - disk.freeBytes, 1);
+}
+
+/** If the room for all kept WAL cannot be had, an undo soon after a backup still can. */
+export function forUndo(backups: readonly StoredBackup[], disk: Disk): Shortage {
+  const data = backups[0] === undefined ? 0 : databaseBytesOf(backups[0].description);
+  const withWal = (walBytes?: number) =>
+    freeing(backups, undoReserve(disk, data, walBytes) - disk.freeBytes, leastBackups);
+  if (withWal().lackingBytes === 0) return withWal();
+  return withWal(0).lackingBytes === 0 ? {doomed: spare(backups, leastBackups), lackingBytes: 0} : withWal(0);
+}
+
+/** The likely size of the next backup. One of a much smaller database says nothing about its compression. */
+export function nextBytes([newest]: readonly StoredBackup[], databaseBytes: number): number {
+  const last = newest?.description;
+  const isLike = last !== undefined && last.format > 1 && bytesOf(last) > databaseBytes / 2;
+  return 1.1 * databaseBytes * (isLike ? storedBytesOf(last) / bytesOf(last) : usualCompression);
 }

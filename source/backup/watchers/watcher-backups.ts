@@ -1,7 +1,8 @@
+import {randomBytes} from 'node:crypto';
 import {createReadStream} from 'node:fs';
 import {join} from 'node:path';
 import {watcherBackups} from '../../docker/watcher/watcher-volume.ts';
-import {programOf} from '../../exec/program.ts';
+import {programOf, readLines} from '../../exec/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {descriptionFile, parseDescription} from '../description.ts';
@@ -47,7 +48,7 @@ export async function* readStoredFile(
   file: string,
   {hostOf, signal}: {hostOf?: HostOf | undefined; signal: AbortSignal},
 ): AsyncGenerator<Buffer> {
-  if (watcher === undefined) return yield* createReadStream(join(folder, file), {highWaterMark: 1024 ** 2});
+  if (watcher === undefined) return yield* createReadStream(join(folder, file), {highWaterMark: 128 * 1024});
   const argv = [...watcher.prefix, 'cat', `${watcherBackups}/${name}/${file}`];
   const opened = await hostOf?.(watcher.host)?.session(argv, {deadlineMs: 30_000, signal, afterLoss: ['true']});
   if (opened?.ok !== true) throw new Error(opened?.problem.message ?? `${watcher.host} is not connected`);
@@ -60,4 +61,33 @@ export async function* readStoredFile(
   } finally {
     program.close();
   }
+}
+
+/** Writes the mark of `markInUse` for its own process, which ends with its input, or after a day. */
+export const markScript = `trap 'rm -f "$1"' EXIT
+printf '{"machine":"%s","process":%s}\\n' "$(uname -n)" $$ >"$1" && echo marked && timeout 86400 cat`;
+
+/** Keeps a watcher from deleting a backup until the returned function is called. */
+export async function markOnWatcher(
+  name: string,
+  watcher: NonNullable<StoredBackup['watcher']>,
+  {hostOf, signal}: {hostOf: HostOf; signal: AbortSignal},
+  warn: (line: string) => void,
+): Promise<() => Promise<void>> {
+  const file = `${watcherBackups}/${name}/in-use-${randomBytes(6).toString('hex')}.json`;
+  const afterLoss = [...watcher.prefix, 'rm', '-f', file];
+  const opened = await hostOf(watcher.host)?.session([...watcher.prefix, 'sh', '-c', markScript, 'mark', file], {
+    deadlineMs: 30_000,
+    signal,
+    afterLoss,
+  });
+  const program =
+    opened?.ok === true ? programOf(opened.value, {container: 'the watcher', host: watcher.host}, signal) : undefined;
+  const marked = Promise.withResolvers<boolean>();
+  if (
+    program === undefined ||
+    !(await Promise.race([marked.promise, readLines(program, () => marked.resolve(true)).then(() => false)]))
+  )
+    warn(`warning: the backup ${name} cannot be marked as in use on ${watcher.host}`);
+  return async () => void program?.stdin.end();
 }

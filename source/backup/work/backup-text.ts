@@ -3,7 +3,7 @@ import {safeLine} from '../../text/safe-line.ts';
 import {size} from '../../text/size.ts';
 import {aligned} from '../../text/words.ts';
 import type {Verification} from '../check/verify-backup.ts';
-import {type BackupDescription, bytesOf} from '../description.ts';
+import {type BackupDescription, storedBytesOf} from '../description.ts';
 import {isInFuture} from '../list-backups.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import {type Trial, trialFile} from '../trial.ts';
@@ -16,7 +16,7 @@ export function outcomeLines(description: BackupDescription, verification: Verif
       ? `the primary did not answer: the newest commits may be missing, it ends at ${wal.end}`
       : `it has every commit that was acknowledged before ${completeUntil}`;
   return [
-    `Stored ${size(bytesOf(description))}; ${until}`,
+    `Stored ${size(storedBytesOf(description))}; ${until}`,
     verification.kind === 'sound'
       ? `pg_verifybackup found no fault (on ${verification.host})`
       : `The backup was not checked: ${verification.problem.message}`,
@@ -35,7 +35,7 @@ export function backupLines(backups: readonly StoredBackup[], now: number): read
     return [
       name,
       isInFuture(backup, now) ? 'IN THE FUTURE' : ageOf(description.startedAt, now),
-      size(bytesOf(description)),
+      size(storedBytesOf(description)),
       description.verifiedAt === null && trial?.result !== 'passed' ? 'not checked' : 'checked',
       `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}${watcher ? `, on ${watcher.host}` : ''}`,
       trialCell(backup, now),

@@ -68,7 +68,9 @@ export async function storeBackup(
   work: BackupWork,
   parent: string,
   by: 'person' | 'bootstrap' | 'schedule' | 'extra',
-  makeRoom: (databaseBytes: number) => Promise<Outcome<void>> = bytes => roomFor(parent, bytes),
+  room: {make(databaseBytes: number): Promise<Outcome<void>>; isShort?(): boolean} = {
+    make: bytes => roomFor(parent, bytes),
+  },
 ): Promise<Outcome<{backup: StoredBackup; verification: Verification}>> {
   const {cluster, collector, rate, note} = work;
   const source = sourceOf(work);
@@ -84,7 +86,12 @@ export async function storeBackup(
   note(`Backup of ${cluster.name} from ${from.node} on ${from.host}, ${why}`);
   const adapters = adaptersOf(work);
   const disk = () => current(collector.snapshot().hosts.find(({name}) => name === from.host)?.nodeDisk);
-  const whyFull = watchFilling(from.node, disk);
+  const whyNodeIsFull = watchFilling(from.node, disk);
+  const shortage = bad('cancelled', `less than a tenth of the disk of ${writer.machine} is free`, {
+    remedy: 'make room there',
+  }).problem;
+  // The size of a compressed backup is only an estimate.
+  const whyFull = () => whyNodeIsFull() ?? (room.isShort?.() === true ? shortage : undefined);
   const filling = new AbortController();
   const unsubscribe = collector.subscribe(() => {
     if (whyFull() !== undefined) filling.abort();
@@ -98,7 +105,7 @@ export async function storeBackup(
         folder: partial.folder,
         rate: rate?.text,
         progress: progressOf(work, 'copied'),
-        check: ({bytes}) => makeRoom(bytes),
+        check: ({bytes}) => room.make(bytes),
       },
       {...adapters, signal: AbortSignal.any([work.signal, filling.signal])},
     );

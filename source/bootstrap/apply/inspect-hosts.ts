@@ -7,6 +7,7 @@ import type {OwnDocker} from '../../docker/own-docker.ts';
 import {bad, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';
+import {growthLines} from '../checks/kept-wal.ts';
 import {type DesiredArchive, stanzaIn} from '../files/archive-files.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
@@ -94,7 +95,14 @@ export async function inspectHosts(
   const checks = [...planned.checks, ...(await checkArchiveMounts(cluster, reach)), ...(watchers?.checks ?? [])];
   const kept = watchers?.kind === 'kept' ? [`the watchers stay as they are: ${watchers.why}`] : [];
   const plan = kept.length === 0 ? planned.plan : {...planned.plan, notes: [...(planned.plan.notes ?? []), ...kept]};
-  const found = {surveys, lacksBackup, watchers, ...planned, plan, checks};
+  const found = {
+    surveys,
+    lacksBackup,
+    watchers,
+    ...planned,
+    plan: {...plan, growth: growthLines(cluster, surveys)},
+    checks,
+  };
   if (options.restore !== undefined && restored !== undefined && found.misfit === undefined) {
     const restoredFrom = await readRestoredFrom(found.cluster, adapters.host, docker);
     const {keepPassword} = options;

@@ -144,7 +144,10 @@ function wholePlan(proposed: Proposed, situation: Situation, backsUp: boolean): 
       ...(proposed.options.rolling ? (plan.waitingExtensions ?? []) : []),
       ...(backsUp ? ['Copy a first backup to this machine, so that undo works.'] : []),
     ],
-    later: laterSentences(proposed.options.rolling ? {...plan, renewals: [], waitingExtensions: []} : plan),
+    later: [
+      ...(plan.growth ?? []),
+      ...laterSentences(proposed.options.rolling ? {...plan, renewals: [], waitingExtensions: []} : plan),
+    ],
     details: [...checkLines(checks, hosts), '', ...bootstrapPlanLines(plan)],
   };
 }

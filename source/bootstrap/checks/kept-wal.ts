@@ -1,21 +1,68 @@
+import {
+  type Disk,
+  leastBackups,
+  mostDatabaseBytes,
+  usableBytes,
+  usualWalSizes,
+  walSizesFor,
+} from '../../cluster/disk-budget.ts';
 import {parameterValue} from '../../postgres/setup/parameter-value.ts';
+import {size} from '../../text/size.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 
-/** In MB. pg_autoctl sets the first, and the second is the default of PostgreSQL. */
-const usualSizes = {wal_keep_size: 8192, max_wal_size: 1024};
-
 export const lessWalAdvice = 'write a smaller size in the configuration: `bootstrap.parameters: {wal_keep_size: 1GB}`';
 
-/** The size to which the WAL of every node grows. With an archive that takes hours, because each minute with a commit uses up a whole file. */
-export function keptWalBytes({nodes, settings}: DesiredCluster, surveys: readonly HostSurvey[]): number {
-  const servers = surveys.flatMap(({servers}) => nodes.flatMap(({container}) => servers.get(container) ?? []));
-  const megabytes = Object.entries(usualSizes).map(([name, usual]) => {
-    const written = settings.parameters[name] ?? servers[0]?.parameters.get(name) ?? usual;
-    const value = Number(parameterValue(String(written), 'integer', 'MB'));
-    return Number.isFinite(value) ? value : usual;
+/** The share of each node in the disk of its host. */
+function disksOf({nodes}: DesiredCluster, surveys: readonly HostSurvey[]): readonly Disk[] {
+  return surveys.flatMap(({host, usedBytes, freeBytes}) => {
+    const count = nodes.filter(node => node.host === host).length;
+    return count === 0 || usedBytes === undefined || freeBytes === undefined
+      ? []
+      : {usedBytes: usedBytes / count, freeBytes: freeBytes / count};
   });
-  return megabytes.reduce((sum, each) => sum + each) * 1024 ** 2;
+}
+
+/** The sizes that a new cluster needs for its smallest disk, where the usual ones are too large. */
+export function firstWalParameters(
+  cluster: DesiredCluster,
+  surveys: readonly HostSurvey[],
+): Readonly<Record<string, string>> {
+  const sizes = walSizesFor(Math.min(...disksOf(cluster, surveys).map(usableBytes)), cluster.settings.hasArchive);
+  const smaller = (['wal_keep_size', 'max_wal_size'] as const).filter(name => sizes[name] < usualWalSizes[name]);
+  return Object.fromEntries(smaller.map(name => [name, `${sizes[name]}MB`]));
+}
+
+function isNew({nodes}: DesiredCluster, surveys: readonly HostSurvey[]): boolean {
+  return !surveys.some(({containers, servers}) =>
+    nodes.some(({container}) => containers.has(container) || servers.has(container)),
+  );
+}
+
+function walSizesOf(cluster: DesiredCluster, surveys: readonly HostSurvey[]): typeof usualWalSizes {
+  const [server] = surveys.flatMap(({servers}) => cluster.nodes.flatMap(({container}) => servers.get(container) ?? []));
+  const first = isNew(cluster, surveys) ? firstWalParameters(cluster, surveys) : {};
+  const megabytes = (name: keyof typeof usualWalSizes) => {
+    const written =
+      cluster.settings.parameters[name] ?? server?.parameters.get(name) ?? first[name] ?? usualWalSizes[name];
+    const value = Number(parameterValue(String(written), 'integer', 'MB'));
+    return Number.isFinite(value) ? value : usualWalSizes[name];
+  };
+  return {wal_keep_size: megabytes('wal_keep_size'), max_wal_size: megabytes('max_wal_size')};
+}
+
+/** The size to which the WAL of every node grows. With an archive that takes hours, because each minute with a commit uses up a whole file. */
+export function keptWalBytes(cluster: DesiredCluster, surveys: readonly HostSurvey[]): number {
+  return Object.values(walSizesOf(cluster, surveys)).reduce((sum, each) => sum + each) * 1024 ** 2;
+}
+
+/** How large the databases of a new cluster may grow. */
+export function growthLines(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly string[] {
+  const disks = disksOf(cluster, surveys);
+  if (disks.length === 0 || !isNew(cluster, surveys)) return [];
+  const backups = cluster.settings.watch === true && cluster.settings.hasArchive !== true ? leastBackups : 0;
+  const most = Math.min(...disks.map(disk => mostDatabaseBytes(disk, walSizesOf(cluster, surveys), backups)));
+  return [`The databases may grow to ${size(most)}, beside WAL${backups > 0 ? ', backups' : ''} and an undo.`];
 }
 
 /** The part of that WAL which the nodes on a host do not have yet. */

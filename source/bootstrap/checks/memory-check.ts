@@ -1,5 +1,5 @@
 import {counted} from '../../text/words.ts';
-import {sizeOf} from '../files/container-memory.ts';
+import {sizeOf, watcherMebibytes} from '../files/container-memory.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {failedCheck, type HostCheck, passed, warned} from './host-check.ts';
@@ -8,6 +8,8 @@ const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;
 /** The memory that a nearly idle server needs in addition to shared_buffers: for processes, connections and work_mem. */
 const leastBeside = 256 * mebibyte;
+/** HAProxy with its check, and PgBouncer. */
+const routerBytes = 64 * mebibyte;
 
 /**
  * Whether the servers of a host fit into its memory. pg_autoctl gives each server, also the monitor, a quarter of the host's memory as shared_buffers
@@ -25,8 +27,14 @@ export function memoryCheck(
   const own = sizeOf(settings.parameters.shared_buffers);
   const needed = here.map(each => ({each, buffers: (isMonitor(each) ? undefined : own) ?? tuned(memory)}));
   const limit = sizeOf(settings.memory);
-  const sum = needed.reduce((total, {buffers}) => total + buffers + leastBeside, 0);
-  const text = `it has ${shown(memory)} of memory for ${counted(here.length, 'server')} with ${needed.map(({buffers}) => shown(buffers)).join(' and ')} of shared_buffers`;
+  const others = [
+    ...(settings.watch === true ? [{name: 'the watcher', bytes: watcherMebibytes * mebibyte}] : []),
+    ...(settings.router === undefined ? [] : [{name: 'the router', bytes: routerBytes}]),
+  ];
+  const beside = others.reduce((total, {bytes}) => total + bytes, 0);
+  const more = beside === 0 ? '' : `, and ${shown(beside)} for ${others.map(({name}) => name).join(' and ')}`;
+  const sum = needed.reduce((total, {buffers}) => total + buffers + leastBeside, beside);
+  const text = `it has ${shown(memory)} of memory for ${counted(here.length, 'server')} with ${needed.map(({buffers}) => shown(buffers)).join(' and ')} of shared_buffers${more}`;
   if (sum > memory) {
     const remedy = 'lower bootstrap.parameters.shared_buffers, move a server to another host, or add memory';
     return refuse(host, 'memory', title, text, remedy);
@@ -41,8 +49,8 @@ export function memoryCheck(
       'set bootstrap.parameters.shared_buffers to a quarter of bootstrap.memory, or raise bootstrap.memory';
     return refuse(host, 'memory', title, evidence, remedy);
   }
-  if (limit !== undefined && limit * here.length > memory) {
-    const evidence = `${here.length} containers may use ${shown(limit)} each, and it has ${shown(memory)} of memory`;
+  if (limit !== undefined && limit * here.length + beside > memory) {
+    const evidence = `${here.length} containers may use ${shown(limit)} each${more}, and it has ${shown(memory)} of memory`;
     return warned(host, 'memory', title, evidence, 'lower bootstrap.memory');
   }
   return memory / Math.max(1, here.length) < gibibyte

@@ -3,6 +3,8 @@ import type {DesiredCluster} from './desired-cluster.ts';
 const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;
 
+export const watcherMebibytes = 256;
+
 /**
  * The size of /dev/shm for Compose: half of the memory, as Linux has it outside a container. It is a limit, and takes no memory until it is used.
  * Docker's 64 MB are too little for a parallel VACUUM or join.

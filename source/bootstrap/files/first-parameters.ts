@@ -13,8 +13,11 @@ const firstParameters: Readonly<Record<string, string>> = {
 };
 
 /** The lines for psql that set them. PostgreSQL 13 does not know all of them. */
-export function firstParameterStatements(configured: Readonly<Record<string, string>>): readonly string[] {
-  return Object.entries(firstParameters)
+export function firstParameterStatements(
+  configured: Readonly<Record<string, string>>,
+  more: Readonly<Record<string, string>> = {},
+): readonly string[] {
+  return Object.entries({...firstParameters, ...more})
     .filter(([name]) => !(name in configured))
     .map(
       ([name, value]) =>

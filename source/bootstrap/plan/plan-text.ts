@@ -114,7 +114,7 @@ export function refusedLine(checks: readonly ShownCheck[]): string {
 export function shortPlanLines(plan: BootstrapPlan, hosts?: readonly string[]): readonly string[] {
   return [
     ...planSentences(plan, hosts).map((sentence, index) => `${String(index + 1).padStart(3)}. ${sentence}`),
-    ...laterSentences(plan).map(sentence => `  -  ${sentence}`),
+    ...[...(plan.growth ?? []), ...laterSentences(plan)].map(sentence => `  -  ${sentence}`),
   ];
 }
 

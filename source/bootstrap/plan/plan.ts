@@ -45,6 +45,8 @@ export type BootstrapPlan = {
   waitingExtensions?: readonly string[];
   /** Notes for the user. They are shown before the first step and after the last. */
   notes?: readonly string[];
+  /** For a new cluster: how large its databases may grow. */
+  growth?: readonly string[];
 };
 
 /**

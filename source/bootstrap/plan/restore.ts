@@ -1,5 +1,5 @@
 import {windowText} from '../../backup/archive/stanza.ts';
-import {dataFile, bytesOf as storedBytes} from '../../backup/description.ts';
+import {dataBytes, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {dockerOn, dockerRun} from '../../docker/container-command.ts';
@@ -259,5 +259,5 @@ export function applicationPasswordStatement(user: string, verifier: string): st
 
 /** The size in bytes of a backup's first file. The restore script needs it to separate the files in its input. */
 export function firstFileBytes({description}: StoredBackup): number {
-  return description.files.find(({name}) => name === dataFile)?.bytes ?? 0;
+  return dataBytes(description);
 }

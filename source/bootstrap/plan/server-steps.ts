@@ -1,5 +1,6 @@
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {dockerExec, dockerOn, dockerRun} from '../../docker/container-command.ts';
+import {firstWalParameters} from '../checks/kept-wal.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {firstParameterStatements} from '../files/first-parameters.ts';
@@ -109,7 +110,10 @@ export function parameterSteps(
   );
   const names = [...Object.keys(parameters), ...reset.map(({name}) => name)];
   // The standbys copy them from the first node. They are not noted, so that no later bootstrap resets them.
-  const first = server === undefined && alone ? firstParameterStatements(parameters) : [];
+  const first =
+    server === undefined && alone
+      ? firstParameterStatements(parameters, firstWalParameters(cluster, found.surveys))
+      : [];
   const isSet = changed.length === 0 && reset.length === 0 && first.length === 0;
   const what = `parameters of ${node.container}`;
   const was = [

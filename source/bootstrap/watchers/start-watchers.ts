@@ -9,6 +9,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {fewNames} from '../../text/words.ts';
 import type {BootstrapWork, Inspection} from '../apply/inspect-hosts.ts';
+import {watcherMebibytes} from '../files/container-memory.ts';
 import {sectionsOf, type WatchersPlan} from './plan-watchers.ts';
 import {removalSteps} from './remove-watchers.ts';
 import {watcherLabel} from './survey-watchers.ts';
@@ -26,7 +27,17 @@ import {
 } from './watcher-files.ts';
 
 /** A watcher must not harm the node beside it. If the VM runs out of memory, the kernel kills the watcher first. */
-const limits = ['--memory', '256m', '--cpus', '1', '--oom-score-adj', '500', '--cap-drop', 'ALL', '--read-only'];
+const limits = [
+  '--memory',
+  `${watcherMebibytes}m`,
+  '--cpus',
+  '1',
+  '--oom-score-adj',
+  '500',
+  '--cap-drop',
+  'ALL',
+  '--read-only',
+];
 const logging = ['--log-driver', 'json-file', '--log-opt', 'max-size=10m', '--log-opt', 'max-file=2'];
 
 type Wanted = Extract<WatchersPlan, {settings: string}> & {key: {private: string; public: string}};

@@ -9,7 +9,7 @@ const shortestMs = 15_000;
 /** The least growth that counts as a trend. WAL grows in segments of 16 MiB, and one or two more mean nothing. */
 const leastGrowthBytes = 33_554_432;
 
-/** pgaf forecasts a full disk only if less than this fraction is free. Otherwise every nightly backup would raise an alarm. */
+/** pgaf forecasts a full disk only if less than this fraction is free. Otherwise every import would raise an alarm. */
 const halfFull = 0.5;
 
 /** Adds the free space of the last minutes to each filesystem of a sample. That history starts again when somebody frees space. */
@@ -18,9 +18,15 @@ export function withTrend(
   after: {value: DiskReading; at: number; source: string},
 ): Sample<DiskReading> {
   const old = latest(before)?.value.filesystems ?? [];
+  const walGrowth = Number(after.value.walBytes) - Number(latest(before)?.value.walBytes) || 0;
   const filesystems = after.value.filesystems.map(filesystem => {
     const same = old.find(each => each.mount === filesystem.mount && each.device === filesystem.device);
-    const recent = (same?.trend ?? []).filter(({at}) => after.at - at <= windowMs && at < after.at);
+    // Beside a copy of pgaf's own, only the growth of the WAL counts.
+    const isApart = after.value.ownCopy === undefined || same === undefined || filesystem.holds === 'WAL';
+    const copied = isApart ? 0 : same.freeBytes - filesystem.freeBytes - (old.length === 1 ? walGrowth : 0);
+    const recent = (same?.trend ?? [])
+      .filter(({at}) => after.at - at <= windowMs && at < after.at)
+      .map(({at, freeBytes}) => ({at, freeBytes: freeBytes - copied}));
     // Recycled WAL frees a little space now and then. More than 1 % of the disk means that somebody has freed space.
     const wasFreed =
       filesystem.freeBytes - (recent.at(-1)?.freeBytes ?? filesystem.freeBytes) > filesystem.totalBytes / 100;

@@ -14,7 +14,13 @@ export type WatcherStatus = {
   formerLead?: FormerLead | undefined;
   /** Its newest usable backup. `stamp` changes with a newer one, and with a trial. */
   backup?: {at: number; stamp: string; local: LocalBackups} | undefined;
+  /** It `takes` or tests a backup, or it `copies` one, or is about to. */
+  backupWork?: 'takes' | 'copies' | undefined;
+  room?: RoomNews | undefined;
 };
+
+/** The last time that the disk of a watcher was too small, and how many backups it has kept then. */
+export type RoomNews = {kind: 'deleted' | 'emergency' | 'no-undo'; at: number; backups: number};
 
 export type Lead = {
   since: number;

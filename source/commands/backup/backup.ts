@@ -1,4 +1,4 @@
-import {bytesOf} from '../../backup/description.ts';
+import {storedBytesOf} from '../../backup/description.ts';
 import {findBackup} from '../../backup/find-backup.ts';
 import {doubtsAbout, isInFuture, listBackups} from '../../backup/list-backups.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
@@ -102,7 +102,7 @@ function backupDocument(backup: StoredBackup, now: number): object {
     folder,
     ageSeconds,
     isInFuture: isInFuture(backup, now),
-    bytes: bytesOf(description),
+    bytes: storedBytesOf(description),
     ...description,
     trial: trial ?? null,
     ...(trial === undefined && {unreadTrial}),

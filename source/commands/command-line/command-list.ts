@@ -260,9 +260,12 @@ export const commands = {
     exits: exitMeanings.backupTry,
   },
   undo: {
-    usage: 'undo [ID] [--list] [--at TIME] [--database NAME] [--table NAME] [--new-name] [--new-database]',
+    usage:
+      'undo [ID] [--with IDS] [--without IDS] [--list] [--at TIME] [--database NAME] [--table NAME] [--new-name] [--new-database]',
     help: 'bring back what a DROP, a TRUNCATE, a DELETE or an UPDATE destroyed',
     options: {
+      with: text('IDS', 'also take back these lines, such as 7413,7415'),
+      without: text('IDS', 'leave out these parts of the line; --dry-run shows them'),
       list: toggle('only list what destroyed data'),
       at: text('TIME', 'take a table from this time, such as 20m or "2026-12-20 03:00"'),
       database: text('NAME', 'the database of that table'),

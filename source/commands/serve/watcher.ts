@@ -1,7 +1,5 @@
 import {once} from 'node:events';
-import {leaveRoom} from '../../backup/watchers/leave-room.ts';
 import {bad} from '../../outcome/outcome.ts';
-import {scheduleBackups} from '../../serve/scheduled-backups.ts';
 import {startWatcher} from '../../serve/watcher/watcher.ts';
 import type {Flags} from '../command-line/arguments.ts';
 import {configurationStatus} from '../command-line/exit-status.ts';
@@ -22,7 +20,7 @@ export async function serveAsWatcher(flags: Flags<'serve'>, host: string): Promi
     });
     return complain(problem, configurationStatus, io);
   }
-  const environment = serviceEnvironment(io, [served => scheduleBackups(served, leaveRoom)]);
+  const environment = serviceEnvironment(io, []);
   const watcher = startWatcher(cluster, host, environment);
   if (!io.signal.aborted) await once(io.signal, 'abort');
   await watcher.close();

@@ -1,5 +1,8 @@
 import {openControllingTerminal} from '../../terminal/line-dialog.ts';
 import type {Choice} from '../../undo/bring-back/choices.ts';
+import type {Losses} from '../../undo/loss.ts';
+import {partLines} from '../../undo/part-words.ts';
+import {hasId, partsOf, type Selection, toggled} from '../../undo/parts.ts';
 
 export function hasTerminal(): boolean {
   return process.stdin.isTTY && process.stdout.isTTY;
@@ -13,6 +16,27 @@ export async function askLine(prompt: string): Promise<string | undefined> {
   } finally {
     dialog?.close();
   }
+}
+
+/** A word that is no ID becomes NaN. */
+export function idsIn(typed = ''): readonly number[] {
+  return (typed.match(/[^\s,]+/g) ?? []).map(word => (/^\d+$/.test(word) ? Number(word) : Number.NaN));
+}
+
+/** Lets the user correct which commits are the accident, before the copies are made for them. Undefined if they leave. */
+export async function chooseParts(
+  listed: Losses,
+  selection: Selection,
+  print: (line: string) => void,
+): Promise<Selection | undefined> {
+  const parts = partsOf(listed, selection);
+  if (parts.length < 2) return selection;
+  for (const line of ['', ...partLines(parts, 'pgaf has guessed which commits belong together.', false)]) print(line);
+  const answer = await askLine('enter: continue   ID: switch between undo and keep   q: leave  > ');
+  if (answer === undefined || answer === 'q') return undefined;
+  if (answer === '') return selection;
+  const named = parts.filter(part => idsIn(answer).some(id => hasId(part, id)));
+  return chooseParts(listed, named.reduce(toggled, selection), print);
 }
 
 /** Lets the user look with psql until they choose how the tables come back. Undefined if they leave. */

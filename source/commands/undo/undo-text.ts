@@ -5,6 +5,7 @@ import type {Zone} from '../../text/zone.ts';
 import {lookLines} from '../../undo/copy/copy-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
 import {type Losses, lossCells, noLoss} from '../../undo/loss.ts';
+import {partLines} from '../../undo/part-words.ts';
 
 /** The newest loss comes last, beside the prompt. */
 export function lossLines({since, losses, doubt}: Losses, zone: Zone): readonly string[] {
@@ -41,7 +42,14 @@ export function copyLines(copy: Copy, now: number, zone: Zone): readonly string[
   return [
     '',
     `A copy of ${moment.database} from just before ${momentText(moment.at, now, zone)}:`,
-    ...lookLines(copy).map(line => `  ${line}`.trimEnd()),
+    ...[
+      ...partLines(
+        moment.parts,
+        `To change that: pgaf undo ${moment.selection?.line.transaction} --with ID --without ID`,
+        false,
+      ),
+      ...lookLines(copy),
+    ].map(line => `  ${line}`.trimEnd()),
     '',
   ];
 }

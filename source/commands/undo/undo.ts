@@ -8,8 +8,9 @@ import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {machineZone} from '../../text/zone.ts';
 import {isAsBefore} from '../../undo/bring-back/return-words.ts';
-import {lossAfter, type Moment, momentOfLoss, momentOfTime, oidsOf} from '../../undo/moment.ts';
+import {type Moment, momentOfLine, momentOfTime, momentSince, oidsOf} from '../../undo/moment.ts';
 import {openUndo, type Undo} from '../../undo/open-undo.ts';
+import {hasId} from '../../undo/parts.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {type ActOptions, act, actionStatus, type Chosen} from '../act/act.ts';
 import type {ActRecord} from '../act/follow-action.ts';
@@ -19,11 +20,13 @@ import {onTerminal} from '../exec.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {complain} from '../io/endings.ts';
 import {problemLines} from '../io/problem-lines.ts';
-import {askLine, chooseWay, hasTerminal} from './undo-questions.ts';
+import {askLine, chooseParts, chooseWay, hasTerminal, idsIn} from './undo-questions.ts';
 import {copyLines, lossesDocument, lossLines} from './undo-text.ts';
 
 export type UndoOptions = ActOptions & {
   list: boolean;
+  with: string | undefined;
+  without: string | undefined;
   newName: boolean;
   newDatabase: boolean;
   at: string | undefined;
@@ -73,8 +76,14 @@ export async function undoCommand(
 
 function askedFor(
   transaction: string | undefined,
-  {at, database, table, list, newName, newDatabase}: UndoOptions,
+  {at, database, table, list, newName, newDatabase, ...parts}: UndoOptions,
 ): Outcome<Asked> {
+  const ids = [parts.with, parts.without].flatMap(idsIn);
+  if (ids.some(Number.isNaN) || (ids.length > 0 && transaction === undefined))
+    return wrongUsage(
+      '--with and --without take IDs, and need the ID of a line',
+      'for example: pgaf undo 7412 --with 7413,7415',
+    );
   if (newDatabase && (newName || table !== undefined))
     return wrongUsage('--new-database brings back every table, so it takes neither --table nor --new-name');
   if (list && (transaction ?? at) !== undefined) return wrongUsage('--list takes neither an ID nor a time');
@@ -94,7 +103,7 @@ function askedFor(
 async function findMoment(
   undo: Undo,
   asked: Asked,
-  {list, json, table, database, newName, isAsking}: UndoOptions & {isAsking: boolean},
+  {list, json, table, database, newName, isAsking, ...parts}: UndoOptions & {isAsking: boolean},
   tools: StepTools,
   io: CommandIo,
 ): Promise<Outcome<Moment | undefined>> {
@@ -114,11 +123,14 @@ async function findMoment(
   const asks = isAsking && !list && !json && losses.length > 0;
   const id = asked.transaction ?? (asks ? await askLine('Type an ID to look at the data from before it: ') : '');
   if (id === undefined || id === '') return good(undefined);
-  const loss = losses.find(({commits}) => commits.some(({transactions}) => `${transactions[0]}` === id));
+  const loss = losses.find(each => hasId(each, Number(id)));
   if (loss === undefined)
     return bad('configuration', `the list has no ID ${id}`, {remedy: '`pgaf undo --list` shows the IDs'});
   const known = table === undefined ? good([]) : oidsOf(listed.value, loss.database, table);
-  return known.ok ? good(momentOfLoss(loss, table)) : known;
+  if (!known.ok) return known;
+  const given = {line: loss, added: idsIn(parts.with), leftOut: idsIn(parts.without)};
+  const selection = asks ? await chooseParts(listed.value, given, tools.note) : given;
+  return selection === undefined ? good(undefined) : momentOfLine(listed.value, selection, table);
 }
 
 /** The accidents of a table since a time. A copy under a new name has the data of that time itself. */
@@ -130,18 +142,9 @@ async function momentAt(
 ): Promise<Outcome<Moment>> {
   const lsn = await undo.after(at, tools);
   if (!lsn.ok) return lsn;
-  const plain = good(momentOfTime(at, lsn.value, database, table));
+  const plain = momentOfTime(at, lsn.value, database, table);
   const listed = await undo.list(tools);
-  if (!listed.ok || at < listed.value.listedSince) return plain;
-  const oids = table === undefined ? good([]) : oidsOf(listed.value, database, table);
-  if (!oids.ok) return oids;
-  const loss = lossAfter(listed.value, at, database, oids.value);
-  const moment = loss && momentOfLoss(loss, table);
-  // The first commit after the time may be that of a DROP DATABASE, which has done its work by then.
-  const isTooLate =
-    moment?.isDropped === true && (lsn.value === undefined || moment.lsn === undefined || moment.lsn <= lsn.value);
-  if (moment === undefined || isTooLate) return moment === undefined ? plain : good(moment);
-  return isCopy || moment.isDropped ? plain : good(moment);
+  return !listed.ok || at < listed.value.listedSince ? good(plain) : momentSince(listed.value, plain, isCopy);
 }
 
 function refusal(problem: Problem): Chosen {

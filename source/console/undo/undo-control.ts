@@ -1,16 +1,17 @@
 import type {StepTools} from '../../actions/action.ts';
 import {followTransfer} from '../../actions/run/transfer.ts';
 import {bad, errorText, type Outcome} from '../../outcome/outcome.ts';
-import type {Loss} from '../../undo/loss.ts';
-import {momentOfLoss} from '../../undo/moment.ts';
+import type {Losses} from '../../undo/loss.ts';
+import {momentOfLine} from '../../undo/moment.ts';
 import type {Undo} from '../../undo/open-undo.ts';
+import type {Selection} from '../../undo/parts.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {Screen} from '../screen.ts';
 import type {ConsoleState} from '../store.ts';
 import type {Coming} from './coming.ts';
 
-/** Runs the steps of an undo for its two screens. The connections end when the user leaves the list, and the copy when they leave its page. */
-export type UndoControl = {open(): void; look(loss: Loss): void; close(): Promise<unknown>};
+/** Runs the steps of an undo for its screens. The connections end when the user leaves the list, and the copy when they leave its page. */
+export type UndoControl = {open(): void; look(listed: Losses, selection: Selection): void; close(): Promise<unknown>};
 
 type Name = 'undo' | 'undo-copy';
 
@@ -32,7 +33,7 @@ export function controlUndo({store, set, show, notify, environment, ask, now}: C
 
   const unsubscribe = store.subscribe(state => {
     if (leaving.size === 0) return;
-    const others = state.screens.filter(({name}) => name !== 'undo' && name !== 'undo-copy');
+    const others = state.screens.filter(({name}) => !name.startsWith('undo'));
     // The action uses up the copy, so its screen leads back to the cluster.
     if (isActing(state) && others.length < state.screens.length) set({screens: others}, true);
     for (const name of ['undo-copy', 'undo'] as const)
@@ -75,11 +76,21 @@ export function controlUndo({store, set, show, notify, environment, ask, now}: C
         (screen, list) => (screen.name === 'undo' ? {...screen, list} : screen),
       );
     },
-    look(loss) {
-      show({name: 'undo-copy', loss, copy: {note: 'starting a temporary container'}, scroll: 0});
+    look(listed, selection) {
+      const moment = momentOfLine(listed, selection);
+      if (!moment.ok) return notify(moment.problem.message, 'warning');
+      // Other commits need other copies.
+      set({screens: store.getState().screens.filter(({name}) => !name.startsWith('undo-'))}, true);
+      show({
+        name: 'undo-copy',
+        listed,
+        moment: moment.value,
+        copy: {note: 'starting a temporary container'},
+        scroll: 0,
+      });
       void follow(
         'undo-copy',
-        (undo, tools) => undo.copy(momentOfLoss(loss), tools),
+        (undo, tools) => undo.copy(moment.value, tools),
         (screen, copy) => (screen.name === 'undo-copy' ? {...screen, copy} : screen),
       );
     },

@@ -4,6 +4,9 @@ import type {Choice} from '../../undo/bring-back/choices.ts';
 import {lookLines} from '../../undo/copy/copy-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
 import type {Loss, Losses} from '../../undo/loss.ts';
+import type {Moment} from '../../undo/moment.ts';
+import {partLines} from '../../undo/part-words.ts';
+import {type Part, partsOf, type Selection, toggled, wholeLine} from '../../undo/parts.ts';
 import {weights} from '../keys/hint.ts';
 import {type ScreenNamed, topScreen, withNode} from '../screen.ts';
 import {type Controls, type OwnKey, type ScreenRecord, within} from '../screen-record.ts';
@@ -13,7 +16,8 @@ import {type Coming, resultOf, statusOf} from './coming.ts';
 declare module '../screen.ts' {
   interface ScreenStates {
     undo: {list: Coming<Losses>; row: number};
-    'undo-copy': {loss: Loss; copy: Coming<Copy>} & Scrolled;
+    'undo-copy': {listed: Losses; moment: Moment; copy: Coming<Copy>} & Scrolled;
+    'undo-parts': {listed: Losses; selection: Selection; parts: readonly Part[]; row: number};
   }
 }
 
@@ -53,8 +57,8 @@ export const undoScreen: ScreenRecord<'undo'> = {
       short: 'look at the data before it',
       offer: offer('look at the data before it'),
       run({undo}, screen) {
-        const loss = lossesOn(screen)[screen.row];
-        if (loss !== undefined) undo.look(loss);
+        const [listed, loss] = [resultOf(screen.list), lossesOn(screen)[screen.row]];
+        if (listed !== undefined && loss !== undefined) undo.look(listed, wholeLine(loss));
       },
     },
   ],
@@ -113,14 +117,72 @@ export const undoCopyScreen: ScreenRecord<'undo-copy'> = {
       ),
       group: 'change',
     },
+    {
+      isWordless: true,
+      id: 'undo:parts',
+      keys: ['space'],
+      title: 'choose the commits: leave a part of the line out, or add a line beside it',
+      short: '',
+      run({show}, {listed, moment: {selection, parts}}) {
+        if (selection !== undefined) show({name: 'undo-parts', listed, selection, parts, row: 0});
+      },
+    },
     copyKey('psql', 'p', 'psql', 'open psql on the copy', ({execs}, {psql}) => execs.openIn(psql.place, psql.program)),
   ],
-  page({now}, {loss, copy: coming}) {
-    const title = `Undo: ${loss.database}`;
-    const when = [`Just before ${momentText(loss.at, now, machineZone)}`, ''];
+  page({now}, {moment, copy: coming}) {
+    const title = `Undo: ${moment.database}`;
+    const when = [
+      `Just before ${momentText(moment.at, now, machineZone)}`,
+      '',
+      ...partLines(moment.parts, 'This is a guess. Press space to choose other commits.', true),
+    ];
     const copy = resultOf(coming);
     if (copy === undefined) return {title, lines: [...when, statusOf(coming), '', 'Nothing in the cluster changes.']};
     const place = `This is a copy in a temporary container on ${copy.psql.place.host}. Nothing has changed yet.`;
     return {title, lines: [...when, ...lookLines(copy), '', place]};
+  },
+};
+
+/** Which commits are the accident. */
+export const undoPartsScreen: ScreenRecord<'undo-parts'> = {
+  name: 'undo-parts',
+  keys: [
+    {
+      isWordless: true,
+      id: 'undo:toggle',
+      keys: ['space'],
+      title: 'switch between taking these commits back and keeping them',
+      short: 'undo or keep',
+      offer: () => ({label: 'undo or keep', weight: weights.selection}),
+      run({replace}, screen) {
+        const part = screen.parts[screen.row];
+        if (part === undefined) return;
+        const selection = toggled(screen.selection, part);
+        const parts = partsOf(screen.listed, selection);
+        replace({
+          ...screen,
+          selection,
+          parts,
+          row: within(
+            parts.length,
+            parts.findIndex(({lsn}) => lsn === part.lsn),
+          ),
+        });
+      },
+    },
+    {
+      isWordless: true,
+      id: 'undo:compare',
+      keys: ['enter'],
+      title: 'start a copy of the data from just before the chosen commits; changes nothing',
+      short: 'show the difference',
+      offer: () => ({label: 'show the difference', weight: weights.selection}),
+      run: ({undo}, {listed, selection}) => undo.look(listed, selection),
+    },
+  ],
+  move: ({replace}, screen, by) => replace({...screen, row: within(screen.parts.length, screen.row + by)}),
+  select({replace}, screen, key) {
+    const row = screen.parts.findIndex(({transaction}) => `${transaction}` === key);
+    if (row !== -1) replace({...screen, row});
   },
 };

@@ -9,7 +9,25 @@ function finish(xid, isKept,    keys, count, at) {
   }
   delete touched[xid]
 }
-BEGIN { FS = ", "; split(files, list, " "); for (each in list) catalogs[list[each]] }
+# Small commits of one shape are held back once they are usual. A second with many more of them is printed, with the seconds around it.
+function sayIfUnusual(shape, line, time,    second) {
+  second = substr(time, 1, 19)
+  if (second != secondOf[shape]) {
+    secondOf[shape] = second; seconds[shape]++; inSecond[shape] = 0
+    heldBefore[shape] = held[shape]; held[shape] = 0
+  }
+  if (++inSecond[shape] > 2 + 2 * ++ofShape[shape] / seconds[shape]) {
+    release(shape, seconds[shape] - 1, heldBefore[shape]); release(shape, seconds[shape], held[shape])
+    heldBefore[shape] = held[shape] = 0; busyUntil[shape] = seconds[shape] + 1
+  }
+  if (ofShape[shape] <= ${MOST_COMMITS} || seconds[shape] <= busyUntil[shape]) say(line)
+  else lines[shape, seconds[shape] % 2, ++held[shape]] = line
+}
+function release(shape, second, count,    at) { for (at = 1; at <= count; at++) say(lines[shape, second % 2, at]) }
+BEGIN {
+  FS = ", "; split(files, list, " "); for (each in list) catalogs[list[each]]
+  kinds["DELE"] = "DELETE"; kinds["UPDA"] = kinds["HOT_"] = "UPDATE"; kinds["INSE"] = "INSERT"; kinds["MULT"] = "COPY"
+}
 NR % 20000 == 1 { say("position " substr($3, 6)); fflush() }
 { xid = $2; sub(/tx: +/, "", xid); operation = substr($5, 7, 4) }
 operation == "COMM" || operation == "ABOR" {
@@ -28,13 +46,21 @@ operation == "COMM" || operation == "ABOR" {
     total = split(substr(rest, 1, index(rest, ";") - 1), parts, " ")
     for (part = 1; part <= total; part++) { finish(parts[part], operation == "COMM"); xids = xids "," parts[part] }
   }
-  for (key in sums) if (sums[key] > 1 || singles[key]++ <= ${MOST_COMMITS}) counts = counts " " key "/" sums[key]
+  shape = ""; isSmall = !isTold
+  for (key in sums) {
+    counts = counts " " key "/" sums[key]; shape = shape " " key
+    split(key, place, "/")
+    if (sums[key] > (place[1] == "INSERT" ? 9 : 1) || place[3] < 16384) isSmall = 0
+  }
+  line = "commit " substr($3, 6) " " time " " xid xids counts
   split("", sums)
   if (operation == "ABOR") { if (isTold) say("abort " xid xids) }
-  else if (isTold || counts != "") say("commit " substr($3, 6) " " time " " xid xids counts)
+  else if (!isSmall) say(line)
+  else if (shape != "") sayIfUnusual(shape, line, time)
   next
 }
 until != "" { next }
+operation == "RUNN" { split($5, words, /[ ;]/); say("running " substr($3, 6) " " words[4] " " words[8]); next }
 operation == "CHEC" { split($5, words, /[ ;]/); say("checkpoint " words[4]); next }
 {
   split(substr($0, index($0, ": rel ") + 6), place, /[\/ ]/)
@@ -42,8 +68,9 @@ operation == "CHEC" { split($5, words, /[ ;]/); say("checkpoint " words[4]); nex
     inCatalog[xid]
     split($1, lengths, "/")
     print "execute record('" substr($3, 6) "', " (lengths[3] + 0) ");"
-  } else if (operation == "DELE" || operation == "UPDA" || operation == "HOT_") {
-    key = (operation == "DELE" ? "DELETE/" : "UPDATE/") place[2] "/" place[3]
-    if (rows[xid, key]++ == 0) touched[xid] = touched[xid] " " key
+  } else if (operation in kinds) {
+    key = kinds[operation] "/" place[2] "/" place[3]
+    if (!((xid, key) in rows)) touched[xid] = touched[xid] " " key
+    rows[xid, key] += operation == "MULT" && match($5, /[0-9]+/) ? substr($5, RSTART, RLENGTH) : 1
   }
 }

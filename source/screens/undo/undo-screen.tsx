@@ -1,11 +1,13 @@
 import {Box, Spacer} from 'ink';
-import {type ReactNode, useMemo} from 'react';
+import {type ReactNode, useCallback, useMemo} from 'react';
 import {dayAndTime} from '../../console/local-time.ts';
 import type {ScreenNamed} from '../../console/screen.ts';
 import {resultOf, statusOf} from '../../console/undo/coming.ts';
 import type {Column} from '../../terminal/columns.ts';
 import {widestOf} from '../../terminal/span.ts';
 import {type Loss, lossCells, noLoss} from '../../undo/loss.ts';
+import {distanceText} from '../../undo/part-words.ts';
+import {type Part, partCells} from '../../undo/parts.ts';
 import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {Paragraph} from '../../widgets/paragraph.tsx';
@@ -30,24 +32,67 @@ export function UndoScreen({screen: {list, row}}: {screen: ScreenNamed<'undo'>})
             {found === undefined ? statusOf(list) : [noLoss, found.doubt ?? []].flat().join('. ')}
           </Paragraph>
         ) : (
-          <List losses={found.losses} selected={row} doubt={found.doubt} />
+          <List
+            losses={found.losses}
+            selected={row}
+            doubt={found.doubt}
+            cellsOf={cellsOfLoss}
+            hint="for any other moment: pgaf undo --at TIME"
+          />
         )}
       </Area>
     </>
   );
 }
 
-function List({
-  losses,
-  selected,
-  doubt,
-}: {
-  losses: readonly Loss[];
+/** The parts of a line, and the lines beside it. */
+export function UndoPartsScreen({screen: {parts, row}}: {screen: ScreenNamed<'undo-parts'>}): ReactNode {
+  const rows = useRows();
+  const cellsOf = useCallback(
+    (part: Part): Cells => ({
+      ...partCells(part),
+      lead: {ACTION: part.isChosen ? '[x] undo' : '[ ] keep', TIME: distanceText(part, parts)},
+    }),
+    [parts],
+  );
+  return (
+    <>
+      <Stack left={1} right={1} bottom={1}>
+        <Line>
+          <Label tone="bold">Undo: which commits were the accident?</Label>
+        </Line>
+      </Stack>
+      <Area rows={rows - 2}>
+        <List
+          losses={parts}
+          selected={row}
+          doubt={undefined}
+          cellsOf={cellsOf}
+          hint="the usual work of the application is not listed, and stays"
+        />
+      </Area>
+    </>
+  );
+}
+
+/** `lead` has the first columns by their headers. */
+type Cells = ReturnType<typeof lossCells> & {lead: Readonly<Record<string, string>>};
+
+function cellsOfLoss(loss: Loss): Cells {
+  return {...lossCells(loss), lead: {TIME: dayAndTime(loss.at), DATABASE: loss.database}};
+}
+
+type ListProps<Row> = {
+  losses: readonly Row[];
   selected: number;
   doubt: string | undefined;
-}): ReactNode {
+  hint: string;
+  cellsOf(row: Row): Cells;
+};
+
+function List<Row extends Loss>({losses, selected, doubt, hint, cellsOf}: ListProps<Row>): ReactNode {
   const width = useColumns();
-  const columns = useMemo(() => lossColumns(losses, width), [losses, width]);
+  const columns = useMemo(() => lossColumns(losses, cellsOf, width), [losses, cellsOf, width]);
   const {shown, hidden} = rowsAround(losses, selected, Math.max(1, useRows() - 2));
   const keyOf = ({transaction}: Loss) => `${transaction}`;
   return (
@@ -61,24 +106,26 @@ function List({
       />
       <Spacer />
       <Line left={2} tone={doubt === undefined ? 'dim' : 'warning'}>
-        {doubt ?? [...hidden, 'for any other moment: pgaf undo --at TIME'].join('; ')}
+        {doubt ?? [...hidden, hint].join('; ')}
       </Line>
     </Box>
   );
 }
 
-function lossColumns(losses: readonly Loss[], width: number): readonly Column<Loss>[] {
-  const column = (header: string, textOf: (loss: Loss) => string): Column<Loss> => ({
+function lossColumns<Row>(rows: readonly Row[], cellsOf: (row: Row) => Cells, width: number): readonly Column<Row>[] {
+  const all = rows.map(cellsOf);
+  const column = (header: string, textOf: (cells: Cells) => string, gap = 2): Column<Row> => ({
     header,
-    gap: 2,
-    width: widestOf([header, ...losses.map(textOf)], 0, 16),
-    cell: loss => ({text: textOf(loss)}),
+    gap,
+    width: widestOf([header, ...all.map(textOf)], 0, 16),
+    cell: row => ({text: textOf(cellsOf(row))}),
   });
   return [
-    {...column('TIME', ({at}) => dayAndTime(at)), gap: 1},
-    column('DATABASE', ({database}) => database),
-    column('WHAT', loss => lossCells(loss).what),
-    {...column('ROWS', loss => lossCells(loss).rows), align: 'right'},
-    {...column('TABLE', loss => lossCells(loss).names), width},
+    ...Object.keys(all[0]?.lead ?? {}).map((header, index) =>
+      column(header, ({lead}) => lead[header] ?? '', index === 0 ? 1 : 2),
+    ),
+    column('WHAT', ({what}) => what),
+    {...column('ROWS', cells => cells.rows), align: 'right'},
+    {...column('TABLE', ({names}) => names), width},
   ];
 }

@@ -9,12 +9,21 @@ import type {Draft} from './message.ts';
 import type {Decision, Moment, Rule, RuleResult} from './moment.ts';
 import {followPlanned, isExcused, plannedRule} from './planned-rule.ts';
 import {repairRule} from './repair-rule.ts';
+import {roomRule} from './room-rule.ts';
 import {decideWhileDown, isDownOnPurpose, isRestoring, isUpgrading} from './stop-rule.ts';
 import {asReported, followTroubles, troublesIn, unreported} from './troubles.ts';
 import {causeLines, primaryLines, verdictLine} from './wording.ts';
 import {followGap} from './write-gap.ts';
 
-const rules: readonly Rule[] = [primaryRule, incidentRule, plannedRule, warningRule, repairRule, forgetShortGap];
+const rules: readonly Rule[] = [
+  primaryRule,
+  incidentRule,
+  plannedRule,
+  warningRule,
+  repairRule,
+  roomRule,
+  forgetShortGap,
+];
 
 /** Decides which messages to send for an assessment. The function is pure. `at` is a time of a monotonic clock, in milliseconds. */
 export function decide(before: Memory, assessed: Assessed, at: number): Decision {

@@ -1,12 +1,12 @@
 import {join} from 'node:path';
 import {thisWriter} from '../../backup/backups-folder.ts';
-import {bytesOf} from '../../backup/description.ts';
+import {storedBytesOf} from '../../backup/description.ts';
 import {listBackups} from '../../backup/list-backups.ts';
 import {processRuns, removeLeftovers} from '../../backup/partial-backup.ts';
 import {deleteOld} from '../../backup/schedule/delete-old.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import {copyBackup} from '../../backup/watchers/copy-backup.ts';
-import {leaveRoom} from '../../backup/watchers/leave-room.ts';
+import {keepRoom, type RoomKeeper} from '../../backup/watchers/keep-room.ts';
 import {backupsOfWatcher} from '../../backup/watchers/watcher-backups.ts';
 import {recordTrial} from '../../backup/work/backup-work.ts';
 import {folderOf, newestKnown} from '../../backup/work/newest-backup.ts';
@@ -14,17 +14,29 @@ import type {WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {poll} from '../../scheduling/poller.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
+import {type BackupTurns, openBackupTurns} from './backup-turns.ts';
 import type {Peer, Peers} from './peers.ts';
 
-export type SharedBackups = {newest(): WatcherStatus['backup']; close(): void};
+/** `free` also waits until this watcher has copied the newest backup. */
+export type SharedBackups = Pick<BackupTurns, 'take' | 'free' | 'close'> & {
+  room: RoomKeeper;
+  status(): Pick<WatcherStatus, 'backup' | 'backupWork' | 'room'>;
+};
 
 const [lookMs, afterFailureMs] = [5000, 60_000];
 
 /** Copies the newest backup of another watcher, and keeps the backups of this one from filling its disk. */
-export function shareBackups(cluster: ClusterConfiguration, peers: Peers, log: (line: string) => void): SharedBackups {
+export function shareBackups(
+  cluster: ClusterConfiguration,
+  peers: Peers,
+  {log, now, elapsed}: {log(line: string): void; now(): number; elapsed(): number},
+): SharedBackups {
   const folder = folderOf(cluster);
   let newest: WatcherStatus['backup'];
-  let isFirst = true;
+  let [isFirst, isCopying] = [true, false];
+  const room = keepRoom(folder, {keep: cluster.backup?.keep, log, now});
+  const turns = openBackupTurns(peers.heard, elapsed);
 
   async function lookHere(): Promise<void> {
     const [known, {backups}] = await Promise.all([newestKnown(cluster), listBackups(folder)]);
@@ -38,8 +50,10 @@ export function shareBackups(cluster: ClusterConfiguration, peers: Peers, log: (
     if (backup === undefined) return good(undefined);
     const {name, description, trial} = backup;
     if ((await listBackups(folder)).backups.every(each => each.name !== name)) {
-      const room = await leaveRoom(folder, bytesOf(description), log);
-      const copied = room.ok ? await copyBackup(backup, folder, {hostOf: () => host, signal}) : room;
+      const made = await room.makeRoom(() => storedBytesOf(description));
+      isCopying = made.ok;
+      const copied = made.ok ? await copyBackup(backup, folder, {hostOf: () => host, signal}) : made;
+      isCopying = false;
       if (!copied.ok) return copied;
       log(`the backup ${name} was copied from ${host.name}`);
     }
@@ -54,10 +68,10 @@ export function shareBackups(cluster: ClusterConfiguration, peers: Peers, log: (
     // Every start of the container has the same process IDs, so an ID does not tell that a writer is gone.
     if (isFirst) for (const line of await removeLeftovers(folder, thisWriter(), () => false)) log(line);
     isFirst = false;
-    const room = await leaveRoom(folder, 0, log);
+    await room.look();
     await lookHere();
     const ahead = peers.heard().find(({backup}) => (backup?.stamp ?? '') > (newest?.stamp ?? ''));
-    if (ahead === undefined) return room;
+    if (ahead === undefined) return good(undefined);
     const copied = await copyFrom(ahead, signal);
     await lookHere();
     return copied;
@@ -68,7 +82,23 @@ export function shareBackups(cluster: ClusterConfiguration, peers: Peers, log: (
     restMs: ({ok}) => (ok ? lookMs : afterFailureMs),
     deliver: ended => (ended.ok ? undefined : log(ended.problem.message)),
   });
-  return {newest: () => newest, close: poller.close};
+  return {
+    room,
+    // The others hear of the new backup before they hear that the work has ended.
+    take: work => turns.take(signal => work(signal).finally(lookHere)),
+    async free(signal) {
+      await turns.free(signal);
+      if (!signal.aborted) await untilAborted(poller.readAgain(), signal);
+    },
+    status() {
+      const copies = turns.isAnywhere() || isCopying;
+      return {backup: newest, room: room.news(), backupWork: turns.isOwn() ? 'takes' : copies ? 'copies' : undefined};
+    },
+    close() {
+      poller.close();
+      return turns.close();
+    },
+  };
 }
 
 function stampOf(backup: StoredBackup | undefined): string {

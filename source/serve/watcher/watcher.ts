@@ -8,6 +8,7 @@ import {watcherFiles} from '../../docker/watcher/watcher-status.ts';
 import {poll} from '../../scheduling/poller.ts';
 import {stateFileOf} from '../former-clusters.ts';
 import {startHeartbeat} from '../heartbeat.ts';
+import {scheduleBackups} from '../scheduled-backups.ts';
 import {type Service, type ServiceEnvironment, startService} from '../service.ts';
 import {leaderAmong, shouldLead} from './election.ts';
 import {openHandOver} from './hand-over.ts';
@@ -36,7 +37,7 @@ export function startWatcher(
   const rank = inOrderOfLead(cluster.hosts).findIndex(({name}) => name === own);
   const peers = openPeers(cluster, own, elapsed);
   const handOver = openHandOver(cluster, environment);
-  const backups = shareBackups(cluster, peers, log);
+  const backups = shareBackups(cluster, peers, environment);
   const startedAt = elapsed();
   let term: Term | undefined;
   let [aloneAt, followedAt, sharedAt] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, startedAt];
@@ -48,6 +49,7 @@ export function startWatcher(
     handOver.takeOver();
     const service = startService({
       ...environment,
+      companions: [served => scheduleBackups(served, backups)],
       isTakeover: elapsed() - followedAt < seamlessMs,
       // A watcher shares its processor with the database. The silence of another one is the first sign of a lost VM.
       mayRest: () => peers.heard().length === peers.count,
@@ -81,12 +83,12 @@ export function startWatcher(
     if (messages !== undefined && messages !== published) replaceFile(watcherFiles.messages, messages);
     published = messages ?? '';
     const version = published === '' ? '-' : createHash('sha256').update(published).digest('hex').slice(0, 12);
-    const status: WatcherStatus = {lead: lead(), formerLead: handOver.formerLead(), backup: backups.newest()};
+    const status: WatcherStatus = {lead: lead(), formerLead: handOver.formerLead(), ...backups.status()};
     replaceFile(watcherFiles.status, `${uptime()} ${version} ${JSON.stringify(status)}\n`);
   }
 
   function checkCopies(service: Service, heard: readonly Peer[]): void {
-    const shared = lonelyBackup(backups.newest(), heard);
+    const shared = lonelyBackup(backups.status().backup, heard);
     if (shared.ok) sharedAt = elapsed();
     if (shared.ok || elapsed() - sharedAt > lonelyMs)
       service.clusters()[0]?.alarm('copying backups', shared.ok ? undefined : shared.problem);
@@ -129,9 +131,8 @@ export function startWatcher(
   return {
     async close() {
       poller.close();
-      backups.close();
       await turn;
-      await Promise.all([term?.end(), handOver.close(), peers.close()]);
+      await Promise.all([term?.end(), backups.close(), handOver.close(), peers.close()]);
     },
   };
 }

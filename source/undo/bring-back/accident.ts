@@ -1,23 +1,26 @@
-import {identifier} from '../../text/quoting.ts';
-import {type Database, must, type Psql, withPsql} from '../psql.ts';
+import type {Others} from '../others/follow-others.ts';
+import {loadOthers} from '../others/own-rows.ts';
+import {changedByOthers, withOthers} from '../others/own-schema.ts';
+import {type Database, endPrepared, giveUp, must, type Psql, psqlProgram, withPsql} from '../psql.ts';
 import {type Difference, findDifferences, type Span} from '../rows/difference.ts';
-import {columnOf, fingerprintQuery, readTables, type TableFacts, type Tables} from '../rows/table-facts.ts';
-import {readSchema, type Schema, type SchemaObject} from '../schema/objects.ts';
+import type {CountedTable} from '../rows/missing.ts';
+import {readTables, shownName, type TableFacts, type Tables} from '../rows/table-facts.ts';
+import {readSchema, type Schema} from '../schema/objects.ts';
+import {giveNames, type Names, type Rename, readNames, renamesIn} from '../schema/renames.ts';
 import {belongingTo} from '../schema/schema-plan.ts';
 import {readSequences, type Sequences, turnedBack} from '../schema/sequences.ts';
-import {unquoted} from '../schema/table-text.ts';
 import {tableNamed} from '../table-name.ts';
+import {type Addition, additionsOf} from './additions.ts';
 
 /** The copies of a database. Their servers share `folder`. `after` is undefined if the WAL does not say where the accident ends. */
-export type Past = {before: Database; after: {database: Database; span: Span} | undefined; folder: string};
-
-/** The values of a table or a column that an accident has added. Nobody has used it as long as the query of the same name returns `fingerprint`. */
-export type Addition = {
-  table: string;
-  column: string | undefined;
-  columns: readonly string[];
-  condition: string;
-  fingerprint: string;
+export type Past = {
+  before: Database;
+  after: {database: Database; span: Span; others?: Others | undefined} | undefined;
+  folder: string;
+  /** Those of the primary. */
+  names?: Names;
+  /** The user has given only a time, so all that the table lacks since then is counted. */
+  isGuess?: boolean;
 };
 
 /** What an accident has changed. It rests on the two copies alone, so it holds whatever happens on the primary. */
@@ -25,8 +28,14 @@ export type Accident = {
   copy: Database;
   /** The name of the one table that is wanted. */
   table: string | undefined;
-  lastTransaction: number;
+  transactions: Span['transactions'];
+  /** With the names that the primary has, and as the copy has them. */
   tables: Tables;
+  tablesInCopy: Tables;
+  renames: readonly Rename[];
+  /** How often other transactions have changed its tables between its commits. */
+  others: readonly {name: string; commits: number}[];
+  counted: CountedTable | undefined;
   schemas: {before: Schema; after: Schema | undefined};
   differences: readonly Difference[];
   sequences: Sequences;
@@ -38,58 +47,48 @@ export type Accident = {
   unlogged: readonly TableFacts[];
 };
 
-export const psqlProgram = ['psql', '-XAtq'];
-
-/** A prepared transaction of the past still holds its locks. */
-export async function endPrepared(psql: Psql): Promise<void> {
-  const query = "select format('rollback prepared %L', gid) from pg_prepared_xacts where database = current_database()";
-  await psql.runAll(await psql.run(query));
-}
-
 async function stateOf(psql: Psql, database: Database) {
   await endPrepared(psql);
-  await psql.run("set work_mem = '32MB'");
-  const [schema, tables, sequences] = await Promise.all([readSchema(database), readTables(psql), readSequences(psql)]);
-  return {psql, schema, tables, sequences};
+  await psql.run("set work_mem = '32MB'; set jit = off");
+  const [schema, tables, sequences, names] = await Promise.all([
+    readSchema(database),
+    readTables(psql),
+    readSequences(psql),
+    readNames(psql),
+  ]);
+  return {psql, schema, tables, sequences, names};
 }
 
 /** Compares the copy from before an accident with the one from after it. `typed` is the name of the one table that is wanted. */
-export function findAccident(
-  {before, after, folder}: Past,
-  typed: string | undefined,
-  note: (line: string) => void,
-): Promise<Accident> {
+export function findAccident(past: Past, typed: string | undefined, note: (line: string) => void): Promise<Accident> {
+  const {before, after} = past;
   const compare = async (first: Psql, second: Psql | undefined): Promise<Accident> => {
     note('reading the schemas');
-    const [old, later] = await Promise.all([
-      stateOf(first, before),
-      after && second && stateOf(second, after.database),
-    ]);
-    const table = typed === undefined ? undefined : must(tableNamed(typed, [...old.tables.values()])).name;
-    const copies = {before: old, after: after && later && {...later, span: after.span}, folder};
-    const isTouched = ({name, oid, files, members}: TableFacts) => {
-      const then = later?.tables.get(name);
-      return (
-        name === table ||
-        (table === undefined &&
-          (then?.oid !== oid || then.files !== files || members.some(each => after?.span.tables.includes(each))))
+    const read = () => Promise.all([stateOf(first, before), after && second && stateOf(second, after.database)]);
+    const [old, later] = await read();
+    const theirs = later && after?.others ? changedByOthers(old, later, after.others) : new Set<string>();
+    const all = later === undefined ? [] : renamesIn(old.names, later.names, past.names ?? later.names);
+    const isOwn = ({key}: Rename) => !theirs.has(key);
+    if (theirs.size > 0 && all.some(isOwn))
+      giveUp(
+        'the accident has renamed something, and a commit in between has changed the schema: undo the parts one by one, the newest first',
       );
-    };
-    const own = table === undefined ? undefined : belongingTo(table, old.schema);
-    return {
-      copy: before,
-      table,
-      lastTransaction: after?.span.transactions.at(-1)?.[1] ?? 3,
-      tables: old.tables,
-      schemas: {before: old.schema, after: later?.schema},
-      differences: await findDifferences(copies, table, note),
-      sequences: new Map(
-        [...turnedBack(old.sequences, later?.sequences ?? new Map())].filter(([, {key}]) => own?.has(key) ?? true),
-      ),
-      additions: later === undefined ? new Map() : await additionsOf(later, old),
-      replaced: later === undefined ? [] : await replacedIn(later, old, table),
-      unlogged: [...old.tables.values()].filter(each => each.isUnlogged && isTouched(each)),
-    };
+    const renames = await giveNames(first, all, 'present');
+    try {
+      if (second !== undefined) await giveNames(second, renames, 'present');
+      const states = renames.length === 0 ? ([old, later] as const) : await read();
+      const known = [...new Map([...states[0].tables, ...old.tables]).values()];
+      const oid = typed === undefined ? undefined : must(tableNamed(typed, known)).oid;
+      const [inCopy, renamed] = [old, states[0]].map(({tables}) => [...tables.values()].find(each => each.oid === oid));
+      return {
+        ...(await compareStates(past, states, renamed?.name, theirs, note)),
+        tablesInCopy: old.tables,
+        renames: renames.filter(each => isOwn(each) && each.present === each.later && each.oid === (oid ?? each.oid)),
+        counted: past.isGuess === true && inCopy && renamed ? {old: inCopy, renamed} : undefined,
+      };
+    } finally {
+      await giveNames(first, renames, 'name');
+    }
   };
   return withPsql(before(psqlProgram), first =>
     after === undefined
@@ -99,6 +98,44 @@ export function findAccident(
 }
 
 type State = Awaited<ReturnType<typeof stateOf>>;
+
+async function compareStates(
+  {before, after, folder}: Past,
+  [first, later]: readonly [State, State | undefined],
+  table: string | undefined,
+  theirs: ReadonlySet<string>,
+  note: (line: string) => void,
+): Promise<Omit<Accident, 'tablesInCopy' | 'renames' | 'counted'>> {
+  const old = {...first, schema: withOthers(first.schema, later?.schema ?? first.schema, theirs)};
+  const others = after?.others;
+  if (others !== undefined) await loadOthers(old.psql, folder);
+  const copies = {before: old, after: after && later && {...later, span: after.span, touched: others?.touched}, folder};
+  const isTouched = ({name, oid, files, members}: TableFacts) => {
+    const then = later?.tables.get(name);
+    if (table !== undefined || others?.touched.has(oid) === false) return name === table;
+    return then?.oid !== oid || then.files !== files || members.some(each => after?.span.tables.includes(each));
+  };
+  const own = table === undefined ? undefined : belongingTo(table, old.schema);
+  const differences = await findDifferences(copies, table, note);
+  const commitsTo = (oids: readonly unknown[]) =>
+    others?.turns.reduce((sum, {root, commits}) => sum + (oids.includes(root) ? commits : 0), 0) ?? 0;
+  return {
+    ...{copy: before, table, differences, tables: old.tables, transactions: after?.span.transactions ?? []},
+    schemas: {before: old.schema, after: later?.schema},
+    others: differences
+      .map(each => ({name: shownName(each.before), commits: commitsTo([each.before.oid, each.after?.oid])}))
+      .filter(({commits}) => commits > 0),
+    sequences: new Map(
+      [...turnedBack(old.sequences, later?.sequences ?? new Map())].filter(([, {key}]) => own?.has(key) ?? true),
+    ),
+    additions: later === undefined ? new Map() : await additionsOf(later, old, others),
+    replaced:
+      later === undefined
+        ? []
+        : (await replacedIn(later, old, table)).filter(({oid}) => others?.touched.has(oid) ?? true),
+    unlogged: [...old.tables.values()].filter(each => each.isUnlogged && isTouched(each)),
+  };
+}
 
 async function replacedIn(later: State, old: State, wanted: string | undefined): Promise<readonly TableFacts[]> {
   const shape = ({columns, isPartitioned}: TableFacts) => JSON.stringify([columns, isPartitioned]);
@@ -112,39 +149,4 @@ async function replacedIn(later: State, old: State, wanted: string | undefined):
     if ((await later.psql.run(`select exists (select from ${facts.name})`))[0] === 'f') replaced.push(facts);
   }
   return replaced;
-}
-
-/** Such a default is the same in every row that nobody has given a value. */
-const constant = /^(?:-?[\d.]+|true|false|'[^']*'::[\w ."]+(?:\[\])?)$/;
-
-async function additionsOf(later: State, old: State): Promise<ReadonlyMap<string, Addition>> {
-  const additions = new Map<string, Addition>();
-  const oids = new Set([...old.tables.values()].flatMap(({members}) => members));
-  for (const object of later.schema.values()) {
-    const facts = later.tables.get(object.table?.name ?? '');
-    if (old.schema.has(object.key) || facts === undefined) continue;
-    // A table that was only renamed, or detached, has the old rows.
-    const values =
-      object.kind === 'TABLE' && !oids.has(facts.oid) ? wholeTable(facts) : oneColumn(object, facts, old.tables);
-    if (values === undefined) continue;
-    const [fingerprint = ''] = await later.psql.run(fingerprintQuery(facts, values.columns, values.condition));
-    additions.set(object.key, {table: facts.name, ...values, fingerprint});
-  }
-  return additions;
-}
-
-type Values = Pick<Addition, 'column' | 'columns' | 'condition'>;
-
-function wholeTable({columns}: TableFacts): Values {
-  return {column: undefined, columns: columns.map(({name}) => name), condition: 'true'};
-}
-
-function oneColumn({kind, table}: SchemaObject, facts: TableFacts, before: Tables): Values | undefined {
-  if (kind !== 'COLUMN' || table?.column === undefined || !before.has(facts.name)) return undefined;
-  const column = unquoted(table.column.name);
-  const {default: usual = 'null', type} = table.column;
-  const unused = constant.test(usual) ? `(${usual})::${type}::text` : 'null';
-  const isGenerated = columnOf(facts, column)?.isGenerated === true;
-  const condition = isGenerated ? 'false' : `t.${identifier(column)}::text is distinct from ${unused}`;
-  return {column, columns: [...new Set([...(facts.keys[0] ?? []), column])], condition};
 }

@@ -1,6 +1,7 @@
 import {literal} from '../../text/quoting.ts';
 import type {Database, Psql} from '../psql.ts';
 import {referencesOf} from '../rows/conflicts.ts';
+import {missingRows} from '../rows/missing.ts';
 import {savingConflicts, sideTable} from '../rows/side-tables.ts';
 import {followTypes, type Staged, stagedOf, stageRows} from '../rows/staged.ts';
 import {readTables, shownName, type Tables} from '../rows/table-facts.ts';
@@ -8,9 +9,11 @@ import {rowsInConflict, type Tally, tallyOf} from '../rows/tally.ts';
 import {tryFunction} from '../rows/write-rows.ts';
 import {changeSchema, type Failure, type Patience} from '../schema/change-schema.ts';
 import {readSchema, type SchemaObject} from '../schema/objects.ts';
+import {readNames, renameLabel, renaming} from '../schema/renames.ts';
 import {differingKeys, type SchemaChange, wholesOf} from '../schema/schema-plan.ts';
 import {advancingStatements, readSequences, turnedBack} from '../schema/sequences.ts';
 import {unquoted} from '../schema/table-text.ts';
+import {wayOf} from '../schema/ways.ts';
 import type {Accident} from './accident.ts';
 import {type Present, readPresent, sessionOnPrimary} from './present.ts';
 import {comingOf} from './preview.ts';
@@ -38,6 +41,8 @@ export type Returned = {
   reordered: readonly string[];
   /** It has overwritten something, which the side tables have now. */
   hasSaved: boolean;
+  /** After a time: the rows that the table had then, and still lacks. */
+  missing: number;
 };
 
 export function isComplete({tallies, leftovers}: Returned): boolean {
@@ -70,7 +75,7 @@ export async function bringBack(psql: Psql, order: ReturnOrder): Promise<Returne
     creations,
     advancing,
     sideSchema,
-    lastTransaction: accident.lastTransaction,
+    transactions: accident.transactions,
   };
   const withRows = await returnRelatedRows(psql, rows);
   let compared = 0;
@@ -95,7 +100,32 @@ export async function bringBack(psql: Psql, order: ReturnOrder): Promise<Returne
   const [saved] = await psql.run(
     `select exists (select from pg_tables where schemaname = ${literal(sideSchema)} and tablename !~ '_conflicts$')`,
   );
-  return {tallies, hasSaved: saved === 't', ...(await compareAgain(psql, order, present, failures))};
+  const returned = {tallies, hasSaved: saved === 't', ...(await compareAgain(psql, order, present, failures))};
+  return accident.renames.length === 0 ? returned : returnNames(psql, order, returned);
+}
+
+/** The statements of a leftover have the present names, so the old ones come back only if there is none. */
+async function returnNames(
+  psql: Psql,
+  {accident: {renames}, patience}: ReturnOrder,
+  returned: Returned,
+): Promise<Returned> {
+  const changes = renames.map(each => ({...each, ways: [wayOf(renaming(each, each.name))]}));
+  const failures = await changeSchema(psql, returned.leftovers.length === 0 ? changes : [], patience);
+  const names = await readNames(psql);
+  const left = changes.filter(({key, name}) => names.get(key)?.name !== name);
+  return {
+    ...returned,
+    objects: [...returned.objects, ...changes.filter(each => !left.includes(each)).map(renameLabel)],
+    leftovers: [
+      ...returned.leftovers,
+      ...left.map(each => ({
+        label: renameLabel(each),
+        reason: failures.get(each)?.message ?? 'it is not as before',
+        statements: renaming(each, each.name),
+      })),
+    ],
+  };
 }
 
 function created({plan}: Present, kind: string): readonly SchemaObject[] {
@@ -159,6 +189,7 @@ async function compareAgain(
         statements: '',
       })),
     ],
+    missing: await missingRows(accident, primary, tables),
     reordered: reorderedIn(accident, tables),
   };
 }

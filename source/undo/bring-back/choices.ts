@@ -5,6 +5,7 @@ import {type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Moment} from '../moment.ts';
+import {neighbourLines} from '../part-words.ts';
 import {type Database, orProblem, type Psql, withPsql} from '../psql.ts';
 import {withSuffix} from '../rows/side-tables.ts';
 import {shownName} from '../rows/table-facts.ts';
@@ -15,7 +16,7 @@ import type {Accident} from './accident.ts';
 import {bringBack, isComplete} from './bring-back.ts';
 import {createTables, newTablesOf} from './new-tables.ts';
 import type {Preview} from './preview.ts';
-import {leftoverFile, meaningLines, resultLines} from './return-words.ts';
+import {countedRows, leftoverFile, meaningLines, resultLines} from './return-words.ts';
 import type {UndoOrder} from './undo-action.ts';
 import {createDatabase} from './whole-database.ts';
 
@@ -49,6 +50,16 @@ export const wayOut =
 /** Whether the database can come back under its own name. */
 export function isGone({moment, databases}: Look): boolean {
   return !databases.includes(moment.database);
+}
+
+/** A line that pgaf has chosen for a time has to explain most of what the table has lost since. */
+export function wrongGuess({selection}: Moment, {differences}: Accident, {missing}: Preview): UndoOrder['obstacle'] {
+  const id = selection?.line.transaction;
+  if (missing <= differences.reduce((sum, {counts}) => sum + counts.lost + counts.changed, 0)) return undefined;
+  return {
+    fault: `the line ${id} may be the application's: other transactions have deleted ${countedRows(missing)} since that time`,
+    remedy: `if it is the accident, type \`pgaf undo ${id}\`. Otherwise \`--new-name\` creates the table as it was`,
+  };
 }
 
 export function orderFor(
@@ -157,8 +168,9 @@ export function orderFor(
     stepTitle: 'change the accident back',
     meaning: meaningLines(preview),
     // The rows pass through two temporary tables, and then go to the table and to the WAL.
-    bytes: 5 * preview.bytes,
-    obstacle: undefined,
+    bytes: 2 * preview.bytes,
+    temporaryBytes: 3 * preview.bytes,
+    obstacle: wrongGuess(moment, accident, preview),
     work: inSession(`what is back stays, and the same undo continues. Or ${wayOut}`, async (psql, tools) => {
       const stamp = suffixOf(Date.now()).slice(1);
       const sideSchema = `${sideSchemaPrefix}${stamp}`;
@@ -179,7 +191,10 @@ export function orderFor(
           : `The SQL for them cannot be saved: ${unwritten}.`,
         `To compare by hand, ${wayOut}.`,
       ];
-      return {isComplete: isComplete(returned), message: resultLines(returned, sideSchema, next).join('\n')};
+      return {
+        isComplete: isComplete(returned),
+        message: [...resultLines(returned, sideSchema, next), ...neighbourLines(moment)].join('\n'),
+      };
     }),
   };
 }

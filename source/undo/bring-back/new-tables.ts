@@ -1,8 +1,8 @@
 import {identifier, literal} from '../../text/quoting.ts';
-import {type Database, giveUp, must, type Psql, withPsql} from '../psql.ts';
+import {type Database, giveUp, must, type Psql, psqlProgram, withPsql} from '../psql.ts';
 import {withSuffix} from '../rows/side-tables.ts';
 import {fingerprintQuery, nameOf, rowsOf, shownName, type TableFacts} from '../rows/table-facts.ts';
-import {type Accident, psqlProgram} from './accident.ts';
+import type {Accident} from './accident.ts';
 import {sessionOnPrimary} from './present.ts';
 import {countedRows} from './return-words.ts';
 
@@ -10,10 +10,12 @@ import {countedRows} from './return-words.ts';
 export type NewTable = {old: TableFacts; schema: string; ownName: string};
 
 /** The tables that an accident has changed, or the one that the user has named. `suffix` is the end of their new names. */
-export function newTablesOf({tables, table, differences}: Accident, suffix: string): readonly NewTable[] {
+export function newTablesOf({tables, tablesInCopy, table, differences}: Accident, suffix: string): readonly NewTable[] {
   const named = table === undefined ? undefined : tables.get(table);
   const all = named === undefined ? differences.map(({before}) => before) : [named];
-  return all.map(old => ({old, schema: old.schema, ownName: withSuffix(old.ownName, suffix)}));
+  return [...tablesInCopy.values()]
+    .filter(({oid}) => all.some(each => each.oid === oid))
+    .map(old => ({old, schema: old.schema, ownName: withSuffix(old.ownName, suffix)}));
 }
 
 /** Creates the tables in one transaction, with their primary key and their owner. A column whose type is gone becomes text. Returns a sentence for each. */

@@ -1,13 +1,15 @@
-import {type Database, withPsql} from '../psql.ts';
+import {type Database, psqlProgram, withPsql} from '../psql.ts';
 import {markConflicts, referencesOf} from '../rows/conflicts.ts';
+import {missingRows} from '../rows/missing.ts';
 import {type Coming, decidingStatement, stagedOf, stageRows} from '../rows/staged.ts';
 import {shownName} from '../rows/table-facts.ts';
 import {type Tally, tallyInCopy, tallyOf} from '../rows/tally.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
+import {renameLabel} from '../schema/renames.ts';
 import type {SchemaChange, SchemaPlan} from '../schema/schema-plan.ts';
 import {readSequences, turnedBack} from '../schema/sequences.ts';
 import {unquoted} from '../schema/table-text.ts';
-import {type Accident, psqlProgram} from './accident.ts';
+import type {Accident} from './accident.ts';
 import {readPresent, sessionOnPrimary} from './present.ts';
 
 /** What an undo would do now. `bytes` is the size of the rows that it sends to the primary. */
@@ -17,6 +19,10 @@ export type Preview = {
   sequences: number;
   unlogged: readonly string[];
   bytes: number;
+  renames: readonly string[];
+  others: Accident['others'];
+  /** After a time: the rows of the table that others have deleted since. */
+  missing: number;
 };
 
 /** Nobody has confirmed anything yet, so the primary gets no more rows than this. */
@@ -65,9 +71,13 @@ export function previewOf(accident: Accident, primary: Database): Promise<Previe
       tables,
       large.map(({before}) => before.name),
     );
-    await markConflicts(psql, staged, references, accident.lastTransaction);
+    await markConflicts(psql, staged, references, accident.transactions);
     const tallies = [...(await Promise.all(staged.map(each => tallyOf(psql, each)))), ...large.map(tallyInCopy)];
+    const missing = await missingRows(accident, primary, tables);
     return {
+      renames: accident.renames.map(renameLabel),
+      others: accident.others,
+      missing: Math.max(0, missing - (accident.differences[0]?.counts.lost ?? 0)),
       tallies: tallies.toSorted((one, other) => one.name.localeCompare(other.name, 'en')),
       schema: plan,
       sequences: turnedBack(accident.sequences, await readSequences(psql)).size,

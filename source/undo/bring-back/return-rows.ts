@@ -1,6 +1,7 @@
 import {identifier} from '../../text/quoting.ts';
 import {giveUp, type Psql} from '../psql.ts';
 import {lockingParents, markConflicts, type Reference, structuralPlaces} from '../rows/conflicts.ts';
+import type {Span} from '../rows/difference.ts';
 import {savingReplaced} from '../rows/side-tables.ts';
 import {type Coming, decidingStatement, nameAt, type Staged} from '../rows/staged.ts';
 import {rowsOf, slice} from '../rows/table-facts.ts';
@@ -24,7 +25,7 @@ export type RowsOrder = {
   creations: readonly SchemaChange[];
   advancing: readonly string[];
   sideSchema: string;
-  lastTransaction: number;
+  transactions: Span['transactions'];
 };
 
 const mostTries = 12;
@@ -75,7 +76,7 @@ export async function returnRelatedRows(psql: Psql, order: RowsOrder): Promise<R
     const parents = await psql.attempt(lockingParents(references));
     if (isBlocked([...locked, ...parents]) || locked.some(({rows}) => rows[0] !== '0'))
       return {refusals: [], isBlocked: true};
-    await markConflicts(psql, tables, references, order.lastTransaction);
+    await markConflicts(psql, tables, references, order.transactions);
     await psql.runAll(selections.flatMap(each => savingReplaced(order.sideSchema, each)));
     await create(creations.filter(({objects}) => !objects[0].isAfterRows));
     const written = await writeRows(psql, selections);

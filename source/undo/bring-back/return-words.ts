@@ -23,7 +23,7 @@ function namesOf(objects: readonly Pick<SchemaObject, 'label'>[]): string {
   return `${fewNames(main.map(({label}) => label))}${rest === 0 ? '' : `, with ${counted(rest, 'smaller part')}`}`;
 }
 
-function schemaLines({schema: {changes, conflicts}, sequences, unlogged}: Preview): readonly string[] {
+function schemaLines({schema: {changes, conflicts}, sequences, unlogged, renames}: Preview): readonly string[] {
   const line = (words: string, objects: readonly SchemaObject[]) => {
     const keys = new Set(objects.map(({key}) => key));
     const wholes = objects.filter(({partOf = ''}) => !keys.has(partOf));
@@ -35,6 +35,7 @@ function schemaLines({schema: {changes, conflicts}, sequences, unlogged}: Previe
     ...line('creates', objectsOf('create')),
     ...line('changes back', objectsOf('change back')),
     ...line('removes what the accident added:', objectsOf('remove')),
+    ...(renames.length === 0 ? [] : [`gives back ${fewNames(renames)}`]),
     ...(sequences === 0 ? [] : [`moves ${counted(sequences, 'sequence')} past the old keys`]),
     ...line('leaves what was changed or used since:', conflicts),
     ...line(
@@ -54,9 +55,21 @@ export function isAsBefore(preview: Preview): boolean {
   return preview.tallies.every(isIdle) && schemaLines(preview).length === 0;
 }
 
+function othersLines({others}: Preview): readonly string[] {
+  const tables = others.map(({name, commits}) => `${counted(commits, 'commit')} to ${name}`);
+  return tables.length === 0 ? [] : [`It keeps what others wrote in between: ${fewNames(tables)}.`];
+}
+
+function missingLines({missing}: Preview): readonly string[] {
+  return missing === 0
+    ? []
+    : [`It does not bring back ${countedRows(missing)} that other transactions have deleted since.`];
+}
+
 /** The difference that the user sees before anything changes. */
 export function previewLines(preview: Preview): readonly string[] {
-  if (isAsBefore(preview)) return ['Nothing differs: all that the accident changed is as before.'];
+  if (isAsBefore(preview))
+    return ['Nothing differs: all that the accident changed is as before.', ...missingLines(preview)];
   const tallies = preview.tallies.filter(tally => !isIdle(tally));
   const rows = tallies.map(tally => [
     tally.name,
@@ -72,7 +85,7 @@ export function previewLines(preview: Preview): readonly string[] {
     tallies.some(({conflicts}) => conflicts === undefined)
       ? ['?: these rows are too many to look for conflicts before you confirm.']
       : [],
-    schemaLines(preview).map(line => `It ${line}.`),
+    [...schemaLines(preview).map(line => `It ${line}.`), ...othersLines(preview), ...missingLines(preview)],
     ...tallies.map(({name, examples}) => (examples.length === 0 ? [] : [name, ...examples.map(each => `  ${each}`)])),
   ];
   return sections.filter(lines => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
@@ -119,7 +132,7 @@ export function meaningLines(preview: Preview): readonly string[] {
 
 /** The result of the last comparison. `next` are the sentences for an undo that is not complete. */
 export function resultLines(returned: Returned, sideSchema: string, next: readonly string[]): readonly string[] {
-  const {tallies, objects, leftovers, reordered, hasSaved} = returned;
+  const {tallies, objects, leftovers, reordered, hasSaved, missing} = returned;
   const back = sumOf(
     tallies,
     each => each.insert + each.update,
@@ -131,13 +144,26 @@ export function resultLines(returned: Returned, sideSchema: string, next: readon
       each => each.delete,
       (rows, names) => `It has deleted ${rows} that the accident had added to ${names}.`,
     ),
+    ...sumOf(
+      tallies,
+      each => each.deletedSince ?? 0,
+      (rows, names) => `Deleted since, and left so: ${rows} of ${names}.`,
+    ),
     ...(objects.length === 0 ? [] : [`As before again: ${namesOf(objects.map(label => ({label})))}.`]),
     ...(reordered.length === 0
       ? []
       : [`The columns of ${fewNames(reordered)} are in another order: PostgreSQL adds a column only at the end.`]),
     ...(hasSaved ? [`What it has overwritten is in the schema ${plainIdentifier(sideSchema)}.`] : []),
   ];
-  if (isComplete(returned)) return [[...back, 'the last comparison finds no difference'].join('; '), ...done];
+  if (isComplete(returned) && missing === 0)
+    return [[...back, 'the last comparison finds no difference'].join('; '), ...done];
+  const lacking = missing === 0 ? [] : [`the table still lacks ${countedRows(missing)} of that time`];
+  if (isComplete(returned))
+    return [
+      [...back, ...lacking].join('; '),
+      'Other transactions have deleted them. `--new-name` creates the table as it was.',
+      ...done,
+    ];
   const lost = [
     ...tallies.flatMap(({name, conflicts = [], conflictsIn}) =>
       conflicts.map(({reason, rows}) => `- ${countedRows(rows)} of ${name}: ${reason}; see ${conflictsIn}`),
@@ -148,7 +174,7 @@ export function resultLines(returned: Returned, sideSchema: string, next: readon
     lost.length > mostLost
       ? [...lost.slice(0, mostLost - 1), `- and ${lost.length - mostLost + 1} more, which the file names`]
       : lost;
-  return [['not everything is back', ...back].join('; '), ...shown, ...next, ...done];
+  return [['not everything is back', ...back, ...lacking].join('; '), ...shown, ...next, ...done];
 }
 
 const mostLost = 6;

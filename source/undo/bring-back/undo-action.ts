@@ -19,6 +19,8 @@ export type UndoOrder = {
   meaning: readonly string[];
   /** How much it writes on each node, at most. */
   bytes: number;
+  /** What the temporary tables on the primary take besides. */
+  temporaryBytes?: number;
   /** Why it cannot run, and what to do. */
   obstacle: {fault: string; remedy: string} | undefined;
   work(tools: StepTools, start: StartCommand): Promise<Outcome<{isComplete: boolean; message: string}>>;
@@ -68,7 +70,7 @@ export function undoAction(order: UndoOrder): Action {
   return action;
 }
 
-function checksOf(situation: Situation, {obstacle, bytes}: UndoOrder): readonly Check[] {
+function checksOf(situation: Situation, {obstacle, bytes, temporaryBytes = 0}: UndoOrder): readonly Check[] {
   // The accident itself may be why the application cannot write.
   const primary = situation.assessment.nodes.find(({writable}) => writable !== false);
   const {summary} = situation.assessment.verdict;
@@ -86,24 +88,28 @@ function checksOf(situation: Situation, {obstacle, bytes}: UndoOrder): readonly 
       ),
       absolute: true,
     },
-    roomCheck(situation, bytes),
+    roomCheck(situation, bytes, temporaryBytes),
   ];
 }
 
 /** A twentieth of each disk must stay free. */
-function roomCheck({snapshot}: Situation, bytes: number): Check {
+function roomCheck({snapshot}: Situation, bytes: number, temporaryBytes: number): Check {
   const hosts = snapshot.hosts.filter(({node}) => node !== undefined);
-  const disks = hosts.flatMap(({name, nodeDisk}) =>
-    (current(nodeDisk)?.filesystems ?? []).map(disk => ({name, ...disk})),
+  const disks = hosts.flatMap(({name, nodeDisk, postgres}) =>
+    (current(nodeDisk)?.filesystems ?? []).map(disk => ({
+      name,
+      ...disk,
+      written: bytes + (current(postgres)?.inRecovery === true ? 0 : temporaryBytes),
+    })),
   );
   const title = 'every node has room';
-  const short = disks.find(({freeBytes, totalBytes}) => freeBytes - bytes < totalBytes / 20);
+  const short = disks.find(({freeBytes, totalBytes, written}) => freeBytes - written < totalBytes / 20);
   if (short !== undefined) {
-    const fault = `${short.name} has ${size(short.freeBytes)} free, and the undo writes up to ${size(bytes)} there`;
+    const fault = `${short.name} has ${size(short.freeBytes)} free, and the undo writes up to ${size(short.written)} there`;
     return {...check('room', false, title, fault, {fault, remedy: 'free some space first'}), absolute: true};
   }
   const unknown = hosts.filter(({name}) => !disks.some(disk => disk.name === name)).map(({name}) => name);
-  return warning('room', unknown.length === 0, title, `it writes up to ${size(bytes)}`, {
+  return warning('room', unknown.length === 0, title, `it writes up to ${size(bytes + temporaryBytes)}`, {
     fault: `pgaf cannot see whether ${fewNames(unknown)} has room for ${size(bytes)}`,
   });
 }

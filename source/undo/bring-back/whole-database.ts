@@ -1,9 +1,8 @@
 import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
-import {type Database, giveUp, must, type Psql, withPsql} from '../psql.ts';
+import {type Database, endPrepared, giveUp, must, type Psql, psqlProgram, withPsql} from '../psql.ts';
 import {fingerprintQuery, readTables, shownName} from '../rows/table-facts.ts';
 import {readSchema, sideSchemaPrefix} from '../schema/objects.ts';
-import {endPrepared, psqlProgram} from './accident.ts';
 import {countedRows} from './return-words.ts';
 
 /** The servers of the copy and of the primary, and the names of a database: its old one, and the one under which it is created. */

@@ -11,8 +11,8 @@ import type {NodeWal} from '../reach.ts';
 import {placeOf, startProgram, type UndoWork} from '../undo-work.ts';
 
 /**
- * What a copy consists of: a backup, and WAL files in a `folder` that the node of `wal` has below its PGDATA. `target` are the lines that end the replay,
- * and `laterTarget` those of a second copy. `image` replaces that of the node.
+ * What a copy consists of: a backup, and WAL files in a `folder` that the node of `wal` has below its PGDATA. `target` are the lines that end the replay.
+ * With `halt`, it first shuts down there, for a second copy. `image` replaces that of the node.
  */
 export type BackupCopy = {
   backup: StoredBackup;
@@ -20,7 +20,7 @@ export type BackupCopy = {
   folder: string;
   files: readonly string[];
   target: string;
-  laterTarget?: string;
+  halt?: string;
   image?: string;
 };
 

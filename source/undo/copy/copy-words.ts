@@ -10,7 +10,7 @@ export function lookLines(look: Look): readonly string[] {
   const {compared, moment, bytes} = look;
   if (compared.ok) {
     const unknown =
-      'The WAL shows no accident here. So only what is missing comes back, and a row that differs is a conflict.';
+      'The WAL shows no accident here. So every missing row comes back, also one that was deleted on purpose. A row that differs is a conflict.';
     return [...(moment.span === undefined ? [unknown, ''] : []), ...previewLines(compared.value.preview)];
   }
   const whole = `The database ${plainIdentifier(moment.database)} had ${size(bytes)}.`;

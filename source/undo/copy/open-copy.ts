@@ -7,17 +7,18 @@ import {copyFolder} from '../../exec/temporary-container.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {literal, plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
-import {findAccident, psqlProgram} from '../bring-back/accident.ts';
 import {type Choice, type Look, orderFor, type Servers, suffixOf} from '../bring-back/choices.ts';
 import {newTablesOf} from '../bring-back/new-tables.ts';
 import {previewOf} from '../bring-back/preview.ts';
 import {undoAction} from '../bring-back/undo-action.ts';
 import type {Ways} from '../find-ways.ts';
 import type {Moment} from '../moment.ts';
-import {type Database, orProblem, withPsql} from '../psql.ts';
+import {type Database, orProblem, psqlProgram, withPsql} from '../psql.ts';
 import {readTables, shownName} from '../rows/table-facts.ts';
 import {inDatabase, primaryPlace, startProgram, type UndoWork} from '../undo-work.ts';
-import {laterCopy, replayAround} from './replay.ts';
+import {compareCopies} from './compare-copies.ts';
+import {copiesScript, laterCopy} from './copy-servers.ts';
+import {type Replayed, replayAround} from './replay.ts';
 
 /** The cluster's data from before an accident, in a temporary container. An action uses it up, so only one may run. */
 export type Copy = Look & {
@@ -42,7 +43,7 @@ export async function openCopy(work: UndoWork, ways: Ways, moment: Moment, isWho
       return primary.ok ? databaseAt(primary.value, name, signal)(argv) : primary;
     },
   };
-  const look = await lookAt(work, place, servers, moment, isWhole);
+  const look = await lookAt(work, replayed.value, servers, moment, isWhole);
   if (!look.ok || work.signal.aborted) {
     await remove();
     return look.ok ? interrupted : look;
@@ -64,13 +65,13 @@ export async function openCopy(work: UndoWork, ways: Ways, moment: Moment, isWho
 
 async function lookAt(
   work: UndoWork,
-  place: NodePlace,
+  {place, run, wal, segments}: Replayed,
   servers: Servers,
   moment: Moment,
   isWhole: boolean,
 ): Promise<Outcome<Look>> {
   const {signal, note} = work;
-  const {database, table, span, isDropped} = moment;
+  const {database, table, isDropped} = moment;
   const query = `select json_object_agg(datname, case when datname = ${literal(database)} then pg_database_size(oid) else 0 end) from pg_database`;
   const sizesIn = (server: Database) =>
     withPsql(server(psqlProgram), psql => psql.json(z.record(z.string(), z.number()), query));
@@ -96,8 +97,19 @@ async function lookAt(
   };
   const primary = servers.primary(database, signal);
   const compared = await orProblem(async () => {
-    const after = span && {database: databaseAt(later, database, signal), span};
-    const accident = await findAccident({before: servers.copy(database, signal), after, folder: '/tmp'}, table, note);
+    const both = {
+      before: servers.copy(database, signal),
+      after: databaseAt(later, database, signal),
+      folder: '/tmp',
+      wal,
+      segments,
+    };
+    const accident = await compareCopies(
+      {...both, run: (words, read) => run(copiesScript, words, read)},
+      primary,
+      moment,
+      note,
+    );
     note('comparing with the primary');
     const preview = await previewOf(accident, primary);
     const names = [...(await withPsql(primary(psqlProgram), readTables)).values()].map(shownName);

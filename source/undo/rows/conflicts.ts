@@ -1,7 +1,9 @@
 import {identifier, literal} from '../../text/quoting.ts';
+import {bulkRows} from '../loss.ts';
 import type {Psql} from '../psql.ts';
-import {hasValue, type Staged, steadyType, valueAt} from './staged.ts';
-import {columnOf, nameOf, rowsOf, shownName, slice, type TableFacts, type Tables} from './table-facts.ts';
+import {isWrittenBy, type Span} from './difference.ts';
+import {deletedSince, hasValue, type Staged, steadyType, valueAt} from './staged.ts';
+import {columnOf, nameOf, rowsOf, shownName, slice, type TableFacts, type Tables, textsOf} from './table-facts.ts';
 
 /*
  * The rows go back with triggers off, so PostgreSQL checks no foreign key and no deferrable unique key. These rules do that, and more: a row also stays
@@ -112,12 +114,16 @@ function childRules({child, parent}: Reference): readonly string[] {
   ];
 }
 
-/** `lastTransaction` is that of the accident. A row that was written later means the row that has the key now. */
-function parentRules({child, parent}: Reference, lastTransaction: number): readonly string[] {
+/** The condition that somebody else has written the row `t` since the accident began. */
+function isWrittenSince(transactions: Span['transactions']): string {
+  return `age(t.xmin) < age('${transactions[0]?.[0] ?? 3}'::xid) and not ${isWrittenBy(transactions)}`;
+}
+
+/** A row that was written later means the row that has the key now. */
+function parentRules({child, parent}: Reference, isLater: string): readonly string[] {
   const own = parent.staged;
   if (own === undefined || child.now === undefined) return [];
   const referring = `select from ${rowsOf(child.now)} t where ${matches(child, parent, 'w.present')}`;
-  const isLater = `age(t.xmin) < age('${lastTransaction}'::xid)`;
   const reason = `rows of ${shownName(child.facts)} refer to it now`;
   return [
     marking(
@@ -144,6 +150,39 @@ function kinRules(table: Staged): readonly string[] {
       'the row that it may have been cannot come back',
       `w.act = 'delete' and ${kin('k.became is null and k.conflict is not null')}`,
     ),
+  ];
+}
+
+/**
+ * Two changes of the application that no comparison of one row shows. It has written the very value of the accident, as a payment does after all orders were
+ * marked as paid. A transaction that has written many such rows is a rewrite or another undo. Or it has given the row another key.
+ */
+function laterRules(table: Staged, isLater: string): readonly string[] {
+  const {now, after, work, key, common, columns, counts} = table;
+  if (now === undefined || counts.changed + counts.added === 0) return [];
+  const all = columns.map((_, index) => index + 1);
+  const again = `select o.n, count(*) over (partition by t.xmin::text) as rows from ${work} o join ${rowsOf(now)} t on t.tableoid = o.part and t.ctid = o.place
+    where ${isLater} and ${slice('o.present', all)} = ${slice('o.became', all)} and ${slice('o.was', common)} <> ${slice('o.became', common)}`;
+  const values = common.filter(place => !key.includes(place));
+  const newcomers = `select ${slice(`(${textsOf(now, columns)})`, values)} from ${rowsOf(now)} t
+    where ${isLater} and not exists (select from ${work} o where o.part = t.tableoid and o.place = t.ctid)`;
+  const isDeleted = `conflict = ${literal(deletedSince)}`;
+  return [
+    ...(now.files === after?.files
+      ? [
+          marking(
+            table,
+            'it was written again with the same values',
+            `w.act = 'update' and w.n in (select n from (${again}) as again where rows < ${bulkRows})`,
+          ),
+        ]
+      : []),
+    // Without a key, a row that was changed looks like a new one.
+    `update ${work} set conflict = 'the accident added it, and it may have been changed since'
+      where ${key.length === 0} and was is null and place is null and exists (${newcomers})
+        and (kin in (select kin from ${work} where became is null)) is not true`,
+    `update ${work} set conflict = 'it may have another key now'
+      where exists (select from ${work} where ${isDeleted}) and ${isDeleted} and ${slice('became', values)} in (${newcomers})`,
   ];
 }
 
@@ -174,10 +213,12 @@ export async function markConflicts(
   psql: Psql,
   tables: readonly Staged[],
   references: readonly Reference[],
-  lastTransaction: number,
+  transactions: Span['transactions'],
 ): Promise<void> {
+  const isLater = isWrittenSince(transactions);
+  await psql.runAll(tables.flatMap(table => laterRules(table, isLater)));
   const rules = [
-    ...references.flatMap(each => [...childRules(each), ...parentRules(each, lastTransaction)]),
+    ...references.flatMap(each => [...childRules(each), ...parentRules(each, isLater)]),
     ...tables.flatMap(kinRules),
   ];
   const uniques = tables.flatMap(uniqueRules);

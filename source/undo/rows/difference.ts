@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import {identifier, literal} from '../../text/quoting.ts';
+import {hasOthers, keepOwnRows} from '../others/own-rows.ts';
 import type {Psql} from '../psql.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
 import {columnOf, rowsOf, slice, type TableFacts, type Tables, textsOf} from './table-facts.ts';
@@ -8,7 +9,6 @@ import {columnOf, rowsOf, slice, type TableFacts, type Tables, textsOf} from './
 export type Span = {
   /** The IDs of its transactions and their subtransactions, as ranges with both ends. */
   transactions: readonly (readonly [number, number])[];
-  isOneCommit: boolean;
   /** The OIDs of the tables in which it has deleted or updated rows. */
   tables: readonly number[];
 };
@@ -16,7 +16,8 @@ export type Span = {
 /** The copies from before and after an accident. Their servers share `folder`. Without `after`, pgaf knows only what was there before. */
 export type Copies = {
   before: {psql: Psql; tables: Tables};
-  after: {psql: Psql; tables: Tables; span: Span} | undefined;
+  /** With `touched`, others may have committed between the copies, and only these tables concern the accident. */
+  after: {psql: Psql; tables: Tables; span: Span; touched: ReadonlySet<number> | undefined} | undefined;
   folder: string;
 };
 
@@ -63,23 +64,27 @@ export async function findDifferences(
   return differences;
 }
 
-function isOfSpan({transactions}: Span): string {
+/** The condition that the accident has written the row `t`. */
+export function isWrittenBy(transactions: Span['transactions']): string {
   const ranges = transactions.map(([first, last]) => `[${first},${last}]`).join(',');
   return `t.xmin::text::bigint <@ '{${ranges}}'::int8multirange`;
 }
 
 /** A table with the same files and columns has changed only if it has another number of rows, or a row that the accident has written. */
 async function mayDiffer({before: copy, after}: Copies, before: TableFacts): Promise<boolean> {
+  if (after?.touched !== undefined) return after.touched.has(before.oid);
   const later = after?.tables.get(before.name);
   if (after === undefined || later === undefined || isRebuilt(before, later) || isNamed(after.span, before))
     return true;
   if (JSON.stringify(before.columns) !== JSON.stringify(later.columns)) return true;
   const [[then = ''], [since = '']] = await Promise.all([
-    after.span.isOneCommit ? copy.psql.run(`select count(*) from ${rowsOf(before)} t`) : [],
-    after.psql.run(`select count(*) || ' ' || count(*) filter (where ${isOfSpan(after.span)}) from ${rowsOf(later)} t`),
+    copy.psql.run(`select count(*) from ${rowsOf(before)} t`),
+    after.psql.run(
+      `select count(*) || ' ' || count(*) filter (where ${isWrittenBy(after.span.transactions)}) from ${rowsOf(later)} t`,
+    ),
   ]);
   const [rows, written] = since.split(' ');
-  return written !== '0' || (after.span.isOneCommit && then !== rows);
+  return written !== '0' || then !== rows;
 }
 
 function isRebuilt(before: TableFacts, after: TableFacts): boolean {
@@ -100,14 +105,14 @@ async function compare(copies: Copies, before: TableFacts, rows: string): Promis
   const stored = before.columns.filter(({isGenerated}) => !isGenerated).map(({name}) => name);
   const common = placesOf(stored.filter(name => after === undefined || columnOf(after, name) !== undefined));
   const shape = {before, after, rows, columns, common, key: placesOf(await keyOf(copies, before, after))};
+  const isShared = copies.after?.touched !== undefined && (await hasOthers(psql, shape));
   if (copies.after === undefined || after === undefined) {
     const nth = shape.key.length > 0 ? '1::bigint' : `row_number() over (partition by ${slice('was', common)})`;
-    await psql.run(`create view ${rows} (${differenceColumns}) as select was, null::text[], ${nth}, null::text, false, null::text
+    await psql.run(`create ${isShared ? 'unlogged table' : 'view'} ${rows} (${differenceColumns}) as select was, null::text[], ${nth}, null::text, false, null::text
       from (select ${textsOf(before, columns)} as was from ${rowsOf(before)} t) as old`);
-  } else {
-    await pairRows(copies, copies.after, shape, after, placesOf(stored));
-    await sortOutOthers(psql, shape, copies.after.span, after);
-  }
+  } else await pairRows(copies, copies.after, shape, after, placesOf(stored));
+  if (isShared) await keepOwnRows(psql, shape);
+  if (copies.after !== undefined && (after !== undefined || isShared)) await markDoubts(psql, shape, copies.after.span);
   return describe(psql, shape, placesOf(stored));
 }
 
@@ -153,24 +158,23 @@ async function pairRows(
        from ${numbered('old')} full join ${numbered('new')} using (hash, nth) where old.place is null or new.place is null`,
     `analyze pg_temp.unequal; copy (select part, place, nth from pg_temp.unequal where place is not null) to ${file}`,
   );
-  const isOwn = later.span.isOneCommit || before.oid !== after.oid ? 'true' : isOfSpan(later.span);
   await later.psql.run(
     `create temporary table wanted (part oid, place tid, nth bigint); copy wanted from ${file}; analyze pg_temp.wanted`,
-    `copy (select ${textsOf(after, columns)}, t.xmin::text, ${isOwn}, wanted.nth
+    `copy (select ${textsOf(after, columns)}, wanted.nth
        from ${rowsOf(after)} t join pg_temp.wanted on t.tableoid = wanted.part and t.ctid = wanted.place) to ${file}`,
     'drop table pg_temp.wanted',
   );
   const identified = (source: string) => {
     const identity = `${slice('texts', key.length > 0 ? key : common)}::text`;
     const nth = key.length > 0 || hasLostColumn ? `row_number() over (partition by ${identity})` : 'nth';
-    return `(select texts, writer, is_own, ${identity} as identity, ${nth} as nth from ${source} as source)`;
+    return `(select texts, ${identity} as identity, ${nth} as nth from ${source} as source)`;
   };
-  const old = `(select ${textsOf(before, columns)} as texts, t.xmin::text as writer, true as is_own, unequal.nth
+  const old = `(select ${textsOf(before, columns)} as texts, unequal.nth
     from ${rowsOf(before)} t join pg_temp.unequal on t.tableoid = unequal.old_part and t.ctid = unequal.old_place)`;
   await psql.run(
-    `create temporary table came (texts text[], writer text, is_own boolean, nth bigint); copy came from ${file}`,
+    `create temporary table came (texts text[], nth bigint); copy came from ${file}`,
     `create unlogged table ${rows} as select went.texts as was, came.texts as became, nth, null::text as kin, false as is_other,
-         null::text as conflict, not came.is_own and came.writer is distinct from went.writer as is_foreign
+         null::text as conflict
        from ${identified(old)} as went full join ${identified('pg_temp.came')} as came using (identity, nth)`,
     `drop table pg_temp.old, pg_temp.new, pg_temp.unequal, pg_temp.came; copy (select where false) to ${file}`,
   );
@@ -191,30 +195,9 @@ async function placesWhere(
   return places.filter((_, index) => holds[index]);
 }
 
-/** Leaves out what the application has written between the commits of the accident, and marks the rows whose identity is in doubt. */
-async function sortOutOthers(
-  psql: Psql,
-  {before, rows, columns, common, key}: Shape,
-  span: Span,
-  after: TableFacts,
-): Promise<void> {
+/** Marks the rows whose identity is in doubt. */
+async function markDoubts(psql: Psql, {before, after = before, rows, common, key}: Shape, span: Span): Promise<void> {
   const exists = (condition: string) => `exists (select from ${rows} where ${condition})`;
-  if (!span.isOneCommit) {
-    const own = await placesWhere(psql, common, place => exists(`${isPair} and not is_foreign and ${differs(place)}`));
-    const kept = columns.map(
-      (_, index) => `${common.includes(index + 1) && !own.includes(index + 1) ? 'became' : 'was'}[${index + 1}]`,
-    );
-    const isAnyDifferent = (places: readonly number[]) => `${slice('was', places)} <> ${slice('became', places)}`;
-    const losesRows = isNamed(span, before) || isRebuilt(before, after);
-    await psql.run(
-      `delete from ${rows} where was is null and is_foreign or became is null and not ${losesRows}`,
-      // After a TRUNCATE, a row with an old key is a newcomer.
-      isRebuilt(before, after)
-        ? `update ${rows} set became = null where is_foreign and ${isAnyDifferent(common)}`
-        : `update ${rows} set was = array[${kept.join(', ')}]::text[],
-             conflict = case when ${isAnyDifferent(own)} then 'it was changed again during the accident' end where is_foreign`,
-    );
-  }
   const [hasWent, hasCame] = await psql.json(
     z.array(z.boolean()),
     `select to_json(array[${exists('became is null')}, ${exists('was is null')}])`,

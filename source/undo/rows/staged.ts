@@ -111,7 +111,11 @@ export async function followTypes(psql: Psql, table: Staged): Promise<void> {
     const [written, present] = [table.after, table.now].map(facts => columnOf(facts, nameAt(table, place))?.type);
     if (written === undefined || present === undefined || written === present) continue;
     const casting = `begin return value::${written}::${present}::text; exception when others then return value; end`;
+    // The application may have written `was` too. The old type must not cut that.
+    const keeping = `begin return case when value::${present}::${written}::text = value then value::${present}::text else value end; exception when others then return value; end`;
     await psql.run(
+      `create or replace function pg_temp.pgaf_keep(value text) returns text language plpgsql as ${literal(keeping)}`,
+      `update ${table.stage} set was[${place}] = pg_temp.pgaf_keep(was[${place}]) where was[${place}] <> pg_temp.pgaf_keep(was[${place}])`,
       `create or replace function pg_temp.pgaf_cast(value text) returns text language plpgsql as ${literal(casting)}`,
       `update ${table.stage} set became[${place}] = pg_temp.pgaf_cast(became[${place}]) where became is not null`,
     );
@@ -154,6 +158,9 @@ function obstacleOf(table: Staged, coming: Coming): string | undefined {
   return required && `the new column ${required.name} needs a value`;
 }
 
+/** Such a row is saved with the conflicts, but it is no loss: it would be gone without the accident too. */
+export const deletedSince = 'it was deleted since';
+
 /** Compares the three states of each row, and decides what happens to it. */
 export function decidingStatement(table: Staged, coming: Coming): string {
   const {work, columns, changed, writable, common, key, now} = table;
@@ -171,6 +178,7 @@ export function decidingStatement(table: Staged, coming: Coming): string {
       `(target[${place}] is not distinct from was[${place}] or was[${place}] is not distinct from became[${place}])`,
   );
   const obstacle = obstacleOf(table, coming);
+  const isSameTable = now?.oid === table.after?.oid;
   const isAsLeft = isEqual('present', 'became', known);
   // Each case has its act and its conflict.
   const cases: readonly (readonly [condition: string, act: string, conflict?: string | undefined])[] = [
@@ -184,7 +192,12 @@ export function decidingStatement(table: Staged, coming: Coming): string {
       'null',
       key.length > 0 ? 'its key belongs to another row now' : 'an equal row was inserted since',
     ],
-    ['place is null', 'null', key.length > 0 ? 'it was deleted since' : 'it was changed or deleted since'],
+    [
+      `place is null and not is_other and ${key.length > 0 && obstacle === undefined && isSameTable}`,
+      'null',
+      deletedSince,
+    ],
+    ['place is null', 'null', obstacle ?? 'it was changed or deleted since'],
     [
       `is_other and not ${isAsLeft} and not ${isEqual('present', 'was', known)}`,
       'null',

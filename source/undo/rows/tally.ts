@@ -2,7 +2,7 @@ import * as z from 'zod';
 import {counted} from '../../text/words.ts';
 import type {Psql} from '../psql.ts';
 import type {Difference} from './difference.ts';
-import {nameAt, type Staged} from './staged.ts';
+import {deletedSince, nameAt, type Staged} from './staged.ts';
 import {shownName} from './table-facts.ts';
 
 /** The numbers of rows of one table. `conflicts` is undefined if the rows were not compared with the present ones. */
@@ -12,6 +12,8 @@ export type Tally = {
   update: number;
   delete: number;
   conflicts: readonly {reason: string; rows: number}[] | undefined;
+  /** The rows that the accident has changed, and somebody has deleted since. */
+  deletedSince?: number;
   examples: readonly string[];
 };
 
@@ -35,11 +37,11 @@ export async function tallyOf(psql: Psql, table: Staged): Promise<Tally> {
   const rowsOf = (same: typeof groups) => same.reduce((sum, {rows}) => sum + rows, 0);
   const count = (act: string) => rowsOf(groups.filter(each => each.act === act));
   const conflicts = [...Map.groupBy(groups, ({conflict}) => conflict)]
-    .flatMap(([reason, same]) => (reason === null ? [] : {reason, rows: rowsOf(same)}))
+    .flatMap(([reason, same]) => (reason === null || reason === deletedSince ? [] : {reason, rows: rowsOf(same)}))
     .toSorted((one, other) => other.rows - one.rows || one.reason.localeCompare(other.reason, 'en'));
   const kinds = [
     ...['insert', 'update', 'delete'].flatMap(act => (count(act) === 0 ? [] : `act = '${act}' and conflict is null`)),
-    ...(conflicts.length === 0 ? [] : ['conflict is not null']),
+    ...(conflicts.length === 0 ? [] : [`conflict <> '${deletedSince}'`]),
   ];
   return {
     name: shownName(table.before),
@@ -47,6 +49,7 @@ export async function tallyOf(psql: Psql, table: Staged): Promise<Tally> {
     update: count('update'),
     delete: count('delete'),
     conflicts,
+    deletedSince: rowsOf(groups.filter(({conflict}) => conflict === deletedSince)),
     examples: kinds.length === 0 ? [] : await examplesOf(psql, table, kinds),
   };
 }

@@ -1,5 +1,4 @@
 import type {Psql} from '../psql.ts';
-import type {SchemaChange} from './schema-plan.ts';
 import type {Way} from './ways.ts';
 
 /** How long an undo may make a writer wait: in the queue behind its request for a lock, and while it holds that lock. */
@@ -18,15 +17,15 @@ export function mayPass(state: string): boolean {
 const mostRounds = 8;
 
 /** Makes each change in a transaction of its own. It tries again while others succeed, because one may need another, or while a lock is in the way. */
-export async function changeSchema(
+export async function changeSchema<Change extends {ways: readonly Way[]}>(
   psql: Psql,
-  changes: readonly SchemaChange[],
+  changes: readonly Change[],
   patience: Patience,
-): Promise<ReadonlyMap<SchemaChange, Failure>> {
-  const failures = new Map<SchemaChange, Failure>();
+): Promise<ReadonlyMap<Change, Failure>> {
+  const failures = new Map<Change, Failure>();
   let left = changes;
   for (let round = 0; round < mostRounds && left.length > 0; round++) {
-    const again: SchemaChange[] = [];
+    const again: Change[] = [];
     for (const change of left) {
       const {failure, isBegun} = await tryWays(psql, change.ways, patience);
       if (failure === undefined) failures.delete(change);

@@ -1,35 +1,60 @@
-import {open} from 'node:fs/promises';
+import {createReadStream} from 'node:fs';
+import {pipeline} from 'node:stream/promises';
+import {createGunzip} from 'node:zlib';
 import {filesInArchive} from '../../logs/sources/tar-archive.ts';
 import type {Catalogs} from './catalogs.ts';
 import {pageBytes} from './record.ts';
 
-const blockBytes = 512;
+const [blockBytes, chunkBytes] = [512, 1024 ** 2];
 
 /** Reads the catalogs from the tar file of a base backup, and skips everything else. Throws if the file cannot be read. */
 export async function readBackupCatalogs(archive: string, catalogs: Catalogs, signal: AbortSignal): Promise<void> {
-  const handle = await open(archive);
-  const read = async (at: number, length: number) => (await handle.read(Buffer.alloc(length), 0, length, at)).buffer;
-  try {
-    const {size: end} = await handle.stat();
-    const files: {database: number; name: string; at: number; size: number}[] = [];
-    for (let at = 0; at < end && !signal.aborted; at += blockBytes) {
-      const [{name: path = '', size = 0} = {}] = filesInArchive(await read(at, blockBytes));
-      const [, database = 0, name] = /^(?:\.\/)?(?:global|base\/(\d+))\/(\d+|pg_filenode\.map)$/.exec(path) ?? [];
-      if (name !== undefined) files.push({database: Number(database), name, at: at + blockBytes, size});
-      at += Math.ceil((size || 0) / blockBytes) * blockBytes;
+  const wanted = new Set(['pg_filenode.map', ...[...catalogs.files.keys()].map(String)]);
+  const files = await filesIn(archive, wanted, signal);
+  for (const {name, parts} of files) if (name === 'pg_filenode.map') catalogs.readMap(Buffer.concat(parts));
+  // pg_class comes first, because it names the files of the others.
+  for (const isFirst of [true, false])
+    for (const {database, name, parts} of files) {
+      const file = Number(name);
+      if (!catalogs.files.has(file) || isFirst !== (catalogs.files.get(file) === 'relation')) continue;
+      const data = Buffer.concat(parts);
+      for (let number = 0; number < Math.floor(data.length / pageBytes); number++)
+        readDataPage(catalogs, {database, file, number}, data.subarray(number * pageBytes, (number + 1) * pageBytes));
     }
-    for (const {name, at, size} of files) if (name === 'pg_filenode.map') catalogs.readMap(await read(at, size));
-    // pg_class comes first, because it names the files of the others.
-    for (const isFirst of [true, false])
-      for (const {database, name, at, size} of files) {
-        const file = Number(name);
-        if (!catalogs.files.has(file) || isFirst !== (catalogs.files.get(file) === 'relation')) continue;
-        for (let number = 0; number < Math.floor(size / pageBytes); number++)
-          readDataPage(catalogs, {database, file, number}, await read(at + number * pageBytes, pageBytes));
+  // A `VACUUM FULL` has given a catalog another file.
+  if (catalogs.files.size >= wanted.size) await readBackupCatalogs(archive, catalogs, signal);
+}
+
+type DataFile = {database: number; name: string; parts: Buffer[]};
+
+async function filesIn(archive: string, names: ReadonlySet<string>, signal: AbortSignal): Promise<readonly DataFile[]> {
+  const files: DataFile[] = [];
+  async function collect(chunks: AsyncIterable<Buffer>): Promise<void> {
+    let rest: Buffer = Buffer.alloc(0);
+    let [left, isWanted] = [0, false];
+    for await (const chunk of chunks)
+      for (
+        rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+        rest.length >= (left > 0 ? 1 : blockBytes);
+      ) {
+        const part = rest.subarray(0, left || blockBytes);
+        rest = rest.subarray(part.length);
+        if (left > 0) {
+          if (isWanted) files.at(-1)?.parts.push(Buffer.from(part));
+          left -= part.length;
+          continue;
+        }
+        const [{name: path = '', size = 0} = {}] = filesInArchive(part);
+        const [, database = 0, name = ''] = /^(?:\.\/)?(?:global|base\/(\d+))\/([^/]+)$/.exec(path) ?? [];
+        [left, isWanted] = [Math.ceil((size || 0) / blockBytes) * blockBytes, names.has(name)];
+        if (isWanted) files.push({database: Number(database), name, parts: []});
       }
-  } finally {
-    await handle.close();
   }
+  const source = createReadStream(archive, {highWaterMark: chunkBytes});
+  await (archive.endsWith('.gz')
+    ? pipeline(source, createGunzip({chunkSize: chunkBytes}), collect, {signal})
+    : pipeline(source, collect, {signal}));
+  return files;
 }
 
 export function readDataPage(catalogs: Catalogs, place: Parameters<Catalogs['readPage']>[0], page: Buffer): void {

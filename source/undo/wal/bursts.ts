@@ -1,133 +1,63 @@
-import type {Lsn} from '../../cluster/lsn.ts';
-import {type Commit, type Loss, lossOf} from '../loss.ts';
-import {mostCommits} from './scan-script.ts';
+import {bulkRows, type Change, type Losses, lossOf} from '../loss.ts';
+import {kindOf, pause, pauseAfter, type Run, type SortedRuns, shapeOf, sizeOf, statementsOf} from './runs.ts';
 
 /*
- * Which commits are one accident? Undo takes back all that they did, so a commit of the application must not get among them. In doubt, two commits are
- * two lines.
+ * Which commits are one accident? The WAL does not say which session has made a commit, and undo takes back all that a line did. So closeness in time is
+ * never enough for changed rows. In doubt, two commits are two lines, and the preview of each offers the other.
  */
 
-/** What a commit does to the schema: it only `removes` things, it `changes` or adds some, or it leaves it alone. `created` and `dropped` name its indexes. */
-export type SchemaWork = {
-  kind: 'removes' | 'changes' | undefined;
-  created: readonly string[];
-  dropped: readonly string[];
-};
-
-export type SeenCommit = Commit & {database: string; schema: SchemaWork};
-
-/** Commits of one kind that follow each other closely. `total` also counts those that are no longer kept. */
-type Run = {commits: SeenCommit[]; total: number; first: SeenCommit; last: SeenCommit};
-
-type Kind = {runs: Run[]; count: number; earlier: number};
-
-/** A kind with more runs than this is the usual work of an application. */
-const usualRuns = 10;
-/** The longest pauses, in milliseconds: between the batches of a script, between its single rows, between two statements, and while a dump loads its rows. */
-const pause = {batches: 10_000, rows: 1000, statements: 2000, load: 600_000};
-const longestRunMs = 6 * 3_600_000;
-/** Single rows that have changed for this long, and still do, are the usual work of an application. */
-const steadyMs = 60_000;
-const mostSchemaCommits = 50_000;
-
-function rowsOf({changes}: Commit): number {
-  return Math.max(0, ...changes.map(({rows = 0}) => rows));
-}
-
-function isSingleRow({changes}: Commit): boolean {
-  return changes.every(({rows}) => rows === 1);
-}
-
-function isOfSchema({schema, changes}: SeenCommit): boolean {
-  return schema.kind !== undefined || changes.some(({rows}) => rows === undefined);
-}
-
-/** Two commits are of one kind if they do the same to the same tables, and their numbers of rows are between the same powers of four. */
-function kindOf(commit: SeenCommit): string {
-  const rows = rowsOf(commit);
-  const what = commit.changes.map(({kind, name}) => `${kind} ${name}`).toSorted();
-  return JSON.stringify([commit.database, what, rows < 2 ? rows : 2 + Math.floor(Math.log2(rows) / 2)]);
-}
-
-/** Collects commits in the order of the WAL. It keeps a few runs of each kind, so its memory does not grow with the WAL. */
-export function collectBursts(from: Lsn): {add(commit: SeenCommit): void; losses(): readonly Loss[]} {
-  const kinds = new Map<string, Kind>();
-  let harmless: SeenCommit[] = [];
-  let endedAt = 0;
-
-  function add(commit: SeenCommit): void {
-    endedAt = commit.at;
-    if (commit.changes.length === 0) {
-      if (harmless.push(commit) > mostSchemaCommits) harmless = harmless.slice(mostSchemaCommits / 2);
-      return;
-    }
-    const key = kindOf(commit);
-    const kind = kinds.get(key) ?? {runs: [], count: 0, earlier: 0};
-    kinds.set(key, kind);
-    const run = kind.runs.at(-1);
-    if (run !== undefined && commit.at - run.last.at <= (isSingleRow(commit) ? pause.rows : pause.batches)) {
-      Object.assign(run, {last: commit, total: run.total + 1});
-      if (run.total < mostCommits) run.commits.push(commit);
-      return;
-    }
-    kind.count += 1;
-    if (kind.count > usualRuns) kind.earlier += kind.runs.splice(0).reduce((sum, {total}) => sum + total, 0);
-    kind.runs.push({commits: [commit], total: 1, first: commit, last: commit});
-  }
-
-  /** Of the usual work, only the newest commit of several rows is listed, in case it was one too many. */
-  function sorted({runs, count, earlier}: Kind): {unusual: readonly Run[]; usual: readonly Loss[]} {
-    const isEndless = ({first, last, total}: Run) =>
-      total > 1 &&
-      (total >= mostCommits ||
-        last.at - first.at > longestRunMs ||
-        first.lsn < from ||
-        (isSingleRow(first) && last.at - first.at > steadyMs && endedAt - last.at <= pause.rows));
-    const newest = runs.at(-1);
-    if (newest === undefined || (count <= usualRuns && !runs.some(isEndless))) return {unusual: runs, usual: []};
-    const commits = isEndless(newest) ? [newest.last] : newest.commits;
-    const alike = earlier + runs.reduce((sum, {total}) => sum + total, 0) - commits.length;
-    const loss = isSingleRow(newest.last) ? undefined : lossOf(newest.last.database, commits, alike);
-    return {unusual: [], usual: loss === undefined ? [] : [loss]};
-  }
-
+/** Joins runs to lines. The newest comes first. */
+export function linesOf({unusual, usual}: SortedRuns): Pick<Losses, 'losses' | 'harmless'> {
+  const bursts = [...Map.groupBy(unusual, ({first}) => first.database)].flatMap(([database, own]) =>
+    burstsOf(own).flatMap(
+      runs =>
+        lossOf(
+          database,
+          runs.flatMap(({commits}) => commits),
+        ) ?? [],
+    ),
+  );
+  const lines = [...bursts, ...usual].sort((one, other) => Number(other.lsn - one.lsn));
   return {
-    add,
-    losses() {
-      const all = [...kinds.values()].map(sorted);
-      const runs = [
-        ...all.flatMap(({unusual}) => unusual),
-        ...harmless.map(only => ({commits: [only], total: 1, first: only, last: only})),
-      ];
-      const byDatabase = Map.groupBy(
-        runs.filter(({first}) => first.lsn >= from),
-        ({first}) => first.database,
-      );
-      const bursts = [...byDatabase].flatMap(([database, own]) =>
-        burstsOf(own).flatMap(commits => lossOf(database, commits) ?? []),
-      );
-      return [...bursts, ...all.flatMap(({usual}) => usual)]
-        .filter(({lsn, changes}) => lsn >= from && changes.length > 0)
-        .sort((one, other) => Number(other.lsn - one.lsn));
-    },
+    losses: lines.filter(({changes}) => changes.length > 0),
+    harmless: lines.filter(({changes}) => changes.length === 0),
   };
 }
 
 type Burst = {runs: Run[]; endedAt: number};
 
+function isOfSchema({first: {schema, changes}}: Run): boolean {
+  return schema.kind !== undefined || changes.some(({rows}) => rows === undefined);
+}
+
 /** Joins the runs of one database. */
-function burstsOf(unsorted: readonly Run[]): readonly (readonly SeenCommit[])[] {
+function burstsOf(unsorted: readonly Run[]): readonly (readonly Run[])[] {
   const runs = unsorted.toSorted((one, other) => Number(one.first.lsn - other.first.lsn));
-  const migrations = migrationsIn(runs);
-  const taken = new Set(migrations.flatMap(burst => burst.runs));
-  const scripts: Burst[] = [];
-  for (const run of runs.filter(each => !taken.has(each) && each.first.changes.length > 0)) {
-    const around = migrations.find(({runs: own}) => isWithin(run, own));
-    const burst = around ?? scripts.findLast(each => continues(each, run));
-    if (burst === undefined) scripts.push({runs: [run], endedAt: run.last.at});
-    else Object.assign(burst, {runs: [...burst.runs, run], endedAt: Math.max(burst.endedAt, run.last.at)});
+  const ofSchema = runs.filter(isOfSchema);
+  const cores = migrationsIn(ofSchema).map(burst => burst.runs);
+  const left = new Set(runs);
+  for (const run of cores.flat()) left.delete(run);
+  const take = (wanted: readonly Run[]) => wanted.filter(run => left.delete(run));
+  const migrations = cores
+    .map(core => [...take(newColumnsBefore(core, ofSchema)), ...core])
+    .map(own => [...own, ...take(partsWithin(own, runs))]);
+  const scripts = new Set<Burst>();
+  let recent: readonly Burst[] = [];
+  for (const run of [...left].filter(({first}) => first.changes.length > 0)) {
+    recent = recent.filter(burst => scripts.has(burst) && run.first.at - burst.endedAt <= pause.batches);
+    const earlier = recent
+      .filter(burst => continues(burst, run) || follows(burst, run))
+      .slice(sizeOf(run.first) < bulkRows ? -1 : 0);
+    for (const burst of earlier) scripts.delete(burst);
+    const joined = {
+      runs: [...earlier.flatMap(burst => burst.runs), run],
+      endedAt: Math.max(run.last.at, ...earlier.map(({endedAt}) => endedAt)),
+    };
+    scripts.add(joined);
+    recent = [...recent, joined];
   }
-  return [...migrations, ...scripts].map(burst => burst.runs.flatMap(({commits}) => commits));
+  const harmless = [...left].filter(({first}) => first.changes.length === 0);
+  return [...migrations, ...[...scripts].map(burst => burst.runs), ...harmless.map(run => [run])];
 }
 
 /**
@@ -136,7 +66,7 @@ function burstsOf(unsorted: readonly Run[]): readonly (readonly SeenCommit[])[] 
  */
 function migrationsIn(runs: readonly Run[]): readonly Burst[] {
   const bursts: (Burst & {dropped: Set<string>; destroys: boolean})[] = [];
-  for (const run of runs.filter(({first}) => isOfSchema(first))) {
+  for (const run of runs) {
     const {at, schema, changes} = run.first;
     const burst = bursts.at(-1);
     const waited = at - (burst?.endedAt ?? Number.NEGATIVE_INFINITY);
@@ -157,24 +87,56 @@ function migrationsIn(runs: readonly Run[]): readonly Burst[] {
   return bursts.filter(({destroys}) => destroys);
 }
 
-/** Several rows that change between two commits of a migration are a part of it. */
-function isWithin({first, last}: Run, runs: readonly Run[]): boolean {
-  return (
-    !isSingleRow(first) && runs.some(each => each.first.lsn < first.lsn) && runs.some(each => each.last.lsn > last.lsn)
-  );
+/** A tool that replaces a column adds the new one first. */
+function newColumnsBefore(migration: readonly Run[], ofSchema: readonly Run[]): readonly Run[] {
+  const changes = migration.flatMap(({first}) => first.changes);
+  const replaces = ({kind, oid, column: added = 0}: Change) => {
+    const own = changes.filter(each => each.oid === oid);
+    return kind === 'ADD COLUMN' && own.length > 0 && own.every(({column = added}) => column < added);
+  };
+  const end = ofSchema.findIndex(({first}) => first.lsn === migration[0]?.first.lsn);
+  const last = ofSchema.slice(0, end).findLastIndex(({first: {at, additions}}, index) => {
+    const isClose = (ofSchema[index + 1]?.first.at ?? at) - at <= pause.statements;
+    return !isClose || additions.length === 0 || !additions.every(replaces);
+  });
+  return ofSchema.slice(last + 1, end);
 }
 
-/** A script deletes from one table after the other, and its last batch is smaller. Only an UPDATE in batches continues with another. */
-function continues({runs, endedAt}: Burst, {first, total}: Run): boolean {
-  const [{kind, name} = {kind: '', name: ''}] = first.changes;
-  return runs.some(run => {
-    const [other] = run.first.changes;
-    if (isSingleRow(run.first) || other?.kind !== kind) return false;
-    const isBatch = run.total > 1 && other.name === name && first.at - endedAt <= pause.batches;
-    if (isSingleRow(first))
-      return isBatch && total === 1 && first.lsn > run.last.lsn && first.at - endedAt <= pause.rows;
-    if (isBatch) return rowsOf(first) <= 4 * rowsOf(run.first);
-    const isBeside = run.total > 1 && first.at - run.first.at > pause.statements && first.lsn < run.last.lsn;
-    return kind === 'DELETE' && !isBeside && first.at - endedAt <= pause.statements;
+/** Between its first and its last commit, a migration changes the schema, loads the tables that it has created, and fills the columns that it has added. */
+function partsWithin(migration: readonly Run[], runs: readonly Run[]): readonly Run[] {
+  const [start = 0n, end = 0n] = [migration[0]?.first.lsn, migration.at(-1)?.last.lsn];
+  return runs.filter(run => {
+    if (run.first.lsn < start || run.last.lsn > end) return false;
+    const has = (kind: Change['kind'], oid: number) =>
+      migration.some(
+        ({first}) => first.lsn < run.first.lsn && first.additions.some(each => each.kind === kind && each.oid === oid),
+      );
+    const fills = ({kind, oid, rows = 0}: Change) =>
+      (kind === 'COPY' || rows >= bulkRows) &&
+      kind !== 'DELETE' &&
+      has(kind === 'UPDATE' ? 'ADD COLUMN' : 'CREATE', oid);
+    return isOfSchema(run) || run.commits.every(commit => statementsOf(commit).every(fills));
   });
+}
+
+/** The batches of a script do the same to about as many rows. Only the last one may be much smaller. */
+function continues({runs, endedAt}: Burst, {first, total}: Run): boolean {
+  const size = sizeOf(first);
+  if (first.at - endedAt > pauseAfter(first)) return false;
+  // Such runs are a surge, and the work around it.
+  if (size < bulkRows && runs.some(run => kindOf(run.first) === kindOf(first))) return false;
+  return runs.some(run => {
+    if (shapeOf(statementsOf(run.first)) !== shapeOf(statementsOf(first))) return false;
+    const [least, most] = [Math.min(size, sizeOf(run.first)), Math.max(size, sizeOf(run.first))];
+    if (least < bulkRows) return most < 2 * least && shapeOf(run.first.additions) === shapeOf(first.additions);
+    return most <= 4 * least || (run.total > 1 && total === 1 && size === least && first.lsn > run.last.lsn);
+  });
+}
+
+/** A script empties a table right after those that refer to it. */
+function follows({runs, endedAt}: Burst, run: Run): boolean {
+  const deletions = ({first}: Run) =>
+    statementsOf(first).filter(({kind, rows = 0}) => kind === 'DELETE' && rows >= bulkRows);
+  const referred = runs.flatMap(deletions).flatMap(({refersTo = []}) => refersTo);
+  return run.first.at - endedAt <= pause.statements && deletions(run).some(({oid}) => referred.includes(oid));
 }

@@ -4,6 +4,7 @@ export const catalogOids = new Map<number, Catalog>([
   [1249, 'column'],
   [2615, 'schema'],
   [2611, 'parent'],
+  [2606, 'constraint'],
   [1262, 'database'],
 ]);
 
@@ -16,6 +17,8 @@ export type Relation = {
   schema: number;
   file: number;
   tablespace: number;
+  /** The number of its last column. */
+  columns: number;
   /** An application's table, plain or partitioned, that is not temporary. */
   isTable: boolean;
   isPartition: boolean;
@@ -29,19 +32,31 @@ export type CatalogRow =
   | Relation
   | {of: 'schema' | 'database'; oid: number; name: string}
   | {of: 'parent'; oid: number; parent: number}
+  /** `refersTo` is 0 unless it is a foreign key. */
+  | {of: 'constraint'; oid: number; table: number; refersTo: number}
   /** `oid` is that of the table. `type` has the type and its modifier, and begins with 0 once the column is dropped. */
-  | {of: 'column'; oid: number; name: string; type: string};
+  | {of: 'column'; oid: number; name: string; number: number; type: string};
 
 export const firstUserOid = 16_384;
 
-/** Reads the first columns of a row of `pg_class`, `pg_attribute`, `pg_namespace`, `pg_inherits` or `pg_database`. They have a fixed width. */
+/** Reads the first columns of a row of a catalog. They have a fixed width. */
 export function catalogRow(of: Catalog, columns: Buffer, major: number): CatalogRow {
   const oid = columns.readUInt32LE(0);
   if (of === 'parent') return {of, oid, parent: columns.readUInt32LE(4)};
+  const tableAt = major < 18 ? 76 : 80;
+  if (of === 'constraint')
+    return {of, oid, table: columns.readUInt32LE(tableAt), refersTo: columns.readUInt32LE(tableAt + 16)};
   const name = columns.toString('utf8', 4, columns.indexOf(0, 4));
   // The columns between the type and its modifier have become fewer with PostgreSQL 16 and 18.
   const modifierAt = major < 16 ? 88 : major < 18 ? 80 : 76;
-  if (of === 'column') return {of, oid, name, type: `${columns.readUInt32LE(68)} ${columns.readInt32LE(modifierAt)}`};
+  if (of === 'column')
+    return {
+      of,
+      oid,
+      name,
+      number: columns.readInt16LE(major < 16 ? 78 : 74),
+      type: `${columns.readUInt32LE(68)} ${columns.readInt32LE(modifierAt)}`,
+    };
   if (of !== 'relation') return {of, oid, name};
   // PostgreSQL 18 has one more column before these.
   const flags = columns.subarray(major < 18 ? 114 : 118);
@@ -52,6 +67,7 @@ export function catalogRow(of: Catalog, columns: Buffer, major: number): Catalog
     schema: columns.readUInt32LE(68),
     file: columns.readUInt32LE(88),
     tablespace: columns.readUInt32LE(92),
+    columns: flags.readInt16LE(2),
     isTable: oid >= firstUserOid && /^[pu][rp]$/.test(flags.toString('latin1', 0, 2)),
     isIndex: /^.[iI]$/.test(flags.toString('latin1', 0, 2)),
     isTemporary: flags.toString('latin1', 0, 1) === 't',

@@ -1,6 +1,7 @@
 import type {KnownTable} from '../loss.ts';
 import {type Catalog, type CatalogRow, catalogOids, catalogRow, mappedFiles, type Relation} from './catalog-rows.ts';
 import {heapChange, insertedTuples, type TuplePlace, tuplesIn} from './heap.ts';
+import type {TableFile} from './history.ts';
 import type {Block, WalRecord} from './record.ts';
 
 /** A change of a catalog row. An insert has no `before`, and a delete has no `after`. */
@@ -25,6 +26,10 @@ export class Catalogs {
   readonly #lastNames = new Map<string, string>();
   /** The earliest version of each row that a page in the WAL has shown. */
   readonly #earliest = new Map<string, {database: number; row: CatalogRow}>();
+  /** These three forget nothing: each file of a table, the table above each partition, and the tables that each one has referred to. */
+  readonly #tableFiles = new Map<string, {database: number; row: Relation}>();
+  readonly #parents = new Map<string, number>();
+  readonly #referred = new Map<string, Set<number>>();
 
   constructor(major: number, files: ReadonlyMap<number, Catalog> = catalogOids) {
     this.#major = major;
@@ -113,6 +118,24 @@ export class Catalogs {
     );
   }
 
+  /** The files that the tables have had at any position so far. */
+  tableFiles(): readonly TableFile[] {
+    const rootOf = (database: number, oid: number, depth = 0): number => {
+      const parent = depth < 32 ? this.#parents.get(`${database}/${oid}`) : undefined;
+      return parent === undefined ? oid : rootOf(database, parent, depth + 1);
+    };
+    return [...this.#tableFiles.values()].map(({database, row: {oid, file}}) => ({
+      database,
+      oid,
+      file,
+      root: rootOf(database, oid),
+    }));
+  }
+
+  referredBy(database: number, table: number): readonly number[] {
+    return [...(this.#referred.get(`${database}/${table}`) ?? [])];
+  }
+
   schemaName(database: number, oid: number): string {
     return this.#nameOf(database, 'schema', oid) ?? (oid === publicSchema ? 'public' : `${oid}`);
   }
@@ -151,9 +174,18 @@ export class Catalogs {
   }
 
   #noteRow(database: number, row: CatalogRow): void {
+    if (row.of === 'parent') this.#parents.set(`${database}/${row.oid}`, row.parent);
+    if (row.of === 'constraint' && row.refersTo !== 0 && row.refersTo !== row.table)
+      this.#referred.set(`${database}/${row.table}`, new Set([...this.referredBy(database, row.table), row.refersTo]));
+    this.#noteTableFile(database, row);
     if (row.of !== 'relation' || row.file === 0) return;
     if (row.isTable && row.rewrites === 0) this.#tableOfFile.set(`${database}/${row.file}`, row.oid);
     this.#noteFile(row);
+  }
+
+  #noteTableFile(database: number, row: CatalogRow): void {
+    if (row.of === 'relation' && row.isTable && row.rewrites === 0)
+      this.#tableFiles.set(`${database}/${row.oid}/${row.file}`, {database, row});
   }
 
   #noteFile({oid, file}: {oid: number; file: number}): void {

@@ -1,13 +1,15 @@
 import {plainIdentifier} from '../../text/quoting.ts';
 import {type Change, mergedChanges} from '../loss.ts';
-import type {SchemaWork} from './bursts.ts';
 import {firstUserOid, type Relation} from './catalog-rows.ts';
 import type {Catalogs, RowChange} from './catalogs.ts';
+import type {SchemaWork} from './runs.ts';
 
-/** How many rows a transaction has deleted or updated in one file. */
-export type Count = {kind: 'DELETE' | 'UPDATE'; database: number; file: number; rows: number};
+export const countedKinds = ['DELETE', 'UPDATE', 'INSERT', 'COPY'] as const;
 
-/** What a transaction destroys, with the names from before its commit. The worst change comes first. */
+/** How many rows a transaction has written in one file. */
+export type Count = {kind: (typeof countedKinds)[number]; database: number; file: number; rows: number};
+
+/** What a transaction does, with the names from before its commit. The worst change comes first. */
 export function changesOf(
   catalogs: Catalogs,
   database: number,
@@ -19,6 +21,7 @@ export function changesOf(
   );
   const isNew = new Set(created.map(({oid}) => oid));
   const isRewritten = new Set(created.map(row => (row.of === 'relation' ? row.rewrites : 0)));
+  const newFiles = new Set(created.map(row => (row.of === 'relation' ? row.file : 0)));
   const oldTable = (table: Relation | undefined) => (table?.isTable === true && !isNew.has(table.oid) ? [table] : []);
   const ancestors = (table: Relation, depth = 0): readonly Relation[] => {
     const parent = depth < 32 ? catalogs.parentOf(database, table) : undefined;
@@ -53,11 +56,23 @@ export function changesOf(
       if (before?.of !== 'column' || after?.of !== 'column' || before.type === after.type) return [];
       return oldTable(catalogs.relation(database, before.oid)).map(table => {
         const whole = change(after.type.startsWith('0 ') ? 'DROP COLUMN' : 'ALTER TYPE', rootOf(table));
-        return {...whole, name: `${whole.name}.${plainIdentifier(before.name)}`};
+        return {...whole, name: `${whole.name}.${plainIdentifier(before.name)}`, column: before.number};
       });
     }),
+    ...created.flatMap(row =>
+      row.of === 'relation' && row.isTable && row.rewrites === 0 ? change('CREATE', row) : [],
+    ),
+    ...rows.flatMap(({before, after}) => {
+      if (before?.of !== 'relation' || after?.of !== 'relation') return [];
+      return oldTable(catalogs.relation(database, before.oid)).flatMap(table => [
+        ...(before.name === after.name ? [] : [change('RENAME', table)]),
+        ...(before.columns === after.columns ? [] : [{...change('ADD COLUMN', rootOf(table)), column: after.columns}]),
+      ]);
+    }),
     ...counts.flatMap(({kind, file, rows}) =>
-      oldTable(catalogs.tableIn(database, file)).map(table => ({...change(kind, rootOf(table)), rows})),
+      oldTable(newFiles.has(file) ? undefined : catalogs.tableIn(database, file))
+        .map(rootOf)
+        .map(table => ({...change(kind, table), rows, refersTo: catalogs.referredBy(database, table.oid)})),
     ),
   ]);
 }
@@ -72,6 +87,8 @@ function hasNewFile(before: Relation, after: Relation): boolean {
 
 /** The file of pg_depend, which loses rows with almost everything that is dropped. */
 const dependencies = 2608;
+/** The files of the catalogs that hold no schema: the statistics and the large objects. */
+const withoutSchema = [2619, 2840, 3429, 3430, 2613, 2995];
 
 /** What a transaction does to the schema. Temporary tables do not count. */
 export function schemaWorkOf(rows: readonly RowChange[], counts: readonly Count[]): SchemaWork {
@@ -85,6 +102,9 @@ export function schemaWorkOf(rows: readonly RowChange[], counts: readonly Count[
   const drops = counts.some(({kind, file}) => kind === 'DELETE' && file === dependencies);
   const creates = rows.some(({before}) => before === undefined);
   const isPassing = relations.length > 0 && relations.every(({isTemporary}) => isTemporary);
-  const kind = isPassing || (rows.length === 0 && !drops) ? undefined : drops && !creates ? 'removes' : 'changes';
+  const isInCatalog =
+    rows.length > 0 ||
+    counts.some(({database, file}) => database !== 0 && file < firstUserOid && !withoutSchema.includes(file));
+  const kind = isPassing || !isInCatalog ? undefined : drops && !creates ? 'removes' : 'changes';
   return {kind, created: indexes('after', 'before'), dropped: indexes('before', 'after')};
 }

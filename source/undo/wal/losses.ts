@@ -1,15 +1,16 @@
 import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
-import type {KnownTable, Loss} from '../loss.ts';
-import {collectBursts} from './bursts.ts';
+import {destroys, type Losses} from '../loss.ts';
+import {linesOf} from './bursts.ts';
 import type {Catalogs, RowChange} from './catalogs.ts';
-import {type Count, changesOf, schemaWorkOf} from './changes.ts';
+import {type Count, changesOf, countedKinds, schemaWorkOf} from './changes.ts';
+import type {RunningTransactions} from './history.ts';
 import {parseRecord} from './record.ts';
+import {collectRuns} from './runs.ts';
 
 /** Collects the losses from the lines of `scanScript`. */
 export type LossReader = {
   read(line: string): void;
-  losses(): readonly Loss[];
-  tables(): readonly KnownTable[];
+  found(): Pick<Losses, 'losses' | 'harmless' | 'tables' | 'history'>;
   /** The time of the first commit that it has read. */
   beganAt(): number | undefined;
   /** How many records of the catalogs it could not follow. */
@@ -21,7 +22,9 @@ export type LossReader = {
 /** Commits before `from` are not listed. They keep the names current, and show what is usual. */
 export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn): LossReader {
   const open = new Map<string, {lsn: Lsn; change: RowChange}[]>();
-  const bursts = collectBursts(from);
+  const runs = collectRuns(from);
+  const running: RunningTransactions[] = [];
+  const schemaCommits: {database: string; lsn: Lsn}[] = [];
   let beganAt: number | undefined;
   let unread = 0;
   const checkpoints: Lsn[] = [];
@@ -51,15 +54,17 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
     const rows = records.map(({change}) => change);
     const counts = words.map(countOf);
     const database = [...rows, ...counts].find(each => each.database !== 0)?.database ?? 0;
-    const changes = changesOf(catalogs, database, rows, counts);
+    const all = changesOf(catalogs, database, rows, counts);
+    const [changes, additions] = [all.filter(destroys), all.filter(each => !destroys(each))];
     const schema = schemaWorkOf(rows, counts);
     const at = Date.parse(`${date}T${time}Z`);
     beganAt ??= at;
     const dropped = changes.find(({kind}) => kind === 'DROP DATABASE');
-    if (changes.length > 0 || schema.kind !== undefined) {
+    if (all.length > 0 || schema.kind !== undefined) {
       const whole = dropped === undefined ? lsn : (records[0]?.lsn ?? lsn);
       const name = catalogs.databaseName(dropped?.oid ?? database);
-      bursts.add({transactions: ids.split(',').map(Number), at, lsn, whole, database: name, changes, schema});
+      if (schema.kind !== undefined) schemaCommits.push({database: name, lsn});
+      runs.add({transactions: ids.split(',').map(Number), at, lsn, whole, database: name, changes, additions, schema});
     }
     for (const row of rows) catalogs.commit(row);
   }
@@ -70,11 +75,16 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
       const lsn = parseLsn(first);
       if (word === 'abort') finish(first);
       else if (word === 'checkpoint' && lsn !== undefined && checkpoints.length < 8) checkpoints.push(lsn);
+      else if (word === 'running' && lsn !== undefined)
+        running.push({lsn, next: Number(rest[0]), oldest: Number(rest[1])});
       else if (word === 'record' && lsn !== undefined) readRecord(lsn, rest[0] ?? '');
       else if (word === 'commit' && lsn !== undefined) commit(lsn, rest);
     },
-    losses: bursts.losses,
-    tables: () => catalogs.knownTables(),
+    found: () => ({
+      ...linesOf(runs.sorted()),
+      tables: catalogs.knownTables(),
+      history: {running, schemaCommits, files: catalogs.tableFiles()},
+    }),
     beganAt: () => beganAt,
     unread: () => unread,
     checkpointFrom: start => checkpoints.find(lsn => lsn >= start),
@@ -84,7 +94,7 @@ export function lossReader(catalogs: Catalogs, segmentBytes: number, from: Lsn):
 function countOf(word: string): Count {
   const [kind, database, file, rows] = word.split('/');
   return {
-    kind: kind === 'DELETE' ? kind : 'UPDATE',
+    kind: countedKinds.find(each => each === kind) ?? 'UPDATE',
     database: Number(database),
     file: Number(file),
     rows: Number(rows),

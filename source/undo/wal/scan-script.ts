@@ -9,6 +9,7 @@ export const mostCommits = 20_000;
  * - `record LSN BYTES` for each record that changes a catalog
  * - `commit LSN DATE TIME XID,XID… KIND/DATABASE/FILE/ROWS…` for each transaction that has changed a catalog or rows. The IDs are its own, and those
  *   of its subtransactions. Changes of one row are left out once they are usual
+ * - `running LSN NEXT OLDEST` for each list of the running transactions
  * - `abort XID,XID…`, `position LSN`, `checkpoint LSN`, and `first LSN` for the first commit after the time `until`
  */
 const reduction = programText('undo/reduce-wal.awk', {MOST_COMMITS: mostCommits});
@@ -32,11 +33,11 @@ trap 'rm -r "$wal"' EXIT
 trap exit HUP TERM PIPE
 while read -r file name number; do ln -s "$PGDATA/pg_wal/$file" "$wal/$name" && ln -s "$name" "$wal/$number" || exit; done
 managers='-r Transaction'
-[ -n "$5" ] || managers="$managers -r Heap -r Heap2 -r XLOG -r RelMap"
+[ -n "$5" ] || managers="$managers -r Heap -r Heap2 -r XLOG -r RelMap -r Standby"
 {
   echo "$6"
   { TZ=UTC nice -n 19 pg_waldump --path "$wal" --start "$2" --end "$3" $managers; echo $? >"$wal/status"; } |
-    nice -n 19 grep -E "desc: (CHECKPOINT_[OS]|COMMIT|ABORT|DELETE|UPDATE|HOT_UPDATE)|/($(echo $4 | tr ' ' '|')) blk" |
+    nice -n 19 grep -E "desc: (CHECKPOINT_[OS]|COMMIT|ABORT|DELETE|UPDATE|HOT_UPDATE|INSERT|MULTI_INSERT|RUNNING)|/($(echo $4 | tr ' ' '|')) blk" |
     nice -n 19 awk -v files="$4" -v until="$5" "$7"
 } | PGOPTIONS='-c statement_timeout=0 -c search_path=pg_catalog' psql -XAtq -v ON_ERROR_STOP=1 -v wal="$wal" -v size="$1" || exit
 exit "$(cat "$wal/status")"`.trim();

@@ -11,7 +11,7 @@ export const monitorDisk: HostReading = {
   start(place) {
     const monitor = monitorOn(place);
     const disk = monitor && watchDisk(monitor, sample => place.report({monitorDisk: sample}));
-    return disk && {close: disk.close, refresh: disk.refresh};
+    return disk && {close: disk.close, refresh: disk.refresh, see: disk.seeHost};
   },
 };
 

@@ -131,6 +131,7 @@ export const nodeDisk = ofNode(afterPsql, (node, {report}) => {
   return {
     ...disk,
     see(more, before) {
+      disk.seeHost(more, before);
       // When PostgreSQL is back, the container's memory counters show whether the kernel had killed it.
       const isBack = isDown(before) && current(more.postgres) !== undefined;
       // A limit may be why a session cannot start.

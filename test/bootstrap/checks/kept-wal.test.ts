@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
 import {diskCheck} from '../../../source/bootstrap/checks/disk-check.ts';
+import {firstWalParameters, growthLines} from '../../../source/bootstrap/checks/kept-wal.ts';
 import {archiveParameters} from '../../../source/bootstrap/files/archive-files.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {lackOfRoom} from '../../../source/upgrade/upgrade-guards.ts';
@@ -50,3 +51,19 @@ test.each([
 ])('an upgrade counts the WAL too: %s', (_, survey, lack) => {
   expect(lackOfRoom({cluster: orders, surveys: [survey]}, orders.nodes.slice(1), 0.1 * gigabyte) ?? '').toMatch(lack);
 });
+
+test.each([
+  [20, {wal_keep_size: '1280MB', max_wal_size: '512MB'}, '3.3 GB'],
+  [40, {wal_keep_size: '2560MB'}, '7.4 GB'],
+  [200, {}, '44 GB'],
+])(
+  'a new cluster scales its WAL to a smallest disk of %i GB, and its plan says what fits',
+  (total, parameters, most) => {
+    const surveys = [total, 500].map((each, index) =>
+      bareHost(`vm${index + 1}`, {usedBytes: 3 * gigabyte, freeBytes: (each - 3) * gigabyte}),
+    );
+    expect(firstWalParameters(orders, surveys)).toEqual(parameters);
+    expect(growthLines(withSettings({watch: true}), surveys)).toEqual([expect.stringContaining(`grow to ${most},`)]);
+    expect(growthLines(orders, [...surveys, madeHost('vm3')])).toEqual([]);
+  },
+);

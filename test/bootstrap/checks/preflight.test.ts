@@ -306,6 +306,7 @@ describe('the preflight of a bootstrap', () => {
       ['warn', /2 containers may use 6.0 GiB each, and it has 8.0 GiB/],
     ],
     ['a limit with what fits into it', {memory: '3g', parameters: {shared_buffers: '512MB'}}, 8, undefined],
+    ['no room for the watcher', {watch: true}, 1.25, ['fail', /and 256 MiB for the watcher/]],
     ['little memory', {}, 1, ['warn', /it has 1.0 GiB of memory for 2 servers/]],
   ])("looks at the memory of the monitor's VM: %s", (_, more, gibibytes, expected) => {
     const cluster = {...orders, settings: {...orders.settings, ...more}};

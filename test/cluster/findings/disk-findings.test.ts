@@ -193,3 +193,18 @@ describe('a switchover away from a disk that fills', () => {
     expect(actions(host(1, filling), host(2, filling))).toEqual([]);
   });
 });
+
+test.each([
+  [undefined, 25, 0, 'critical'],
+  ['backup', 25, 0, undefined],
+  ['temporary', 15, 0, undefined],
+  ['temporary', 9, 0, 'critical'],
+  ['backup', 25, 5, 'critical'],
+] as const)(
+  'beside the own copy %s, a fall from 45 to %i GB with %i GB of WAL is %s',
+  (ownCopy, free, wal, severity) => {
+    const value = {...disk(free), walBytes: (8 + wal) * gigabyte, ...(ownCopy && {ownCopy})};
+    const nodeDisk = withTrend(looks([90, 45], [60, 45]), {value, at: now, source: 'df'});
+    expect(findings(host(1, {nodeDisk}))[0]?.severity).toBe(severity);
+  },
+);

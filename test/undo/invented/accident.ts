@@ -51,11 +51,35 @@ export function inventAccident(dice: Dice, tables: readonly Table[]): string {
       const some = dice.pick(['day = 1', 'day < 2', "tag like '% 1%'", "tag like '% 2'"]);
       return dice.pick(mistakes(dice.pick(tables), some, index + 1));
     });
-    const body = tries.reduceRight(
-      (rest, mistake) => `begin ${mistake}; set constraints all immediate; exception when others then ${rest} end;`,
-      'null;',
-    );
-    return `do $$ ${body} $$;`;
+    return firstAccepted(tries);
   });
   return statements.join('\n');
+}
+
+function firstAccepted(tries: readonly string[]): string {
+  const body = tries.reduceRight(
+    (rest, mistake) => `begin ${mistake}; set constraints all immediate; exception when others then ${rest} end;`,
+    'null;',
+  );
+  return `do $$ ${body} $$;`;
+}
+
+/** The commits of a script that works on one table in batches or row by row, or those of a migration that is mostly about it. */
+export function inventCommits(dice: Dice, tables: readonly Table[], table: Table): readonly string[] {
+  if (dice.oneIn(2))
+    return Array.from({length: 2 + dice.below(3)}, (_, index) =>
+      firstAccepted(
+        [table, table, dice.pick(tables), table]
+          .slice(dice.below(3))
+          .map(each => dice.pick(mistakes(each, 'day < 2', index + 1))),
+      ),
+    );
+  const batches = dice.oneIn(3)
+    ? [1, 2, 3, 4, 5, 6].map(n => `tag = '${table.ownName} ${n}'`)
+    : [0, 1, 2, 3].map(day => `day = ${day}`);
+  const picks = [dice.oneIn(3) ? 0 : dice.below(5), 1];
+  return batches.map((some, index) => {
+    const all = mistakes(table, some, index + 1).filter(each => /^(?:delete|update)/.test(each) && each.endsWith(some));
+    return firstAccepted(picks.flatMap(pick => all[pick] ?? []));
+  });
 }

@@ -56,6 +56,6 @@ export function laterValues(contents: Contents): string[] {
   return rows.flatMap(({tag, note, amount}) => [
     ...(String(tag).startsWith('later') ? [`${tag}`] : []),
     ...(/^L\d/.test(String(note)) ? [`${tag}: ${note}`] : []),
-    ...(Number(amount) > 5000 && Number(amount) < 5020 ? [`${tag}: ${Number(amount)}`] : []),
+    ...(Number(amount) > 5000 && Number(amount) < 5100 ? [`${tag}: ${Number(amount)}`] : []),
   ]);
 }

@@ -38,14 +38,20 @@ async function nextStatement(dice: Dice, live: pg.Client, table: Table, step: nu
 }
 
 /** Gives the oracle each commit that `live` has accepted. Returns them, and whether the oracle has accepted them too. */
-export async function doLaterWork(dice: Dice, tables: readonly Table[], live: pg.Client, oracle: pg.Client) {
+export async function doLaterWork(
+  dice: Dice,
+  tables: readonly Table[],
+  live: pg.Client,
+  oracle: pg.Client,
+  {count, done}: {count: number; done: number},
+) {
   const commits: {statement: string; isInOracle: boolean}[] = [];
   const succeeds = (client: pg.Client, statement: string) =>
     client.query(statement).then(
       () => true,
       () => false,
     );
-  for (let step = dice.pick([0, 2, 4, 8, 16]); step > 0; step--) {
+  for (let step = done + count; step > done; step--) {
     const statement = await nextStatement(dice, live, dice.pick(tables), step).catch(() => undefined);
     if (statement !== undefined && (await succeeds(live, statement)))
       commits.push({statement, isInOracle: await succeeds(oracle, statement)});

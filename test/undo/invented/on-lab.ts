@@ -28,20 +28,20 @@ export async function labStage(
     client: database =>
       connectTo({...lab.application, host: address, port, database}, {connectMs: 60_000, complain: () => undefined}),
     run: async (database, argv) => (await lab.dockerExec(host, container, [...argv, database])).stdout,
-    async prepare(schema, mistakes) {
+    async prepare(schema) {
       await clear();
       await sql('create role reader; create database live', 'postgres');
       await sql(schema, 'live');
       await sql('create database oracle template live', 'postgres');
-      const id = await sql(`set client_min_messages = error; begin; select txid_current(); ${mistakes} commit`, 'live');
-      return async () => {
-        const {exitCode, stderr} = await pgaf('undo', id, '--yes');
-        expect(stderr).toMatch(exitCode === 0 ? /finds no difference/ : /not everything is back/);
-        const file = /read (\S+\.sql)/.exec(stderr)?.[1];
-        const comments = file === undefined ? [] : (readFileSync(file, 'utf8').match(/^-- .*/gm) ?? []);
-        const leftovers = comments.slice(1).filter(line => !/^-- [\d,]+ rows? of /.test(line));
-        return {isComplete: exitCode === 0, isReordered: stderr.includes('in another order'), leftovers, told: stderr};
-      };
+    },
+    commit: statements => sql(statements, 'live'),
+    async undo([id]) {
+      const {exitCode, stderr} = await pgaf('undo', `${id}`, '--yes');
+      expect(stderr).toMatch(exitCode === 0 ? /finds no difference/ : /not everything is back/);
+      const file = /read (\S+\.sql)/.exec(stderr)?.[1];
+      const comments = file === undefined ? [] : (readFileSync(file, 'utf8').match(/^-- .*/gm) ?? []);
+      const leftovers = comments.slice(1).filter(line => !/^-- [\d,]+ rows? of /.test(line));
+      return {isComplete: exitCode === 0, isReordered: stderr.includes('in another order'), leftovers, told: stderr};
     },
   };
 }

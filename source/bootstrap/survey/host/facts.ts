@@ -33,6 +33,7 @@ export type HostSurvey = {
   memoryBytes: number | undefined;
   /** The free space on the file system that holds the cluster's data, usually that of Docker's volumes. */
   freeBytes: number | undefined;
+  usedBytes?: number | undefined;
   /** The host's clock minus this machine's, exact to half a round trip. */
   clockSkewSeconds: number | undefined;
   listeningPorts: readonly number[];
@@ -157,7 +158,7 @@ export const hostFactsScript = [
   'echo "architecture $(uname -m)"',
   'echo "clock $(date +%s.%N)"',
   'for folder do if [ -d "$folder" ]; then break; fi; done',
-  'echo "free $(df -Pk "$folder" | awk \'NR == 2 {print $4}\')"',
+  'df -Pk "$folder" | awk \'NR == 2 {print "free", $4; print "used", $3}\'',
   'echo "memory $(awk \'$1 == "MemTotal:" {print $2}\' /proc/meminfo)"',
   'awk \'$4 == "0A" {split($2, at, ":"); print "port", at[2]}\' /proc/net/tcp /proc/net/tcp6 2>/dev/null',
   '{ ip -o address | awk \'{print $4}\'; hostname -I | tr " " "\\n"; } 2>/dev/null | sed -n "s|^\\([0-9a-f][^/]*\\).*|address \\1|p"',
@@ -171,7 +172,14 @@ export function parseHostFacts(
   answeredAt: number,
 ): Pick<
   HostSurvey,
-  'architecture' | 'memoryBytes' | 'freeBytes' | 'clockSkewSeconds' | 'listeningPorts' | 'addresses' | 'networks'
+  | 'architecture'
+  | 'memoryBytes'
+  | 'freeBytes'
+  | 'usedBytes'
+  | 'clockSkewSeconds'
+  | 'listeningPorts'
+  | 'addresses'
+  | 'networks'
 > {
   const facts = output.split('\n').map(line => line.split(' '));
   const value = (name: string) => facts.find(([each]) => each === name)?.[1];
@@ -192,6 +200,7 @@ export function parseHostFacts(
     architecture: /^\w+$/.exec(value('architecture') ?? '')?.[0],
     memoryBytes: kilobytes('memory'),
     freeBytes: kilobytes('free'),
+    usedBytes: kilobytes('used'),
     clockSkewSeconds: Number.isFinite(clock) && clock > 0 ? clock - (askedAt + answeredAt) / 2000 : undefined,
     listeningPorts: [...new Set(ports)].sort((a, b) => a - b),
   };

@@ -7,7 +7,9 @@ import {fullBytes} from '../../analysis/writable.ts';
 import type {Found, Severity} from '../../assessment.ts';
 import {movingFiller, withKnownPast} from '../../causes/disk-filler.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {freeParts} from '../../disk-budget.ts';
 import {fillRate, freePart, secondsUntilFull} from '../../readings/disk-trend.ts';
+import {ownCopyOn} from '../../readings/own-copies.ts';
 import {actionMove, advice, joinRemedies, type Remedy} from '../../remedies/remedy.ts';
 import {current, type Sample} from '../../sample.ts';
 import type {DiskReading, Filesystem, HostSnapshot, ReplicationSlot} from '../../snapshot.ts';
@@ -17,7 +19,7 @@ import {switchoverSeconds} from '../../writes/usual-switchover.ts';
 import {slotRemedy, unreadSlots} from '../replication/slot-findings.ts';
 
 /** A disk gets a finding when its free fraction is below `low`, or when it will be full in fewer seconds than `soon`. */
-const low = {warning: 0.2, critical: 0.1};
+const low = {warning: freeParts.stored, critical: freeParts.temporary};
 const soon = {warning: 3600, critical: 900};
 
 /** A disk reading that is older than this many seconds is ignored. Three newer readings should have arrived by then. */
@@ -28,7 +30,8 @@ export function diskFindings(evidence: Evidence, situations: readonly GroupSitua
   return evidence.snapshot.hosts.flatMap(host =>
     disksOf(evidence, host).flatMap(disk => {
       const filler = disk.node && movingFiller(evidence, disk.node, disk.filesystem);
-      const severity = severityOf(disk) ?? (filler?.cause !== undefined && fillsSoon(disk) ? 'warning' : undefined);
+      const severity =
+        severityOf(disk, host) ?? (filler?.cause !== undefined && fillsSoon(disk) ? 'warning' : undefined);
       if (severity === undefined) return [];
       const first = filler === undefined ? switchoverRemedy(evidence, situations, disk) : [filler.remedy];
       const found = finding(host, disk, {
@@ -103,11 +106,13 @@ function isSame(one: Filesystem, other: Filesystem): boolean {
   return one.device === other.device && one.totalBytes === other.totalBytes;
 }
 
-function severityOf({filesystem, age}: Disk): Severity | undefined {
+function severityOf({filesystem, age, reading}: Disk, host: HostSnapshot): Severity | undefined {
   const free = freePart(filesystem);
   const left = (secondsUntilFull(filesystem) ?? Number.POSITIVE_INFINITY) - age;
   if (free < low.critical || left < soon.critical) return 'critical';
-  return free < low.warning || left < soon.warning ? 'warning' : undefined;
+  // A temporary copy of pgaf's own may use the space down to the critical level.
+  const isLent = filesystem.holds === 'data' && [reading.ownCopy, ownCopyOn(host)].includes('temporary');
+  return (free < low.warning && !isLent) || left < soon.warning ? 'warning' : undefined;
 }
 
 /** Whether the disk will soon be full at its present rate, even if over half of it is free. */
@@ -181,7 +186,7 @@ function switchoverRemedy(
   const situation = situations.find(({group}) => node !== undefined && group.primary?.name === node.name);
   const standbys = situation?.group.nodes.filter(each => each.name !== node?.name) ?? [];
   const hasRoom = ({host}: NodeEvidence) =>
-    host !== undefined && disksOf(evidence, host).every(disk => severityOf(disk) !== 'critical');
+    host !== undefined && disksOf(evidence, host).every(disk => severityOf(disk, host) !== 'critical');
   if (situation?.change !== undefined || standbys.length === 0 || !standbys.every(hasRoom)) return [];
   const move = actionMove('switchover');
   // A primary with a full disk cannot stop cleanly.

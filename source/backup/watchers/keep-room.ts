@@ -1,0 +1,110 @@
+import {mkdir, statfs} from 'node:fs/promises';
+import {type Disk, freeParts, usableBytes} from '../../cluster/disk-budget.ts';
+import {freePart} from '../../cluster/readings/disk-trend.ts';
+import type {RoomNews} from '../../cluster/readings/watcher-reading.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {size} from '../../text/size.ts';
+import {thisWriter} from '../backups-folder.ts';
+import {databaseBytesOf, storedBytesOf} from '../description.ts';
+import {listBackups} from '../list-backups.ts';
+import {processRuns} from '../partial-backup.ts';
+import {deleteBackup} from '../schedule/delete-old.ts';
+import type {StoredBackup} from '../stored-backup.ts';
+import {forNewBackup, forUndo, spare} from './leave-room.ts';
+
+/** Keeps the backups of a watcher within the budget of its disk. Each function rejects if the folder cannot be read. */
+export type RoomKeeper = {
+  /** Call this every few seconds. After each new backup, it frees the room of an undo. */
+  look(): Promise<void>;
+  makeRoom(bytesOf: (backups: readonly StoredBackup[]) => number): Promise<Outcome<void>>;
+  /** Whether a backup that is being written has to stop. */
+  isShort(): boolean;
+  news(): RoomNews | undefined;
+};
+
+type Environment = {keep: number | undefined; log(line: string): void; now(): number; disk?(): Promise<Disk>};
+
+/** What else is on the disk counts with the least that it has taken in so many hours. So a peak deletes no backup. */
+const rememberedHours = 6;
+
+export const moreRoom = 'enlarge the disks, or keep the backups in an archive: `backup.archive`';
+
+export function keepRoom(
+  folder: string,
+  {keep = Number.POSITIVE_INFINITY, log, now, disk: readDisk = () => diskOf(folder)}: Environment,
+): RoomKeeper {
+  const leastByHour = new Map<number, number>();
+  let newest: {name: string | undefined} | undefined;
+  let news: RoomNews | undefined;
+  let isShort = false;
+
+  async function read(): Promise<{backups: readonly StoredBackup[]; disk: Disk; lasting: Disk}> {
+    await mkdir(folder, {recursive: true, mode: 0o700});
+    const {backups} = await listBackups(folder);
+    const disk = await readDisk();
+    // The growth of the databases is no peak.
+    const data = backups[0] === undefined ? 0 : databaseBytesOf(backups[0].description);
+    const others = disk.usedBytes - data - backups.reduce((sum, {description}) => sum + storedBytesOf(description), 0);
+    const hour = Math.floor(now() / 3_600_000);
+    for (const each of leastByHour.keys()) if (Math.abs(hour - each) > rememberedHours) leastByHour.delete(each);
+    leastByHour.set(hour, Math.min(others, leastByHour.get(hour) ?? others));
+    const peak = others - Math.min(...leastByHour.values());
+    isShort = freePart(disk) < freeParts.temporary;
+    return {backups, disk, lasting: {usedBytes: disk.usedBytes - peak, freeBytes: disk.freeBytes + peak}};
+  }
+
+  async function remove(
+    doomed: readonly StoredBackup[],
+    had: number,
+    kind: RoomNews['kind'],
+    most = doomed.length,
+  ): Promise<void> {
+    let deleted = 0;
+    for (const backup of doomed) {
+      if (deleted === most) break;
+      const reason = await deleteBackup(backup.folder, {writer: thisWriter(), runs: processRuns, now});
+      log(
+        reason === undefined
+          ? `${backup.folder} was deleted, to leave room on the disk`
+          : `${backup.folder} is in the way, and stays: ${reason}`,
+      );
+      if (reason === undefined) deleted += 1;
+    }
+    if (deleted > 0 && had - deleted < keep) news = {kind, at: now(), backups: had - deleted};
+  }
+
+  return {
+    async look() {
+      const {backups, disk, lasting} = await read();
+      if (freePart(disk) < freeParts.emergency) return remove(spare(backups), backups.length, 'emergency', 1);
+      const isNew = newest !== undefined && newest.name !== backups[0]?.name;
+      newest = {name: backups[0]?.name};
+      if (!isNew) return;
+      const {doomed, lackingBytes} = forUndo(backups, lasting);
+      if (lackingBytes > 0) news = {kind: 'no-undo', at: now(), backups: backups.length};
+      await remove(doomed, backups.length, 'deleted');
+    },
+    async makeRoom(bytesOf) {
+      const {backups, disk, lasting} = await read();
+      const bytes = bytesOf(backups);
+      const [needed, justified] = [forNewBackup(backups, disk, bytes), forNewBackup(backups, lasting, bytes)];
+      // A new backup may always take the place of one old one.
+      if (needed.doomed.length <= Math.max(1, justified.doomed.length))
+        await remove(needed.doomed, backups.length + 1, 'deleted');
+      const left = await readDisk();
+      if (left.freeBytes - bytes >= usableBytes(left) * freeParts.stored) return good(undefined);
+      return bad(
+        'configuration',
+        `a backup of ${size(bytes)} would leave less than a fifth of the disk of ${thisWriter().machine} free`,
+        {remedy: moreRoom},
+      );
+    },
+    isShort: () => isShort,
+    news: () => news,
+  };
+}
+
+async function diskOf(folder: string): Promise<Disk> {
+  const {blocks, bfree, bavail, bsize} = await statfs(folder);
+  return {usedBytes: (blocks - bfree) * bsize, freeBytes: bavail * bsize};
+}

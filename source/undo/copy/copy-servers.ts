@@ -1,0 +1,24 @@
+import {closeServerLines, copyVariables, startServerLines} from '../../backup/check/closed-server.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
+import {programText} from '../../programs/program-text.ts';
+import type {Database} from '../psql.ts';
+import type {Stretch} from '../reach.ts';
+
+/** The data and the port of the copy from after an accident. */
+export const laterCopy = {folder: '/tmp/later', port: 5433};
+
+export const copiesScript = programText('undo/copies.sh', {
+  COPY_VARIABLES: copyVariables,
+  CLOSE_SERVER_LINES: closeServerLines,
+  START_SERVER_LINES: startServerLines,
+  LATER_FOLDER: laterCopy.folder,
+  LATER_PORT: laterCopy.port,
+});
+
+/** One database in both copies. Their servers share `folder`, which has the `segments` in `wal`. `run` calls a function of `copiesScript`. */
+export type CopyServers = Pick<Stretch, 'wal' | 'segments'> & {
+  before: Database;
+  after: Database;
+  folder: string;
+  run(words: readonly string[], read?: (line: string) => void): Promise<Outcome<void>>;
+};

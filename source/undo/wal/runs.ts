@@ -1,0 +1,166 @@
+import type {Lsn} from '../../cluster/lsn.ts';
+import {bulkRows, type Change, type Commit, type Loss, lossOf, rowsIn} from '../loss.ts';
+import {mostCommits} from './scan-script.ts';
+import {findSurges} from './surges.ts';
+
+/** What a commit does to the schema: it only `removes` things, it `changes` or adds some, or it leaves it alone. `created` and `dropped` name its indexes. */
+export type SchemaWork = {
+  kind: 'removes' | 'changes' | undefined;
+  created: readonly string[];
+  dropped: readonly string[];
+};
+
+export type SeenCommit = Commit & {database: string; schema: SchemaWork};
+
+/** Commits of one kind that follow each other closely. `total` also counts those that are no longer kept. */
+export type Run = {commits: SeenCommit[]; total: number; first: SeenCommit; last: SeenCommit};
+
+/** `usual` has the newest line of each kind of usual work, in case that was one too many. */
+export type SortedRuns = {unusual: readonly Run[]; usual: readonly Loss[]};
+
+/** How many runs there were, and the longest of them. */
+type Runs = {count: number; longest: Run[]};
+
+type Kind = {newest: Run; total: number; runs: Runs; surges: Runs; pace: ReturnType<typeof findSurges<SeenCommit>>};
+
+/** A kind with more runs than this is the usual work of an application. */
+const usualRuns = 10;
+/** The longest pauses, in milliseconds: between the batches of a script, between its single rows, between two statements, and while a dump loads its rows. */
+export const pause = {batches: 10_000, rows: 1000, statements: 2000, load: 600_000};
+const longestRunMs = 6 * 3_600_000;
+/** Single rows that have changed for this long, and still do, are the usual work of an application. */
+const steadyMs = 60_000;
+const mostSchemaCommits = 50_000;
+/** Most commits of an application only insert, and no such run is an accident by itself. */
+const mostInserts = 1000;
+
+/** What the statements of a commit have done, without what a DELETE has cascaded to. */
+export function statementsOf({changes, additions}: Commit): readonly Change[] {
+  const own = changes.filter(
+    ({refersTo}) => !changes.some(({kind, oid}) => kind === 'DELETE' && refersTo?.includes(oid)),
+  );
+  return [own, changes].find(({length}) => length > 0) ?? additions;
+}
+
+export function sizeOf(commit: Commit): number {
+  return Math.max(0, ...statementsOf(commit).map(({rows = 0}) => rows));
+}
+
+export function shapeOf(changes: readonly Change[]): string {
+  return JSON.stringify(changes.map(({kind, name}) => `${kind} ${name}`).toSorted());
+}
+
+export function pauseAfter(commit: Commit): number {
+  return sizeOf(commit) === 1 ? pause.rows : pause.batches;
+}
+
+/**
+ * Two commits are of one kind if they do the same to the same tables, and their numbers of rows are between the same powers of four. What a small one
+ * inserts besides tells a request of the application from a step of a script.
+ */
+export function kindOf(commit: SeenCommit): string {
+  const scale = (rows: number) => (rows < 2 ? rows : 2 + Math.floor(Math.log2(rows) / 2));
+  const [statements, size] = [statementsOf(commit), sizeOf(commit)];
+  const cascaded = Math.max(4, rowsIn(commit.changes) - rowsIn(statements));
+  const besides = size > 0 && size < bulkRows ? shapeOf(commit.additions) : '';
+  return JSON.stringify([commit.database, shapeOf(statements), scale(size), scale(cascaded), besides]);
+}
+
+function runOf(commits: readonly SeenCommit[]): readonly Run[] {
+  const [first, last] = [commits[0], commits.at(-1)];
+  return first && last ? [{commits: [...commits], total: commits.length, first, last}] : [];
+}
+
+function keep(runs: Runs, ended: readonly Run[]): void {
+  runs.count += ended.length;
+  runs.longest = [...ended, ...runs.longest].sort((one, other) => other.total - one.total).slice(0, usualRuns);
+}
+
+/** The runs that are four times as long as the fifth longest. */
+function muchLonger({longest}: Runs): readonly Run[] {
+  const usual = (longest[4] ?? longest[0])?.total ?? 0;
+  return longest.filter(({total}) => total >= Math.max(bulkRows, 4 * usual));
+}
+
+/** Collects commits in the order of the WAL, until `sorted`. It keeps a few runs of each kind, so its memory does not grow with the WAL. */
+export function collectRuns(from: Lsn): {add(commit: SeenCommit): void; sorted(): SortedRuns} {
+  const kinds = new Map<string, Kind>();
+  let harmless: SeenCommit[] = [];
+  let endedAt = 0;
+
+  function add(commit: SeenCommit): void {
+    endedAt = Math.max(endedAt, commit.at);
+    if (commit.changes.length === 0 && commit.schema.kind !== undefined) {
+      if (harmless.push(commit) > mostSchemaCommits) harmless = harmless.slice(mostSchemaCommits / 2);
+      return;
+    }
+    const limits = {pauseMs: pauseAfter(commit), most: commit.changes.length > 0 ? mostCommits : mostInserts};
+    const empty = (): Run => ({commits: [], total: 0, first: commit, last: commit});
+    const key = kindOf(commit);
+    const kind: Kind = kinds.get(key) ?? {
+      ...{newest: empty(), total: 0, runs: {count: 0, longest: []}, surges: {count: 0, longest: []}},
+      pace: findSurges(limits, commits => keep(kind.surges, runOf(commits))),
+    };
+    kinds.set(key, kind);
+    if (commit.at - kind.newest.last.at > limits.pauseMs) {
+      keep(kind.runs, [kind.newest]);
+      kind.newest = empty();
+    }
+    kind.total += 1;
+    kind.newest.last = commit;
+    if (++kind.newest.total < limits.most) kind.newest.commits.push(commit);
+    else kind.newest.commits = [];
+    if (sizeOf(commit) < bulkRows) kind.pace.add(commit);
+  }
+
+  const isEndless = ({first, last, total, commits}: Run) =>
+    total > 1 &&
+    (total > commits.length ||
+      last.at - first.at > longestRunMs ||
+      first.lsn < from ||
+      (sizeOf(first) === 1 && last.at - first.at > steadyMs && endedAt - last.at <= pause.rows));
+
+  function sortKind({newest, total, runs, surges, pace}: Kind): SortedRuns & {usualShape?: string} {
+    pace.end();
+    keep(runs, [newest]);
+    const fast = surges.count <= usualRuns ? surges.longest : muchLonger(surges);
+    const isFast = new Set(fast.flatMap(({commits}) => commits));
+    if (runs.count <= usualRuns && !runs.longest.some(isEndless))
+      return {
+        unusual: [...fast, ...runs.longest.flatMap(({commits}) => runOf(commits.filter(each => !isFast.has(each))))],
+        usual: [],
+      };
+    const unusual = [
+      ...fast,
+      ...muchLonger(runs).filter(run => !isEndless(run) && !run.commits.some(each => isFast.has(each))),
+    ];
+    const {last} = newest;
+    const commits = (isEndless(newest) ? [last] : newest.commits).filter(each => !isFast.has(each));
+    const isShown = last.changes.some(({rows}) => rows !== 1) && !unusual.includes(newest);
+    const loss = isShown ? lossOf(last.database, commits, total - commits.length) : undefined;
+    return {
+      unusual,
+      usual: loss === undefined ? [] : [loss],
+      ...(sizeOf(last) === 1 && {usualShape: last.database + shapeOf(last.changes)}),
+    };
+  }
+
+  return {
+    add,
+    sorted() {
+      const all = [...kinds.values()].map(sortKind);
+      // A single row that changes as usual is no accident, whatever its commit inserts besides.
+      const shapes = new Set(all.map(({usualShape}) => usualShape));
+      const isVariant = ({total, first: {database, changes}}: Run) =>
+        total === 1 &&
+        changes.length > 0 &&
+        changes.every(({rows}) => rows === 1) &&
+        shapes.has(database + shapeOf(changes));
+      const unusual = [...all.flatMap(each => each.unusual), ...harmless.flatMap(only => runOf([only]))];
+      return {
+        unusual: unusual.filter(run => run.first.lsn >= from && !isVariant(run)),
+        usual: all.flatMap(({usual}) => usual).filter(({lsn}) => lsn >= from),
+      };
+    },
+  };
+}

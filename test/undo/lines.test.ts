@@ -1,0 +1,132 @@
+import fc from 'fast-check';
+import {expect, test} from 'vitest';
+import {lsnAt} from '../../source/cluster/lsn.ts';
+import {type Change, destroys, type Losses} from '../../source/undo/loss.ts';
+import {momentOfLine, momentOfTime, momentSince} from '../../source/undo/moment.ts';
+import {partText} from '../../source/undo/parts.ts';
+import {linesOf} from '../../source/undo/wal/bursts.ts';
+import {collectRuns} from '../../source/undo/wal/runs.ts';
+import {diceOf} from '../dice.ts';
+
+type Step = readonly [ms: number, ...changes: Change[]];
+
+const oids = {users: 1, posts: 2, visits: 3};
+const did = (kind: Change['kind'], name: keyof typeof oids, rows?: number): Change => ({
+  kind,
+  name,
+  oid: oids[name],
+  ...(rows && {rows, refersTo: name === 'posts' ? [1] : []}),
+});
+const lsnOf = (index: number) => lsnAt(BigInt(index + 1)) ?? expect.unreachable();
+const every = (ms: number, length: number, from: number, change: Change) =>
+  Array.from({length}, (_, index): Step => [from + index * ms, change]);
+
+function listOf(steps: readonly Step[]): Losses {
+  const runs = collectRuns(lsnOf(0));
+  for (const [index, [at, ...all]] of steps.toSorted(([one], [other]) => one - other).entries())
+    runs.add({
+      ...{transactions: [index + 100], at, lsn: lsnOf(index), whole: lsnOf(index), database: 'shop'},
+      ...{changes: all.filter(destroys), additions: all.filter(each => !destroys(each))},
+      schema: {kind: all.some(({rows}) => rows === undefined) ? 'changes' : undefined, created: [], dropped: []},
+    });
+  const tables = Object.entries(oids).map(([ownName, oid]) => ({
+    database: 'shop',
+    schema: 'public',
+    ownName,
+    oids: [oid],
+  }));
+  return {
+    since: 0,
+    listedSince: 0,
+    doubt: undefined,
+    tables,
+    history: {files: [], running: [], schemaCommits: []},
+    ...linesOf(runs.sorted()),
+  };
+}
+const inOrder = (...commits: readonly (Change | Change[])[]) =>
+  commits.map((each, index): Step => [1 + index * 50, ...[each].flat()]);
+const deleted = (name: keyof typeof oids, rows = 1) => did('DELETE', name, rows);
+
+test.each<[string, Step[], string[]]>([
+  ['unrelated tables', inOrder(deleted('users', 90), deleted('visits', 30)), ['DELETE 90 users', 'DELETE 30 visits']],
+  [
+    'a table after those that refer to it',
+    inOrder(deleted('posts', 90), deleted('users', 30)),
+    ['DELETE 120 posts, users (2 commits)'],
+  ],
+  [
+    'a few rows between batches',
+    inOrder(deleted('users', 900), deleted('users', 12), deleted('users', 900)),
+    ['DELETE 1,800 users (2 commits)', 'DELETE 12 users'],
+  ],
+  [
+    'a loop with cascades',
+    inOrder(deleted('users'), [deleted('posts', 70), deleted('users')], deleted('users')),
+    ['DELETE 73 posts, users (3 commits)'],
+  ],
+  [
+    'rows that change in a migration',
+    inOrder(did('DROP', 'posts'), did('UPDATE', 'users', 40), did('DROP', 'visits')),
+    ['DROP posts, visits (2 commits)', 'UPDATE 40 users'],
+  ],
+  ['rows that are inserted afterwards', inOrder(deleted('users', 90), did('INSERT', 'users', 30)), ['DELETE 90 users']],
+  [
+    'a run that is much longer than usual',
+    [...every(5000, 30, 0, deleted('users')), ...every(400, 40, 200_000, deleted('users'))],
+    ['DELETE 40 users (40 commits)'],
+  ],
+])('the lines for %s', (_, steps, lines) => expect(listOf(steps).losses.map(partText).reverse()).toEqual(lines));
+
+test('a script is found in a steady stream of the same commits, and the stream alone has no fast line', () => {
+  fc.assert(
+    fc.property(fc.nat(), fc.integer({min: 40, max: 400}), (seed, meanMs) => {
+      const dice = diceOf(seed);
+      let at = 0;
+      const stream = Array.from({length: 1990}, (): Step => {
+        at -= meanMs * Math.log((1 + dice.below(1000)) / 1000);
+        return [at, deleted('users')];
+      });
+      const [pause, start] = [meanMs / 10, at / 2];
+      // A stream that pauses only a few times cannot be told from as many scripts.
+      const isFast = ({commits}: Losses['losses'][number]) =>
+        commits.length > 20 && (commits.at(-1)?.at ?? 0) - commits[0].at < (commits.length * meanMs) / 3;
+      expect(listOf(stream).losses.filter(isFast)).toEqual([]);
+      const script = every(pause, 300, start, deleted('users'));
+      const [line, ...more] = listOf([...stream, ...script]).losses.filter(isFast);
+      const times = new Set(line?.commits.map(each => each.at));
+      expect([more, script.filter(([ms]) => !times.has(ms))]).toEqual([[], []]);
+      expect(times.size).toBeLessThan(370);
+    }),
+    {numRuns: 8},
+  );
+});
+
+test.each<[string, Step[], string]>([
+  ['the one large line', inOrder(deleted('users', 50), did('UPDATE', 'users', 3)), 'DELETE 50 users'],
+  ['no small line', inOrder(did('UPDATE', 'users', 3)), ''],
+  ['no usual line', every(60_000, 20, 1, did('UPDATE', 'users', 30)), ''],
+  ['none of two large lines', inOrder(did('UPDATE', 'users', 30), deleted('users', 50)), 'several lines'],
+  ['no UPDATE beside a smaller line', inOrder(deleted('users', 3), did('UPDATE', 'users', 30)), 'several lines'],
+])('a time takes %s', (_, steps, expected) => {
+  const moment = momentSince(listOf(steps), momentOfTime(0, lsnOf(0), 'shop', 'users'), false);
+  expect(
+    moment.ok
+      ? moment.value.parts
+          .filter(({isChosen}) => isChosen)
+          .map(partText)
+          .join()
+      : moment.problem.message.slice(0, 13),
+  ).toBe(expected);
+});
+
+test.each([
+  [{added: [7], leftOut: []}, 'no line 7 can be added to 100'],
+  [{added: [], leftOut: [7]}, '7 is no part of the line 100'],
+  [{added: [], leftOut: [100]}, 'every commit is left out'],
+])('the choice %j is refused', (choice, message) => {
+  const listed = listOf(inOrder(deleted('users', 50)));
+  expect(momentOfLine(listed, {line: listed.losses[0] ?? expect.unreachable(), ...choice})).toMatchObject({
+    problem: {message},
+  });
+});

@@ -1,0 +1,137 @@
+import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
+import {wrongGuess} from '../../source/undo/bring-back/choices.ts';
+import {previewLines, resultLines} from '../../source/undo/bring-back/return-words.ts';
+import {type Losses, lossCells} from '../../source/undo/loss.ts';
+import {momentOfLine, momentOfTime, momentSince} from '../../source/undo/moment.ts';
+import {neighbourLines} from '../../source/undo/part-words.ts';
+import {partsOf, partText, toggled, wholeLine} from '../../source/undo/parts.ts';
+import {must} from '../../source/undo/psql.ts';
+import {serverPrograms} from '../connect/postgres-pair.ts';
+import {type ReplayedServer, replayedServer, waiting} from './replayed-server.ts';
+
+const programs = serverPrograms();
+const tickets = `create table tickets (id serial primary key, price numeric(6, 2), seat text default 'any', is_sold boolean default false);
+  insert into tickets (price, seat) select n + 0.25, 'row ' || n from generate_series(1, 60) n;`;
+
+/** The line that begins with a text, after the user has switched the parts that begin with the others. */
+function chosen(listed: Losses, text: string, ...switched: readonly string[]) {
+  const line = listed.losses.find(each => Object.values(lossCells(each)).filter(Boolean).join(' ').startsWith(text));
+  if (line === undefined) throw new Error(`no line ${text}: ${listed.losses.map(partText)}`);
+  const parts = partsOf(listed, wholeLine(line)).filter(part => switched.some(each => partText(part).startsWith(each)));
+  expect(parts).toHaveLength(switched.length);
+  return must(momentOfLine(listed, parts.reduce(toggled, wholeLine(line))));
+}
+
+describe.skipIf(programs === undefined)('undo beside an application that writes', () => {
+  let server: ReplayedServer;
+  beforeAll(async () => {
+    server = await replayedServer(programs ?? '');
+  }, 300_000);
+  afterAll(() => server.close());
+
+  const live = (statements: string) => server.sql('live', statements);
+  async function happens(schema: string, statements: string) {
+    const backup = await server.begin(schema);
+    await backup.sql(statements);
+    return backup.list();
+  }
+
+  test('a batch comes back as the application had left it, however that has written', async () => {
+    const backup = await server.begin(`${tickets} create table cache as select 1 as id`);
+    const early = await server.client('live');
+    onTestFinished(() => early.end());
+    await early.query('begin; savepoint a; delete from tickets where id = 60; release a');
+    await server.sql('live', 'checkpoint; checkpoint', 'admin');
+    await backup.sql('delete from tickets where id <= 20');
+    await early.query('commit');
+    await server.sql('live', 'select pg_switch_wal()', 'admin');
+    await backup.sql(`update tickets set is_sold = true where id = 30; copy tickets (id, seat) from stdin;\n0\tcopied\n\\.
+      begin; delete from tickets where id = 31; rollback; vacuum tickets;
+      delete from tickets where id <= 38;
+      update tickets set seat = 'moved' where id = 45; vacuum full tickets; delete from tickets where id = 46;
+      create table later (); truncate cache; create index by_seat on tickets (seat);
+      delete from tickets where id <= 58;`);
+    const {listed, compare} = await backup.list();
+    const {preview, undo} = await compare(chosen(listed, 'DELETE 58 tickets (3 commits)'));
+    expect(previewLines(await preview())).toContainEqual(
+      expect.stringMatching(/keeps what others wrote in between: \d commits to tickets/),
+    );
+    expect(await undo()).toMatchObject({isComplete: true, objects: []});
+    expect(
+      await live("select id, seat, is_sold from tickets where is_sold or seat !~ 'row' or id in (46, 60) order by id"),
+    ).toBe('0|copied|f\n30|row 30|t\n45|moved|f');
+    expect(
+      await live("select count(*), (select count(*) from cache), 'by_seat'::regclass, 'later'::regclass from tickets"),
+    ).toBe('59|0|by_seat|later');
+  });
+
+  test('a migration that renames and rewrites goes back around a sale, and names the row of its tool', async () => {
+    const {listed, compare} = await happens(
+      `${tickets} create table versions as select 7 as version`,
+      `alter table tickets add place text; alter table tickets drop seat; insert into tickets (price) values (9.5);
+       alter table tickets rename is_sold to sold; update tickets set sold = true where id in (3, 4);
+       alter table tickets rename to passes; alter table passes alter price type int; delete from versions;`,
+    );
+    const moment = chosen(listed, 'DROP COLUMN');
+    expect(neighbourLines(moment).join('\n')).toMatch(/^Not undone: \d+ DELETE 1 versions$/m);
+    expect(await (await compare(moment)).undo()).toMatchObject({isComplete: true});
+    const rows = 'select * from tickets where id in (2, 3, 61) order by id; table versions';
+    expect(await live(rows)).toBe('2|2.25|f|row 2\n3|3.25|t|row 3\n61|9.50|f|any');
+    expect(await (await compare(chosen(listed, 'DROP COLUMN', 'DELETE 1 versions'))).undo()).toMatchObject({
+      isComplete: true,
+    });
+    expect(await live(rows)).toBe('2|2.25|f|row 2\n3|3.25|t|row 3\n61|9.50|f|any\n7');
+  });
+
+  test('a part that is left out stays, and so does what a migration has added and the application has used', async () => {
+    const {listed, compare} = await happens(
+      `${tickets} create table halls as select 1 as id`,
+      `alter table tickets drop seat, add buyer text, add unused int default 0; create table refunds (id int);
+       update tickets set buyer = 'first' where id = 1; insert into refunds values (1); insert into halls values (2);
+       alter table tickets drop price; drop table halls;`,
+    );
+    const {leftovers, tallies} = await (
+      await compare(chosen(listed, 'DROP halls', 'DROP COLUMN tickets.price'))
+    ).undo();
+    expect(leftovers.map(({label}) => label).sort()).toEqual(['column tickets buyer', 'table refunds']);
+    expect(tallies.flatMap(({conflicts}) => conflicts)).toEqual([]);
+    expect(await live('select * from tickets where id = 1; table refunds; select sum(id) from halls')).toBe(
+      '1|f|first|row 1\n1\n3',
+    );
+  });
+
+  test('a value that both have written is a conflict, and a row that was deleted since is none', async () => {
+    const {listed, compare} = await happens(
+      tickets,
+      `update tickets set is_sold = true, price = 0 where id <= 20; update tickets set price = 99 where id in (1, 50);
+       update tickets set is_sold = true where id = 2; delete from tickets where id = 3; update tickets set id = 104 where id = 4;
+       update tickets set is_sold = true, price = 0 where id between 21 and 40;`,
+    );
+    const [tally] = (await (await compare(chosen(listed, 'UPDATE 40'))).undo()).tallies;
+    expect(tally?.conflicts?.map(({reason}) => reason)).toEqual([
+      'it may have another key now',
+      'it was changed since',
+      'it was written again with the same values',
+    ]);
+    expect(tally?.deletedSince).toBe(1);
+    expect(await live('select id, price from tickets where is_sold or price <> id + 0.25 order by id')).toBe(
+      '1|99.00\n2|0.00\n50|99.00\n104|0.00',
+    );
+  });
+
+  test('a time counts what is still missing, and does not settle for the line of the application', async () => {
+    const usual = Array.from({length: 12}, (_, index) => `delete from tickets where id = ${index + 1}; ${waiting(2)}`);
+    const {listed, compare, firstCommit} = await happens(
+      tickets,
+      `${usual.join('')} update tickets set is_sold = true where id > 50;`,
+    );
+    const moment = must(momentSince(listed, momentOfTime(0, firstCommit, 'live', 'tickets'), false));
+    const {accident, preview, undo} = await compare(moment);
+    expect(wrongGuess(moment, accident, await preview())?.fault).toMatch(
+      /may be the application's: .* deleted 12 rows/,
+    );
+    expect(resultLines(await undo(), '', [])[0]).toBe(
+      '10 rows are back in tickets; the table still lacks 12 rows of that time',
+    );
+  });
+});
