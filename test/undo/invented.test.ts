@@ -9,7 +9,7 @@ import {playSeed, type Stage} from './invented/play.ts';
 import {type ReplayedServer, replayedServer} from './replayed-server.ts';
 
 /** These have each found a fault. */
-const known = {'one commit': [130, 140, 395, 468], interleaved: [85]};
+const known = {'one commit': [130, 140, 395, 468], interleaved: [85, 210]};
 const programs = serverPrograms();
 
 describe.skipIf(programs === undefined)('invented accidents', () => {
@@ -66,7 +66,7 @@ describe.skipIf(programs === undefined)('invented accidents', () => {
   test.each([...new Set([...seedsOf({usual: 0, thorough: 30}), ...known['one commit']])])('one commit, seed %i', seed =>
     playSeed(seed, stage()),
   );
-  test.each([...new Set([...seedsOf({usual: 2, thorough: 60}), ...known.interleaved])])('interleaved, seed %i', seed =>
+  test.each([...new Set([...seedsOf({usual: 1, thorough: 60}), ...known.interleaved])])('interleaved, seed %i', seed =>
     playSeed(seed, stage(), 'interleaved'),
   );
 });

@@ -83,6 +83,16 @@ export async function keepOwnRows(psql: Psql, shape: Shape): Promise<void> {
     `insert into ${rows} select ${texts('was')}, ${texts('became')}, nth, null, false, conflict from (${key.length > 0 ? byKey : byValues}) as own`,
     'drop table pg_temp.shared',
   );
+  const [hasAdded] = await psql.run(`select exists (select from ${rows} where was is null and conflict is not null)`);
+  if (hasAdded === 't') await psql.runAll(common.map(place => markingMoved(shape, place)));
+}
+
+/** Others have changed a row that the accident had added, and the accident has removed it again. It may have moved their value to an old key. */
+function markingMoved({rows, key}: Shape, place: number): string {
+  const theirs = `select array[went.was[${place}]] from ${rows} came join ${rows} went on ${slice('came.became', key)} = ${slice('went.was', key)}
+    where came.was is null and went.became is null and went.was[${place}] is distinct from came.became[${place}]`;
+  return `update ${rows} set conflict = 'it may have been changed while it had another key'
+    where was is not null and became is not null and was[${place}] is distinct from became[${place}] and array[became[${place}]] in (${theirs})`;
 }
 
 async function defaultsOf(psql: Psql, {oid}: TableFacts): Promise<ReadonlyMap<string, string>> {
