@@ -59,7 +59,10 @@ function spanOf({commits}: Loss): Span {
 
 function windowOf({history, tables}: Losses, {database, commits}: Loss, from: Lsn, to: Lsn): Window {
   return {
-    ...{start: openSince(history, from), from, to, files: history.files},
+    start: openSince(history, from),
+    from,
+    to,
+    files: history.files,
     own: commits.flatMap(({transactions}) => transactions),
     schemaCommits: history.schemaCommits.flatMap(each =>
       each.database === database && each.lsn >= from && each.lsn <= to ? each.lsn : [],
@@ -71,8 +74,17 @@ function windowOf({history, tables}: Losses, {database, commits}: Loss, from: Ls
 /** The data of a time, whatever happened afterwards. `lsn` is that of the first commit after it. */
 export function momentOfTime(at: number, lsn: Lsn | undefined, database: string, table: string | undefined): Moment {
   return {
-    ...{at, lsn, end: undefined, window: undefined, database, table},
-    ...{span: undefined, isDropped: false, selection: undefined, parts: [], isGuess: false},
+    at,
+    lsn,
+    end: undefined,
+    window: undefined,
+    database,
+    table,
+    span: undefined,
+    isDropped: false,
+    selection: undefined,
+    parts: [],
+    isGuess: false,
   };
 }
 

@@ -177,7 +177,7 @@ test('once single rows are usual, only a second with many more of them leaves th
     [
       'DELETE off 1 flags 0x00 KEYS_UPDATED , blkref #0: rel 1663/5/20000 blk 0',
       `COMMIT 2027-01-02 03:00:${`${second}`.padStart(2, '0')}.000000 UTC`,
-    ].map(words => `rmgr: any len (rec/tot): 54/ 54, tx: ${id + 9}, lsn: 0/1, prev 0/1, desc: ${words}`),
+    ].map(words => `rmgr: Heap len (rec/tot): 54/ 54, tx: ${id + 9}, lsn: 0/1, prev 0/1, desc: ${words}`),
   );
   const program = programText('undo/reduce-wal.awk', {MOST_COMMITS: 100});
   const printed = execFileSync('awk', [program], {input: records.join('\n'), encoding: 'utf8'});

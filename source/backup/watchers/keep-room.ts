@@ -24,7 +24,7 @@ export type RoomKeeper = {
 
 type Environment = {keep: number | undefined; log(line: string): void; now(): number; disk?(): Promise<Disk>};
 
-/** What else is on the disk counts with the least that it has taken in so many hours. So a peak deletes no backup. */
+/** Deletions are based on the lowest disk usage of this period, so that a short peak deletes no backup. */
 const rememberedHours = 6;
 
 export const moreRoom = 'enlarge the disks, or keep the backups in an archive: `backup.archive`';

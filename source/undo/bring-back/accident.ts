@@ -120,7 +120,11 @@ async function compareStates(
   const commitsTo = (oids: readonly unknown[]) =>
     others?.turns.reduce((sum, {root, commits}) => sum + (oids.includes(root) ? commits : 0), 0) ?? 0;
   return {
-    ...{copy: before, table, differences, tables: old.tables, transactions: after?.span.transactions ?? []},
+    copy: before,
+    table,
+    differences,
+    tables: old.tables,
+    transactions: after?.span.transactions ?? [],
     schemas: {before: old.schema, after: later?.schema},
     others: differences
       .map(each => ({name: shownName(each.before), commits: commitsTo([each.before.oid, each.after?.oid])}))

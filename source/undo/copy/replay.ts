@@ -135,7 +135,10 @@ export function copyAround(way: Way, lsn: Lsn, end: Lsn | undefined): BackupCopy
   const {backup, wal} = way;
   const recovery = {timeline: presentTimeline(wal), target: {before: lsn}};
   return {
-    ...{backup, wal, folder: 'pg_wal', target: targetLines(recovery)},
+    backup,
+    wal,
+    folder: 'pg_wal',
+    target: targetLines(recovery),
     files: upTo(way, end ?? lsn).map(({file}) => file),
     ...(end !== undefined && {halt: targetLines(recovery, 'shutdown')}),
   };

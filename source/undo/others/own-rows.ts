@@ -89,8 +89,8 @@ export async function keepOwnRows(psql: Psql, shape: Shape): Promise<void> {
 
 /** Others have changed a row that the accident had added, and the accident has removed it again. It may have moved their value to an old key. */
 function markingMoved({rows, key}: Shape, place: number): string {
-  const theirs = `select array[went.was[${place}]] from ${rows} came join ${rows} went on ${slice('came.became', key)} = ${slice('went.was', key)}
-    where came.was is null and went.became is null and went.was[${place}] is distinct from came.became[${place}]`;
+  const theirs = `select array[lost.was[${place}]] from ${rows} came join ${rows} lost on ${slice('came.became', key)} = ${slice('lost.was', key)}
+    where came.was is null and lost.became is null and lost.was[${place}] is distinct from came.became[${place}]`;
   return `update ${rows} set conflict = 'it may have been changed while it had another key'
     where was is not null and became is not null and was[${place}] is distinct from became[${place}] and array[became[${place}]] in (${theirs})`;
 }

@@ -77,7 +77,9 @@ export function parseTurns(
     const [root, bytes] = [Number(oid), Number(length)];
     const isWhole = bytes < 0 || bytes > mostPlaceBytes;
     return {
-      ...{root, commits: Number(commits), until: endOfRecord(until, segmentBytes)},
+      root,
+      commits: Number(commits),
+      until: endOfRecord(until, segmentBytes),
       since: since === '-' ? undefined : endOfRecord(since, segmentBytes),
       rows: isWhole
         ? {start: 0, bytes: 0, wholeFiles: files.flatMap(each => (each.root === root ? each.file : []))}

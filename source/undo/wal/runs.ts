@@ -31,7 +31,7 @@ const longestRunMs = 6 * 3_600_000;
 /** Single rows that have changed for this long, and still do, are the usual work of an application. */
 const steadyMs = 60_000;
 const mostSchemaCommits = 50_000;
-/** Most commits of an application only insert, and no such run is an accident by itself. */
+/** Runs that only insert are common and destroy nothing, so fewer of their commits are kept in memory. */
 const mostInserts = 1000;
 
 /** What the statements of a commit have done, without what a DELETE has cascaded to. */
@@ -98,7 +98,10 @@ export function collectRuns(from: Lsn): {add(commit: SeenCommit): void; sorted()
     const empty = (): Run => ({commits: [], total: 0, first: commit, last: commit});
     const key = kindOf(commit);
     const kind: Kind = kinds.get(key) ?? {
-      ...{newest: empty(), total: 0, runs: {count: 0, longest: []}, surges: {count: 0, longest: []}},
+      newest: empty(),
+      total: 0,
+      runs: {count: 0, longest: []},
+      surges: {count: 0, longest: []},
       pace: findSurges(limits, commits => keep(kind.surges, runOf(commits))),
     };
     kinds.set(key, kind);

@@ -1,4 +1,4 @@
-/** A surge is at least this many times as fast as usual, and has at least so many commits more than that pace would give. */
+/** A surge exceeds `factor` times the usual rate by at least `leastLead` commits. */
 const [factor, leastLead] = [3, 12];
 /** The usual pace is known after this many pauses and milliseconds. It is the mean of about the last `memory` pauses. */
 const [leastPauses, leastMs, memory] = [10, 3000, 500];
