@@ -14,7 +14,7 @@ import {configurationFile, writeClusterFiles} from './cluster-files.ts';
 import type {CommandOptions, CommandResult} from './command.ts';
 import {injectFault, machineNamed} from './faults/faults.ts';
 import {describeFaults, faultsInPlace} from './faults/faults-in-place.ts';
-import {restore} from './faults/restore.ts';
+import {rebuild, restore} from './faults/restore.ts';
 import {withLock} from './lock.ts';
 import {prepareCompose, prepareImage, prepareRoot} from './machines/image.ts';
 import {userKey} from './machines/keys.ts';
@@ -81,8 +81,10 @@ export type Lab = {
   loadProgress(): LoadProgress | undefined;
   /** Waits until the monitor's states match the predicate, and returns them. `deadline` is in ms. */
   waitFor(predicate: (nodes: NodeState[]) => boolean, deadline: number): Promise<NodeState[]>;
-  /** Undoes all faults and waits until the cluster has a primary and healthy secondaries. */
+  /** Undoes the injected faults, and waits for a primary and healthy secondaries. Rejects if a node needs help. */
   restore(): Promise<NodeState[]>;
+  /** The same for a test that expects a stopped, stuck or dropped node: the lab starts, promotes or reclones it. */
+  rebuild(): Promise<NodeState[]>;
   /** Removes the lab and everything that it created. */
   down(): Promise<void>;
 };
@@ -133,7 +135,7 @@ export function openedLabs(): readonly Lab[] {
   return [...opened].filter(name => readPlan(name) !== undefined).map(openLab);
 }
 
-/** What runs before a lab is restored. A restore wipes the disk of a node that is stuck, and with it the logs. */
+/** What runs before a lab is restored. A rebuild wipes the disk of a node that is stuck, and with it the logs. */
 export const beforeRestore = new Set<() => Promise<void>>();
 
 /** Opens a running lab by its name. */
@@ -145,6 +147,11 @@ export function openLab(name: string): Lab {
   const describeServer = (server: Server) => {
     const {machine, container, port} = server;
     return {name: serverName(plan, server), host: hostName(plan, machine), container, port};
+  };
+  const settle = async (repair: typeof restore) => {
+    for (const step of beforeRestore) await step();
+    await repair(plan);
+    return waitForState(plan, rows => isSettled(rows, nodes.length), 10_000);
   };
   const lab: Lab = {
     name,
@@ -171,11 +178,8 @@ export function openLab(name: string): Lab {
     fault: (fault, ...args) => injectFault(plan, fault, ...args.map(String)),
     loadProgress: () => loadProgress(name),
     waitFor: (predicate, deadline) => waitForState(plan, predicate, deadline),
-    restore: async () => {
-      for (const step of beforeRestore) await step();
-      await restore(plan);
-      return waitForState(plan, rows => isSettled(rows, nodes.length), 10_000);
-    },
+    restore: () => settle(restore),
+    rebuild: () => settle(rebuild),
     down: () => removeLab(name),
   };
   return lab;

@@ -8,11 +8,23 @@ import {waitUntil} from '../wait.ts';
 import {injectFault} from './faults.ts';
 import {faultsInPlace} from './faults-in-place.ts';
 
-/**
- * Undoes all faults and waits until the cluster is settled. A node that cannot follow the new primary gets a fresh disk (pg_auto_failover 2.0 does not
- * rewind every old primary).
- */
+/** With the monitor's own timeouts, a failover that has just begun takes a minute. */
+const settlingMs = 120_000;
+
+/** Undoes the injected faults. Fails unless the cluster then settles without help. */
 export async function restore(plan: Plan): Promise<void> {
+  await endFaults(plan);
+  await mustSettle(plan);
+}
+
+async function mustSettle(plan: Plan): Promise<void> {
+  if (!(await comesToRest(plan, settlingMs)))
+    throw new Error(`the cluster does not settle: ${JSON.stringify(await showState(plan))}`);
+  const paused = await pausedMachines(plan);
+  if (paused.length > 0) throw new Error(`replay is paused on machine ${paused.join(', ')}`);
+}
+
+async function endFaults(plan: Plan): Promise<void> {
   const faults = faultsInPlace(plan.name);
   await injectFault(plan, 'thaw');
   await injectFault(plan, 'heal');
@@ -21,10 +33,14 @@ export async function restore(plan: Plan): Promise<void> {
   await Promise.all(faults.off.map(host => injectFault(plan, 'poweron', host)));
   await Promise.all(machinesOf(plan).map(index => bootMachine(plan, index)));
   for (const container of faults.stopped) await injectFault(plan, 'start', container);
+}
+
+/** For tests that break a cluster on purpose: also starts all containers, ends a stuck election, and reclones every node that does not follow. */
+export async function rebuild(plan: Plan): Promise<void> {
+  await endFaults(plan);
   const {nodes, monitor} = shapeOf(plan);
   await Promise.all([monitor, ...nodes].map(server => startAsMade(plan, server)));
-  // With the monitor's own timeouts, a failover that has just begun takes a minute.
-  if ((await comesToRest(plan, 120_000)) && (await pausedMachines(plan)).length === 0) return;
+  if ((await comesToRest(plan, settlingMs)) && (await pausedMachines(plan)).length === 0) return;
   // A node that should fetch missing WAL from itself waits forever, and there is no primary (R09). It has all WAL, so it is promoted.
   await monitorPsql(
     plan,
@@ -32,8 +48,7 @@ export async function restore(plan: Plan): Promise<void> {
   );
   await waitUntil('there is a primary', 60_000, async () => ((await showState(plan)) ?? []).some(isWritable));
   await rebuildStuckNodes(plan);
-  if (!(await comesToRest(plan, 90_000)))
-    throw new Error(`the cluster does not come to rest: ${JSON.stringify(await showState(plan))}`);
+  await mustSettle(plan);
 }
 
 /** Repairs what an aborted test has left: a stopped container, or one whose restart policy a drop has turned off. */
