@@ -19,7 +19,10 @@ class InListedOrder extends BaseSequencer {
     const ranks = new Map(files.map(({path, rank}) => [fileURLToPath(new URL(path, import.meta.url)), rank]));
     const rank = ({moduleId}: TestSpecification) => ranks.get(moduleId) ?? 0;
     const order = ({project}: TestSpecification) => project.config.sequence.groupOrder;
-    return (await super.sort(specifications)).toSorted((a, b) => order(a) - order(b) || rank(a) - rank(b));
+    const chapter = ({project, moduleId}: TestSpecification) => (project.name === 'journey' ? moduleId : '');
+    return (await super.sort(specifications)).toSorted(
+      (a, b) => order(a) - order(b) || rank(a) - rank(b) || chapter(a).localeCompare(chapter(b)),
+    );
   }
 }
 
@@ -94,6 +97,18 @@ export default defineConfig({
           globalSetup: ['test/lab/standing-labs.ts'],
           maxWorkers: labsAtOnce,
           sequence: {groupOrder: 4},
+        },
+      },
+      {
+        test: {
+          ...onLabs,
+          name: 'journey',
+          include: filesOf('journey'),
+          globalSetup: ['test/journey/global-setup.ts'],
+          // The chapters share one application, one console and one alert receiver.
+          isolate: false,
+          maxWorkers: 1,
+          sequence: {groupOrder: 5},
         },
       },
     ],

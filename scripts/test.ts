@@ -16,7 +16,7 @@ if ('refusal' in selection) {
   console.error(selection.refusal);
   process.exit(64);
 }
-const onLab: readonly Project[] = ['lab', 'own-lab'];
+const onLab: readonly Project[] = ['journey', 'lab', 'own-lab'];
 const needsLab = selection.parts.some(({files}) => files.some(({project}) => onLab.includes(project)));
 const labMissing = needsLab ? reasonWithoutLab() : undefined;
 if (labMissing !== undefined && (process.env.CI === 'true' || command !== 'test')) {

@@ -3,7 +3,7 @@ import {matchesGlob} from 'node:path';
 import {fileURLToPath} from 'node:url';
 
 /** The project of vitest that runs a file. docs/development.md says what each one provides. */
-export type Project = 'unit' | 'programs' | 'robot' | 'lab' | 'own-lab';
+export type Project = 'unit' | 'programs' | 'robot' | 'lab' | 'own-lab' | 'journey';
 
 /** The command that runs a file, besides `npm run test:all`. */
 export type Command = 'test' | 'test:slow' | 'test:lab';
@@ -15,6 +15,7 @@ type Row = readonly [files: string, project: Exclude<Project, 'own-lab'>, comman
  * start in the order of the rows. A file without a command runs only at night.
  */
 const rows: readonly Row[] = [
+  ['journey/*.lab', 'journey', 'test:lab'],
   ['{commands/config/config-check,commands/status/problems,docker/*,monitor/monitor}.lab', 'lab', 'test:lab'],
   ['{postgres/*,robot/{console,lifeline},upgrade/proof}.lab', 'lab', 'test:lab'],
   ['{bootstrap/files/{carried-values,recreate},programs/repair-statements}.lab', 'lab', 'test:lab'],
