@@ -16,7 +16,7 @@ import {injectFault, machineNamed} from './faults/faults.ts';
 import {describeFaults, faultsInPlace} from './faults/faults-in-place.ts';
 import {rebuild, restore} from './faults/restore.ts';
 import {withLock} from './lock.ts';
-import {prepareCompose, prepareImage, prepareRoot} from './machines/image.ts';
+import {prepareCompose, prepareImage, prepareNewestCompose, prepareRoot} from './machines/image.ts';
 import {userKey} from './machines/keys.ts';
 import {
   anyMachineRuns,
@@ -98,6 +98,7 @@ type RaiseOptions = {
   fast?: boolean;
   shape?: ShapeName | undefined;
   suite?: SuiteName | undefined;
+  newestDocker?: boolean;
   bare?: boolean;
   machines?: number;
   owner?: number;
@@ -196,7 +197,15 @@ export function planOf(name: string): Plan {
 const usualMachines: Readonly<Record<ShapeName, number>> = {three: 3, two: 3, foreign: 4, bridge: 1, ubuntu: 4};
 
 async function planFor(
-  {name, fast = false, shape, suite, bare = false, machines = usualMachines[shape ?? 'three']}: RaiseOptions,
+  {
+    name,
+    fast = false,
+    shape,
+    suite,
+    newestDocker = false,
+    bare = false,
+    machines = usualMachines[shape ?? 'three'],
+  }: RaiseOptions,
   say: (line: string) => void,
 ): Promise<Plan> {
   if (machines !== usualMachines[shape ?? 'three'] && !bare)
@@ -221,10 +230,11 @@ async function planFor(
   claim(name);
   const chosen = suite ?? 'bookworm';
   const image = await prepareImage(chosen, say);
-  const root = await prepareRoot(chosen, say);
-  const ubuntu = shape === 'ubuntu' ? {bare: true, compose: await prepareCompose(say)} : {};
+  const root = await prepareRoot(newestDocker ? 'forky' : chosen, say);
+  const ubuntu =
+    shape === 'ubuntu' ? {bare: true, compose: await (newestDocker ? prepareNewestCompose : prepareCompose)(say)} : {};
   const {number} = await createNetwork(name);
-  const layout = {shape: shape ?? 'three', suite: chosen, bare, machines, ...ubuntu};
+  const layout = {shape: shape ?? 'three', suite: chosen, newestDocker, bare, machines, ...ubuntu};
   const made: Plan = {name, networkNumber: number, fast, ...layout, image, ...(root === undefined ? {} : {root})};
   writePlan(made);
   return made;

@@ -19,6 +19,8 @@ const schema = z.object({
   bare: z.boolean().default(false),
   machines: z.number().int().min(1).max(4).default(3),
   suite: z.enum(suiteNames).default('bookworm'),
+  /** The machines run Debian testing, with the containerd image store and the newest Compose. Only for the shape ubuntu. */
+  newestDocker: z.boolean().default(false),
   image: z.object({data: z.string(), storageDriver: z.enum(['overlay2', 'vfs'])}),
   /** The root file system of its machines, where that is not this machine's own. */
   root: z.string().optional(),

@@ -10,10 +10,13 @@ const ownPrograms = [
   ...['procps', 'ca-certificates', 'less', 'python3-minimal', 'tmux', 'sudo', 'fish', 'tcsh', 'zsh'],
 ];
 
+/** The newest Docker builds with BuildKit. The VMs of the shape ubuntu also serve a mirror, and have psql. */
+const newestPrograms = [...ownPrograms, 'mount', 'docker-buildx', 'docker-registry', 'python3', 'postgresql-client'];
+
 const suites: Readonly<Record<SuiteName, Suite>> = {
   bookworm: {debian: '12', postgres: 15, machinePackages: undefined},
   trixie: {debian: '13', postgres: 17, machinePackages: ownPrograms},
-  forky: {debian: 'forky', postgres: 18, machinePackages: [...ownPrograms, 'mount']},
+  forky: {debian: 'forky', postgres: 18, machinePackages: newestPrograms},
 };
 
 /** The packages that pgaf's Dockerfile installs. */

@@ -46,14 +46,24 @@ chmod 600 /run/machine/etc/ssh/*_key
 chmod 440 /run/machine/etc/sudoers.d/*
 mount --bind /run/machine/etc /etc
 
+# With a file system of its own, the machine loses unsynced data at a power cut. The folders are then only its initial content.
+disk=/run/machine/disk
+if [ -e "$disk/system.img" ]; then
+  mkdir /run/machine/system
+  mount -o loop,nobarrier "$disk/system.img" /run/machine/system
+  [ -e /run/machine/system/docker ] || cp -a "$disk"/{home,root,opt,docker} /run/machine/system
+  disk=/run/machine/system
+  sync -f "$disk"
+fi
+
 mount -t tmpfs -o mode=1777 tmpfs /tmp
-mount --bind /run/machine/disk/home /home
+mount --bind "$disk/home" /home
 mount -t tmpfs -o mode=755 tmpfs /var/log
 touch /var/log/lastlog /var/log/wtmp /var/log/btmp
-mount --bind /run/machine/disk/root /root
-mount --bind /run/machine/disk/opt /opt
+mount --bind "$disk/root" /root
+mount --bind "$disk/opt" /opt
 mkdir -p /var/lib/docker
-mount --rbind /run/machine/disk/docker /var/lib/docker
+mount --rbind "$disk/docker" /var/lib/docker
 # A disk of their own for the volumes, which a test can fill.
 [ ! -e /run/machine/disk/volumes.img ] || mount -o loop,nobarrier /run/machine/disk/volumes.img /var/lib/docker/volumes
 

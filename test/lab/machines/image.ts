@@ -1,7 +1,9 @@
+import {execFile} from 'node:child_process';
 import {createHash} from 'node:crypto';
-import {existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync} from 'node:fs';
+import {existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
+import {promisify} from 'node:util';
 import {routerImage} from '../../../source/bootstrap/files/router/router-image.ts';
 import {must, plainEnvironment, run} from '../command.ts';
 import {withLock} from '../lock.ts';
@@ -139,6 +141,19 @@ export async function prepareCompose(say: (line: string) => void): Promise<strin
     renameSync(join(unfinished, 'usr/libexec/docker/cli-plugins/docker-compose'), program);
     rmSync(unfinished, {recursive: true});
     return program;
+  });
+}
+
+/** Returns the newest Compose of conda-forge, which is ahead of Debian's. It needs micromamba. */
+export async function prepareNewestCompose(say: (line: string) => void): Promise<string> {
+  return withLock('compose', async () => {
+    const folder = join(cacheDirectory(), 'newest-compose');
+    const program = join(folder, 'bin/docker-compose');
+    if (existsSync(program)) return realpathSync(program);
+    say('fetching Compose from conda-forge');
+    rmSync(folder, {recursive: true, force: true});
+    await promisify(execFile)('micromamba', ['create', '-qy', '-p', folder, '-c', 'conda-forge', 'docker-compose']);
+    return realpathSync(program);
   });
 }
 

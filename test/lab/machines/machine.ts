@@ -1,6 +1,7 @@
 import {type ChildProcess, spawn} from 'node:child_process';
 import {
   closeSync,
+  cpSync,
   existsSync,
   mkdirSync,
   openSync,
@@ -20,6 +21,7 @@ import {machinesOf, type Plan} from '../plan.ts';
 import {accessTo, distantMachine, hostName, personsMachine, shapeOf} from '../shape.ts';
 import {waitUntil} from '../wait.ts';
 import {accountFiles} from './accounts.ts';
+import {createDiskImage, loseUnsyncedData, untilUnmounted} from './disk-images.ts';
 import {hostKeys, sshdConfiguration} from './keys.ts';
 import {cutCable, type Network, plugIn, portOf, unplug} from './network.ts';
 import {firstChild, killProcesses, labProcesses, leader, marks, readProcess} from './processes.ts';
@@ -44,7 +46,10 @@ export async function prepareMachine(plan: Plan, index: number, authorizedKey: s
     hostname: `${hostName(plan, index)}\n`,
     hosts: hostsFile(plan, index),
     ...(isBareVm(plan, index) && {
-      'docker/daemon.json': JSON.stringify({'registry-mirrors': ['http://127.0.0.1:5000']}),
+      'docker/daemon.json': JSON.stringify({
+        'registry-mirrors': ['http://127.0.0.1:5000'],
+        ...(plan.newestDocker && {features: {'containerd-snapshotter': true}}),
+      }),
     }),
     // Without a name server, a lookup fails at once instead of after the resolver's timeout.
     'resolv.conf': '\n',
@@ -62,10 +67,9 @@ export async function prepareMachine(plan: Plan, index: number, authorizedKey: s
 /** Switches a machine on and waits until its sshd and dockerd answer. Does nothing for one that runs. */
 export async function bootMachine(plan: Plan, index: number): Promise<void> {
   const name = hostName(plan, index);
-  const started =
-    leader(plan.name, machineName(index)) === undefined
-      ? startFirstProcess(plan, index, (await plugIn(networkOf(plan), index)).namespace)
-      : undefined;
+  const isOff = leader(plan.name, machineName(index)) === undefined;
+  if (isOff) await untilUnmounted(diskDirectory(plan, index));
+  const started = isOff ? startFirstProcess(plan, index, (await plugIn(networkOf(plan), index)).namespace) : undefined;
   await waitUntil(`${name} answers (see ${consoleLog(plan, index)})`, 60_000, async () => {
     if (started !== undefined && (started.exitCode ?? started.signalCode) !== null) {
       throw new Error(`${name} stopped while it booted: see ${consoleLog(plan, index)}`);
@@ -74,9 +78,11 @@ export async function bootMachine(plan: Plan, index: number): Promise<void> {
   });
 }
 
-/** Cuts a machine's power: all of it is gone at once, and nothing is sent to anybody. */
+/** Cuts a machine's power: all of it is gone at once, nothing is sent to anybody, and its disk images lose what was not synced. */
 export async function cutPower(plan: Plan, index: number): Promise<void> {
   await cutCable(networkOf(plan), index);
+  const pid = firstProcess(plan.name, index);
+  if (pid !== undefined) await loseUnsyncedData(diskDirectory(plan, index), pid);
   await killProcesses(plan.name, role => role === machineName(index));
   await unplug(networkOf(plan), index);
 }
@@ -194,7 +200,7 @@ function startFirstProcess(plan: Plan, index: number, namespace: string): ChildP
     VM_REPOSITORY: repositoryDirectory,
     VM_IMAGE: isBareVm(plan, index) ? '' : plan.image.data,
     VM_MIRROR: isBareVm(plan, index) ? join(dirname(plan.image.data), 'mirror') : '',
-    VM_STORAGE_DRIVER: plan.image.storageDriver,
+    VM_STORAGE_DRIVER: plan.newestDocker && isBareVm(plan, index) ? 'overlayfs' : plan.image.storageDriver,
     VM_CGROUP: `/${controlGroup(plan.name, index)}`,
     VM_ROOT: plan.root ?? '',
   };
@@ -212,8 +218,14 @@ async function prepareDisk(plan: Plan, index: number, authorizedKey: string): Pr
   for (const folder of ['opt', 'home']) mkdirSync(join(disk, folder), {recursive: true, mode: 0o755});
   writeFileSync(join(disk, 'root/.ssh/authorized_keys'), `${authorizedKey}\n`, {mode: 0o600});
   const docker = join(disk, 'docker');
-  if (isBareVm(plan, index)) mkdirSync(docker, {recursive: true});
   if (existsSync(docker)) return;
+  if (plan.compose !== undefined) cpSync(plan.compose, join(disk, 'home/oncall/.docker/cli-plugins/docker-compose'));
+  if (isBareVm(plan, index)) {
+    // The smallest disk that the manual allows.
+    await createDiskImage(join(disk, 'system.img'), '20G');
+    mkdirSync(docker);
+    return;
+  }
   const unfinished = `${docker}.unfinished`;
   rmSync(unfinished, {recursive: true, force: true});
   await copyWithoutLayers(plan.image.data, unfinished);
@@ -229,7 +241,7 @@ async function copyWithoutLayers(from: string, to: string): Promise<void> {
   await must(['bash', '-c', script, 'copy', from, to, layers], {timeout: 300_000});
 }
 
-/** A VM of the shape ubuntu: it has no image, and a mirror from which it can build one. */
+/** A VM of the shape ubuntu: it has a disk of its own, no container image, and a mirror from which it can build one. */
 function isBareVm(plan: Plan, index: number): boolean {
   return plan.shape === 'ubuntu' && index !== personsMachine;
 }

@@ -14,6 +14,7 @@ const packageOfCommand: Packages = [
   ['ssh-keygen', 'openssh-client'],
   ['ip', 'iproute2'],
   ['nsenter', 'util-linux'],
+  ['mkfs.ext4', 'e2fsprogs'],
   ['pkill', 'procps'],
   ['mmdebstrap', 'mmdebstrap'],
   ['apt-ftparchive', 'apt-utils'],

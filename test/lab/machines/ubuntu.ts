@@ -6,22 +6,16 @@ import {hostName, personsMachine} from '../shape.ts';
 import {diskDirectory} from './machine.ts';
 
 /**
- * Sets up the account `oncall` for the shape ubuntu. On the VMs it has Compose 2. On its own machine it has a key, no ssh_config, and the VMs' host keys
+ * Sets up the account `oncall` for the shape ubuntu. On its own machine it has a key, no ssh_config, and the VMs' host keys
  * under their names, as after `ssh NAME`. `knownHosts` has the lines of each machine.
  */
 export function prepareAccounts(plan: Plan, knownHosts: readonly (readonly string[])[]): void {
-  const inHome = (machine: number, folder: string) => {
-    const path = join(diskDirectory(plan, machine), 'home/oncall', folder);
-    mkdirSync(path, {recursive: true});
-    return path;
-  };
   const vms = machinesOf(plan).filter(machine => machine !== personsMachine);
-  for (const machine of vms)
-    copyFileSync(plan.compose ?? '', join(inHome(machine, '.docker/cli-plugins'), 'docker-compose'));
   const byName = vms.flatMap(machine =>
     (knownHosts[machine - 1] ?? []).map(line => line.replace(/^\S+/, hostName(plan, machine))),
   );
-  const ssh = inHome(personsMachine, '.ssh');
+  const ssh = join(diskDirectory(plan, personsMachine), 'home/oncall/.ssh');
+  mkdirSync(ssh, {recursive: true});
   writeFileSync(join(ssh, 'known_hosts'), `${byName.join('\n')}\n`);
   copyFileSync(join(labDirectory(plan.name), 'id_ed25519'), join(ssh, 'id_ed25519'));
 }
