@@ -12,7 +12,7 @@ export default async function setup(project: TestProject): Promise<(() => Promis
   const lab = await raiseLab({
     name,
     shape: 'ubuntu',
-    suite: process.env.PGAF_JOURNEY === 'newest' ? 'trixie' : 'bookworm',
+    ...(process.env.PGAF_JOURNEY === 'newest' && {suite: 'trixie', newestDocker: true}),
     owner: process.pid,
     say: line => console.error(`lab ${name}: ${line}`),
   });
