@@ -344,6 +344,8 @@ export type PostgresReading = {
   /** This server's clock, milliseconds since 1970. */
   serverTime: number;
   startedAt: number;
+  /** Primary: when its start, crash recovery or promotion has ended. PostgreSQL starts its WAL writer then. */
+  openedAt?: number;
 };
 
 /** The results of `df` and `du` in a container, in bytes, and other facts that change slowly. */
@@ -399,6 +401,8 @@ export type ReplicationRow = {
   nodeId: number | undefined;
   state: string;
   syncState: string;
+  /** When the standby has connected, by the primary's clock. */
+  connectedAt?: number;
   sentLagBytes: number | undefined;
   writeLagBytes: number | undefined;
   flushLagBytes: number | undefined;

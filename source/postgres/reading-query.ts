@@ -55,6 +55,7 @@ select '${answerMark} ' || $1 || ' ' || json_build_object(
     from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')),
   'replication', (select coalesce(json_agg(json_build_object(
       'application_name', s.application_name, 'client_address', host(s.client_addr), 'state', s.state, 'sync_state', s.sync_state,
+      'connected_at', extract(epoch from s.backend_start) * 1000,
       'sent_lag', pg_wal_lsn_diff(coalesce(r.current_lsn, pg_last_wal_receive_lsn()), s.sent_lsn),
       'write_lag', pg_wal_lsn_diff(coalesce(r.current_lsn, pg_last_wal_receive_lsn()), s.write_lsn),
       'flush_lag', pg_wal_lsn_diff(coalesce(r.current_lsn, pg_last_wal_receive_lsn()), s.flush_lsn),
@@ -69,12 +70,14 @@ select '${answerMark} ' || $1 || ' ' || json_build_object(
   'transactions', case when not r.in_recovery then (select json_build_object(
       'ended', pg_snapshot_xmax(pg_current_snapshot())::text::bigint,
       'commits', sum(pg_stat_get_db_xact_commit(oid)), 'rollbacks', sum(pg_stat_get_db_xact_rollback(oid))) from pg_database) end,
+  'opened_at', a.opened_at,
   'server_time', extract(epoch from clock_timestamp()) * 1000,
   'started_at', extract(epoch from pg_postmaster_start_time()) * 1000)::text
 from (select pg_is_in_recovery() as in_recovery,
              case when not pg_is_in_recovery() then pg_current_wal_lsn() end as current_lsn
       offset 0) r,
      (select count(*) filter (where wait_event = 'SyncRep') as waiting_for_sync_rep,
+             extract(epoch from min(backend_start) filter (where backend_type = 'walwriter')) * 1000 as opened_at,
              extract(epoch from clock_timestamp() - min(xact_start) filter (
                where backend_type = 'client backend' and pid <> pg_backend_pid())) as oldest_transaction,
              count(*) filter (where backend_type = 'client backend') as connections,

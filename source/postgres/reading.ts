@@ -18,6 +18,7 @@ export function parseAnswer(line: string): {request: number; reading: PostgresRe
 function parseReading(row: JsonObject): PostgresReading {
   const receiver = record(row.receiver);
   const receiverSilentSeconds = number(receiver.silent);
+  const openedAt = number(row.opened_at);
   const note = parseClusterNote(text(row.note));
   const replication = Array.isArray(row.replication) ? row.replication : [];
   const counters = record(row.transactions);
@@ -44,6 +45,7 @@ function parseReading(row: JsonObject): PostgresReading {
     waitingForSyncRep: number(row.waiting_for_sync_rep) ?? 0,
     activity: parseActivity(row),
     ...(ended === undefined ? {} : {transactions: {ended, commits, rollbacks}}),
+    ...(openedAt === undefined ? {} : {openedAt}),
     serverTime: number(row.server_time) ?? Number.NaN,
     startedAt: number(row.started_at) ?? Number.NaN,
   };
@@ -72,8 +74,10 @@ function parseActivity(row: JsonObject): ServerActivity {
 
 function parseStandby(row: JsonObject): ReplicationRow {
   const applicationName = maskPasswords(text(row.application_name) ?? '');
+  const connectedAt = number(row.connected_at);
   return {
     applicationName,
+    ...(connectedAt === undefined ? {} : {connectedAt}),
     clientAddress: text(row.client_address),
     nodeId: nodeIdIn(applicationName),
     state: text(row.state) ?? 'unknown',

@@ -22,6 +22,7 @@ export type ServedCluster = {
   /** Notifies the receivers of a problem outside the verdict, such as a failed backup. `undefined` means that the topic's problem is over. */
   alarm(topic: string, problem: Problem | undefined): void;
   correct: Alerter['correct'];
+  outages: Alerter['outages'];
   /** Prints a line about this cluster to the log of the service. */
   log(line: string): void;
 };
@@ -178,6 +179,7 @@ function serveCluster(
     present: () => present,
     alarm: alerter.alarm,
     correct: alerter.correct,
+    outages: alerter.outages,
     log,
   };
   const companions = environment.companions.flatMap(start => start(served) ?? []);

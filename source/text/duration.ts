@@ -20,3 +20,10 @@ export function shortTime(milliseconds: number): string {
   if (milliseconds >= 995) return exactDuration(milliseconds / 1000);
   return `${milliseconds < 0.95 ? Math.max(0.1, milliseconds).toFixed(1) : Math.round(Number(milliseconds.toPrecision(2)))} ms`;
 }
+
+/** A time that is precise to the second however long it is: `1.9 s`, `44 s`, `12 min 5 s`. */
+export function preciseDuration(seconds: number): string {
+  const whole = Math.round(seconds);
+  const parts = [`${Math.floor(whole / 3600)} h`, `${Math.floor(whole / 60) % 60} min`, `${whole % 60} s`];
+  return whole < 120 ? exactDuration(seconds) : parts.filter(part => !part.startsWith('0')).join(' ');
+}

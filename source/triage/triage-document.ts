@@ -6,6 +6,7 @@ import type {PossibleAction} from './possible-actions.ts';
 import type {Reach} from './reach.ts';
 import type {Missing} from './sources/read-sources.ts';
 import type {EventTimeline} from './timeline/event-timeline.ts';
+import {outageRows} from './timeline/outage-rows.ts';
 import type {Witness} from './witnesses.ts';
 
 type TriageFacts = {
@@ -35,8 +36,16 @@ export function triageDocument({snapshot, assessment, now, actions, witnesses, s
 }
 
 /** A timeline with its times as text. */
-function storyDocument({lines, failovers}: EventTimeline) {
+function storyDocument({lines, failovers, stops}: EventTimeline) {
   return {
+    outages: outageRows({failovers, stops}).map(({writesEndedAt, endedAt, secondsWithoutWrites, bound, from, to}) => ({
+      writesEndedAt: isoTime(writesEndedAt),
+      endedAt: endedAt === null ? null : isoTime(endedAt),
+      secondsWithoutWrites,
+      bound,
+      from,
+      to,
+    })),
     story: lines.map(({at, until, ...line}) => ({at: isoTime(at), until: isoTime(until), ...line})),
     failovers: failovers.map(({writesEndedAt, endedAt, ...failover}) => ({
       writesEndedAt: isoTime(writesEndedAt),

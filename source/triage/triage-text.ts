@@ -4,13 +4,15 @@ import type {Fact} from '../cluster/facts/fact.ts';
 import {clusterFacts} from '../cluster/facts/facts.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {findingLines} from '../cluster/verdict/finding-text.ts';
+import {gapLength} from '../cluster/writes/outage-record.ts';
 import {duration, exactDuration} from '../text/duration.ts';
 import {aligned, counted} from '../text/words.ts';
 import type {PossibleAction} from './possible-actions.ts';
 import {reachLines} from './reach.ts';
 import type {Past} from './sources/read-past.ts';
-import {clockTime, dayTime, gapLength} from './time-text.ts';
+import {clockTime, dayTime} from './time-text.ts';
 import type {Failover} from './timeline/failover-reason.ts';
+import {boundOfFailover} from './timeline/failovers.ts';
 import type {TimelineEvent} from './timeline/timeline-event.ts';
 import type {Witness} from './witnesses.ts';
 
@@ -152,7 +154,7 @@ export function failoverSummary(failover: Failover): {
   const writes =
     secondsWithoutWrites === null
       ? 'no node accepts writes yet'
-      : `no writes for ${gapLength(secondsWithoutWrites, failover)}`;
+      : `no writes for ${gapLength(secondsWithoutWrites, boundOfFailover(failover))}`;
   const loss = {
     true: 'Acknowledged commits may be lost',
     false: 'No acknowledged commit is lost',

@@ -152,7 +152,8 @@ test('the end of an outage that pgaf has missed comes from the events of the mon
 test('a whole failover that pgaf has missed is told afterwards', () => {
   const sent = messagesIn(powerCut, {away: [3, 150]});
   expect(kinds(sent)).toEqual(['missed']);
-  expect(sent[0]?.text).toMatch(/from pg_node1 to pg_node[23]\.\nWrites resumed 9\d s ago, after at least/);
+  expect(sent[0]?.text).toMatch(/from pg_node1 to pg_node[23]\.\nWrites resumed 9\d s ago, after at most/);
+  expect(sent[0]?.secondsWithoutWrites).toBeGreaterThanOrEqual(withoutWrites);
 });
 
 test('an outage that needs help is told as worse, and is recalled after 5 minutes and then every 15', () => {
@@ -259,9 +260,13 @@ test('a VM that fails soon after a second outage is told at once, also by a watc
   const seconds = play(steps, 270, overSsh);
   for (const options of [{}, {away: [240, 249], isTakeover: true}] as const) {
     const sent = messagesIn(seconds, options);
-    expect(sent.map(({urgency}) => urgency)).toEqual(['urgent', 'normal', 'urgent', 'normal']);
-    expect(sent[3]?.title).toMatch(/^writes work again, but .*vm3/);
-    expect(sent[3]?.second).toBeLessThanOrEqual(240 + 15);
+    expect(sent.map(({urgency}) => urgency)).toEqual(['urgent', 'normal', 'urgent', 'normal', 'normal']);
+    const second = seconds.slice(119, 239).filter(({writesPossible}) => !writesPossible);
+    expect(sent[3]?.title).toMatch(/^writes work again/);
+    expect(sent[3]?.second).toBeLessThanOrEqual((second.at(-1)?.second ?? 0) + 13);
+    expect(Math.abs((sent[3]?.secondsWithoutWrites ?? 0) - second.length)).toBeLessThanOrEqual(3);
+    expect(sent[4]?.title).toContain('vm3');
+    expect(sent[4]?.second).toBeLessThanOrEqual(240 + 15);
   }
 });
 
@@ -636,7 +641,7 @@ test('an automatic repair causes one quiet alert although it repeats, and its fa
   ]);
 });
 
-test('the routine repairs of all containers share one quiet alert', () => {
+test('the routine repairs cause no alert', () => {
   const seen: Options['seen'] = (snapshot, second) => ({
     ...snapshot,
     hosts: snapshot.hosts.map((host, index) => {
@@ -647,9 +652,7 @@ test('the routine repairs of all containers share one quiet alert', () => {
       return {...host, nodeDisk: {...disk, source: 'df', value: {...disk.value, repairs}}};
     }),
   });
-  expect(messagesIn(play([], 20, overSsh), {seen})).toMatchObject([
-    {urgency: 'quiet', text: expect.stringMatching(/stale-timeline on pg_node1.*pg_node2.*pg_node3/s)},
-  ]);
+  expect(messagesIn(play([], 20, overSsh), {seen})).toEqual([]);
 });
 
 test('backups that are deleted early cause one quiet alert for all VMs, and another only when fewer are left', () => {

@@ -88,7 +88,7 @@ describe('a power cut between two switchovers', () => {
   test('is not in the report of a switchover, which has the figure that its action has shown', async () => {
     const [before, ...later] = seconds.slice(215).map(second => ({...second, assessment: second, docker: new Map()}));
     if (before === undefined) throw new Error('there are seconds');
-    const shown = later.map(measureWrites(before)).at(-1);
+    const shown = later.map(measureWrites(before)).at(-1)?.withoutWritesSeconds;
     const {what, length, section} = await reportAfter(seconds, {at: before.now + 6000});
     expect(what).toContain('a switchover from');
     expect(length).toBe(Number(shown?.toFixed(1)));

@@ -9,7 +9,7 @@ const witnesses = ['pg_node1', 'pg_node2'].map(node => ({
   keeper: 'secondary, since 02:12:47',
   disagreements: [],
 }));
-const nothing = {story: {lines: [], failovers: []}, missing: [], reach: []};
+const nothing = {story: {lines: [], stops: [], failovers: []}, missing: [], reach: []};
 const lines = (columns: number | undefined) =>
   pastLines(witnesses, nothing, {now: 0, seconds: 3600, most: 25, columns});
 

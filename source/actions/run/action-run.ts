@@ -1,6 +1,7 @@
 import {isProduction} from '../../cluster/environment.ts';
 import {typableNames} from '../../cluster/remedies/typable-names.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
+import {type Bound, gapLength} from '../../cluster/writes/outage-record.ts';
 import type {Action, ActionOutcome, Check, Plan, Request, Situation, Step, StepResult, Transfer} from '../action.ts';
 import {checkWithRemedy} from '../checks/check.ts';
 import {clearContainers, firstHostAnswers} from '../checks/step-host.ts';
@@ -30,8 +31,9 @@ export type ActionRun = {
   /** The state changes of all nodes since the start of the run, oldest first. */
   transitions: readonly Transition[];
   waitingFor: string | undefined;
-  /** Seconds without a proven writable primary since the start of the run. null if writes never stopped. */
+  /** The seconds of the outages during the run, each from its last commit. null if writes never stopped. */
   withoutWritesSeconds: number | null;
+  withoutWritesBound?: Bound;
   /** Writes were still impossible at the last poll, so the time without writes is not final. */
   lacksWrites: boolean;
   outcome: ActionOutcome | undefined;
@@ -135,6 +137,14 @@ export function checksOf(action: Action, plan: Plan, situation: Situation): read
 /** Whether a time without writes may be due to this run. Signalling a session never blocks writes, and may end an outage. */
 export function concernsWrites({action, plan}: Pick<ActionRun, 'action' | 'plan'>): boolean {
   return action.kind.readsSessions !== true && action.changesNothing !== true && plan.createsCluster !== true;
+}
+
+/** The time without writes of a run, such as `2.0 s` or `at most 75 s`. */
+export function withoutWritesWords({
+  withoutWritesSeconds: seconds,
+  withoutWritesBound: bound = 'about',
+}: ActionRun): string {
+  return bound === 'about' ? `${(seconds ?? 0).toFixed(1)} s` : gapLength(seconds ?? 0, bound);
 }
 
 /** Ends a run as refused before it has started. */

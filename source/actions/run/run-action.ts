@@ -126,7 +126,7 @@ export async function runAction(
       : {state: 'pending', waitingFor: waitingStep(run)};
     change({
       transitions: [...run.transitions, ...moves(run.transitions, situation)],
-      withoutWritesSeconds: concernsWrites(run) ? writes(situation) : null,
+      ...(concernsWrites(run) && writes(situation)),
       lacksWrites: situation.assessment.verdict.writable !== true,
       waitingFor: progress.state === 'pending' ? progress.waitingFor : undefined,
     });

@@ -1,9 +1,8 @@
-import {problemOf} from '../../cluster/sample.ts';
 import {noLock} from '../../monitor/kept-lock.ts';
 import {errorText} from '../../outcome/outcome.ts';
 import type {Action, ActionOutcome} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
-import {type ActionRun, openAction} from './action-run.ts';
+import {type ActionRun, concernsWrites, openAction} from './action-run.ts';
 import {clockOf, measureWrites} from './state-changes.ts';
 
 type RunOne = (
@@ -29,8 +28,7 @@ export async function runParts(
   const writes = measureWrites(before);
   let shown: ActionRun = {...whole, steps: []};
   const show = (run: ActionRun) => {
-    shown = {...run, startedAt: whole.startedAt};
-    writes(situation());
+    shown = {...run, startedAt: whole.startedAt, ...(concernsWrites(whole) && writes(situation()))};
     adapters.onChange(shown);
   };
   const ofPart: ActionAdapters = {
@@ -47,16 +45,14 @@ export async function runParts(
   }
 
   show(shown);
+  const unsubscribe = adapters.subscribe(() => writes(situation()));
   const outcome = await conduct({
     perform,
     situation,
     waitFor: waitingFor => show({...shown, waitingFor}),
     signal,
   }).catch((error): ActionOutcome => ({kind: 'failed', message: `an error in pgaf: ${errorText(error)}`}));
-  // A node on a host that does not answer may accept writes, so pgaf is then sure of only a part of the time without them.
-  const hasGap =
-    before.snapshot.hosts.every(({link}) => problemOf(link) === undefined) &&
-    ended.some(({withoutWritesSeconds}) => withoutWritesSeconds !== null);
+  unsubscribe();
   show({
     ...shown,
     action: whole.action,
@@ -64,7 +60,6 @@ export async function runParts(
     outcome,
     endedAt: clockOf(situation()),
     waitingFor: undefined,
-    withoutWritesSeconds: hasGap ? writes(situation()) : null,
   });
   // The parts have their own entries in the audit log.
   if (ended.length === 0 && outcome.kind === 'refused') adapters.record(shown);

@@ -1,9 +1,11 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {current} from '../../cluster/sample.ts';
-import {followWrites, secondsOfGaps, type WriteWatch} from '../../cluster/writes/gaps.ts';
+import {followWrites, lasting, type WriteWatch} from '../../cluster/writes/gaps.ts';
+import {boundOf, type OutageRecord, overlaps, secondsOfOutages} from '../../cluster/writes/outage-record.ts';
+import {publishedIn} from '../../cluster/writes/published.ts';
 import type {Situation} from '../action.ts';
 import {monitorOf} from '../checks/cluster-facts.ts';
-import type {Transition} from './action-run.ts';
+import type {ActionRun, Transition} from './action-run.ts';
 
 /** Collects the state changes of the nodes from now on. The sources are the monitor's events, which miss no change, and its node table. */
 export function followStates(
@@ -32,18 +34,31 @@ export function writesAreBack(before: Situation, situation: Situation): boolean 
   return situation.assessment.verdict.writable === true || before.assessment.verdict.writable !== true;
 }
 
-/** Measures the seconds without writes since `before`. The result is null as long as nothing shows that writes have stopped. */
-export function measureWrites(before: Situation): (situation: Situation) => number | null {
-  const begin = clockOf(before);
-  let watch: WriteWatch = followWrites({countedUntil: begin}, before, begin).watch;
-  let total: number | null = null;
+/** Sums up the outages from `before` on. One that has begun earlier counts whole, and the watchers know best when it began. */
+export function measureWrites(
+  before: Situation,
+): (situation: Situation) => Pick<ActionRun, 'withoutWritesSeconds' | 'withoutWritesBound'> {
+  let watch: WriteWatch = followWrites({}, before, clockOf(before)).watch;
+  let ended: readonly OutageRecord[] = [];
+  let watched: readonly OutageRecord[] = [];
+  const withStart = (own: OutageRecord): OutageRecord => {
+    const theirs = watched.findLast(
+      each => each.bound === 'about' && each.from < clockOf(before) && overlaps(each, own),
+    );
+    const isSame = theirs !== undefined && (theirs.until ?? Number.POSITIVE_INFINITY) > clockOf(before);
+    return own.bound === 'about' || !isSame ? own : {...theirs, until: theirs.until ?? own.until};
+  };
   return situation => {
     const at = clockOf(situation);
     const step = followWrites(watch, situation, at);
-    watch = step.watch;
-    if (step.ended.length > 0) total = (total ?? 0) + secondsOfGaps(step.ended);
-    if (watch.open !== undefined) return (total ?? 0) + secondsOfGaps([{from: watch.open.from, until: at}]);
-    return total === null ? null : Math.max(total, heldSeconds(before, situation));
+    [watch, ended] = [step.watch, [...ended, ...step.ended]];
+    watched = publishedIn(situation, at)?.records ?? watched;
+    const outages = [...ended, ...lasting(watch)].map((each, index) => (index === 0 ? withStart(each) : each));
+    if (outages.length === 0) return {withoutWritesSeconds: null};
+    return {
+      withoutWritesSeconds: Math.max(secondsOfOutages(outages, at), heldSeconds(before, situation)),
+      withoutWritesBound: boundOf(outages),
+    };
   };
 }
 

@@ -8,7 +8,7 @@ import type {ChangingWork} from '../changes/asked-changes.ts';
 import {bootstrapAction} from '../changes/bootstrap-action.ts';
 import {stepwisePlan} from '../changes/plan-action.ts';
 import {completeMembers, membersOnly} from './members-only.ts';
-import {hostStep, noteSteps, recoveryKind, recoveryPart} from './recovery-steps.ts';
+import {hostStep, noteSteps, readingOf, recoveryKind, recoveryPart} from './recovery-steps.ts';
 import {type Survivor, surveySurvivor} from './survivors.ts';
 import {runningPrimaries, takeoverSteps} from './takeover.ts';
 import {accountChecks, staleFileChecks, takeoverChecks} from './takeover-checks.ts';
@@ -46,8 +46,10 @@ export async function proposeRecovery(whole: ChangingWork, order: RecoveryOrder,
     if (built.kind !== 'done') return {kind: 'failed', message: built.message};
     const note = clusterNoteOf(whole.adapters.snapshot());
     const lost = note.lost.filter(({node}) => node !== undefined);
+    const primary = nodes.find(node => readingOf(whole.adapters.snapshot(), node)?.inRecovery === false);
     const lines = [
       `${fewNames(nodes.map(({container}) => container))} ${nodes.length === 1 ? 'is' : 'are'} up, with the monitor on ${monitor.host}`,
+      ...(primary === undefined ? [] : [`${primary.container} is the primary.`]),
       configured,
       ...(lost.length < note.lost.length ? ['Still to do: `pgaf apply` renews the watchers.'] : []),
       ...lost.map(({node}) => `Still to do: start the lost VM or an empty one, then \`pgaf replace-node ${node}\`.`),

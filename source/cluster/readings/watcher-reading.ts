@@ -1,4 +1,5 @@
 import {current, type Sample} from '../sample.ts';
+import type {Published} from '../writes/outage-record.ts';
 import type {LocalBackups} from './backup-readings.ts';
 
 /** The name of a watcher's container, and of its volume. A watcher is the `pgaf serve` on a VM of the cluster. */
@@ -30,6 +31,7 @@ export type Lead = {
   /** Why it might not report an incident now. */
   flaw?: string | undefined;
   failingReceivers: readonly {name: string; why: string}[];
+  outages?: Published | undefined;
 };
 
 /** Until when a watcher may have sent messages, and the urgency of its last one in each thread. */

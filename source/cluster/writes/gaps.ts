@@ -1,171 +1,163 @@
-import {historiesOf} from '../analysis/history.ts';
 import type {Assessed} from '../assess.ts';
-import type {Verdict} from '../assessment.ts';
-import {clusterClock} from '../cluster-clock.ts';
-import {lateAfterSeconds} from '../readings/poll-interval.ts';
-import {current, latest} from '../sample.ts';
-import {acknowledges, isOpen} from './stopped.ts';
+import {endOf, type OpenOutage, type Proof, type Sight, startOf, watchedMs} from './edges.ts';
+import type {OutageRecord} from './outage-record.ts';
+import {type Answer, answersOf, askedFor, lastReportAt, reportedOutage} from './signs.ts';
 
-// The one rule for the time without writes. Actions, messages, the timeline and the report all follow the assessments with `followWrites`. The start of
-// a gap is the verdict's `noWritesSeconds` (stopped.ts). All times are milliseconds of the observer's clock.
-
-/** A time without writes that has not ended. */
-export type OpenGap = {
-  from: number;
-  /** When it became certain that nobody could write. Evidence that is newer than this belongs to the end of the gap. */
-  certainAt?: number | undefined;
-  /** When each host last showed that its node does not acknowledge commits. */
-  refusedAt?: Readonly<Record<string, number>> | undefined;
+/** What an observer keeps between two assessments. A watcher passes it on to the next leader. */
+export type WriteWatch = {
+  open?: OpenOutage | undefined;
+  /** Everything before this time is recorded already, or precedes the observer. */
+  countedUntil?: number | undefined;
+  proof?: Proof | undefined;
+  /** The last commit of the standbys, if it has stood still since the proof. */
+  quietSince?: number | undefined;
 };
 
-/** A time without writes that has ended. If pgaf did not see its start, it may be longer. If pgaf did not see its end, it may be shorter. */
-export type EndedGap = {from: number; until: number; sawBegin: boolean; sawEnd: boolean};
+type Followed = {watch: WriteWatch; ended: readonly OutageRecord[]};
 
-/** What an observer keeps between two assessments. Everything before `countedUntil` is counted already, or precedes the observer. */
-export type WriteWatch = {open?: OpenGap | undefined; countedUntil?: number | undefined};
+/** For this many milliseconds, waiting commits may be only a first guess about a primary that hangs. */
+const guessMs = 2000;
+/** A standby has received nothing if its last commit is this old. */
+const quietMs = 3000;
+/** After a longer time without monitoring, a restart of only some nodes gives no useful bound. */
+const boundedMs = 15 * 60_000;
+/** Nodes that started further apart were restarted one after the other. */
+export const togetherMs = 120_000;
 
-/** Two answers of a node that are at most this many milliseconds apart show when its writes resumed. */
-const watchedMs = 5000;
-
-/** Follows the time without writes through one assessment, which the observer has at the time `at`. Returns the gaps that have ended with it. */
-export function followWrites(
-  before: WriteWatch,
-  assessed: Assessed,
-  at: number,
-): {watch: WriteWatch; ended: readonly EndedGap[]} {
+/**
+ * The one rule that records outages. It follows one assessment, which the observer has at the time `at` of its clock, and returns the outages that have
+ * ended with it. `isWatcher`: the observer runs on the VMs, and so stops only when they do.
+ */
+export function followWrites(before: WriteWatch, assessed: Assessed, at: number, isWatcher = false): Followed {
   const {verdict} = assessed.assessment;
-  const {open, countedUntil} = before;
-  const reported = reportedOutage(assessed, at);
-  // A switchover can begin and end between two assessments.
-  if (open === undefined && reported !== undefined && reported.beganAt > (countedUntil ?? at)) {
-    const next = followWrites({countedUntil: Math.max(reported.beganAt, reported.gap.until)}, assessed, at);
-    return {watch: next.watch, ended: [reported.gap, ...next.ended]};
-  }
-  if (open === undefined && !hasStopped(verdict))
-    return {watch: {countedUntil: countedUntil ?? (verdict.writable === true ? at : undefined)}, ended: []};
   const answers = answersOf(assessed, at);
-  if (open !== undefined && worksAgain(open, verdict, answers)) {
-    const gap = endOf(open, answers, {at, reportedAt: reported?.gap.until, pace: assessed.snapshot.time?.pace ?? 1});
-    return {watch: {countedUntil: gap.until}, ended: [gap]};
+  const sight: Sight = {assessed, at, answers, isWatcher, reported: reportedOutage(assessed, at)};
+  const writer = writerOf(sight);
+  const known = verdict.isCreated === false ? {...before, proof: undefined, quietSince: undefined} : before;
+  const {open, countedUntil} = known;
+  if (open !== undefined) {
+    if (!worksAgain(open, sight)) return {watch: {countedUntil, open: continued(open, known, sight)}, ended: []};
+    const outage = endOf(open, sight);
+    return {watch: {countedUntil: outage.until, proof: writer && proofBy(writer, sight)}, ended: [outage]};
   }
-  const refusals = answers.flatMap(({host, at: answeredAt, isYes}) =>
-    isYes === false ? [[host, answeredAt] as const] : [],
-  );
-  const from = startOf(open, verdict, at);
-  return {
-    watch: {
-      countedUntil,
-      open: {
-        from: Math.round(Math.max(from, Math.min(at, countedUntil ?? from))),
-        certainAt: open?.certainAt ?? (verdict.writable === false ? at : undefined),
-        refusedAt: {...open?.refusedAt, ...Object.fromEntries(refusals)},
-      },
-    },
-    ended: [],
-  };
+  const missed = missedOutage(known, writer, sight);
+  if (missed !== undefined) {
+    const counted = Math.max(missed.until, sight.reported?.beganAt ?? missed.until);
+    const next = followWrites({countedUntil: counted}, assessed, at, isWatcher);
+    return {watch: next.watch, ended: [missed, ...next.ended]};
+  }
+  if (hasStopped(known, sight))
+    return {watch: {countedUntil, open: continued(begun(known, sight), known, sight)}, ended: []};
+  if (writer !== undefined)
+    return {watch: {countedUntil: countedUntil ?? at, proof: proofBy(writer, sight)}, ended: []};
+  return {watch: unproven(known, sight), ended: []};
 }
 
-/** Whether the verdict shows that writes have stopped. A time in which pgaf only cannot see the cluster is no time without writes. */
-function hasStopped({writable, level, noWritesSeconds, isCreated}: Verdict): boolean {
+/** The record of the outage that lasts, if there is one. */
+export function lasting({open}: WriteWatch): readonly OutageRecord[] {
+  if (open === undefined) return [];
+  const {certainAt: _certain, refusedAt: _refused, ...outage} = open;
+  return [{...outage, until: null, newPrimary: null}];
+}
+
+/** The only node whose own answer proves that it commits. */
+function writerOf({assessed: {assessment}, answers}: Sight): Answer | undefined {
+  const writers = answers.filter(({isYes, hasQueue}) => isYes === true && hasQueue !== true);
+  const {writable, groups} = assessment.verdict;
+  return writable === false || groups !== undefined || writers.length > 1 ? undefined : writers[0];
+}
+
+function proofBy({host, at, opened}: Answer, {assessed}: Sight): Proof {
+  const node = assessed.assessment.nodes.find(each => each.host === host)?.name ?? null;
+  return {host, node, provenAt: at, run: opened?.run};
+}
+
+/** Keeps the signs that will date an outage, should it turn out that there is one now. */
+function unproven(watch: WriteWatch, {assessed, at, answers}: Sight): WriteWatch {
+  const {proof, countedUntil = at} = watch;
+  if (assessed.assessment.verdict.writable === true) {
+    // While pgaf cannot ask the primary, its reports to the monitor continue the proof.
+    const reportAt = lastReportAt(assessed, at) ?? 0;
+    const continues = proof !== undefined && reportAt > proof.provenAt && reportAt - proof.provenAt <= watchedMs;
+    const isAsked = answers.some(({isYes}) => isYes === true);
+    return {...watch, countedUntil, proof: continues && !isAsked ? {...proof, provenAt: reportAt} : proof};
+  }
+  const [newest] = answers
+    .flatMap(({at: answeredAt, committedAt}) => (committedAt === undefined ? [] : {answeredAt, committedAt}))
+    .sort((one, other) => other.committedAt - one.committedAt);
+  if (newest === undefined || newest.answeredAt - newest.committedAt < quietMs) return watch;
+  const isNewer = newest.committedAt > (watch.quietSince ?? Number.NEGATIVE_INFINITY) + 1000;
+  return isNewer ? {...watch, quietSince: newest.committedAt} : watch;
+}
+
+/** Whether writes have stopped. A time in which pgaf only cannot see the cluster is no time without writes. */
+function hasStopped({proof}: WriteWatch, {assessed, answers}: Sight): boolean {
+  const {writable, level, noWritesSeconds, isCreated} = assessed.assessment.verdict;
   if (isCreated === false || writable === true) return false;
-  return writable === false || (noWritesSeconds !== undefined && (level === 'changing' || level === 'down'));
+  if (writable === false || (noWritesSeconds !== undefined && (level === 'changing' || level === 'down'))) return true;
+  return answers.some(({host, isYes}) => host === proof?.host && isYes === false);
 }
 
-/** The start of a gap. A standby may report its last commit only after the gap was noticed, so the start can move to a later time. */
-function startOf(open: OpenGap | undefined, {noWritesSeconds, level, sinceSeconds}: Verdict, at: number): number {
-  const stoppedAt = noWritesSeconds === undefined ? undefined : at - noWritesSeconds * 1000;
-  if (open === undefined) return stoppedAt ?? at - (level === 'changing' ? 0 : (sinceSeconds ?? 0)) * 1000;
-  if (stoppedAt === undefined || stoppedAt > (open.certainAt ?? at)) return open.from;
-  return open.certainAt === undefined || stoppedAt - open.from < watchedMs ? Math.max(open.from, stoppedAt) : open.from;
+function begun(watch: WriteWatch, sight: Sight): OpenOutage {
+  const {change, primary} = sight.assessed.assessment.verdict;
+  return {...startOf(watch, sight), oldPrimary: watch.proof?.node ?? change?.from ?? primary, why: null};
 }
 
-/** The newest word of a node on whether it acknowledges commits. `isYes` is undefined if the node does not answer, or if its answer is old. `isWaiting`: it is open, but lacks a standby. `hasQueue`: a commit waits at this moment, which is normal under load. */
-type Answer = {
-  host: string;
-  at: number;
-  isYes: boolean | undefined;
-  isWaiting: boolean;
-  hasQueue: boolean;
-  upSince: number;
-};
-
-function answersOf({snapshot, assessment: {verdict, nodes}, now}: Assessed, at: number): readonly Answer[] {
-  const worst = verdict.writable === true ? undefined : verdict.groups?.worst;
-  const others = new Set(nodes.flatMap(({group, host}) => (worst === undefined || group === worst ? [] : [host])));
-  return snapshot.hosts.flatMap(({name: host, postgres: sample}) => {
-    if (sample === undefined || others.has(host)) return [];
-    const answeredAt = Math.round(at - (clusterClock(snapshot, now) - clusterClock(snapshot, sample.at)));
-    if ('error' in sample) {
-      const isDown = ['postgres-down', 'container-not-running'].includes(sample.error.kind);
-      return {
-        host,
-        at: answeredAt,
-        isYes: isDown ? false : undefined,
-        isWaiting: false,
-        hasQueue: false,
-        upSince: answeredAt,
-      };
-    }
-    const isOld = now - sample.at > lateAfterSeconds(sample) * 1000;
-    const upSince = answeredAt - (sample.value.serverTime - sample.value.startedAt || Number.POSITIVE_INFINITY);
-    const isYes = isOld ? undefined : acknowledges(sample.value);
-    return {
-      host,
-      at: answeredAt,
-      isYes,
-      isWaiting: isYes === false && isOpen(sample.value),
-      hasQueue: sample.value.waitingForSyncRep > 0,
-      upSince,
-    };
-  });
+function continued(open: OpenOutage, {countedUntil}: WriteWatch, {assessed, at, answers}: Sight): OpenOutage {
+  const {verdict, findings} = assessed.assessment;
+  const {noWritesSeconds, level, change} = verdict;
+  // A standby may report its last commit only after the outage was noticed, so the start can move to a slightly later time.
+  const stoppedAt = noWritesSeconds === undefined ? open.from : at - noWritesSeconds * 1000;
+  const moves = open.bound === 'about' && stoppedAt <= (open.certainAt ?? at) && stoppedAt - open.from < watchedMs;
+  const from = moves ? Math.max(open.from, stoppedAt) : open.from;
+  const certainAt = open.certainAt ?? (verdict.writable === false || level === 'blocked' ? at : undefined);
+  const refusals = answers.flatMap(answer => (answer.isYes === false ? [[answer.host, answer.at] as const] : []));
+  return {
+    ...open,
+    from: Math.round(Math.max(from, Math.min(at, countedUntil ?? from))),
+    certainAt,
+    refusedAt: {...open.refusedAt, ...Object.fromEntries(refusals)},
+    why:
+      open.why ??
+      (certainAt === undefined ? null : (findings.find(({severity}) => severity !== 'info')?.title ?? verdict.summary)),
+    asked: open.asked ?? (change?.from && at - from < 2 * watchedMs ? askedFor(change.kind) : undefined),
+    isWait: level === 'blocked' || (open.isWait === true && at - (certainAt ?? at) > guessMs),
+  };
 }
 
 /** Whether writes work again. The answers of the nodes come first: a promoted node is writable before a standby acknowledges its commits. */
-function worksAgain({from, certainAt}: OpenGap, {writable}: Verdict, answers: readonly Answer[]): boolean {
+function worksAgain({from, certainAt, refusedAt = {}}: OpenOutage, {assessed, answers}: Sight): boolean {
+  const {writable, level} = assessed.assessment.verdict;
   if (writable === false) return false;
-  // A primary that is cut off still lists its standbys, so without the verdict's proof no commit may be waiting.
-  const commits = ({isYes, hasQueue}: Answer) => isYes === true && (writable === true || !hasQueue);
-  if (answers.some(answer => commits(answer) && answer.at > (certainAt ?? from + 1000))) return true;
-  return writable === true && !answers.some(({isWaiting}) => isWaiting);
+  // One answer cannot tell commits that are stuck from a busy server.
+  const isDoubtful = ({hasQueue, isFirst}: Answer) =>
+    hasQueue === true && (writable !== true || (isFirst === true && level !== 'healthy'));
+  const isNews = ({at, host}: Answer) => at > Math.max(certainAt ?? from + 1000, refusedAt[host] ?? from);
+  if (answers.some(answer => answer.isYes === true && !isDoubtful(answer) && isNews(answer))) return true;
+  return writable === true && !answers.some(answer => answer.isWaiting || (answer.isYes && isDoubtful(answer)));
 }
 
-/** Ends a gap between the node's last refusal and the first proof of writes, which is its own answer or its report to the monitor. */
-function endOf(
-  open: OpenGap,
-  answers: readonly Answer[],
-  {at, reportedAt, pace}: {at: number; reportedAt: number | undefined; pace: number},
-): EndedGap {
-  // pgaf polls a simulated cluster once in a real second, however fast its clock runs.
-  const closeMs = watchedMs * Math.max(1, pace);
-  const {from, refusedAt = {}} = open;
-  const writer = answers.find(({isYes, host}) => isYes === true && Object.hasOwn(refusedAt, host));
-  const refused = writer === undefined ? from : Math.max(from, refusedAt[writer.host] ?? from, writer.upSince);
-  const reported = reportedAt !== undefined && reportedAt > refused ? reportedAt : undefined;
-  const proven = Math.max(refused, Math.min(writer?.at ?? at, reported ?? at));
-  const isClose = writer !== undefined && proven - refused <= closeMs;
-  const until = Math.round(isClose ? (refused + proven) / 2 : proven);
-  const lastSeen = Math.max(open.certainAt ?? from, ...Object.values(refusedAt));
-  return {from, until, sawBegin: true, sawEnd: isClose || reported !== undefined || at - lastSeen <= closeMs};
-}
-
-/** The last outage that has ended according to the monitor's events. The monitor notices a failure late, so only a planned outage has its start. */
-export function reportedOutage({snapshot, now}: Assessed, at: number): {beganAt: number; gap: EndedGap} | undefined {
-  const monitor = latest(snapshot.monitor);
-  const last = [...historiesOf(snapshot.events).values()]
-    .flatMap(({lastOutage}) => lastOutage ?? [])
-    .sort((one, other) => other.endedAt - one.endedAt)[0];
-  if (last === undefined || monitor === undefined || current(snapshot.monitor) === undefined) return undefined;
-  const shift = Math.round(
-    at - (clusterClock(snapshot, now) - clusterClock(snapshot, monitor.at)) - monitor.value.serverTime,
-  );
-  const sawBegin = last.cause === 'switchover' || last.cause === 'maintenance';
-  return {
-    beganAt: last.beganAt + shift,
-    gap: {from: last.writesEndedAt + shift, until: last.endedAt + shift, sawBegin, sawEnd: true},
-  };
-}
-
-/** The seconds of these gaps together. */
-export function secondsOfGaps(gaps: readonly {from: number; until: number}[]): number {
-  return gaps.reduce((sum, {from, until}) => sum + Math.max(0, until - from), 0) / 1000;
+/** An outage that has begun and ended unseen. The monitor's events show it, or a primary that has opened since writes last worked. */
+function missedOutage(
+  watch: WriteWatch,
+  writer: Answer | undefined,
+  sight: Sight,
+): (OutageRecord & {until: number}) | undefined {
+  const {countedUntil, proof, quietSince} = watch;
+  const {reported, at, answers} = sight;
+  if (reported !== undefined && reported.beganAt > (countedUntil ?? at)) {
+    const {beganAt: _, ...outage} = reported;
+    if (outage.asked !== undefined) return outage;
+    const start = startOf(watch, sight, outage.from);
+    return start.bound === 'about' || outage.from - start.from <= togetherMs ? {...outage, ...start} : outage;
+  }
+  const {opened} = writer ?? {};
+  const workedAt = proof?.provenAt ?? quietSince;
+  if (opened === undefined || workedAt === undefined || opened.at <= workedAt || opened.run === proof?.run)
+    return undefined;
+  const start = startOf(watch, sight, opened.at);
+  const haveAllStarted = answers.every(each => Math.abs((each.opened?.at ?? opened.at) - opened.at) <= togetherMs);
+  if (start.bound !== 'about' && !haveAllStarted && opened.at - start.from > boundedMs) return undefined;
+  const why = writer?.host === proof?.host ? `PostgreSQL on ${proof?.host} was down` : null;
+  return endOf({...start, oldPrimary: proof?.node ?? null, why}, sight);
 }

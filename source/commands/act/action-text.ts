@@ -1,7 +1,7 @@
 import {isDeepStrictEqual} from 'node:util';
 import type {ActionOutcome, Check, Situation, Transfer} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
-import {type ActionRun, joinedSteps, type StepRun} from '../../actions/run/action-run.ts';
+import {type ActionRun, joinedSteps, type StepRun, withoutWritesWords} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
 import {commandsLine, passedLine} from '../../actions/run/proof-lines.ts';
 import {waitOpenings} from '../../actions/run/why-ended.ts';
@@ -219,7 +219,7 @@ export function outcomeLine(run: ActionRun, isPossible = true): readonly string[
   const writes =
     withoutWritesSeconds === null || outcome.kind === 'refused'
       ? ''
-      : `, no writes for ${withoutWritesSeconds.toFixed(1)} s${lacksWrites ? ' so far' : ''}`;
+      : `, no writes for ${withoutWritesWords(run)}${lacksWrites ? ' so far' : ''}`;
   const failed = checks.filter(check => check.result === 'fail');
   const passable =
     isPossible &&

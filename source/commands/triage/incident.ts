@@ -53,8 +53,14 @@ export async function withIncident<T>(
       isReached: snapshot.hosts.some(({link}) => current(link) !== undefined),
       async past(seconds, deadlineMs) {
         await withinMs(fetchNight(cluster, collector.host, recordings), deadlineMs);
+        // A look does not wait for the watchers, who have the records of the outages.
+        const {hosts} = collector.snapshot();
         return readPast({
-          snapshot,
+          snapshot: {
+            ...snapshot,
+            hosts: snapshot.hosts.map((host, place) => ({...host, watching: hosts[place]?.watching})),
+          },
+          readAt: now,
           assessment,
           docker,
           seconds,

@@ -18,8 +18,8 @@ export type PastState = {
 };
 
 export const nothingPast: PastState = {
-  story: {lines: [], failovers: []},
-  earlier: {lines: [], failovers: []},
+  story: {lines: [], stops: [], failovers: []},
+  earlier: {lines: [], stops: [], failovers: []},
   keepers: new Map(),
   reach: [],
   missing: [],

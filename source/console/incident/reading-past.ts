@@ -1,6 +1,7 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {OutageRecord} from '../../cluster/writes/outage-record.ts';
 import {bad, errorText} from '../../outcome/outcome.ts';
 import {createThrottle} from '../../scheduling/throttle.ts';
 import type {Reach} from '../../triage/reach.ts';
@@ -19,7 +20,7 @@ import {eventTimelineOf} from '../../triage/timeline/event-timeline.ts';
 import {LockTimeline} from '../../triage/timeline/lock-facts.ts';
 import {logTimeline} from '../../triage/timeline/log-facts.ts';
 import type {TimelineFact} from '../../triage/timeline/timeline-event.ts';
-import {type WriteGap, WriteGaps} from '../../triage/timeline/write-gaps.ts';
+import {WriteGaps} from '../../triage/timeline/write-gaps.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {visibleTab} from '../pane/pane-state.ts';
 import type {PastState} from './past-state.ts';
@@ -241,7 +242,7 @@ function newsOf({events, hosts}: Snapshot): string {
 }
 
 /** A key made of what the console knows without querying a host. The cluster's event history is rebuilt only when this key changes. */
-function changeKeyOf({events, hosts}: Snapshot, facts: readonly TimelineFact[], gaps: readonly WriteGap[]): string {
+function changeKeyOf({events, hosts}: Snapshot, facts: readonly TimelineFact[], gaps: readonly OutageRecord[]): string {
   const containers = hosts.flatMap(({containers: sample}) => latest(sample)?.value ?? []);
   const ends = containers.map(({name, state, startedAt, finishedAt}) => [name, state, startedAt, finishedAt].join());
   return [events.length, events.at(-1)?.id, facts.length, facts.at(-1)?.at, JSON.stringify(gaps.at(-1)), ...ends].join(

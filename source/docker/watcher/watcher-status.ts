@@ -32,6 +32,17 @@ const localSchema = z.object({
   failed: z.object({name: z.string(), reason: z.string()}).exactOptional(),
 });
 
+export const outageSchema = z.object({
+  from: z.number(),
+  until: z.number().nullable(),
+  bound: z.enum(['about', 'least', 'most']),
+  oldPrimary: z.string().nullable(),
+  newPrimary: z.string().nullable(),
+  why: z.string().nullable(),
+  asked: z.enum(['switchover', 'maintenance']).optional(),
+  isWait: z.boolean().optional(),
+});
+
 const statusSchema = z.object({
   lead: z
     .object({
@@ -40,6 +51,7 @@ const statusSchema = z.object({
       hasVerdict: z.boolean(),
       flaw: z.string().optional(),
       failingReceivers: z.array(z.object({name: z.string(), why: z.string()})),
+      outages: z.object({from: z.number(), until: z.number(), records: z.array(outageSchema)}).optional(),
     })
     .optional(),
   formerLead: z.object({until: z.number(), urgencies: z.record(z.string(), z.string())}).optional(),

@@ -1,7 +1,7 @@
 import type {ReactNode} from 'react';
 import type {ActionOutcome} from '../../actions/action.ts';
 import type {ActionRun, StepRun} from '../../actions/run/action-run.ts';
-import {concernsWrites} from '../../actions/run/action-run.ts';
+import {concernsWrites, withoutWritesWords} from '../../actions/run/action-run.ts';
 import {isHarmless} from '../../actions/run/harmless-output.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {hidesProof} from '../../console/actions/action-screen.ts';
@@ -115,14 +115,15 @@ function Situation({run: {outcome, waitingFor, phase, plan}}: {run: ActionRun}):
 }
 
 /** Shows how long writes were blocked. Writes may resume before the action ends, or still be blocked after it. */
-function Writes({run: {withoutWritesSeconds: lost, lacksWrites, phase}}: {run: ActionRun}): ReactNode {
+function Writes({run}: {run: ActionRun}): ReactNode {
+  const {withoutWritesSeconds: lost, lacksWrites, phase} = run;
   const ended = phase === 'ended';
   if (lost === null && lacksWrites) return <Line tone="warning">it is not known whether writes work</Line>;
   if (lost === null) return <Line tone="dim">{`writes ${ended ? 'were' : 'are'} possible all the time`}</Line>;
-  const time = `${lost.toFixed(1)} s`;
+  const time = withoutWritesWords(run);
   const words = lacksWrites
     ? `no writes for ${time} ${ended ? 'when this ended' : 'so far'}`
-    : `since this began, writes were blocked for ${time}`;
+    : `writes were blocked for ${time}`;
   return <Line tone={lacksWrites && 'danger'}>{words}</Line>;
 }
 

@@ -3,6 +3,7 @@ import type {Assessed} from '../../cluster/assess.ts';
 import type {FormerLead} from '../../cluster/readings/watcher-reading.ts';
 import {withoutClientText} from '../../cluster/secrets/client-text.ts';
 import type {FailingReceiver} from '../../cluster/snapshot.ts';
+import {type Published, shifted} from '../../cluster/writes/outage-record.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {type Receiver, receiverName} from '../../config/receivers.ts';
 import type {Problem} from '../../outcome/outcome.ts';
@@ -26,6 +27,7 @@ import {afterPause, asWatched, emptyMemory} from './memory.ts';
 import type {Decision} from './moment.ts';
 import {decideOnReceiver, formerReceivers} from './rules/receiver-rule.ts';
 import {type AlertState, openStateFile, type StateEnvironment} from './stored-state.ts';
+import {publishedOf} from './write-gap.ts';
 
 export type AlerterEnvironment = StateEnvironment &
   Pick<LaneEnvironment, 'variables' | 'log' | 'answerMs'> & {
@@ -53,6 +55,8 @@ export type Alerter = {
   correct(former: FormerLead): void;
   /** Ends every open thread, because the cluster is no longer watched. Call it until it returns true: all messages are delivered then. */
   takeLeave(farewell: {title: string; reason: string}): boolean;
+  /** The records of the last outages, by the machine's clock. */
+  outages(): Published;
   failingReceivers(): readonly FailingReceiver[];
   /** For how many seconds no receiver has accepted the alerts that wait for it. */
   undeliveredSeconds(): number;
@@ -64,7 +68,7 @@ const closingMs = 3000;
 /** After this long without an assessment, as on a machine that was frozen, pgaf does not know what has happened in between. */
 const pauseMs = 15_000;
 /** How often pgaf stores that it is watching. A watcher loses power with its cluster, so its last note dates the outage. */
-const noteMs = {watcher: 10_000, serve: 60_000};
+const noteMs = {watcher: 1900, serve: 60_000};
 
 export function openAlerter(subject: Subject, file: string, environment: AlerterEnvironment): Alerter {
   const {name, notify = [], onChange, speaksFor = () => true} = subject;
@@ -178,6 +182,11 @@ export function openAlerter(subject: Subject, file: string, environment: Alerter
       store({memory: emptyMemory, drafts});
       advance();
       return state.outbox.length === 0;
+    },
+    outages() {
+      const {from, until, records} = publishedOf(state.memory.gap, steady());
+      const ahead = Math.round((environment.now() - until) / 100) * 100;
+      return {from: from + ahead, until: until + ahead, records: records.map(each => shifted(each, ahead))};
     },
     failingReceivers: () =>
       lanes.flatMap(({receiver, lane}) => {

@@ -1,11 +1,10 @@
 import type {Assessed} from '../../cluster/assess.ts';
-import {reportedOutage, secondsOfGaps} from '../../cluster/writes/gaps.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import type {Draft} from './alert.ts';
 import {conditionsOf, primariesOf, stageOf, upgradeConditions} from './conditions.ts';
 import {followPartition} from './isolation.ts';
-import {alarmThread, type Memory} from './memory.ts';
+import {alarmThread, awaitsRelief, type Memory} from './memory.ts';
 import type {Decision, Moment, Rule, RuleResult} from './moment.ts';
 import {withRouterUse} from './router-use.ts';
 import {choreRule} from './rules/chore-rule.ts';
@@ -17,12 +16,12 @@ import {roomRule} from './rules/room-rule.ts';
 import {decideWhileDown, isDownOnPurpose, isRestoring, isUpgrading} from './rules/stop-rule.ts';
 import {unwatchedRule} from './rules/unwatched-rule.ts';
 import {asReported, followTroubles, troublesIn, unreported} from './troubles.ts';
-import {causeLines, effectLine, findingTitle, primaryLines, verdictLine} from './wording.ts';
-import {followGap} from './write-gap.ts';
+import {causeLines, effectLine, findingTitle, outageWords, verdictLine} from './wording.ts';
+import {asTold, followGap, untoldOutages, withoutSum} from './write-gap.ts';
 
 const rules: readonly Rule[] = [
   unwatchedRule,
-  primaryRule,
+  missedRule,
   incidentRule,
   plannedRule,
   warningRule,
@@ -61,7 +60,7 @@ export function decide(known: Memory, seen: Assessed, at: number, urgentAfterSec
   let memory: Memory = {
     ...followed,
     since,
-    gap: followGap(before.gap, assessed, at, isDown),
+    gap: followGap(before.gap, assessed, at, isDown, own !== undefined),
     unwellSince: stage === 'well' ? undefined : (before.unwellSince ?? at),
     partitionedAt: followPartition(before, assessed, own, at),
     // Keep the known findings while pgaf cannot see the cluster, because they may still be true.
@@ -85,31 +84,33 @@ function hasIncident({incident}: Memory): boolean {
   return incident !== undefined && incident.stage !== 'over';
 }
 
-/** Reports a new primary that no other message explains, as after a failover while pgaf did not run. */
-function primaryRule(memory: Memory, {assessed, at, lasted}: Moment): RuleResult | undefined {
+/** An outage of fewer seconds gets no alert of its own once it is over. */
+const briefSeconds = 5;
+
+/** Reports a new primary or an outage that no other message explains, as after a failover while pgaf did not run. */
+function missedRule(memory: Memory, moment: Moment): RuleResult | undefined {
+  const {assessed, at, lasted} = moment;
+  const {planned, gap, unwatched} = memory;
   const primary = primariesOf(assessed);
-  if (primary === null || primary === memory.primary || !lasted('writes', 0)) return undefined;
-  const {incident, planned} = memory;
-  const isExplained = planned !== undefined || incident?.stage === 'outage' || incident?.stage === 'unseen';
-  if (memory.primary === null || isExplained) return {memory: {...memory, primary}};
-  const last = reportedOutage(assessed, at)?.gap;
+  if (primary === null || !lasted('writes', 0)) return undefined;
+  if (planned !== undefined || awaitsRelief(memory)) return {memory: {...memory, primary}};
+  if (unwatched !== undefined || gap.since !== undefined) return undefined;
+  const outages = untoldOutages(gap);
+  const {seconds, words, moved} = outageWords(outages, moment, memory.primary);
+  const after = asTold({...memory, primary});
+  if (memory.primary === null || (moved.length === 0 && seconds < briefSeconds)) return {memory: after};
+  const ago = duration((at - (outages.at(-1)?.until ?? at)) / 1000);
   const draft: Draft = {
     thread: `primary-${new Date(assessed.now).toISOString()}`,
     kind: 'missed',
     urgency: 'normal',
     isOpen: false,
-    title: 'the primary has changed while pgaf was not watching',
-    lines: [
-      verdictLine(assessed),
-      ...primaryLines(memory.primary, assessed),
-      ...(last === undefined
-        ? []
-        : [
-            `Writes resumed ${duration((at - last.until) / 1000)} ago, after ${last.sawBegin ? 'about' : 'at least'} ${duration(secondsOfGaps([last]))}.`,
-          ]),
-    ],
+    title:
+      moved.length > 0 ? 'the primary has changed while pgaf was not watching' : 'writes were down, and work again',
+    lines: [verdictLine(assessed), ...moved, ...words.map(each => `Writes resumed ${ago} ago, after ${each}.`)],
+    ...(seconds > 0 && {secondsWithoutWrites: seconds}),
   };
-  return {memory: {...memory, primary}, draft};
+  return {memory: after, draft};
 }
 
 /** pgaf reports a warning when it has lasted this long, or has appeared this often. */
@@ -145,9 +146,9 @@ function warningRule(memory: Memory, {assessed, at, stage}: Moment): RuleResult 
 
 /** An outage that was too short for a message does not count towards the next incident. */
 function forgetShortGap(memory: Memory, {stage}: Moment): RuleResult | undefined {
-  if (stage !== 'well' || hasIncident(memory) || memory.planned !== undefined || memory.gap.seconds === 0)
+  if (stage !== 'well' || hasIncident(memory) || memory.planned !== undefined || untoldOutages(memory.gap).length > 0)
     return undefined;
-  return {memory: {...memory, gap: {...memory.gap, seconds: 0, isMost: false}}};
+  return {memory: {...memory, gap: withoutSum(memory.gap)}};
 }
 
 /** pgaf reports the same problem again after this time. So a nightly job that keeps failing causes a message each night. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import {outageSchema} from '../../docker/watcher/watcher-status.ts';
 
 // All times are milliseconds of a steady clock, which does not jump when somebody sets the clock of the machine.
 
@@ -16,6 +17,8 @@ const incident = z.object({
   /** Writes have worked throughout the incident. */
   isOnlyDegraded: z.boolean().optional(),
   reminders: z.number(),
+  /** What pgaf has learned about a time without monitoring, for the alert that writes work again. */
+  hindsight: z.array(z.string()).optional(),
   /** Whether a message has reported that writes will not resume without help. */
   isStuck: z.boolean(),
   /** The last message about this outage was not urgent yet. */
@@ -34,27 +37,41 @@ const planned = z.object({
   beganAt: z.number(),
   endedAt: z.number().optional(),
   primary: z.string().nullable(),
-  /** The seconds without writes that had been counted before the planned action began. */
+  /** The seconds without writes that had been counted before the planned action began. Only earlier versions read it. */
   secondsBefore: z.number(),
   /** Whether the planned action has failed. The messages of an incident then report what follows. */
   hasFailed: z.boolean(),
 });
 
+/** See `WriteWatch`. */
+const watch = z.object({
+  open: outageSchema
+    .omit({until: true, newPrimary: true})
+    .extend({certainAt: z.number().optional(), refusedAt: z.record(z.string(), z.number()).readonly().optional()})
+    .optional(),
+  countedUntil: z.number().optional(),
+  proof: z
+    .object({host: z.string(), node: z.string().nullable(), provenAt: z.number(), run: z.number().optional()})
+    .optional(),
+  quietSince: z.number().optional(),
+});
+
 /** The time without writes. */
 const gap = z.object({
-  /** The sum of the outages that have ended. */
+  watch: watch.optional(),
+  /** The outages that have ended since `recordedFrom`. No alert has stated the last `untold` of them. */
+  records: z.array(outageSchema).optional(),
+  recordedFrom: z.number().optional(),
+  untold: z.number().optional(),
+  /** The sum of the outages that have ended in this incident, and whether it is only a bound. */
   seconds: z.number(),
-  /** The start of the present outage. */
+  isMost: z.boolean(),
+  isLeast: z.boolean().optional(),
+  /** The start of the present outage, and the end of the last one. Earlier versions read these in place of `watch`. */
   since: z.number().optional(),
-  /** What pgaf needs to find the end of the present outage; see `OpenGap`. */
-  certainAt: z.number().optional(),
-  refusedAt: z.record(z.string(), z.number()).readonly().optional(),
-  /** Every outage before this time is counted. */
   endedAt: z.number().optional(),
   /** Always false. Earlier versions of pgaf need the field to read the file. */
   isUnseen: z.boolean(),
-  /** pgaf does not know when an outage ended, so `seconds` is an upper limit. */
-  isMost: z.boolean(),
 });
 
 /** A finding whose severity is warning or critical. */
@@ -90,7 +107,7 @@ export const memorySchema = z.object({
   chores: z.record(z.string(), z.number()).optional(),
   /** When pgaf last noted that it was watching. Older versions did not note it. */
   watchedAt: z.number().optional(),
-  /** A time without monitoring that is not judged yet. `secondsBefore` is the time without writes until its start. */
+  /** A time without monitoring that is not judged yet. Only earlier versions read `secondsBefore`. */
   unwatched: z.object({from: z.number(), until: z.number().optional(), secondsBefore: z.number()}).optional(),
   /** When the router of each host last had a client. null: it has had none. Absent: its clients were never counted. */
   routerUse: z.record(z.string(), z.number().nullable()).optional(),
@@ -112,7 +129,7 @@ export type Planned = z.infer<typeof planned>;
 export type Gap = z.infer<typeof gap>;
 export type Trouble = z.infer<typeof trouble>;
 
-export const noGap: Gap = {seconds: 0, isUnseen: false, isMost: false};
+const noGap: Gap = {seconds: 0, isUnseen: false, isMost: false};
 export const emptyMemory: Memory = {since: {}, primary: null, gap: noGap, troubles: {}, hasWarned: false, alarms: {}};
 
 const handoverMs = 30_000;
@@ -126,7 +143,7 @@ export function afterPause(memory: Memory): Memory {
   if (unwatched !== undefined && (unwatched.until ?? Number.POSITIVE_INFINITY) - unwatched.from > handoverMs)
     return paused;
   const from = Math.max(watchedAt, gap.since ?? 0, gap.endedAt ?? 0);
-  return {...paused, unwatched: {from, secondsBefore: gap.seconds + (from - (gap.since ?? from)) / 1000}};
+  return {...paused, unwatched: {from, secondsBefore: gap.seconds}};
 }
 
 /** Notes that pgaf is watching. The note changes only every `everyMs`, because each change is written to disk. */
@@ -142,4 +159,9 @@ export function asWatched(memory: Memory, at: number, everyMs: number): Memory {
 /** The thread of the messages about one topic of `alarms`. */
 export function alarmThread(topic: string): string {
   return `alarm-${topic}`;
+}
+
+/** Whether the last alert has said that writes are down, or may be. The incident's next alert then states the outage. */
+export function awaitsRelief({incident}: Memory): boolean {
+  return incident?.stage === 'outage' || incident?.stage === 'unseen';
 }

@@ -1,4 +1,5 @@
 import {readFileSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {open} from 'node:fs/promises';
 import * as z from 'zod';
 import {replaceFile} from '../../config/own-files.ts';
 import {errorText, isMissing} from '../../outcome/outcome.ts';
@@ -78,13 +79,16 @@ export function openStateFile(
     },
     steady,
     save(state) {
-      const [text, savedAt] = [JSON.stringify(state), {steady: steady(), machine: now()}];
+      // Every assessment renews the proof of writes. It is stored along with the other changes.
+      const text = JSON.stringify(state, (key, value: unknown) => (key === 'provenAt' ? undefined : value));
+      const savedAt = {steady: steady(), machine: now()};
       const skew = savedAt.machine - savedAt.steady;
       if (text === saved && Math.abs(skew - savedSkew) < 5000) return;
       const whole: StoredState = {format: 1, savedAt, ...state};
       kept.set(file, whole);
       const why = replaceFile(file, `${JSON.stringify(whole)}\n`);
       if (text !== spared && writeSpare(spareOf(file), JSON.stringify(whole))) spared = text;
+      syncSoon(file);
       if (why === undefined) [saved, savedSkew] = [text, skew];
       if (why !== undefined && !failed) log(`${file} cannot be written, and alerts continue: ${why}`);
       failed = why !== undefined;
@@ -126,6 +130,18 @@ export function moveState(from: string, to: string | undefined, kept: StateEnvir
       // The state in memory stands in for a file that is missing or cannot be moved.
     }
   }
+}
+
+const syncing = new Set<string>();
+
+/** Makes a file survive a power cut, without waiting for a slow disk. A failure only leaves an older state. */
+export function syncSoon(file: string): void {
+  if (syncing.has(file)) return;
+  syncing.add(file);
+  void open(file)
+    .then(handle => handle.sync().finally(() => handle.close()))
+    .catch(() => undefined)
+    .finally(() => syncing.delete(file));
 }
 
 function spareOf(file: string): string {

@@ -2,11 +2,17 @@ import type {Assessed} from '../../cluster/assess.ts';
 import type {Finding} from '../../cluster/assessment.ts';
 import {codeNamed} from '../../cluster/codes/codes.ts';
 import {current} from '../../cluster/sample.ts';
+import {
+  type Bound,
+  boundOf,
+  gapLength,
+  type OutageRecord,
+  secondsOfOutages,
+} from '../../cluster/writes/outage-record.ts';
 import {duration} from '../../text/duration.ts';
 import {fewNames, sentence} from '../../text/words.ts';
 import {lockScreenTitle} from './alert.ts';
 import {primariesOf} from './conditions.ts';
-import type {Gap} from './memory.ts';
 import {troublesIn} from './troubles.ts';
 
 /** A message names this many findings besides the first. */
@@ -84,8 +90,24 @@ function alikeLines(findings: readonly Finding[]): readonly string[] {
   return nodes.length === 0 ? [] : [`This also affects ${fewNames(nodes)}.`];
 }
 
-export function gapWords({isMost}: Gap, seconds: number): string {
-  return `${isMost ? 'at most' : 'about'} ${duration(Math.max(1, seconds))} without writes`;
+export function gapWords(seconds: number, bound: Bound): string {
+  const whole = Math.max(1, bound === 'most' ? seconds : Math.round(seconds));
+  return `${bound === 'about' ? 'about ' : ''}${gapLength(whole, bound)} without writes`;
+}
+
+/** What an alert says of some outages. `words` has their length if there are any, and `moved` a change of the primary. */
+export function outageWords(
+  outages: readonly OutageRecord[],
+  {assessed, at}: {assessed: Assessed; at: number},
+  knownPrimary: string | null,
+): {seconds: number; words: readonly string[]; moved: readonly string[]} {
+  const [seconds, bound] = [secondsOfOutages(outages, at), boundOf(outages)];
+  const recorded = assessed.assessment.verdict.groups === undefined ? outages[0]?.oldPrimary : undefined;
+  return {
+    seconds: bound === 'most' ? Math.ceil(seconds) : seconds,
+    words: seconds > 0 ? [gapWords(seconds, bound)] : [],
+    moved: primaryLines(recorded ?? knownPrimary, assessed),
+  };
 }
 
 export function primaryLines(before: string | null, assessed: Assessed): readonly string[] {

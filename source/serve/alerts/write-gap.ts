@@ -1,26 +1,66 @@
 import type {Assessed} from '../../cluster/assess.ts';
-import {followWrites, secondsOfGaps} from '../../cluster/writes/gaps.ts';
-import type {Gap} from './memory.ts';
+import {followWrites, lasting, type WriteWatch} from '../../cluster/writes/gaps.ts';
+import {boundOf, type OutageRecord, type Published, secondsOfOutages} from '../../cluster/writes/outage-record.ts';
+import type {Gap, Memory} from './memory.ts';
 
-/** Adds an assessment to the time without writes. `isDown`: the cluster is down on purpose, so the time counts whatever the verdict says. */
-export function followGap(gap: Gap, assessed: Assessed, at: number, isDown: boolean): Gap {
-  const {since, certainAt, refusedAt, endedAt} = gap;
-  const open = since === undefined ? undefined : {from: since, certainAt, refusedAt};
-  const {watch, ended} = followWrites({open, countedUntil: endedAt}, assessed, at);
-  if (isDown) {
-    const refusals = Object.fromEntries(assessed.snapshot.hosts.map(({name}) => [name, at]));
-    return {...gap, since: since ?? watch.open?.from ?? at, certainAt: certainAt ?? at, refusedAt: refusals};
-  }
+/** The most records that are kept. The recordings have the older ones. */
+const mostRecords = 16;
+
+/** Adds an assessment to the records of outages. `isDown`: the cluster is down on purpose, so the time counts whatever the verdict says. */
+export function followGap(gap: Gap, assessed: Assessed, at: number, isDown: boolean, isWatcher = false): Gap {
+  const before = watchOf(gap);
+  const followed = followWrites(before, assessed, at, isWatcher);
+  const {watch, ended} = isDown ? {watch: heldDown(before, followed.watch, assessed, at), ended: []} : followed;
+  const records = [...(gap.records ?? []), ...ended];
   return {
-    seconds: gap.seconds + secondsOfGaps(ended),
-    ...(watch.open && {since: watch.open.from, certainAt: watch.open.certainAt, refusedAt: watch.open.refusedAt}),
+    seconds: gap.seconds + secondsOfOutages(ended, at),
+    since: watch.open?.from,
     endedAt: watch.countedUntil,
     isUnseen: false,
-    isMost: gap.isMost || ended.some(({sawEnd}) => !sawEnd),
+    isMost: gap.isMost || boundOf(ended) === 'most',
+    isLeast: gap.isLeast === true || boundOf(ended) === 'least',
+    watch,
+    records: records.slice(-mostRecords),
+    recordedFrom: records.at(-mostRecords - 1)?.until ?? gap.recordedFrom ?? at,
+    untold: (gap.untold ?? 0) + ended.length,
   };
 }
 
-/** The seconds without writes, including the present outage. */
-export function secondsOf({seconds, since}: Gap, at: number): number {
-  return seconds + (since === undefined ? 0 : (at - since) / 1000);
+/** Earlier versions have stored only the start of the present outage. */
+function watchOf({watch, since, endedAt}: Gap): WriteWatch {
+  return watch ?? {countedUntil: endedAt, open: since === undefined ? undefined : unexplained(since, null)};
+}
+
+function unexplained(from: number, oldPrimary: string | null): NonNullable<WriteWatch['open']> {
+  return {from, bound: 'about', oldPrimary, why: null};
+}
+
+function heldDown(before: WriteWatch, after: WriteWatch, {snapshot}: Assessed, at: number): WriteWatch {
+  const open = before.open ?? after.open ?? unexplained(at, before.proof?.node ?? null);
+  const refusedAt = Object.fromEntries(snapshot.hosts.map(({name}) => [name, at]));
+  return {countedUntil: before.countedUntil, open: {...open, certainAt: open.certainAt ?? at, refusedAt}};
+}
+
+/** The outages that no alert has summed up yet, including the present one. */
+export function untoldOutages(gap: Gap): readonly OutageRecord[] {
+  const {records = [], untold = 0} = gap;
+  return [...(untold === 0 ? [] : records.slice(-untold)), ...lasting(watchOf(gap))];
+}
+
+export function asTold(memory: Memory): Memory {
+  return {...memory, gap: {...memory.gap, untold: 0}};
+}
+
+/** Begins the sum of the next incident. */
+export function withoutSum(gap: Gap): Gap {
+  return {...gap, seconds: 0, isMost: false, isLeast: false, untold: 0};
+}
+
+/** The seconds without writes since an alert has last said that they work. */
+export function secondsOf(gap: Gap, at: number): number {
+  return secondsOfOutages(untoldOutages(gap), at);
+}
+
+export function publishedOf(gap: Gap, at: number): Published {
+  return {from: gap.recordedFrom ?? at, until: at, records: [...(gap.records ?? []), ...lasting(watchOf(gap))]};
 }

@@ -5,7 +5,7 @@ import {replaceFile} from '../../config/own-files.ts';
 import {draftThread} from '../alerts/alert.ts';
 import {type Alerter, type AlerterEnvironment, openAlerter} from '../alerts/alerter.ts';
 import {emptyMemory} from '../alerts/memory.ts';
-import {type AlertState, moveState, parseStateText, readState} from '../alerts/stored-state.ts';
+import {type AlertState, moveState, parseStateText, readState, syncSoon} from '../alerts/stored-state.ts';
 import {stateFileOf} from '../former-clusters.ts';
 
 /** Passes the state of the messages from one watcher to the next, so that every alert is ended. */
@@ -42,6 +42,7 @@ export function openHandOver(
       if (typeof state !== 'object') return;
       [followed, leaderName] = [text, leader];
       replaceFile(copy, `${text}\n`);
+      syncSoon(copy);
       const mine = read(own);
       if (mine === undefined) return;
       formerLead = {until: mine.savedAt.machine, urgencies: lastUrgencies(mine)};

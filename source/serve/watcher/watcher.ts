@@ -81,6 +81,7 @@ export function startWatcher(
       hasVerdict: present !== undefined,
       flaw: elapsed() - term.beganAt < settlingMs ? undefined : term.service.flaw(),
       failingReceivers: present?.snapshot.failingReceivers ?? [],
+      outages: present && served?.outages(),
     };
   }
 

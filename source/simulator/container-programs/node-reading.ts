@@ -44,6 +44,7 @@ export function nodeReading(view: PostgresView): Record<string, unknown> {
       retained: retainedBytes ?? null,
     })),
     transactions: view.transactions ?? null,
+    opened_at: view.openedAt ?? null,
     server_time: view.serverTime,
     started_at: view.startedAt,
   };
@@ -78,6 +79,7 @@ function replicationJson(row: ReplicationRow): Record<string, unknown> {
     client_address: row.clientAddress ?? null,
     state: row.state,
     sync_state: row.syncState,
+    connected_at: row.connectedAt ?? null,
     sent_lag: row.sentLagBytes ?? null,
     write_lag: row.writeLagBytes ?? null,
     flush_lag: row.flushLagBytes ?? null,

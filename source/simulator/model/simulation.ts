@@ -178,6 +178,7 @@ export type Postgres = {
   systemIdentifier: string;
   /** The time of the last commit that the server has written or replayed. */
   lastCommitAt: number;
+  promotedAt?: number;
   hasData: boolean;
   /** Replication slots that belong to no node, by name, with the LSN from which they keep WAL. They do not move in a failover. */
   otherSlots: Map<string, number>;

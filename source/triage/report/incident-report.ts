@@ -2,15 +2,16 @@ import type {Assessment} from '../../cluster/assessment.ts';
 import {clusterFacts} from '../../cluster/facts/facts.ts';
 import {loadSentence} from '../../cluster/load/load-words.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
+import {gapLength} from '../../cluster/writes/outage-record.ts';
 import {maskEntry} from '../../logs/log-entry.ts';
 import {exactDuration} from '../../text/duration.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {reachLines} from '../reach.ts';
 import type {Past} from '../sources/read-past.ts';
-import {clockTime, dayTime, gapLength} from '../time-text.ts';
-import {waitLines} from '../timeline/commit-facts.ts';
+import {clockTime, dayTime} from '../time-text.ts';
 import type {Failover} from '../timeline/failover-reason.ts';
 import type {NamedEntry} from '../timeline/log-facts.ts';
+import {type OutageRow, outageRows} from '../timeline/outage-rows.ts';
 import {timelineEventText} from '../triage-text.ts';
 import type {Witness} from '../witnesses.ts';
 import {chooseIncident, type Incident, incidentsOf} from './incidents.ts';
@@ -33,17 +34,18 @@ export type ReportFacts = {
 export function incidentReport({snapshot, assessment, past, witnesses, at}: ReportFacts, secrets = false): string {
   const {cluster} = snapshot;
   const {verdict, findings} = assessment;
-  const {missing, now, sources, gaps} = past;
-  const incidents = incidentsOf({story: past.story, gaps, audit: sources.audit, now});
+  const {missing, now, sources} = past;
+  const incidents = incidentsOf({story: past.story, audit: sources.audit, now});
   const incident = chooseIncident(incidents, at);
   const {from, until} = incident ?? {from: past.since, until: now};
   const story = {
     lines: past.storySince(from).lines.filter(line => line.at <= until),
     failovers: (incident?.all ?? []).flatMap(each => (each.kind === 'failover' ? each.failover : [])),
+    stops: (incident?.all ?? []).flatMap(each => (each.kind === 'gap' ? each.gap : [])),
   };
   const load = loadSentence(assessment, verdict.primary);
   const facts = clusterFacts(snapshot, Math.max(0, ...snapshot.hosts.map(({postgres}) => postgres?.at ?? 0)));
-  const waits = waitLines(story.lines);
+  const outages = outageRows(story);
   const done = story.lines.filter(({source}) => source === 'operator');
   const others = incidents.filter(each => each !== incident);
   return [
@@ -59,14 +61,13 @@ export function incidentReport({snapshot, assessment, past, witnesses, at}: Repo
       'Impact on users: ',
     ]),
     '## Writes',
-    story.failovers.length === 0
-      ? 'The role of primary did not move.'
+    outages.length === 0
+      ? 'Nothing shows that writes stopped, or that the primary moved.'
       : table(
           ['from', 'to', 'writes ended', 'no writes for', 'what it was', 'acknowledged commits'],
-          story.failovers.map(failoverRow),
+          outages.map(outageCells),
         ),
     ...story.failovers.flatMap(phaseLines),
-    ...(waits.length === 0 ? [] : [list(waits.map(line => timelineEventText(line, true)))]),
     '## What people did',
     done.length === 0
       ? 'The audit log has no action from that time.'
@@ -105,11 +106,12 @@ function otherLine(incident: Incident): string {
   return `- ${plain(headlineOf(incident))}. Its report: \`pgaf report --at "${dayTime(incident.first.from)}"\``;
 }
 
-function failoverRow(failover: Failover) {
-  const {cause, from, to, writesEndedAt, secondsWithoutWrites, dataLoss} = failover;
-  const lasted = secondsWithoutWrites === null ? 'not over' : gapLength(secondsWithoutWrites, failover);
-  const loss = dataLoss.possible === null ? '?' : dataLoss.possible ? 'may be lost' : 'none lost';
-  return [from, to ?? '?', dayTime(writesEndedAt), lasted, cause, `${loss}: ${dataLoss.because}`];
+function outageCells({from, to, writesEndedAt, secondsWithoutWrites, bound, failover}: OutageRow): readonly string[] {
+  const lasted = secondsWithoutWrites === null ? 'not over' : gapLength(secondsWithoutWrites, bound);
+  const cells = [from ?? '?', to ?? '?', dayTime(writesEndedAt), lasted];
+  if (failover === undefined) return [...cells, 'outage', from !== null && from === to ? 'no sign of a loss' : '?'];
+  const {possible, because} = failover.dataLoss;
+  return [...cells, failover.cause, `${possible === null ? '?' : possible ? 'may be lost' : 'none lost'}: ${because}`];
 }
 
 function phaseLines({from, phases}: Failover): readonly string[] {

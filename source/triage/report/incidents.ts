@@ -1,14 +1,14 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
+import {type OutageRecord, overlaps} from '../../cluster/writes/outage-record.ts';
 import type {EventTimeline} from '../timeline/event-timeline.ts';
 import type {Failover} from '../timeline/failover-reason.ts';
 import type {TimelineEvent} from '../timeline/timeline-event.ts';
-import type {WriteGap} from '../timeline/write-gaps.ts';
 
 /** A failover, outage, restore or fault. Times are milliseconds since 1970. `until` is null while the occurrence lasts. */
 export type Occurrence = {from: number; until: number | null; isPlanned: boolean} & (
   | {kind: 'failover'; failover: Failover}
   /** Nobody could write, but the primary stayed the same. */
-  | {kind: 'gap'; gap: WriteGap}
+  | {kind: 'gap'; gap: OutageRecord}
   | {kind: 'restore'}
   /** Something failed, and nothing shows that writes stopped. */
   | {kind: 'fault'; line: TimelineEvent}
@@ -17,13 +17,13 @@ export type Occurrence = {from: number; until: number | null; isPlanned: boolean
 /** Occurrences that belong together. The timeline lines between `from` and `until` describe the incident and the recovery. */
 export type Incident = {first: Occurrence; all: readonly Occurrence[]; from: number; until: number};
 
-type IncidentSources = {story: EventTimeline; gaps: readonly WriteGap[]; audit: readonly AuditEntry[]; now: number};
+type IncidentSources = {story: EventTimeline; audit: readonly AuditEntry[]; now: number};
 
 /** An interruption that begins this soon after another belongs to the same incident. */
 const soonMs = 120_000;
 /** Different sources may report the same moment up to this many milliseconds apart. */
 const marginMs = 15_000;
-/** A time without writes that is shorter than this many milliseconds is not an incident. */
+/** The last commit may precede the action that has stopped writes by this many milliseconds. */
 const briefMs = 2000;
 
 /** The incidents of a timeline, oldest first. Planned work is never a part of a failure. */
@@ -59,7 +59,7 @@ function continues({first, all, until}: Incident, next: Occurrence): boolean {
   if (next.kind === 'fault') return !first.isPlanned && next.from <= until;
   if (first.isPlanned || next.isPlanned) return false;
   // A person needs time to decide on a restore, and the cluster stays down until then.
-  if (next.kind === 'restore' && all.some(each => each.kind === 'gap' && !each.gap.sawEnd)) return true;
+  if (next.kind === 'restore' && all.some(each => each.kind === 'gap' && each.gap.bound !== 'about')) return true;
   return all.some(each => next.from <= (each.until ?? Number.POSITIVE_INFINITY) + soonMs);
 }
 
@@ -74,7 +74,7 @@ function recoveredAt(occurrence: Occurrence, {story, now}: IncidentSources): num
   return back === undefined ? now : Math.max(until, back.at > from ? back.at : back.until);
 }
 
-function occurrencesOf({story, gaps, audit, now}: IncidentSources): readonly Occurrence[] {
+function occurrencesOf({story, audit}: IncidentSources): readonly Occurrence[] {
   const runs = audit.flatMap(({line}) => {
     const until = Date.parse(line.at);
     const from = until - (line.durationSeconds ?? 0) * 1000;
@@ -87,10 +87,9 @@ function occurrencesOf({story, gaps, audit, now}: IncidentSources): readonly Occ
     return {kind: 'failover', failover, from: failover.writesEndedAt, until: failover.endedAt, isPlanned};
   });
   const restores = runs.filter(run => run.isRestore);
-  const stops = gaps
-    .filter(({from, until, why}) => why !== null && (until === null || until - from >= briefMs))
-    .filter(gap => !failovers.some(failover => overlaps(failover, gap, 0) && !outlasts(gap, failover, now)))
-    .map((gap): Occurrence => ({kind: 'gap', gap, from: gap.from, until: gap.until, isPlanned: isWork(gap.from)}));
+  const stops = story.stops.map(
+    (gap): Occurrence => ({kind: 'gap', gap, from: gap.from, until: gap.until, isPlanned: isWork(gap.from)}),
+  );
   const known = [
     ...failovers,
     ...stops,
@@ -101,18 +100,6 @@ function occurrencesOf({story, gaps, audit, now}: IncidentSources): readonly Occ
     .map((line): Occurrence => ({kind: 'fault', line, from: line.at, until: line.until, isPlanned: false}))
     .filter(({from}) => !known.some(other => other.isPlanned && overlaps(other, {from, until: from}, marginMs)));
   return [...known, ...faults].sort((one, other) => one.from - other.from);
-}
-
-type Span = {from: number; until: number | null};
-
-function overlaps(one: Span, other: Span, withinMs: number): boolean {
-  const end = ({until}: Span) => (until ?? Number.POSITIVE_INFINITY) + withinMs;
-  return one.from <= end(other) && other.from <= end(one);
-}
-
-/** Whether a time without writes began well before the failover, or ended well after it. */
-function outlasts(gap: Span, failover: Span, now: number): boolean {
-  return gap.from < failover.from - marginMs || (gap.until ?? now) > (failover.until ?? now) + marginMs;
 }
 
 function isRestore({action, options}: AuditEntry['line']): boolean {

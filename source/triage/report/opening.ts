@@ -1,5 +1,7 @@
+import {boundOf, gapLength} from '../../cluster/writes/outage-record.ts';
 import type {Past} from '../sources/read-past.ts';
-import {dayTime, gapLength} from '../time-text.ts';
+import {dayTime} from '../time-text.ts';
+import {boundOfFailover} from '../timeline/failovers.ts';
 import {failoverText} from '../timeline/monitor-facts.ts';
 import type {TimelineEvent} from '../timeline/timeline-event.ts';
 import type {Incident, Occurrence} from './incidents.ts';
@@ -33,8 +35,15 @@ function whatHappened(occurrence: Occurrence): string {
       }[cause];
       return `${what}, and ${to === null ? 'no node has taken over yet' : to === from ? 'it came back' : `${to} took over`}`;
     }
-    case 'gap':
-      return `${occurrence.gap.sawBegin ? 'writes stopped' : 'pgaf found that writes had stopped'}: ${occurrence.gap.why}`;
+    case 'gap': {
+      const {bound, why} = occurrence.gap;
+      const what = {
+        about: 'writes stopped',
+        least: 'pgaf found that writes had stopped',
+        most: 'or later, writes stopped',
+      }[bound];
+      return why === null ? what : `${what}: ${why}`;
+    }
     case 'restore':
       return 'the restore of the cluster from a backup began';
     case 'fault':
@@ -52,17 +61,16 @@ function writesOf({all}: Incident, now: number): string {
     ms += Math.max(0, (until ?? now) - Math.max(from, end));
     end = Math.max(end, until ?? now);
   }
-  const isLeast = stops.some(stop => {
-    if (stop.kind === 'restore') return stop === first;
-    return stop.kind === 'gap'
-      ? !stop.gap.sawBegin || !stop.gap.sawEnd
-      : stop.kind === 'failover' && stop.failover.isLeast;
-  });
-  const isMost = stops.some(stop => stop.kind === 'failover' && stop.failover.isMost);
+  const bound = boundOf(
+    stops.map(stop => {
+      if (stop.kind === 'failover') return {bound: boundOfFailover(stop.failover)};
+      return stop.kind === 'gap' ? stop.gap : {bound: stop === first ? 'least' : 'about'};
+    }),
+  );
   const own = stops.length === 1 && first.kind === 'failover' ? first.failover.secondsWithoutWrites : null;
-  const length = gapLength(own ?? ms / 1000, {isLeast, isMost});
+  const length = gapLength(own ?? ms / 1000, bound);
   if (stops.some(({until}) => until === null)) {
-    return ms < 1000 && isLeast
+    return ms < 1000 && bound === 'least'
       ? 'The application cannot write now, and pgaf does not know since when.'
       : `The application cannot write now, and has not been able to for ${length}.`;
   }
@@ -78,9 +86,11 @@ function lossOf({all, from, until}: Incident, past: Past): string {
   const losses = all.flatMap(each => (each.kind === 'failover' ? each.failover.dataLoss : []));
   const worst = losses.find(({possible}) => possible) ?? losses.find(({possible}) => possible === null) ?? losses[0];
   if (worst === undefined) {
-    return all.some(each => each.until === null)
-      ? 'Whether commits are lost is not known yet.'
-      : 'The primary stayed the same, and nothing shows that a commit was lost.';
+    if (all.some(each => each.until === null)) return 'Whether commits are lost is not known yet.';
+    const gaps = all.flatMap(each => (each.kind === 'gap' ? each.gap : []));
+    return gaps.length > 0 && gaps.every(({oldPrimary, newPrimary}) => oldPrimary !== null && oldPrimary === newPrimary)
+      ? 'The primary stayed the same, and nothing shows that a commit was lost.'
+      : 'Nothing shows that a commit was lost.';
   }
   if (worst.possible === null) return `Whether commits are lost is not known: ${worst.because}.`;
   return `${worst.possible ? 'Acknowledged commits may be lost' : 'No acknowledged commit was lost'}: ${worst.because}.`;
@@ -90,6 +100,10 @@ function lossOf({all, from, until}: Incident, past: Past): string {
 function recreation({sources}: Past, from: number, until: number): string | undefined {
   const [first] = sources.events;
   if (first?.id !== 1 || first.at < from || first.at > until) return undefined;
+  if (
+    sources.audit.some(({line}) => line.action === 'recover' && line.outcome === 'done' && Date.parse(line.at) >= from)
+  )
+    return undefined;
   return `The monitor was created at ${dayTime(first.at)}: if the cluster was restored from a backup then, every commit after that backup is lost.`;
 }
 

@@ -7,7 +7,6 @@ import type {Reach} from '../reach.ts';
 import {clocksOf} from '../timeline/clocks.ts';
 import {type EventTimeline, eventTimelineOf} from '../timeline/event-timeline.ts';
 import {recordedTimeline} from '../timeline/recorded-facts.ts';
-import type {WriteGap} from '../timeline/write-gaps.ts';
 import {readReach} from './read-reach.ts';
 import {type Missing, type ReadOptions, type ReadSources, readSources} from './read-sources.ts';
 
@@ -15,7 +14,6 @@ import {type Missing, type ReadOptions, type ReadSources, readSources} from './r
 export type Past = ReadSources & {
   story: EventTimeline;
   reach: readonly Reach[];
-  gaps: readonly WriteGap[];
   /** The timeline from a later moment on, built only from what happened since that moment. */
   storySince(moment: number): EventTimeline;
 };
@@ -28,13 +26,15 @@ export type ReadRecorded = (since: number, damaged?: DamageListener) => Iterable
 
 type PastOptions = Omit<ReadOptions, 'audit'> & {
   audit: ReadAudit;
+  /** The time of the snapshot, if that is not now. */
+  readAt?: number;
   recorded?: ReadRecorded | undefined;
 };
 
 /** Reads what has happened to a cluster. What cannot be read is listed as missing. */
 export async function readPast(options: PastOptions): Promise<Past> {
   const begin = options.clock.now() - options.seconds * 1000;
-  const readAt = options.clock.now();
+  const {readAt = options.clock.now()} = options;
   const damaged: Missing[] = [];
   const lines = options.recorded?.(begin, (path, problem) => damaged.push({what: `the recording ${path}`, problem}));
   const observations = observationsIn(lines ?? []);
@@ -56,5 +56,5 @@ export async function readPast(options: PastOptions): Promise<Past> {
     ...damaged,
   ];
   const storySince = (moment: number) => eventTimelineOf({...read.sources, facts, gaps, hosts: snapshot.hosts}, moment);
-  return {...read, reach, missing, gaps, storySince, story: storySince(read.since)};
+  return {...read, reach, missing, storySince, story: storySince(read.since)};
 }

@@ -1,5 +1,6 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import type {ClusterEvent, HostSnapshot} from '../../cluster/snapshot.ts';
+import {type OutageRecord, overlaps} from '../../cluster/writes/outage-record.ts';
 import {commitTimeline} from './commit-facts.ts';
 import {containerTimeline, type NamedContainerEvent} from './container-facts.ts';
 import {type Failover, reasonOf} from './failover-reason.ts';
@@ -8,7 +9,6 @@ import {logTimeline, type NamedEntry} from './log-facts.ts';
 import {monitorTimeline} from './monitor-facts.ts';
 import {operatorTimeline} from './operator-facts.ts';
 import type {TimelineEvent, TimelineFact} from './timeline-event.ts';
-import type {WriteGap} from './write-gaps.ts';
 
 /** The sources for the timeline of an incident. The code that reads a source converts its times to one common clock. */
 export type TimelineSources = {
@@ -20,7 +20,7 @@ export type TimelineSources = {
   audit?: readonly AuditEntry[];
   /** Events that were built earlier, from logs that are not kept and from waits for locks. */
   facts?: readonly TimelineFact[];
-  gaps?: readonly WriteGap[];
+  gaps?: readonly OutageRecord[];
   /** The hosts as they are now. Their nodes know the unlogged tables. */
   hosts?: readonly HostSnapshot[];
 };
@@ -29,7 +29,12 @@ export type EventTimeline = {
   /** The lines of the timeline, oldest first. */
   lines: readonly TimelineEvent[];
   failovers: readonly Failover[];
+  /** The outages that are no failover, because the primary has stayed or is not known. */
+  stops: readonly OutageRecord[];
 };
+
+/** The timeline leaves out a shorter outage without a failover, because a standby only reconnected. */
+const briefMs = 2000;
 
 /** Merges the monitor's events, Docker's events, the logs and the operators' actions into one timeline. Everything before `since` is left out. */
 export function eventTimelineOf(sources: TimelineSources, since = Number.NEGATIVE_INFINITY): EventTimeline {
@@ -42,9 +47,15 @@ export function eventTimelineOf(sources: TimelineSources, since = Number.NEGATIV
     hosts: sources.hosts ?? [],
     facts: [...before, ...logged],
   }).filter(({endedAt}) => endedAt === null || endedAt >= since);
+  const notable = gaps.filter(({from, until, why}) =>
+    until === null ? why !== null : until >= since && until - from >= briefMs,
+  );
+  const stops = notable.filter(
+    gap => !failovers.some(each => overlaps(gap, {from: each.writesEndedAt, until: each.endedAt}, -1)),
+  );
   const facts = [
     ...before,
-    ...commitTimeline(gaps),
+    ...commitTimeline(notable.filter(gap => gap.isWait === true || stops.includes(gap))),
     ...operatorTimeline(audit),
     ...containerTimeline(containers),
     ...logged,
@@ -52,7 +63,11 @@ export function eventTimelineOf(sources: TimelineSources, since = Number.NEGATIV
     ...failovers.flatMap(openedAgain),
   ];
   const lines = folded(facts.filter(({at}) => at >= since).sort((one, other) => one.at - other.at));
-  return {lines, failovers: failovers.map(failover => ({...failover, reason: reasonOf(failover, lines)}))};
+  return {
+    lines,
+    stops,
+    failovers: failovers.map(failover => ({...failover, reason: reasonOf(failover, lines, audit)})),
+  };
 }
 
 /** The line for the end of a failover. The time without writes is in the failover's summary. */

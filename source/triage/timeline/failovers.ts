@@ -1,11 +1,11 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import {type EndedOutage, type Outage, outagesOf} from '../../cluster/analysis/history.ts';
 import type {ClusterEvent, HostSnapshot} from '../../cluster/snapshot.ts';
+import {type Bound, hasMoved, type OutageRecord, overlaps} from '../../cluster/writes/outage-record.ts';
 import type {NamedContainerEvent} from './container-facts.ts';
 import {type DataLoss, dataLossOf, withUnloggedRows} from './data-loss.ts';
 import {switchoverActions} from './operator-facts.ts';
 import type {TimelineFact} from './timeline-event.ts';
-import type {WriteGap} from './write-gaps.ts';
 
 /** The summary of one period in which no node accepted writes. Times are milliseconds since 1970, and durations are seconds. */
 export type SummedUp = {
@@ -32,40 +32,42 @@ type Phase = {name: string; seconds: number};
 /** The sources that know more exactly than the monitor when writes ended. */
 type Witnesses = {
   containers: readonly NamedContainerEvent[];
-  gaps: readonly WriteGap[];
+  gaps: readonly OutageRecord[];
   facts: readonly TimelineFact[];
   audit: readonly AuditEntry[];
   hosts?: readonly HostSnapshot[];
 };
 
-/** Every switchover and failover in the monitor's events, oldest first. */
+/** Every switchover and failover in the monitor's events or in the records of outages, oldest first. */
 export function failoversOf(events: readonly ClusterEvent[], witnesses: Witnesses): readonly SummedUp[] {
   const groups = Map.groupBy(events, event => event.group);
   const found = [...groups].flatMap(([group, own]) => {
     const {outage, ended} = outagesOf(own, group);
     const open = outage === undefined ? [] : [{...outage, endedAt: null, to: null}];
-    return [...ended, ...open].map(each => summedUp(each, own, group, witnesses));
+    const all = [...ended, ...open];
+    return all.map(each => summedUp(each, recordOf(each, all, witnesses.gaps), own, group, witnesses));
   });
-  return found.sort((one, other) => one.writesEndedAt - other.writesEndedAt);
+  const others = witnesses.gaps.filter(
+    gap => hasMoved(gap) && !found.some(each => overlaps(gap, {from: each.writesEndedAt, until: each.endedAt})),
+  );
+  return [...found, ...others.map(withoutEvents)].sort((one, other) => one.writesEndedAt - other.writesEndedAt);
 }
 
 type AnyOutage = EndedOutage | (Outage & {endedAt: null; to: null});
 
 function summedUp(
   outage: AnyOutage,
+  gap: OutageRecord | undefined,
   events: readonly ClusterEvent[],
   group: number,
-  {containers, gaps, facts, audit, hosts = []}: Witnesses,
+  {containers, facts, audit, hosts = []}: Witnesses,
 ): SummedUp {
   const {cause, from, to, beganAt, endedAt: reportedAt} = outage;
-  const gap = gapOf(outage, gaps);
-  const {at: writesEndedAt, bound} =
-    gap?.sawBegin === true ? {at: gap.from, bound: null} : unwatchedStart(outage, containers, facts);
-  const seenUntil = gap?.sawEnd === true && reportedAt !== null ? gap.until : null;
-  const endedAt =
-    reportedAt === null
-      ? null
-      : Math.max(writesEndedAt, seenUntil !== null && seenUntil < reportedAt + followMs ? seenUntil : reportedAt);
+  // A record that has only a bound yields to the logs, unless they know less.
+  const logged = unwatchedStart(outage, containers, facts);
+  const isRecorded = gap !== undefined && (gap.bound === 'about' || (gap.bound === 'most' && logged.bound === 'least'));
+  const {at: writesEndedAt, bound} = isRecorded ? {at: gap.from, bound: gap.bound} : logged;
+  const endedAt = reportedAt === null ? null : Math.max(writesEndedAt, (isRecorded ? gap.until : null) ?? reportedAt);
   const during = events.filter(({at}) => at >= beganAt && (reportedAt === null || at <= reportedAt));
   const before = events.filter(({at}) => at < beganAt);
   return {
@@ -82,9 +84,6 @@ function summedUp(
     dataLoss: withUnloggedRows(dataLossOf(outage, during, before), outage, hosts),
   };
 }
-
-/** Commits that wait for more than this many milliseconds after a promotion are an outage of their own. */
-const followMs = 15_000;
 
 /** When writes ended if no console was open. Docker, the new primary's log and the monitor's events stand in for the answers of the nodes. */
 function unwatchedStart(
@@ -116,14 +115,40 @@ function stoppedAt(node: string, beganAt: number, containers: readonly NamedCont
   return start > end && beganAt - start > recoveredMs ? undefined : end;
 }
 
-/** The time without writes that a console saw during an outage. A gap that began long before belongs to another failure, and is ignored. */
-function gapOf({beganAt, endedAt}: AnyOutage, gaps: readonly WriteGap[]): WriteGap | undefined {
-  return gaps.findLast(
-    ({from, until, sawEnd}) =>
-      from <= (endedAt ?? Number.POSITIVE_INFINITY) &&
-      (until === null || until >= beganAt || !sawEnd) &&
-      beganAt - from <= noticedWithinMs,
-  );
+/** The record of an outage that the monitor's events show. Failovers without a commit between them each get their part of it. */
+function recordOf(
+  outage: AnyOutage,
+  all: readonly AnyOutage[],
+  gaps: readonly OutageRecord[],
+): OutageRecord | undefined {
+  const isIn = (gap: OutageRecord, {beganAt, endedAt}: AnyOutage) => overlaps(gap, {from: beganAt, until: endedAt});
+  const gap =
+    gaps.find(each => isIn(each, outage) && each.newPrimary === outage.to) ?? gaps.findLast(each => isIn(each, outage));
+  if (gap === undefined) return undefined;
+  const parts = all.filter(each => isIn(gap, each));
+  const from = parts[parts.indexOf(outage) - 1]?.endedAt ?? gap.from;
+  return {...gap, from, until: parts.at(-1) === outage ? gap.until : outage.endedAt};
+}
+
+/** A change of the primary of which the monitor has no events, as after a recovery with a new monitor. */
+function withoutEvents({from, until, bound, oldPrimary, newPrimary, asked}: OutageRecord): SummedUp {
+  return {
+    group: 0,
+    cause: asked ?? 'failover',
+    from: oldPrimary ?? '?',
+    to: newPrimary,
+    writesEndedAt: from,
+    endedAt: until,
+    secondsWithoutWrites: until === null ? null : (until - from) / 1000,
+    isLeast: bound === 'least',
+    isMost: bound === 'most',
+    phases: [],
+    dataLoss: {possible: null, because: 'the monitor has no events of this change'},
+  };
+}
+
+export function boundOfFailover({isLeast, isMost}: SummedUp): Bound {
+  return isLeast ? 'least' : isMost ? 'most' : 'about';
 }
 
 /** The monitor notices a lost primary within this many milliseconds. An older last commit only means that the application was idle. */
@@ -158,7 +183,7 @@ function ownFigure({cause, beganAt}: Outage, audit: readonly AuditEntry[]): numb
 /** Splits the time without writes into phases, such as election and promotion. An ongoing outage lacks its last phase. */
 function phasesOf(
   {from, to, beganAt}: AnyOutage,
-  gap: Pick<WriteGap, 'from' | 'until'>,
+  gap: Pick<OutageRecord, 'from' | 'until'>,
   during: readonly ClusterEvent[],
 ): Phase[] {
   const assigned = (states: readonly string[], isPart: (name: string) => boolean) =>

@@ -1,6 +1,6 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
+import {gapLength} from '../../cluster/writes/outage-record.ts';
 import {exactDuration} from '../../text/duration.ts';
-import {gapLength} from '../time-text.ts';
 import type {TimelineFact} from './timeline-event.ts';
 
 /** Turns the audit log into timeline lines about what operators did through pgaf. Each line has the time at which the action began. */

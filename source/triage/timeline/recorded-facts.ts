@@ -1,12 +1,16 @@
 import {assess} from '../../cluster/assess.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
+import type {OutageRecord} from '../../cluster/writes/outage-record.ts';
 import type {Observation} from '../../recording/recording.ts';
 import {ConnectionTimeline} from './connection-facts.ts';
 import {LockTimeline} from './lock-facts.ts';
 import type {TimelineFact} from './timeline-event.ts';
-import {type WriteGap, WriteGaps} from './write-gaps.ts';
+import {WriteGaps} from './write-gaps.ts';
 
-type RecordedTimeline = {facts: readonly TimelineFact[]; gaps: readonly WriteGap[]; events: Snapshot['events']};
+type RecordedTimeline = {facts: readonly TimelineFact[]; gaps: readonly OutageRecord[]; events: Snapshot['events']};
+
+/** A running pgaf records a healthy cluster at least this often. */
+const recordedMs = 13_000;
 
 /**
  * What only recordings know: lost connections, lock waits and times without writes. It keeps one observation at a time, because a day of them takes
@@ -18,9 +22,14 @@ export function recordedTimeline(
   present?: Observation,
 ): RecordedTimeline {
   const [connections, locks, writes] = [new ConnectionTimeline(), new LockTimeline(), new WriteGaps()];
+  let healthyAt = Number.NEGATIVE_INFINITY;
   const seeWrites = ({at, snapshot, level}: Observation) => {
-    if (level === 'healthy' && !writes.isOpen) writes.pass(corrected(at));
+    // A change of the level is recorded at once, so the cluster was healthy until the poll before.
+    const wasHealthy = at - healthyAt <= recordedMs && level !== undefined && writes.isProven;
+    if (wasHealthy) writes.pass(corrected(at - 3000));
+    if (wasHealthy && level === 'healthy') writes.read({snapshot, now: at}, corrected(at));
     else writes.see({snapshot, assessment: assess(snapshot, at), now: at}, corrected(at));
+    healthyAt = level === 'healthy' ? at : Number.NEGATIVE_INFINITY;
   };
   let events: Snapshot['events'] = [];
   for (const observation of observations) {

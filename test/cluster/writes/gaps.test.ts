@@ -17,7 +17,7 @@ function figuresOf(frames: readonly Frame[]) {
   const {failovers} = eventTimelineOf({events: frames.at(-1)?.snapshot.events ?? [], gaps}, before.now);
   const waited = gaps.reduce((sum, {from, until}) => sum + ((until ?? Number.NaN) - from) / 1000, 0);
   return {
-    action: later.map(measureWrites(before)).at(-1) ?? 0,
+    action: later.map(measureWrites(before)).at(-1)?.withoutWritesSeconds ?? 0,
     messages: frames.reduce((gap, frame) => followGap(gap, frame, frame.now, false), emptyMemory.gap).seconds,
     story: failovers[0]?.secondsWithoutWrites ?? waited,
   };

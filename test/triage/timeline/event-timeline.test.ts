@@ -159,7 +159,7 @@ test('a primary that hangs does not make commits wait for a standby', () => {
     writes.see({...second, assessment: {...second, verdict}}, second.now + index * 500);
   }
   expect(writes.gaps).toHaveLength(1);
-  expect(textsOf(eventTimelineOf({events: [], gaps: writes.gaps}))).toEqual([]);
+  expect(textsOf(eventTimelineOf({events: [], gaps: writes.gaps}))).toEqual(['writes stop']);
 });
 
 test('operators stand in the story at the moment when they began', () => {
@@ -175,6 +175,24 @@ test('operators stand in the story at the moment when they began', () => {
   expect(textsOf(eventTimelineOf({events: [], audit: [{line: restart, ended: true}]}))).toEqual([
     'anna: Restart: done after 4 s, no writes for 1.3 s',
   ]);
+});
+
+test('only an action that has run and can move the primary is the reason for a switchover', () => {
+  const events = play(['2 failover'], 10).at(-1)?.snapshot.events ?? [];
+  const endedAt = eventTimelineOf({events}).failovers.at(-1)?.endedAt ?? 0;
+  const entry = (action: string, outcome: AuditEntry['line']['outcome'], at = endedAt): AuditEntry => ({
+    ended: true,
+    line: {
+      ...{event: 'end', id: action, at: new Date(at).toISOString(), cluster: 'orders', formation: 'default'},
+      who: {user: 'anna', sudoUser: null, machine: 'desk', sshConnection: null},
+      ...{action, title: action, target: 'pg_node1', value: null, options: [], forced: false},
+      ...{checks: [], steps: [], outcome, message: null, durationSeconds: 6, withoutWritesSeconds: null},
+    },
+  });
+  const reason = (audit: readonly AuditEntry[]) => eventTimelineOf({events, audit}).failovers.at(-1)?.reason;
+  const others = [entry('shell', null), entry('switchover', 'refused'), entry('reload', 'done'), entry('promote', 'done', endedAt - 10_000)];
+  expect(reason(others)).toBeNull();
+  expect(reason([entry('switchover', 'done'), ...others])).toBe('anna: switchover: done after 6 s');
 });
 
 test('an unknown fatal message stands as it is, without its password; what happens at every stop does not', () => {

@@ -3,7 +3,7 @@ import {current} from '../../../cluster/sample.ts';
 import {duration} from '../../../text/duration.ts';
 import type {Draft} from '../alert.ts';
 import type {Stage} from '../conditions.ts';
-import {type Incident, type Memory, noGap} from '../memory.ts';
+import type {Incident, Memory} from '../memory.ts';
 import {type Moment, newIncident, type RuleResult} from '../moment.ts';
 import {asReported, troubleKey, troublesIn, unreported, withoutGone} from '../troubles.ts';
 import {
@@ -12,10 +12,11 @@ import {
   findingTitle,
   gapWords,
   goneRouterLines,
+  outageWords,
   partitionLines,
   primaryLines,
 } from '../wording.ts';
-import {secondsOf} from '../write-gap.ts';
+import {asTold, secondsOf, untoldOutages, withoutSum} from '../write-gap.ts';
 import {isExcused, workWords} from './planned-rule.ts';
 
 /** How many seconds a condition has to last before pgaf reports it. */
@@ -30,6 +31,8 @@ const unseenOutageSeconds = 60;
 /** How long writes have to work, and how long the cluster has to be well, before a message says so. */
 const steady = {writes: 10, well: 60};
 const unsteady = {writes: 120, well: 900};
+/** Writes flap if they have stopped this often within this time. Only then does the alert that they work wait longer. */
+const flapping = {times: 5, withinMs: 5 * 60_000};
 /** A problem that comes back within this time belongs to the same incident. */
 const relapseMs = 15 * 60_000;
 /** From one VM, a partition looks like the loss of all others. So a watcher assumes a partition only for this long after the cluster was last well. */
@@ -62,9 +65,11 @@ export function incidentRule(memory: Memory, moment: Moment): RuleResult | undef
     return !isPlanned && lasted('degraded', degradedSeconds) ? worsened(memory, 'degraded', moment) : undefined;
   const patience = incident.isUnsteady ? unsteady : steady;
   if (incident.stage !== 'degraded') {
-    if (!lasted('writes', patience.writes))
-      return incident.isUnsteady && !isPlanned ? newFault(memory, incident, moment) : undefined;
-    return stage === 'well' && !incident.isUnsteady
+    const flaps = incident.isUnsteady && isFlapping(memory);
+    if (!lasted('writes', (flaps ? unsteady : steady).writes))
+      return flaps && !isPlanned ? newFault(memory, incident, moment) : undefined;
+    const isOnlyOutage = memory.gap.seconds - secondsOf(memory.gap, moment.at) < 1;
+    return stage === 'well' && !incident.isUnsteady && isOnlyOutage
       ? ended(memory, incident, moment)
       : better(memory, incident, moment);
   }
@@ -73,6 +78,12 @@ export function incidentRule(memory: Memory, moment: Moment): RuleResult | undef
   const added = addedTroubles(memory, incident, moment);
   if (added.length > 0) return worsened(memory, 'degraded', moment, added);
   return stage === 'degraded' && moment.at - incident.toldAt >= dayMs ? reminded(memory, incident, moment) : undefined;
+}
+
+function isFlapping({gap: {records = []}}: Memory): boolean {
+  const failures = records.filter(({asked, from, until}) => !asked && (until ?? from) - from >= usual.outage * 1000);
+  const [first, last] = [failures.at(-flapping.times), failures.at(-1)];
+  return first !== undefined && last !== undefined && last.from - first.from <= flapping.withinMs;
 }
 
 function isMildOutage(incident: Incident | undefined): boolean {
@@ -119,7 +130,7 @@ function newFault(memory: Memory, incident: Incident, moment: Moment): RuleResul
   const relieved: Incident = {...incident, stage: 'degraded', relievedAt: moment.at};
   const findings = [...new Set([...added, ...troublesIn(moment.assessed.assessment)])];
   const draft = troubleDraft(memory, relieved, 'worse', moment, findings);
-  return withReport(memory, relieved, draft, moment);
+  return withReport(asTold(memory), relieved, draft, moment);
 }
 
 function whileDown(memory: Memory, incident: Incident, moment: Moment): RuleResult | undefined {
@@ -159,6 +170,7 @@ function worsened(
   const isShort = secondsOf(memory.gap, moment.at) < moment.urgentAfterSeconds;
   const incident: Incident = {
     ...(known ?? newIncident(memory, moment)),
+    ...(isOpen ? {} : {primary: memory.primary}),
     stage,
     reminders: 0,
     isStuck: moment.lasted('stuck', 0),
@@ -181,7 +193,7 @@ function troubleDraft(
   findings: readonly Finding[],
 ): Draft {
   const {writable} = assessed.assessment.verdict;
-  const seconds = secondsOf(gap, at);
+  const {seconds, words} = outageWords(untoldOutages(gap), {assessed, at}, null);
   const wasDown = stage === 'outage' && before?.stage === 'outage';
   const still = kind === 'reminder' || (stage !== 'degraded' && before?.stage === stage) ? 'still ' : '';
   const isBack = stage === 'degraded' && isRecovering(before, stage) && writable === true;
@@ -201,7 +213,7 @@ function troubleDraft(
     ? partitionLines
     : [
         effectLine(assessed),
-        ...(wasDown && seconds > 0 ? [`So far ${gapWords(gap, seconds)}.`] : []),
+        ...(wasDown || isBack ? words.map(each => `So far ${each}.`) : []),
         ...causeLines(findings, 'Cause', title),
       ];
   const action = planned?.by ? `an action of ${planned.by}${workWords(planned)}` : 'a switchover or a maintenance';
@@ -222,9 +234,12 @@ function troubleDraft(
 
 function better(memory: Memory, incident: Incident, moment: Moment): RuleResult {
   const {assessed, at} = moment;
-  const {gap} = memory;
-  const relief =
-    gap.seconds > 0 ? `writes work again, after ${gapWords(gap, gap.seconds)}` : 'pgaf sees that writes work';
+  const {seconds, words, moved} = outageWords(
+    untoldOutages(memory.gap),
+    moment,
+    incident.relievedAt === undefined ? incident.primary : null,
+  );
+  const relief = seconds > 0 ? `writes work again, after ${words.join()}` : 'pgaf sees that writes work';
   const draft: Draft = {
     thread: incident.thread,
     kind: 'better',
@@ -233,39 +248,47 @@ function better(memory: Memory, incident: Incident, moment: Moment): RuleResult 
     title: assessed.assessment.findings.some(({stops}) => stops !== undefined) ? 'the outage is now partial' : relief,
     lines: [
       effectLine(assessed),
-      ...primaryLines(incident.primary, assessed),
+      ...moved,
+      ...(incident.hindsight ?? []),
       ...goneRouterLines(assessed),
       ...causeLines(
         troublesIn(assessed.assessment).filter(({code, stops}) => code !== 'router-down' || stops !== undefined),
         'Still wrong',
       ),
     ],
-    secondsWithoutWrites: gap.seconds,
+    secondsWithoutWrites: seconds,
   };
-  return withReport(memory, {...incident, stage: 'degraded', relievedAt: at}, draft, moment);
+  return withReport(
+    asTold(memory),
+    {...incident, hindsight: undefined, stage: 'degraded', relievedAt: at},
+    draft,
+    moment,
+  );
 }
 
 function ended(memory: Memory, incident: Incident, moment: Moment): RuleResult {
   const {assessed, at} = moment;
   const {gap} = memory;
-  const lasted = duration(((memory.since.well ?? at) - incident.beganAt) / 1000);
+  const bound = gap.isLeast ? 'least' : gap.isMost ? 'most' : 'about';
+  const lasted = duration(Math.max(gap.seconds, ((memory.since.well ?? at) - incident.beganAt) / 1000));
   const draft: Draft = {
     thread: incident.thread,
     kind: 'end',
     urgency: 'quiet',
     isOpen: false,
-    title: `the incident is over${gap.seconds > 0 ? `, after ${gapWords(gap, gap.seconds)}` : ''}`,
+    title: `the incident is over${gap.seconds > 0 ? `, after ${gapWords(gap.seconds, bound)}` : ''}`,
     lines: [
       effectLine(assessed),
       `It lasted ${lasted}, and began with this: ${incident.cause}`,
       ...(gap.seconds > 0 ? [] : ['pgaf saw no time without writes.']),
       ...primaryLines(incident.primary, assessed),
+      ...(incident.hindsight ?? []),
       ...causeLines(troublesIn(assessed.assessment), 'Still wrong'),
     ],
     secondsWithoutWrites: gap.seconds,
   };
-  const after = {...memory, gap: {...noGap, endedAt: gap.endedAt}};
-  return withReport(after, {...incident, stage: 'over', relievedAt: at}, draft, moment);
+  const after = {...memory, gap: withoutSum(gap)};
+  return withReport(after, {...incident, hindsight: undefined, stage: 'over', relievedAt: at}, draft, moment);
 }
 
 function withReport(memory: Memory, incident: Incident, draft: Draft, {at}: Moment): RuleResult {

@@ -3,10 +3,11 @@ import {effectOf} from '../../../cluster/planned-work.ts';
 import {current} from '../../../cluster/sample.ts';
 import type {Draft} from '../alert.ts';
 import {isReducedOnPurpose, isSteered} from '../conditions.ts';
-import type {Memory, Planned} from '../memory.ts';
+import {awaitsRelief, type Memory, type Planned} from '../memory.ts';
 import {type Moment, newIncident, type RuleResult} from '../moment.ts';
 import {asReported, troublesIn, withoutGone} from '../troubles.ts';
-import {asLine, causeLines, effectLine, gapWords, primaryLines} from '../wording.ts';
+import {asLine, causeLines, effectLine, outageWords} from '../wording.ts';
+import {asTold, untoldOutages, withoutSum} from '../write-gap.ts';
 
 /** A planned action suppresses messages about a degraded cluster for at most this long. A hung console could otherwise silence them for ever. */
 const excusedMs = 30 * 60_000;
@@ -74,8 +75,7 @@ export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefi
   const isSettled = lasted('well', wellSeconds) && waited >= wellSeconds * 1000;
   if (!isSettled && waited < (current(assessed.snapshot.monitor) === undefined ? withoutMonitorMs : settleMs))
     return undefined;
-  const after = {...memory, planned: undefined};
-  if (planned.hasFailed) return {memory: after};
+  if (planned.hasFailed) return {memory: {...memory, planned: undefined}};
   if (!lasted('writes', 0)) return undefined;
   const open = incident?.stage === 'over' ? undefined : incident;
   const isIntended = stage === 'well' || isReducedOnPurpose(assessed);
@@ -83,11 +83,12 @@ export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefi
   if (!isIntended && open === undefined)
     return {memory: {...memory, planned: {...planned, hasFailed: true, endedAt: at}}};
 
-  const seconds = Math.max(0, gap.seconds - planned.secondsBefore);
+  const after = {...(awaitsRelief(memory) ? memory : asTold(memory)), planned: undefined};
+  const {seconds, words, moved} = outageWords(awaitsRelief(memory) ? [] : untoldOutages(gap), moment, planned.primary);
   const lines = [
     effectLine(assessed),
-    ...primaryLines(planned.primary, assessed),
-    ...(seconds > 0 ? [asLine(gapWords(gap, seconds))] : []),
+    ...moved,
+    ...words.map(asLine),
     ...causeLines(troublesIn(assessed.assessment), 'Note'),
   ];
   const draft = {...plannedDraft(planned, moment, lines), secondsWithoutWrites: seconds};
@@ -96,5 +97,5 @@ export function plannedRule(memory: Memory, moment: Moment): RuleResult | undefi
   if (open?.isPlanned === false) return {memory: {...after, troubles}, draft};
   // What the action leaves behind, such as a node in maintenance, is a silent incident: pgaf sends a message only if it gets worse.
   const left = stage === 'well' ? undefined : (open ?? {...newIncident(memory, moment), isPlanned: true});
-  return {memory: {...after, troubles, incident: left, gap: {...gap, seconds: 0, isMost: false}}, draft};
+  return {memory: {...after, troubles, incident: left, gap: withoutSum(gap)}, draft};
 }

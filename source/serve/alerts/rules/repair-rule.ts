@@ -1,8 +1,7 @@
-import type {AutomaticRepair} from '../../../cluster/readings/container-checks.ts';
 import {current} from '../../../cluster/sample.ts';
 import type {Memory} from '../memory.ts';
 import type {Moment, RuleResult} from '../moment.ts';
-import {asLine, verdictLine} from '../wording.ts';
+import {verdictLine} from '../wording.ts';
 
 /** What each repair of source/programs/gate/repairs.sh does. */
 const acts: ReadonlyMap<string, string> = new Map([
@@ -14,7 +13,7 @@ const acts: ReadonlyMap<string, string> = new Map([
   ['isolated-primary', 'closed the connections whose commits waited, because it reaches no other VM'],
 ]);
 
-/** These are usual after a start. They share one alert, which waits for the other containers of a rolling restart. */
+/** These are usual after a start. Unless one fails, only the timeline has it. */
 const routine: readonly string[] = [
   'stale-timeline',
   'old-restartpoint',
@@ -22,7 +21,6 @@ const routine: readonly string[] = [
   'standby-signal',
   'orphan-check',
 ];
-const routineWaitSeconds = 600;
 
 /** A repair that repeats causes one alert in this time. */
 const againMs = 3_600_000;
@@ -43,7 +41,7 @@ export function repairRule(memory: Memory, {assessed}: Moment): RuleResult | und
     );
   const untold = repairs.filter(({title, at}) => at - (memory.repairs?.[title] ?? 0) >= againMs);
   const next = untold.find(({isRoutine}) => !isRoutine);
-  if (next === undefined) return routineAlert(memory, untold);
+  if (next === undefined) return undefined;
   const {title, at, code, hasFailed} = next;
   const act = acts.get(code) ?? 'repaired a fault of pg_auto_failover';
   return {
@@ -58,23 +56,6 @@ export function repairRule(memory: Memory, {assessed}: Moment): RuleResult | und
         hasFailed ? 'What to do: type `pgaf triage`. Its timeline has the error.' : `The container ${act}.`,
         verdictLine(assessed),
       ],
-    },
-  };
-}
-
-function routineAlert(memory: Memory, repairs: readonly (AutomaticRepair & {title: string})[]): RuleResult | undefined {
-  const due = repairs.find(({ageSeconds}) => ageSeconds >= routineWaitSeconds);
-  if (due === undefined) return undefined;
-  const told = Object.fromEntries(repairs.map(({title, at}) => [title, at]));
-  return {
-    memory: {...memory, repairs: {...memory.repairs, ...told}},
-    draft: {
-      thread: `routine-repairs-${due.at}`,
-      kind: 'repair',
-      urgency: 'quiet',
-      isOpen: false,
-      title: 'routine automatic repairs, nothing to do',
-      lines: Object.keys(told).map(asLine),
     },
   };
 }

@@ -3,9 +3,10 @@ import {effectOf} from '../../../cluster/planned-work.ts';
 import {current} from '../../../cluster/sample.ts';
 import type {Draft} from '../alert.ts';
 import {primariesOf} from '../conditions.ts';
-import {alarmThread, type Memory, noGap} from '../memory.ts';
+import {alarmThread, type Memory} from '../memory.ts';
 import type {Decision, Moment} from '../moment.ts';
-import {asLine, gapWords, verdictLine} from '../wording.ts';
+import {asLine, outageWords, verdictLine} from '../wording.ts';
+import {untoldOutages, withoutSum} from '../write-gap.ts';
 import {isExcused, plannedDraft} from './planned-rule.ts';
 
 /** A stop or a start of the whole cluster that holds no lock has failed after this time. A cold stop loses the lock at once, because it begins with the monitor. */
@@ -81,12 +82,12 @@ function stoppedNow(memory: Memory, moment: Moment): Decision {
 function runsAgain(memory: Memory, moment: Moment): Decision {
   const {planned, gap, primary} = memory;
   // A cluster that has never had a primary was just created, so it has lost no writes.
-  const seconds = primary === null ? 0 : gap.seconds;
-  const lines = [verdictLine(moment.assessed), ...(seconds > 0 ? [asLine(gapWords(gap, seconds))] : [])];
+  const {seconds, words, moved} = outageWords(primary === null ? [] : untoldOutages(gap), moment, primary);
+  const lines = [verdictLine(moment.assessed), ...moved, ...words.map(asLine)];
   const draft = {...plannedDraft(planned, moment, lines), secondsWithoutWrites: seconds};
   const after = {planned: undefined, stopped: undefined, primary: primariesOf(moment.assessed), troubles: {}};
   return {
-    memory: {...memory, ...after, gap: {...noGap, endedAt: gap.endedAt}},
+    memory: {...memory, ...after, gap: withoutSum(gap)},
     drafts: [planned === undefined ? {...draft, title: 'the cluster runs, and pgaf sends alerts about it'} : draft],
   };
 }

@@ -1,45 +1,48 @@
 import {clusterClock} from '../../../cluster/cluster-clock.ts';
 import {workingWatchers} from '../../../cluster/readings/watcher-reading.ts';
 import {current, problemOf} from '../../../cluster/sample.ts';
+import {togetherMs} from '../../../cluster/writes/gaps.ts';
 import {duration} from '../../../text/duration.ts';
 import {utcText} from '../../../text/utc-text.ts';
 import type {Draft} from '../alert.ts';
 import {primariesOf} from '../conditions.ts';
-import type {Gap, Memory} from '../memory.ts';
+import {awaitsRelief, type Memory} from '../memory.ts';
 import type {Moment, RuleResult} from '../moment.ts';
-import {asLine, effectLine, gapWords, primaryLines} from '../wording.ts';
+import {asLine, effectLine, outageWords} from '../wording.ts';
+import {asTold, untoldOutages} from '../write-gap.ts';
 
 type Period = {from: number; until: number};
 
 /** A handover, an update or a restart of pgaf takes less time. It is reported only if the whole cluster was down. */
 const ordinaryMs = 5 * 60_000;
-/** Nodes that started further apart were restarted one after the other. */
-const togetherMs = 120_000;
 /** Docker starts a watcher and the containers beside it within this time. */
 const besideMs = 10_000;
 /** How long to wait for a host that has not answered yet. An open incident must not end before that. */
 const answerSeconds = 8;
-/** A primary and its standby accept writes within this time after their start. */
-const startMs = 5000;
 
-/** Reports a time in which no pgaf watched, and adds its outage to the open incident. It waits until writes work, because only then is the outage known. */
+/** Reports a time in which no pgaf watched. It waits until writes work, because only then is the outage known. */
 export function unwatchedRule(memory: Memory, moment: Moment): RuleResult | undefined {
-  const {unwatched, gap} = memory;
+  const {unwatched, gap, incident} = memory;
   const {assessed, at, lasted} = moment;
   const {hosts} = assessed.snapshot;
   if (unwatched === undefined || gap.since !== undefined) return undefined;
   const hasAnswers = hosts.every(({link, containers}) => (containers ?? problemOf(link)) !== undefined);
-  if (!lasted('writes', hasAnswers ? 0 : answerSeconds)) return undefined;
-  const {from, until = at, secondsBefore} = unwatched;
+  const isProven = (gap.watch?.proof?.provenAt ?? at) > (unwatched.until ?? at) - besideMs;
+  if (!lasted('writes', hasAnswers && isProven ? 0 : answerSeconds)) return undefined;
+  const {from, until = at} = unwatched;
   const wasDown = haveAllRestarted({from, until}, moment);
   const hasOtherLeader = workingWatchers(hosts).filter(({lead}) => lead !== undefined).length > 1;
   if (!wasDown && (until - from < ordinaryMs || hasOtherLeader)) return {memory: {...memory, unwatched: undefined}};
 
-  const seconds = Math.max(gap.seconds - secondsBefore, wasDown ? (resumedAt(gap, until, moment) - from) / 1000 : 0);
-  const counted = {...gap, seconds: secondsBefore + seconds, isMost: gap.isMost || wasDown};
-  const moved = primaryLines(memory.primary, assessed);
+  const {seconds, words, moved} = outageWords(untoldOutages(gap), moment, memory.primary);
   const isUneventful = seconds === 0 && moved.length === 0;
   const time = (steady: number) => utcText(assessed.now - (at - steady));
+  const hindsight = [
+    `Nobody watched from ${time(from)} to ${time(until)}.`,
+    ...(wasDown ? restartLines(from, moment) : []),
+  ];
+  if (incident !== undefined && awaitsRelief(memory))
+    return {memory: {...memory, unwatched: undefined, incident: {...incident, hindsight}}};
   const draft: Draft = {
     thread: `unwatched-${new Date(assessed.now).toISOString()}`,
     kind: 'missed',
@@ -48,15 +51,14 @@ export function unwatchedRule(memory: Memory, moment: Moment): RuleResult | unde
     title: wasDown ? 'the whole cluster was down, and is back' : `not monitored for ${duration((until - from) / 1000)}`,
     lines: [
       effectLine(assessed),
-      `Nobody watched from ${time(from)} to ${time(until)}.`,
-      ...(seconds > 0 ? [asLine(gapWords(counted, seconds))] : []),
+      ...words.map(asLine),
       ...moved,
-      ...(wasDown ? restartLines(from, moment) : []),
+      ...hindsight,
       ...(isUneventful ? ['pgaf has found no sign of a failover in that time.'] : []),
     ],
     secondsWithoutWrites: seconds,
   };
-  return {memory: {...memory, unwatched: undefined, gap: counted, primary: primariesOf(assessed)}, draft};
+  return {memory: {...asTold(memory), unwatched: undefined, primary: primariesOf(assessed)}, draft};
 }
 
 function steadyTime(ofHost: number, {assessed: {snapshot, now}, at}: Moment): number {
@@ -74,15 +76,6 @@ function haveAllRestarted({from, until}: Period, moment: Moment): boolean {
   // Containers that all start later were restarted while pgaf watched, as by `pgaf recover`.
   if (first > until + besideMs && !haveAllBooted(from, moment)) return false;
   return starts.length > 0 && first > from && starts.every(start => start > until || start - first <= togetherMs);
-}
-
-/** The end of the outage, as pgaf or the monitor saw it. If neither did, it follows from the starts of the primary and of its first standby. */
-function resumedAt({endedAt = 0}: Gap, until: number, {assessed, at}: Moment): number {
-  const servers = assessed.snapshot.hosts.flatMap(({postgres}) => current(postgres) ?? []);
-  const starts = [...Map.groupBy(servers, ({inRecovery}) => inRecovery).values()].map(same =>
-    Math.min(...same.map(({serverTime, startedAt}) => at - (serverTime - startedAt))),
-  );
-  return Math.max(endedAt, starts.length === 0 ? until : Math.min(until, Math.max(...starts) + startMs));
 }
 
 function haveAllBooted(since: number, moment: Moment): boolean {

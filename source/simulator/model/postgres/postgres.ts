@@ -98,6 +98,7 @@ export function promotePostgres(simulation: Simulation, node: DataNode): void {
   postgres.stream = undefined;
   postgres.upstream = undefined;
   postgres.standby = false;
+  postgres.promotedAt = simulation.engine.now();
   setStandbyNames(postgres, '');
   forkHistory(node.group, node);
   writeGap(postgres, promotionBytes);

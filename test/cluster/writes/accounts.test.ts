@@ -1,0 +1,122 @@
+import {describe, expect, test} from 'vitest';
+import {measureWrites} from '../../../source/actions/run/state-changes.ts';
+import {type Assessed, assess} from '../../../source/cluster/assess.ts';
+import {failed} from '../../../source/cluster/sample.ts';
+import type {Snapshot} from '../../../source/cluster/snapshot.ts';
+import {good} from '../../../source/outcome/outcome.ts';
+import type {Draft} from '../../../source/serve/alerts/alert.ts';
+import {decide} from '../../../source/serve/alerts/decide.ts';
+import {afterPause, asWatched, emptyMemory, memorySchema} from '../../../source/serve/alerts/memory.ts';
+import {publishedOf} from '../../../source/serve/alerts/write-gap.ts';
+import {runCommand} from '../../../source/simulator/model/command.ts';
+import {createObserver, type Observer, readingOf} from '../../../source/simulator/model/observer.ts';
+import {incidentReport} from '../../../source/triage/report/incident-report.ts';
+import {readPast} from '../../../source/triage/sources/read-past.ts';
+import {outageRows} from '../../../source/triage/timeline/outage-rows.ts';
+import {diceOf} from '../../dice.ts';
+import {seedsOf} from '../../effort.ts';
+import {settledWorld, truth} from '../../simulator/settled-world.ts';
+import {overSsh} from '../over-ssh.ts';
+
+/** `off` lose power, and get it back if `returns`. With `losesMonitor`, pgaf never sees the monitor again, as in a recovery. */
+type Fault = {name: string; off?: string[]; returns?: true; commands?: string[]; losesMonitor?: true};
+
+const faults: readonly Fault[] = [
+  {name: 'a power cut of the primary', off: ['vm1']},
+  {name: 'a crash of the primary', commands: ['kill pg_node1']},
+  {name: 'a partition of the primary', commands: ['partition vm1 vm2', 'partition vm1 vm3']},
+  {name: 'a new primary without events of the monitor', off: ['vm1'], losesMonitor: true},
+  {name: 'a power cut of both standbys', off: ['vm2', 'vm3'], returns: true},
+  {name: 'a power cut of the primary and the monitor', off: ['vm1', 'vm3'], returns: true},
+  {name: 'a power cut of the primary and a standby', off: ['vm1', 'vm2'], returns: true},
+  {name: 'a power cut of all VMs', off: ['vm1', 'vm2', 'vm3'], returns: true},
+];
+
+const faultSecond = 6;
+
+/** Plays a fault with a watcher that is replaced by a new process, and a command that starts during the outage. */
+function played({off = [], returns, commands = [], losesMonitor}: Fault, seed: number) {
+  const dice = diceOf(seed * 31 + off.length);
+  const world = settledWorld(seed);
+  const lostBefore = truth(world).secondsWithoutWrites;
+  const backSecond = faultSecond + 25 + dice.below(20);
+  const diesWithVm = off.includes('vm3') || losesMonitor;
+  const awayFrom = faultSecond - dice.below(3) + (diesWithVm ? 1 : dice.below(30));
+  const awayUntil = off.length === 3 ? backSecond + 1 + dice.below(25) : awayFrom + 5 + dice.below(12);
+  const commandSecond = faultSecond + 10 + dice.below(10);
+  const run = (lines: readonly string[]) => expect(lines.filter(line => !runCommand(world, line).ok)).toEqual([]);
+  let memory = emptyMemory;
+  let second = 0;
+  let watcher: Observer | undefined = overSsh(createObserver(world));
+  const seen = (read: Snapshot): Assessed => {
+    const now = world.now();
+    const lead = {since: 0, wasAlone: false, hasVerdict: true, failingReceivers: []};
+    const value = {ageSeconds: 0, lead: {...lead, outages: publishedOf(memory.gap, now)}};
+    const gone = failed<never>(undefined, {kind: 'not-connected', message: 'no answer'}, now, 'test');
+    const snapshot = losesMonitor && second > faultSecond ? {...read, monitor: gone, events: []} : read;
+    const hosts = read.hosts.map(host => ({...host, watching: watcher && {value, at: now, source: 'test'}}));
+    return {snapshot: {...snapshot, hosts}, assessment: assess(snapshot, now), now};
+  };
+  const command = overSsh(createObserver(world));
+  let measure: ReturnType<typeof measureWrites> | undefined;
+  let result: ReturnType<ReturnType<typeof measureWrites>> | undefined;
+  const alerts: (Draft & {second: number})[] = [];
+  let lastDown = faultSecond;
+  for (second = 1; second < Math.min(300, Math.max(lastDown, awayUntil) + 20); second += 1) {
+    world.advance(1000);
+    if (!truth(world).writesPossible) lastDown = second;
+    if (second === awayFrom) watcher = undefined;
+    if (second === awayUntil) {
+      watcher = overSsh(createObserver(world));
+      memory = afterPause(memorySchema.parse(JSON.parse(JSON.stringify(memory))));
+    }
+    if (watcher !== undefined) {
+      const decision = decide(asWatched(memory, world.now(), 0), seen(watcher.snapshot()), world.now(), 30, 'vm2');
+      memory = decision.memory;
+      alerts.push(...decision.drafts.map(draft => ({...draft, second})));
+    }
+    if (second >= commandSecond && off.length < 3) {
+      const situation = {...seen(command.snapshot()), docker: new Map()};
+      measure ??= measureWrites(situation);
+      result = measure(situation);
+    }
+    if (second === faultSecond) run([...commands, ...off.map(vm => `poweroff ${vm}`)]);
+    if (second === backSecond && returns) run(off.map(vm => `poweron ${vm}`));
+  }
+  const {secondsWithoutWrites, acknowledging} = truth(world);
+  const [lost, primary] = [secondsWithoutWrites - lostBefore, acknowledging[0]];
+  return {lost, primary, alerts, result, knownFrom: Math.max(lastDown, awayUntil), laptop: seen(readingOf(world))};
+}
+
+describe.each(faults)('$name', fault => {
+  test.each(seedsOf({usual: 2, thorough: 12}))('is the same in every account (seed %i)', async seed => {
+    const {lost, primary, alerts, result, knownFrom, laptop} = played(fault, seed);
+    const expectTrue = (account: string, seconds: number | null | undefined, isMost: boolean) => {
+      const words = `${account}: ${seconds} s instead of ${lost} s`;
+      expect.soft(Math.abs((seconds ?? 0) - lost), words).toBeLessThanOrEqual(4);
+      if (isMost) expect.soft(seconds, words).toBeGreaterThanOrEqual(lost);
+    };
+    if (result !== undefined) expectTrue('result', result.withoutWritesSeconds, result.withoutWritesBound === 'most');
+
+    const reliefs = alerts.filter(({kind}) => ['better', 'end', 'missed', 'planned'].includes(kind));
+    const text = reliefs.flatMap(({title, lines}) => [title, ...lines]).join('\n');
+    expect(reliefs, text).toHaveLength(1);
+    expect(reliefs[0]?.second).toBeLessThanOrEqual(knownFrom + 14);
+    expectTrue('alert', reliefs[0]?.secondsWithoutWrites, /at most/i.test(text));
+    expect(/moved from pg_node1 to (\w+)/.exec(text)?.[1] ?? 'pg_node1').toBe(primary);
+
+    const past = await readPast({
+      ...{...laptop, docker: new Map(), host: () => undefined, deadlineMs: 1, seconds: 300},
+      ...{clock: {now: () => laptop.now, random: () => 0}, audit: async () => good([])},
+    });
+    const rows = outageRows(past.story);
+    expect([rows[0]?.from, rows.at(-1)?.to]).toEqual(['pg_node1', primary]);
+    const total = rows.reduce((sum, row) => sum + (row.secondsWithoutWrites ?? 0), 0);
+    expectTrue('timeline', total, rows[0]?.bound === 'most');
+
+    const report = incidentReport({...laptop, past, witnesses: []}).replaceAll('\\', '');
+    const [, most, minutes = 0, seconds = 0] = /not write for (at most )?(?:(\d+) min ?)?(?:([\d.]+) s)?/.exec(report) ?? [];
+    expectTrue('report', Number(minutes) * 60 + Number(seconds), most !== undefined);
+    expect(/(\w+) took over/.exec(report)?.[1] ?? 'pg_node1').toBe(primary);
+  });
+});
