@@ -342,8 +342,10 @@ test('after all VMs have lost power, an alert says when nobody watched and how l
     return {...snapshot, hosts: snapshot.hosts.map(host => ({...host, boot}))};
   };
   for (const back of [72, 90, 180]) {
-    const [missed, ...more] = messagesIn(seconds, {away: [25, back], seen}).filter(({kind}) => kind === 'missed');
-    expect([missed?.title, missed?.urgency, more]).toEqual(['the whole cluster was down, and is back', 'normal', []]);
+    const [missed, ...more] = messagesIn(seconds, {away: [25, back], seen}).filter(({kind}) => kind !== 'begin');
+    // A pgaf that is back before the nodes has said that writes are down, and ends that thread.
+    expect(missed?.title).toMatch(back === 72 ? /^the incident is over/ : /^the whole cluster was down, and is back$/);
+    expect([missed?.urgency, more]).toEqual([back === 72 ? 'quiet' : 'normal', []]);
     expect(missed?.text).toContain(`Nobody watched from ${time(21)} to ${time(back)}.`);
     expect(missed?.text).toContain('all VMs lost power');
     expect(missed?.secondsWithoutWrites).toBeGreaterThanOrEqual(secondsDown(seconds));

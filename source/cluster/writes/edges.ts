@@ -44,14 +44,17 @@ export function startOf({proof, quietSince, countedUntil}: Known, sight: Sight, 
   const {noWritesSeconds, level, sinceSeconds, change} = assessed.assessment.verdict;
   const latest = downAt ?? at - (noWritesSeconds ?? (level === 'changing' ? 0 : (sinceSeconds ?? 0))) * 1000;
   const isPresent = downAt === undefined;
-  const hasSeen =
-    proof === undefined ? isPresent && countedUntil !== undefined : latest - proof.provenAt <= closeMs(sight);
   if (isPresent && change?.from && askedFor(change.kind) !== undefined) return {from: latest, bound: 'about'};
-  if (hasSeen && isPresent && (noWritesSeconds !== undefined || proof === undefined || latest <= proof.provenAt))
-    return {from: latest, bound: 'about'};
+  const hasSeen = proof === undefined ? countedUntil !== undefined : latest - proof.provenAt <= closeMs(sight);
+  const isDated = noWritesSeconds !== undefined || level === 'changing' || latest <= (proof?.provenAt ?? latest);
+  if (isPresent && hasSeen && isDated) return {from: latest, bound: 'about'};
 
+  // What a primary has done since it has just opened again belongs to the end of the outage.
+  const reopened = answers.flatMap(({opened, isYes, isWaiting}) =>
+    proof && opened && (isYes || isWaiting) && opened.at > Math.max(proof.provenAt, at - recentMs) ? opened.at : [],
+  );
   const newest = (times: readonly (number | undefined)[]) =>
-    Math.max(...times.filter(time => time !== undefined).filter(time => time <= (downAt ?? at)));
+    Math.max(...times.filter(time => time !== undefined).filter(time => time <= Math.min(downAt ?? at, ...reopened)));
   const commit = newest([quietSince, ...answers.map(({committedAt}) => committedAt)]);
   // A primary also reports while its commits wait, so only the last report of a silent one counts.
   const lastReport = newest([lastReportAt(assessed, at)]);
@@ -63,7 +66,7 @@ export function startOf({proof, quietSince, countedUntil}: Known, sight: Sight, 
     return isRefused && latest - commit <= idleMs ? {from: commit, bound: 'most'} : {from: latest, bound: 'least'};
   }
   const {provenAt} = proof;
-  if (sign >= provenAt - 1000) return {from: Math.max(sign, provenAt), bound: 'about'};
+  if (sign >= provenAt - unstoredMs) return {from: sign, bound: 'about'};
   if (hasSeen || isWatcher) return {from: Math.min(provenAt + unstoredMs, (provenAt + latest) / 2), bound: 'about'};
   return isPresent && latest - provenAt > idleMs ? {from: latest, bound: 'least'} : {from: provenAt, bound: 'most'};
 }
@@ -71,8 +74,10 @@ export function startOf({proof, quietSince, countedUntil}: Known, sight: Sight, 
 /** Ends an outage between the last sign that commits were impossible and the first proof that they are possible. */
 export function endOf(open: OpenOutage, sight: Sight): OutageRecord & {until: number} {
   const {assessed, at, answers, reported, isWatcher} = sight;
-  const {certainAt, refusedAt = {}, ...outage} = open;
+  const {certainAt, refusedAt = {}, ...known} = open;
   const {from} = open;
+  const isReported = reported !== undefined && reported.until > from && reported.beganAt <= from + watchedMs;
+  const outage = isReported ? {...known, asked: reported.asked} : known;
   const writers = answers.filter(({isYes}) => isYes === true);
   const writer = writers.find(({host}) => Object.hasOwn(refusedAt, host)) ?? writers[0];
   const {nodes, verdict} = assessed.assessment;

@@ -76,11 +76,11 @@ function proofBy({host, at, opened}: Answer, {assessed}: Sight): Proof {
 function unproven(watch: WriteWatch, {assessed, at, answers}: Sight): WriteWatch {
   const {proof, countedUntil = at} = watch;
   if (assessed.assessment.verdict.writable === true) {
+    if (answers.some(({isYes, hasQueue}) => isYes !== undefined && hasQueue)) return watch;
     // While pgaf cannot ask the primary, its reports to the monitor continue the proof.
     const reportAt = lastReportAt(assessed, at) ?? 0;
     const continues = proof !== undefined && reportAt > proof.provenAt && reportAt - proof.provenAt <= watchedMs;
-    const isAsked = answers.some(({isYes}) => isYes === true);
-    return {...watch, countedUntil, proof: continues && !isAsked ? {...proof, provenAt: reportAt} : proof};
+    return {...watch, countedUntil, proof: continues ? {...proof, provenAt: reportAt} : proof};
   }
   const [newest] = answers
     .flatMap(({at: answeredAt, committedAt}) => (committedAt === undefined ? [] : {answeredAt, committedAt}))
@@ -127,13 +127,15 @@ function continued(open: OpenOutage, {countedUntil}: WriteWatch, {assessed, at, 
 
 /** Whether writes work again. The answers of the nodes come first: a promoted node is writable before a standby acknowledges its commits. */
 function worksAgain({from, certainAt, refusedAt = {}}: OpenOutage, {assessed, answers}: Sight): boolean {
-  const {writable, level} = assessed.assessment.verdict;
+  const {verdict: {writable, change}, nodes} = assessed.assessment;
   if (writable === false) return false;
   // One answer cannot tell commits that are stuck from a busy server.
-  const isDoubtful = ({hasQueue, isFirst}: Answer) =>
-    hasQueue === true && (writable !== true || (isFirst === true && level !== 'healthy'));
+  const isDoubtful = ({hasQueue, isFirst, host, at}: Answer) =>
+    hasQueue === true && (writable !== true || (isFirst === true && at - (refusedAt[host] ?? 0) < togetherMs));
   const isNews = ({at, host}: Answer) => at > Math.max(certainAt ?? from + 1000, refusedAt[host] ?? from);
-  if (answers.some(answer => answer.isYes === true && !isDoubtful(answer) && isNews(answer))) return true;
+  // An isolated primary looks healthy whenever no commit waits on it.
+  const replaced = writable === true ? undefined : nodes.find(({name}) => name === change?.from)?.host;
+  if (answers.some(answer => answer.isYes === true && answer.host !== replaced && !isDoubtful(answer) && isNews(answer))) return true;
   return writable === true && !answers.some(answer => answer.isWaiting || (answer.isYes && isDoubtful(answer)));
 }
 
