@@ -74,6 +74,8 @@ export type Action = {
   conduct?(parts: Parts): Promise<ActionOutcome>;
   /** The action only reads from the cluster. It takes no lock, and the audit log does not record it. */
   changesNothing?: true;
+  /** The action creates files, images or containers. The hosts sync their disks before it ends. */
+  writesFiles?: true;
 };
 
 /** What an action that consists of other actions gets from the runner. */

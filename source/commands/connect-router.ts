@@ -2,6 +2,7 @@ import {chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync,
 import {join} from 'node:path';
 import {projectName} from '../bootstrap/files/compose-project.ts';
 import {routerLoginFile} from '../bootstrap/files/router/router-service.ts';
+import {syncFolder} from '../config/own-files.ts';
 import {type Handover, nodePostgresNote, poolAdvice, routerUrl} from '../connect/handover.ts';
 import {dockerHost, type OwnRouter, ownRouterMark} from '../connect/own-router.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
@@ -38,11 +39,12 @@ export function writeRouter(
     for (const [name, text] of files) {
       if (name === routerLoginFile && keepsLogin) continue;
       const path = join(folder, name);
-      writeFileSync(`${path}.new`, text, {mode: 0o600});
+      writeFileSync(`${path}.new`, text, {mode: 0o600, flush: true});
       // The container's user must be able to read all files except the login file, whatever the umask is.
       if (name !== routerLoginFile) chmodSync(`${path}.new`, 0o644);
       renameSync(`${path}.new`, path);
     }
+    syncFolder(folder);
   } catch (error) {
     return bad('command-failed', `${folder} cannot be written: ${errorText(error)}`);
   }

@@ -1,4 +1,4 @@
-import {mkdirSync, renameSync, rmSync, writeFileSync} from 'node:fs';
+import {closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync} from 'node:fs';
 import {homedir} from 'node:os';
 import {dirname, isAbsolute, join} from 'node:path';
 import {errorText} from '../outcome/outcome.ts';
@@ -17,15 +17,25 @@ function ownFolder(given: string | undefined, inHome: string): string {
 
 /**
  * Writes a small file, by default one that only its owner can read. It renames a temporary file, so that an interruption leaves no half file.
- * Returns the reason if it fails.
+ * Returns the reason if it fails. It does not wait for the disk, which would stall a console or a watcher.
  */
 export function replaceFile(file: string, text: string, mode = 0o600): string | undefined {
+  return replace(file, text, mode, false);
+}
+
+/** The same for a file that has to survive a power failure. */
+export function replaceFileDurably(file: string, text: string, mode = 0o600): string | undefined {
+  return replace(file, text, mode, true);
+}
+
+function replace(file: string, text: string, mode: number, flush: boolean): string | undefined {
   const partial = `${file}.${process.pid}.partial`;
   try {
     mkdirSync(dirname(file), {recursive: true, mode: 0o700});
     // The flag `wx` does not follow a symbolic link that somebody has put at the temporary path.
-    writeFileSync(partial, text, {mode, flag: 'wx'});
+    writeFileSync(partial, text, {mode, flag: 'wx', flush});
     renameSync(partial, file);
+    if (flush) syncFolder(dirname(file));
     return undefined;
   } catch (error) {
     try {
@@ -35,4 +45,16 @@ export function replaceFile(file: string, text: string, mode = 0o600): string | 
     }
     return errorText(error);
   }
+}
+
+/** Makes the names in a folder durable. */
+export function syncFolder(folder: string): void {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(folder, 'r');
+    fsyncSync(descriptor);
+  } catch {
+    // Some file systems, such as SMB, cannot sync a folder.
+  }
+  if (descriptor !== undefined) closeSync(descriptor);
 }

@@ -3,7 +3,7 @@ import {access} from 'node:fs/promises';
 import path from 'node:path';
 import {personalConfiguration} from '../config/find-configuration.ts';
 import type {LoadOptions} from '../config/load-configuration.ts';
-import {replaceFile} from '../config/own-files.ts';
+import {replaceFileDurably} from '../config/own-files.ts';
 import {parseConfiguration} from '../config/parsing/parse-configuration.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import {safeLine} from '../text/safe-line.ts';
@@ -27,7 +27,8 @@ export async function writeConfiguration(
     const sane = parseConfiguration(text, 'the new file');
     if (!sane.ok) return sane;
     if ((await exists(file)) && !(await ask.yes(`${file} exists already. Overwrite it?`, false))) continue;
-    const outcome = beside.map(each => replaceFile(each.file, each.text)).find(Boolean) ?? replaceFile(file, text);
+    const outcome =
+      beside.map(each => replaceFileDurably(each.file, each.text)).find(Boolean) ?? replaceFileDurably(file, text);
     if (outcome === undefined) return good(file);
     ask.say(`  ${file} cannot be written: ${safeLine(outcome)}\n`);
   }

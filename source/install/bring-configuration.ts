@@ -61,7 +61,7 @@ const bringScript = [
   'fi',
   'mkdir -p "$folder/pgaf"; cat >"$file.new"',
   '[ "$(wc -c <"$file.new")" -eq "$1" ] || { rm "$file.new"; echo "the connection broke" >&2; exit 1; }',
-  'mv "$file.new" "$file"; echo "written $file"',
+  'sync "$file.new"; mv "$file.new" "$file"; sync "$folder/pgaf"; echo "written $file"',
 ].join('\n');
 
 /** Writes the configuration on a host, unless the host has a configuration that somebody has written or edited. */

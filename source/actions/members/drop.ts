@@ -44,6 +44,7 @@ export const drop: ActionKind = {
   of: request =>
     withinGroupOfNode({
       kind: drop,
+      writesFiles: true,
       request,
       title: `Drop ${request.node ?? 'a node'}`,
       tier: 'destructive',

@@ -28,6 +28,7 @@ export const reclone: ActionKind = {
   tier: 'destructive',
   of: ({node: name, options = []}) => ({
     kind: reclone,
+    writesFiles: true,
     request: {...(name === undefined ? {} : {node: name}), options},
     title: `Re-clone ${name ?? 'a node'}`,
     tier: 'destructive',

@@ -27,6 +27,7 @@ export const rejoin: ActionKind = {
   tier: 'reversible',
   of: ({node: name}) => ({
     kind: rejoin,
+    writesFiles: true,
     request: {...(name === undefined ? {} : {node: name})},
     title: `Rejoin ${name ?? 'a node'}`,
     tier: 'reversible',

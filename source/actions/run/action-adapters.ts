@@ -19,6 +19,8 @@ export type ActionAdapters = {
   situation(): Situation;
   /** Reads the configuration files of the servers again. Resolves when the situation contains them. */
   readSetup?(): Promise<unknown>;
+  /** Syncs the disks of a host. The parts of an action lack it, because writes may be stopped between them. */
+  sync?: ((host: string) => Promise<boolean>) | undefined;
   /** Calls the listener at every new snapshot. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void;
   now(): number;

@@ -10,6 +10,7 @@ import {changedTarget} from '../checks/identity.ts';
 import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
 import {type ActionRun, checksOf, concernsWrites, refusalReason, type StepRun} from './action-run.ts';
+import {durableOutcome} from './durable-outcome.ts';
 import {isHeard, isListed, settleMs} from './late-readings.ts';
 import {lostMessage, watchHosts} from './lost-host.ts';
 import {outageWords, watchDeadlock} from './outage-words.ts';
@@ -205,7 +206,8 @@ export async function runAction(
   // ssh may need longer to give up its connection than the run waits for the machine, or for its budget.
   if (progress.state === 'lost' || (progress.state === 'pending' && run.outcome?.kind === 'unknown'))
     change({steps: run.steps.map(step => (step.state === 'running' ? {...step, state: 'unknown'} : step))});
-  const ended = end(endOf(run, progress, outageWords(before, adapters.situation())));
+  const outcome = endOf(run, progress, outageWords(before, adapters.situation()));
+  const ended = end(await durableOutcome(action, outcome, adapters, signals, waitingFor => change({waitingFor})));
   const noted = record(ended);
   return noted.ok
     ? ended

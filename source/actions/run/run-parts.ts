@@ -4,6 +4,7 @@ import {errorText} from '../../outcome/outcome.ts';
 import type {Action, ActionOutcome} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
 import {type ActionRun, openAction} from './action-run.ts';
+import {durableOutcome} from './durable-outcome.ts';
 import {clockOf, measureWrites} from './state-changes.ts';
 
 type RunOne = (
@@ -36,6 +37,7 @@ export async function runParts(
   const ofPart: ActionAdapters = {
     ...adapters,
     lock: () => Promise.resolve(noLock),
+    sync: undefined,
     onChange: run =>
       show(run.phase === 'ended' ? {...run, phase: 'running', outcome: undefined, endedAt: undefined} : run),
   };
@@ -47,12 +49,14 @@ export async function runParts(
   }
 
   show(shown);
-  const outcome = await conduct({
+  const waitFor = (waitingFor: string) => show({...shown, waitingFor});
+  const conducted = await conduct({
     perform,
     situation,
-    waitFor: waitingFor => show({...shown, waitingFor}),
+    waitFor,
     signal,
   }).catch((error): ActionOutcome => ({kind: 'failed', message: `an error in pgaf: ${errorText(error)}`}));
+  const outcome = await durableOutcome(whole.action, conducted, adapters, signals, waitFor);
   // A node on a host that does not answer may accept writes, so pgaf is then sure of only a part of the time without them.
   const hasGap =
     before.snapshot.hosts.every(({link}) => problemOf(link) === undefined) &&

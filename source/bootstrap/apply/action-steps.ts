@@ -2,6 +2,7 @@ import type {Step, StepTools} from '../../actions/action.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {routerContainer} from '../../config/router-settings.ts';
 import {dockerOn, execTarget} from '../../docker/container-command.ts';
+import {syncDisks} from '../../docker/sync-disks.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {imageMistake} from '../checks/software-check.ts';
@@ -43,6 +44,15 @@ export function actionSteps(
     async tools => {
       const host = adapters.host(name);
       return host === undefined ? bad('configuration', `host ${name} is not in the configuration`) : work(host, tools);
+    };
+
+  /** After a power failure Docker would list a new image whose files are empty, and a second run would keep it. */
+  const synced =
+    (host: string, work: Work): Work =>
+    async (tools, command) => {
+      const outcome = await work(tools, command);
+      if (outcome.ok) await syncDisks(adapters.host(host), tools.signal);
+      return outcome;
     };
 
   /** The first step of a copy serves all hosts that get the image from the same source. The others report their part of it. */
@@ -97,7 +107,7 @@ export function actionSteps(
   function stepOf(step: BootstrapStep): Step {
     const shown = {host: step.host, argv: argvOf(step, docker), title: titleOf(step)};
     const work = workOf(step);
-    if (work !== undefined) return {...shown, work};
+    if (work !== undefined) return {...shown, work: step.kind === 'check-image' ? work : synced(step.host, work)};
     const input = inputOf(step, cluster, adapters.random);
     const proof = step.kind === 'command' ? step.proof : undefined;
     return {

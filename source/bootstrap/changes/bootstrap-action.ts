@@ -6,6 +6,13 @@ export function bootstrapAction(
   parts: Omit<Action, 'kind' | 'request' | 'title' | 'tier'>,
   title = what.title,
 ): Action {
-  const action: Action = {kind: {...what, of: () => action}, request: {}, title, tier: what.tier, ...parts};
+  const action: Action = {
+    kind: {...what, of: () => action},
+    request: {},
+    title,
+    tier: what.tier,
+    writesFiles: true,
+    ...parts,
+  };
   return action;
 }

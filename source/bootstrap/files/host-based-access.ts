@@ -207,10 +207,10 @@ export const writeHbaScript = [
   'rm -f "$hba.new"; cp -p "$hba" "$hba.new"; cp -p "$hba" "$hba.before"',
   `{ cat "$hba.block"; sed -e '/^${begin}$/,/^${end}$/d' -e "$5" "$hba"; } >"$hba.new"`,
   'rm "$hba.block"',
-  'mv "$hba.new" "$hba"',
+  'sync "$hba.new" "$hba.before"; mv "$hba.new" "$hba"',
   "mistakes=$(psql 'select line_number, error from pg_hba_file_rules where error is not null') || mistakes='it could not be checked'",
   'if [ -n "$mistakes" ]; then mv "$hba.before" "$hba"; echo "pg_hba.conf was left as it is: $mistakes" >&2; exit 1; fi',
-  'rm "$hba.before"',
+  'rm "$hba.before"; sync "$(dirname "$hba")"',
   "psql 'select pg_reload_conf()' >/dev/null",
 ].join('\n');
 

@@ -67,12 +67,12 @@ export function mountedFileCommand(
 }
 
 const writeInside =
-  'set -eC; umask 077; cat >/new/pgpass; [ "$(wc -c </new/pgpass)" -eq "$2" ]; chown "$(stat -c %u:%g "$1")" /new/pgpass';
+  'set -eC; umask 077; cat >/new/pgpass; [ "$(wc -c </new/pgpass)" -eq "$2" ]; chown "$(stat -c %u:%g "$1")" /new/pgpass; sync /new/pgpass';
 
 const writeOnHost = [
   'set -e; mkdir -p "$1"; new=$(mktemp -d "$1/.pgpass.XXXXXX"); trap \'rm -rf "$new"\' EXIT; chmod 1733 "$new"',
   'file=$2 image=$3 home=$4 bytes=$5; shift 5',
   `"$@" run --rm -i --network none --user 0 --volume "$new:/new" --entrypoint sh "$image" -c '${writeInside}' write "$home" "$bytes"`,
   // Docker creates a folder in place of a missing file that it should mount. Remove that folder first.
-  'rmdir "$file" 2>/dev/null || :; mv -f "$new/pgpass" "$file"',
+  'rmdir "$file" 2>/dev/null || :; mv -f "$new/pgpass" "$file"; sync "$(dirname "$file")"',
 ].join('\n');

@@ -1,13 +1,13 @@
 /**
  * A shell function, `receive FILE BYTES UMASK`, that writes standard input to a file. When the connection breaks, standard input ends as if it
- * were complete: the old file stays until all bytes are there. Mode and owner stay too; the umask is for a new file. A symbolic link is followed.
+ * were complete: the old file stays until all bytes are on disk. Mode and owner stay too; the umask is for a new file. A symbolic link is followed.
  */
 export const receiveFunction = [
   // The function is one line, so that the user can paste it as shown.
   'receive() { if [ -L "$1" ]; then set -- "$(readlink -f "$1")" "$2" "$3"; fi;',
   'rm -f "$1.new"; if [ -e "$1" ]; then cp -p "$1" "$1.new" || return 1; fi;',
   '(umask "$3" && cat >"$1.new") || return 1;',
-  'if [ "$(wc -c <"$1.new")" -eq "$2" ]; then mv "$1.new" "$1"; return; fi;',
+  'if [ "$(wc -c <"$1.new")" -eq "$2" ]; then sync "$1.new" && mv "$1.new" "$1" && sync "$(dirname "$1")"; return; fi;',
   'rm -f "$1.new"; echo "$1 was not changed: the connection broke before all of it arrived" >&2; return 1; }',
 ].join(' ');
 

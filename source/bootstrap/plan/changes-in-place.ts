@@ -151,7 +151,7 @@ export const letMonitorIn = [
   // The last line of the file may lack its line break.
   '  cp -p "$rules" "$rules.new"; [ -z "$(tail -c 1 "$rules")" ] || echo >>"$rules.new"',
   '  echo "host all pgautofailover_monitor $2 trust # by pgaf bootstrap" >>"$rules.new"',
-  '  mv "$rules.new" "$rules"; pg_ctl reload -s',
+  '  sync "$rules.new"; mv "$rules.new" "$rules"; sync "$PGDATA"; pg_ctl reload -s',
   'fi',
 ].join('\n');
 

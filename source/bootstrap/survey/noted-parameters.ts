@@ -47,7 +47,7 @@ export const setParametersScript = [
   tryParameters,
   `export 'PGOPTIONS=${withoutLibraries}'`,
   `noted="$PGDATA/${notedFile}"`,
-  'note() { (umask 077; printf %s "$1" >"$noted.new"); mv "$noted.new" "$noted"; }',
+  'note() { (umask 077; printf %s "$1" >"$noted.new"); sync "$noted.new"; mv "$noted.new" "$noted"; }',
   'note "$2"',
   'psql -X -q -v ON_ERROR_STOP=1 -p "$1" -d postgres',
   'note "$3"',

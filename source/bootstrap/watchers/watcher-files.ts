@@ -128,4 +128,4 @@ file=$(readlink -f "$file"); trap 'rm -f "$file.pgaf"' EXIT
 cp -p "$file" "$file.pgaf"
 MARK=$1 awk '$NF != ENVIRON["MARK"]' "$file" >"$file.pgaf"
 [ -z "$2" ] || printf '%s\\n' "$2" >>"$file.pgaf"
-sync "$file.pgaf"; mv "$file.pgaf" "$file"`;
+sync "$file.pgaf"; mv "$file.pgaf" "$file"; sync "$(dirname "$file")"`;

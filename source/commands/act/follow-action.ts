@@ -4,6 +4,7 @@ import {executeAction} from '../../actions/run/execute-step.ts';
 import {runAction} from '../../actions/run/run-action.ts';
 import type {ShareAudit} from '../../audit/cluster-audit.ts';
 import {type Operator, operatorName} from '../../audit/operator.ts';
+import {syncDisks} from '../../docker/sync-disks.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Collector} from '../../watch/collector.ts';
@@ -64,6 +65,7 @@ export async function followAction(
       identity,
       {
         execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
+        sync: host => syncDisks(collector.host(host)),
         lock: () =>
           collector.lock(operatorName(operator), opened.action.lockName ?? opened.action.title, by =>
             say([alsoActs(by)]),

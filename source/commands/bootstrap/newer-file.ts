@@ -2,7 +2,7 @@ import {resolve} from 'node:path';
 import type {Inspection} from '../../bootstrap/apply/inspect-hosts.ts';
 import {newerFile} from '../../bootstrap/watchers/plan-storing.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {replaceFile} from '../../config/own-files.ts';
+import {replaceFileDurably} from '../../config/own-files.ts';
 import {readTextFile} from '../../config/read-text-file.ts';
 import {newerText, secretsBeside} from '../../config/shared/local-file.ts';
 
@@ -21,6 +21,6 @@ export async function offerNewerFile(
     ? newerText(read.value, storing.own, storing.stored, number => resolve(file, '..', fileOf(number)))
     : undefined;
   const files = text === undefined ? undefined : [...beside, {file: newerFile(configuration), text}];
-  if (files?.every(each => replaceFile(each.file, each.text) === undefined) !== true)
+  if (files?.every(each => replaceFileDurably(each.file, each.text) === undefined) !== true)
     warn(`pgaf cannot write ${newerFile(configuration)}. \`pgaf config init\` fetches the newer configuration.`);
 }

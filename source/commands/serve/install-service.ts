@@ -6,7 +6,7 @@ import {fileURLToPath} from 'node:url';
 import {isVariableName} from '../../cluster/secrets/pasted-key.ts';
 import type {Configuration} from '../../config/configuration.ts';
 import {personalConfiguration} from '../../config/find-configuration.ts';
-import {replaceFile, stateFolder} from '../../config/own-files.ts';
+import {replaceFileDurably, stateFolder} from '../../config/own-files.ts';
 import type {Variables} from '../../config/receivers.ts';
 import {bad, type Outcome} from '../../outcome/outcome.ts';
 import {networkVariables} from '../../serve/alerts/delivery/proxy.ts';
@@ -184,7 +184,7 @@ function textOf(file: string): string {
 }
 
 function write(file: string, text: string, mode?: number): Outcome<never> | undefined {
-  const why = replaceFile(file, text, mode);
+  const why = replaceFileDurably(file, text, mode);
   return why === undefined ? undefined : bad('command-failed', `${file} cannot be written: ${why}`);
 }
 

@@ -6,6 +6,7 @@ import {executeAction} from '../../actions/run/execute-step.ts';
 import {runAction} from '../../actions/run/run-action.ts';
 import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {operatorName} from '../../audit/operator.ts';
+import {syncDisks} from '../../docker/sync-disks.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {answerMs, unreadHosts} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
@@ -135,6 +136,7 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
     leave = new AbortController();
     const adapters: ActionAdapters = {
       execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
+      sync: host => syncDisks(collector.host(host)),
       lock: () => collector.lock(operatorName(environment.operator), run.action.lockName ?? run.action.title),
       record(recorded) {
         const written = environment.record(recorded);

@@ -14,6 +14,8 @@ tar -xf "$file" -C "$new"
 set -- "$new"/*/
 top=${1%/}
 version=$("$top/pgaf" --version </dev/null) || { echo "the program does not start there" >&2; exit 1; }
+# A later installation trusts a directory of this name, so its files have to be on disk first.
+find "$top" ! -type l -exec sync {} +
 [ -d "$name" ] || mv "$top" "$name"
 ln -s "$name" "next-$$"
 if [ "$(uname -s)" = Linux ]; then mv -fT "next-$$" current; else mv -fh "next-$$" current; fi
@@ -21,6 +23,7 @@ mkdir -p "$prefix/bin" "$prefix/share/man/man1" "$prefix/share/bash-completion/c
 ln -sfn ../lib/pgaf/current/pgaf "$prefix/bin/pgaf"
 ln -sfn ../../../lib/pgaf/current/dist/share/pgaf.1 "$prefix/share/man/man1/pgaf.1"
 ln -sfn ../../../lib/pgaf/current/dist/share/pgaf.bash "$prefix/share/bash-completion/completions/pgaf"
+sync . "$prefix/bin"
 running=$(if [ -d /proc/self ]; then ls -l /proc/[0-9]*/exe; else lsof -a -c node -d txt; fi 2>/dev/null) || :
 for old in *; do
   case $old in (current|"$name"|incoming-*|new-*|next-*) continue ;; esac

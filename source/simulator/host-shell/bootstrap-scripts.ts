@@ -5,6 +5,7 @@ import {readScript} from '../../bootstrap/survey/host/read-host-file.ts';
 import {systemFolder} from '../../config/bootstrap-settings.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
 import {bootScript} from '../../docker/machine-boot.ts';
+import {syncScript} from '../../docker/sync-disks.ts';
 import {upgradeNoteScript} from '../../docker/upgrade-note.ts';
 import {makeFolders} from '../model/machines/files.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
@@ -33,8 +34,8 @@ export async function runHostScript(process: SimulatedProcess, {world, host}: Ho
     );
     return 0;
   }
-  // A simulated cluster is never upgraded or rebooted.
-  if (script === upgradeNoteScript || script === bootScript) return 0;
+  // A simulated cluster is never upgraded or rebooted, and its disks have no cache.
+  if (script === upgradeNoteScript || script === bootScript || script === syncScript) return 0;
   if (option === '-c' && script === readScript) {
     const found = world.files(host).entry(folder);
     await outputOf(process).out(found?.content ?? '');

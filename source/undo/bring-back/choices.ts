@@ -1,6 +1,6 @@
 import {join} from 'node:path';
 import type {StepTools} from '../../actions/action.ts';
-import {replaceFile, stateFolder} from '../../config/own-files.ts';
+import {replaceFileDurably, stateFolder} from '../../config/own-files.ts';
 import {type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
@@ -184,7 +184,7 @@ export function orderFor(
         sent: sending(tools),
       });
       const file = join(stateFolder(process.env), 'undo', `${encodeURIComponent(work.cluster.name)}-${stamp}.sql`);
-      const unwritten = isComplete(returned) ? undefined : replaceFile(file, leftoverFile(returned, database));
+      const unwritten = isComplete(returned) ? undefined : replaceFileDurably(file, leftoverFile(returned, database));
       const next = [
         unwritten === undefined
           ? `Next, read ${file}: it has the SQL for each line.`

@@ -1,7 +1,7 @@
 import {readFile, rm} from 'node:fs/promises';
 import {join} from 'node:path';
 import {z} from 'zod';
-import {replaceFile, stateFolder} from '../../config/own-files.ts';
+import {replaceFileDurably, stateFolder} from '../../config/own-files.ts';
 import {parseJson} from '../../text/json.ts';
 
 const schema = z.object({
@@ -28,7 +28,7 @@ export async function lastRehearsal(cluster: string): Promise<Rehearsal | undefi
 
 /** Returns the reason if it fails. */
 export function storeRehearsal(cluster: string, rehearsal: Rehearsal): string | undefined {
-  return replaceFile(fileOf(cluster), `${JSON.stringify(rehearsal, null, 2)}\n`);
+  return replaceFileDurably(fileOf(cluster), `${JSON.stringify(rehearsal, null, 2)}\n`);
 }
 
 export async function forgetRehearsal(cluster: string): Promise<void> {

@@ -29,7 +29,7 @@ export function stepwise(steps: readonly Step[], more: Partial<Action> = {}): Ac
 }
 
 /** Runs an action in time that the test moves. A command succeeds, unless it is `false`. */
-export function steered(action: Action, first: Snapshot = snapshot()) {
+export function steered(action: Action, first: Snapshot = snapshot(), more: Partial<ActionAdapters> = {}) {
   let [now, seen] = [at, first];
   const listeners = new Set<() => void>();
   const [shown, recorded, executed, locks]: [ActionRun[], ActionRun[], Step[], string[]] = [[], [], [], []];
@@ -53,6 +53,7 @@ export function steered(action: Action, first: Snapshot = snapshot()) {
     },
     now: () => now,
     onChange: run => shown.push(run),
+    ...more,
   };
   const ended = runAction(openAction(action, situation()), '', adapters, {stop: stop.signal, leave: leave.signal});
   return {

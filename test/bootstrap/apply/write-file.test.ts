@@ -35,6 +35,19 @@ describe('a file that is written on a host', () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
+  test('is synced before it replaces the old one, and stays as it was if the disk fails', () => {
+    const file = path.join(folder, 'secrets.env');
+    const write = (text: string, status: number) => {
+      writeFileSync(path.join(folder, 'sync'), `#!/bin/sh\necho "$1 $(cat ${file})" >&2; exit ${status}`, {
+        mode: 0o755,
+      });
+      return run(['env', `PATH=${folder}:${process.env.PATH}`, ...writeCommand(file, text, '077')], text);
+    };
+    writeFileSync(file, 'old');
+    expect(write('new', 0)).toEqual({status: 0, stderr: `${file}.new old\n${folder} new\n`});
+    expect([write('newer', 1).status, readFileSync(file, 'utf8')]).toEqual([1, 'new']);
+  });
+
   test('keeps its mode and its owner', () => {
     const file = path.join(folder, 'docker-compose.yml');
     writeFileSync(file, 'old\n');
