@@ -45,6 +45,8 @@ export type MonitorWatch = {
 };
 
 const usualPeriodMs = 1000;
+/** The route through another host takes several commands there. After this time, pgaf says that the monitor's host is unreachable, and keeps trying. */
+const firstAnswerMs = 10_000;
 const purpose: Purpose = {readOnly: true, statementTimeoutMs: 2000};
 
 /**
@@ -226,11 +228,21 @@ export function watchMonitor(
     return problem;
   };
 
+  let isOverdue = false;
+  const reportLostHost = () => {
+    const problem = problemOf(host.link());
+    if (isOverdue && sample === undefined && problem !== undefined) fail(problem);
+  };
+  const cancelDeadline = machineTimer.after(firstAnswerMs, () => {
+    isOverdue = true;
+    reportLostHost();
+  });
   let connectedAt = current(host.link())?.connectedAt;
   const unsubscribe = host.subscribe(() => {
     const now = current(host.link())?.connectedAt;
     if (now !== undefined && now !== connectedAt) wake.ring();
     connectedAt = now;
+    reportLostHost();
   });
   const finished = watch();
 
@@ -238,6 +250,7 @@ export function watchMonitor(
     async close() {
       closed = true;
       unsubscribe();
+      cancelDeadline();
       wake.ring();
       // Do not wait for a pending connection attempt. It ends at its deadline, or when the host's connection closes.
       if (connection === undefined) return;

@@ -39,6 +39,8 @@ export async function takeOneLook(
     // Stop at the first answer that decides, because it would age again while the rest is read.
     while (isUndecided()) if (await withinMs(hasEnded, decisionMs)) break;
   }
+  // A late node may have reported that a recovery has moved the monitor.
+  if (collector.snapshot().monitor === undefined) await collector.settled(leftMs());
   return leftMs() > 0;
 }
 

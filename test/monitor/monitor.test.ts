@@ -365,3 +365,10 @@ describe('says what is wrong', () => {
     expect(updates).toHaveLength(before);
   });
 });
+
+test('a dead host of the monitor is reported while a busy host of a node is still being asked', async () => {
+  const busy = {...openLocalHost('vm1'), run: () => new Promise<never>(() => undefined)};
+  host.cut({kind: 'timeout', message: 'vm3 does not answer'});
+  start({others: [{host: busy, docker: fake.docker, container: 'pg_node1'}]});
+  await expect.poll(problem, soon).toMatchObject({message: 'vm3 does not answer'});
+});

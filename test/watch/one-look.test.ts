@@ -61,3 +61,19 @@ test('answers that have aged during a slow look are read again, until one decide
   expect(level()).toBe('unknown');
   expect([await takeOneLook(collector, 60_000, () => at), level()]).toEqual([true, 'healthy']);
 });
+
+test('a look waits for the new monitor that a late node has named', async () => {
+  let seen: Snapshot = unwell;
+  const collector = {
+    snapshot: () => seen,
+    identified: () => Promise.resolve(),
+    async settled() {
+      seen = unwell;
+    },
+    async lookAgain() {
+      seen = {...unwell, monitor: undefined};
+    },
+  };
+  await takeOneLook(collector, 15_000, () => now);
+  expect(seen.monitor).toBe(unwell.monitor);
+});

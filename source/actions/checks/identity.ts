@@ -48,6 +48,13 @@ export function containersIdentity({snapshot}: Situation): string {
   );
 }
 
+/** Whether a fingerprint may lack a part, because a source is silent or no node has a primary's assigned state. */
+export function hasGaps(situation: Situation): boolean {
+  const reading = monitorOf(situation);
+  const isUnlisted = situation.snapshot.hosts.some(({containers}) => current(containers) === undefined);
+  return isUnlisted || reading === undefined || primaryOf(reading) === undefined;
+}
+
 /** Says why a fingerprint differs from the confirmed one. A source that does not answer leaves a gap in it. */
 export function changedTarget({snapshot: {monitor, hosts}}: Situation): string {
   const problem = problemOf(monitor) ?? hosts.map(({containers}) => problemOf(containers)).find(Boolean);

@@ -6,7 +6,7 @@ import {duration} from '../../text/duration.ts';
 import {sentence} from '../../text/words.ts';
 import type {ActionOutcome, Check, Progress, Situation} from '../action.ts';
 import {monitorOf} from '../checks/cluster-facts.ts';
-import {changedTarget} from '../checks/identity.ts';
+import {changedTarget, hasGaps} from '../checks/identity.ts';
 import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
 import {type ActionRun, checksOf, concernsWrites, refusalReason, type StepRun} from './action-run.ts';
@@ -14,6 +14,7 @@ import {durableOutcome} from './durable-outcome.ts';
 import {isHeard, isListed, settleMs} from './late-readings.ts';
 import {lostMessage, watchHosts} from './lost-host.ts';
 import {outageWords, watchDeadlock} from './outage-words.ts';
+import {outwait, reasonToWait} from './outwait.ts';
 import {runParts} from './run-parts.ts';
 import {runSteps} from './run-steps.ts';
 import {clockOf, followStates, measureWrites, writesAreBack} from './state-changes.ts';
@@ -40,6 +41,17 @@ export async function runAction(
   signals: RunSignals = {},
 ): Promise<ActionRun> {
   const {action} = opened;
+  const isStopped = () => signals.stop?.aborted === true || signals.leave?.aborted === true;
+  const refusalAt = (now: Situation, only = (checks: readonly Check[]) => checks) =>
+    action.identity(now) === identityConfirmed
+      ? refusalReason({...opened, checks: only(checksOf(action, opened.plan, now))})
+      : changedTarget(now);
+  const passes = (now: Situation) => isStopped() || refusalAt(now, withoutSetup) === undefined;
+  const isDecided = (now: Situation) => passes(now) || (action.identity(now) !== identityConfirmed && !hasGaps(now));
+  if (reasonToWait(isDecided, adapters.situation()) !== undefined) {
+    const waiting: ActionRun = {...opened, phase: 'running', startedAt: clockOf(adapters.situation())};
+    await outwait(isDecided, adapters, waitingFor => adapters.onChange({...waiting, waitingFor}), isStopped);
+  }
   const before = adapters.situation();
   // Whether a step can be skipped is decided when it is its turn: the steps before it may change that.
   const steps = opened.steps.map((step): StepRun => ({...step, state: 'waiting'}));
@@ -63,10 +75,6 @@ export async function runAction(
   };
 
   const readsAgain = restsOnSetup(run.checks) && !run.forced && adapters.readSetup !== undefined;
-  const refusalAt = (now: Situation, only = (checks: readonly Check[]) => checks) =>
-    action.identity(now) === identityConfirmed
-      ? refusalReason({...run, checks: only(checksOf(action, opened.plan, now))})
-      : changedTarget(now);
   const refusal = refusalAt(before, readsAgain ? withoutSetup : undefined);
   if (refusal !== undefined) return refuse(refusal);
   const moves = followStates(before);
@@ -74,7 +82,6 @@ export async function runAction(
   const lock = action.changesNothing === true ? noLock : await adapters.lock();
   if (lock.kind === 'taken' && !run.forced) return refuse(`another console is acting on this formation: ${lock.by}`);
   const release = () => (lock.kind === 'taken' ? undefined : lock.release());
-  const isStopped = () => signals.stop?.aborted === true || signals.leave?.aborted === true;
   const waiters = new Set<() => void>();
   const callWaiters = () => {
     for (const each of [...waiters]) each();
@@ -82,7 +89,6 @@ export async function runAction(
   if (readsAgain) {
     change({waitingFor: 'the files of the servers to be read again'});
     await adapters.readSetup?.();
-    const passes = (now: Situation) => isStopped() || refusalAt(now, withoutSetup) === undefined;
     if (!passes(adapters.situation())) {
       change({waitingFor: 'its checks to pass again'});
       await waitForRecovery(passes, {adapters, waiters}).finally(adapters.subscribe(callWaiters));

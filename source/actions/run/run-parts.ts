@@ -3,8 +3,9 @@ import {noLock} from '../../monitor/kept-lock.ts';
 import {errorText} from '../../outcome/outcome.ts';
 import type {Action, ActionOutcome} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
-import {type ActionRun, openAction} from './action-run.ts';
+import {type ActionRun, mayRun, openAction} from './action-run.ts';
 import {durableOutcome} from './durable-outcome.ts';
+import {outwait} from './outwait.ts';
 import {clockOf, measureWrites} from './state-changes.ts';
 
 type RunOne = (
@@ -43,6 +44,12 @@ export async function runParts(
   };
 
   async function perform(part: Action, forced = false): Promise<ActionOutcome> {
+    await outwait(
+      now => mayRun(openAction(part, now, forced)),
+      adapters,
+      waitFor,
+      () => signal.aborted,
+    );
     const run = await runOne(openAction(part, situation(), forced), part.identity(situation()), ofPart, signals);
     ended.push(run);
     return run.outcome ?? {kind: 'unknown', message: 'not known'};

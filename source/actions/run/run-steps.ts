@@ -5,6 +5,7 @@ import {checkWithRemedy} from '../checks/check.ts';
 import {restsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters} from './action-adapters.ts';
 import {type ActionRun, endOfStep, forbidding, type StepRun, waitingRun} from './action-run.ts';
+import {outwait, reasonToWait} from './outwait.ts';
 import {refusalIn} from './refusal.ts';
 import {followTransfer} from './transfer.ts';
 import {type Waiting, waitForRecovery, waitForStep, waitUntil} from './wait-until.ts';
@@ -38,7 +39,12 @@ export function runSteps(running: Running): {ended: Promise<void>; cleanedUp(): 
     if (ready !== undefined) await waitUntil((_before, now) => ready(now), adapters.situation(), running);
     const hasChanged = run().steps.some(({state}) => state === 'succeeded');
     if (hasChanged && !run().forced) await settleChecksOf(step, running);
-    if (run().stopping || signal.aborted) return false;
+    const isStopped = () => run().stopping || signal.aborted;
+    const passes = (now: Situation) =>
+      step.holds?.(now) === true || forbidding(step.preflight?.(now) ?? [], run().forced) === undefined;
+    if (reasonToWait(passes, adapters.situation()) !== undefined)
+      await outwait(passes, adapters, () => undefined, isStopped);
+    if (isStopped()) return false;
     const before = adapters.situation();
     if (step.holds?.(before) === true) {
       update(index, {state: 'skipped'});

@@ -1,16 +1,17 @@
 import type {Action, ActionKind, ActionOutcome, Request, Situation} from '../../actions/action.ts';
 import {type ActionRun, confirmationOf, openAction, refusalReason, refusedRun} from '../../actions/run/action-run.ts';
+import {wouldBegin} from '../../actions/run/outwait.ts';
 import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {withTarget} from '../../actions/target.ts';
 import {operatorName} from '../../audit/operator.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {untilAborted, withinMs} from '../../scheduling/timer.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {collect} from '../../watch/collect.ts';
 import type {Collector} from '../../watch/collector.ts';
-import {answerMs, lateHosts} from '../../watch/settled.ts';
+import {answerMs} from '../../watch/settled.ts';
 import {currentSituation} from '../../watch/situation.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -20,6 +21,7 @@ import {asTypedInShell} from '../io/shell-words.ts';
 import {actionDocument} from './action-document.ts';
 import {outcomeLine, shownPlanLines} from './action-text.ts';
 import {type ActRecord, followAction} from './follow-action.ts';
+import {waitForChecks, waitForLateHosts} from './wait-for-checks.ts';
 
 export type ActOptions = {
   dryRun: boolean;
@@ -80,6 +82,7 @@ export async function act(
       say(nothingReachable(situation()));
       return unreachableStatus;
     }
+    if (!once) await waitForLateHosts(collector, io);
     const chosen = 'choose' in asked ? await asked.choose(situation, collector) : typedAction(asked, situation());
     if (!('action' in chosen)) {
       say(chosen.lines);
@@ -93,24 +96,11 @@ export async function act(
     // On a busy host, the first reading of a server's files may be late or may have failed.
     if (restsOnSetup(openAction(action, situation()).checks.filter(({result}) => result === 'fail')))
       await untilAborted(Promise.resolve(collector.readSetup?.()), io.signal);
-    await waitForLateHosts(collector, io);
     return await confirmAndFollow(action, options, {collector, situation}, io, recording);
   } finally {
     if ('choose' in asked) await asked.end?.();
     await collector.close();
   }
-}
-
-/** A plan without the answers of a host would lack the ids and ports of its containers, and be refused when they arrive. */
-async function waitForLateHosts(collector: Collector, io: CommandIo): Promise<void> {
-  const late = () => lateHosts(collector.snapshot());
-  if (late().length === 0 || io.signal.aborted) return;
-  sayingTo(io)([`waiting for ${late().join(', ')} to answer`]);
-  const {promise, resolve} = Promise.withResolvers<void>();
-  const unsubscribe = collector.subscribe(() => {
-    if (late().length === 0) resolve();
-  });
-  await withinMs(untilAborted(promise, io.signal), answerMs).finally(unsubscribe);
 }
 
 /** Shows the checks and the plan of an action, asks, runs it, and returns the exit status. */
@@ -127,7 +117,7 @@ export async function confirmAndFollow(
     if (options.json) io.stdout(`${jsonText(actionDocument(run), 2)}\n`);
     return actionStatus[run.outcome?.kind ?? 'unknown'];
   };
-  const first = situation();
+  const first = await waitForChecks(wouldBegin(action, options.force), {collector, situation}, io);
   const identity = action.identity(first);
   const opened = openAction(action, first, options.force);
   say(shownPlanLines(opened, first, options.details === true || options.dryRun || options.json));

@@ -78,7 +78,7 @@ export async function followAction(
         },
         situation,
         readSetup: async () => collector.readSetup?.(),
-        subscribe: listener => watch(collector, listener),
+        subscribe: listener => watchWithClock(collector, listener),
         now: Date.now,
         onChange: change,
       },
@@ -92,7 +92,7 @@ export async function followAction(
 }
 
 /** Calls the listener at every new snapshot, and once a second because ages and countdowns change. */
-function watch(collector: Collector, listener: () => void): () => void {
+export function watchWithClock(collector: Collector, listener: () => void): () => void {
   const unsubscribe = collector.subscribe(listener);
   const clock = setInterval(listener, tickMs);
   return () => {

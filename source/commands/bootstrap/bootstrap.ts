@@ -1,6 +1,6 @@
 import type {Situation} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
-import {openAction, refusedRun} from '../../actions/run/action-run.ts';
+import {forbidding, openAction, refusedRun} from '../../actions/run/action-run.ts';
 import {inspectHosts} from '../../bootstrap/apply/inspect-hosts.ts';
 import type {Agrees} from '../../bootstrap/changes/plan-action.ts';
 import {switchoverSentence} from '../../bootstrap/changes/primary-away.ts';
@@ -29,6 +29,7 @@ import {actionStatus, confirmAndFollow} from '../act/act.ts';
 import {actionDocument} from '../act/action-document.ts';
 import {outcomeLine, type ProgressEntry} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
+import {waitForChecks, waitForLateHosts} from '../act/wait-for-checks.ts';
 import {configurationStatus, unreachableStatus} from '../command-line/exit-status.ts';
 import {isDemoFile} from '../demo/demo-access.ts';
 import type {CommandIo} from '../io/command-io.ts';
@@ -84,6 +85,7 @@ export async function bootstrap(
     await collector.settled(answerMs);
     if (options.teardown !== undefined)
       return await teardownCommand({cluster, configuration, collector, record}, options, io);
+    await waitForLateHosts(collector, io);
     const recovery = await recoveryAction(whole, options, options.config, io.signal);
     if (recovery !== undefined)
       return await confirmAndFollow(recovery, {...options, dryRun: options.plan}, {collector, situation}, io, record);
@@ -121,13 +123,16 @@ async function confirmAndRun(proposed: Proposed, options: BootstrapOptions, conn
   const warn = (line: string) => io.stderr(`${line}\n`);
   const ask = isDemoFile(options.config ?? '') ? undefined : io.ask;
   const action = wholeBootstrap(proposed, {title, warn, ask, agrees, forced: options.force, wasRead: !yes && !isIdle});
-  const opened = openAction(action, situation(), options.force);
+  const parts = [proposed.forgetting ?? [], proposed.changes].flat();
+  const passes = (at: Situation) => parts.every(part => forbidding(openAction(part, at).checks, false) === undefined);
+  const now = await waitForChecks(passes, connected, io);
+  const opened = openAction(action, now, options.force);
   const refuse = (reason: string) => {
     if (!options.plan) record.record(refusedRun(opened, `${reason}; nothing was changed`));
     return refused;
   };
 
-  const refusals = printPlan(proposed, options, connected, print).filter(check => check.result === 'fail');
+  const refusals = printPlan(proposed, options, now, io, print).filter(check => check.result === 'fail');
   const [first] = refusals;
   if (first !== undefined) print(`\n${[...wrongLines(refusals), refusedLine(refusals)].join('\n')}\n`);
   if (found.surveys.every(survey => survey.unreachable !== undefined)) return unreachableStatus;
@@ -159,6 +164,7 @@ async function confirmAndRun(proposed: Proposed, options: BootstrapOptions, conn
   const onProgress = ({seconds, text, transfer: progress}: ProgressEntry) => {
     if (options.json) io.stdout(`${jsonText({seconds, text: text.trim(), ...(progress && {progress})})}\n`);
   };
+  if (io.signal.aborted) return refuse('it was interrupted');
   const run = await followAction(opened, '', situation, through, record, {...io, onProgress});
   const {kind = 'unknown', message = ''} = run.outcome ?? {};
   const seconds = Math.round(((run.endedAt ?? 0) - (run.startedAt ?? 0)) / 100) / 10;
@@ -173,13 +179,13 @@ async function confirmAndRun(proposed: Proposed, options: BootstrapOptions, conn
 function printPlan(
   proposed: Proposed,
   options: BootstrapOptions,
-  {situation, io}: Connected,
+  now: Situation,
+  io: CommandIo,
   print: (text: string) => void,
 ) {
   const {cluster, checks, plan, storing} = proposed.found;
   // The plan of a stale file would revert newer changes, and so would the advice of its other checks.
   if (storing?.kind === 'stale' && !options.json) return storing.checks;
-  const now = situation();
   const forgetting = proposed.forgetting && openAction(proposed.forgetting, now);
   const changes = proposed.changes.map(change => openAction(change, now));
   if (options.json) {

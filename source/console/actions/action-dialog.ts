@@ -1,8 +1,9 @@
-import type {Action} from '../../actions/action.ts';
-import {placeOf} from '../../actions/checks/cluster-facts.ts';
+import type {Action, Situation} from '../../actions/action.ts';
+import {monitorOf, placeOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
 import type {ActionAdapters} from '../../actions/run/action-adapters.ts';
 import {type ActionRun, confirmationOf, openAction} from '../../actions/run/action-run.ts';
 import {executeAction} from '../../actions/run/execute-step.ts';
+import {outwait, reasonToWait} from '../../actions/run/outwait.ts';
 import {runAction} from '../../actions/run/run-action.ts';
 import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {operatorName} from '../../audit/operator.ts';
@@ -54,9 +55,14 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
   let leave = new AbortController();
   let ending: Promise<unknown> = Promise.resolve();
   let unseen: ActionRun | undefined;
-  /** The last action that the user chose before all hosts had answered. A silent host delays only the first dialog. */
+  /** The last action that the user chose, whose dialog may still wait for an answer. A silent host delays only the first dialog. */
   let awaited: Action | undefined;
   let hasWaited = false;
+
+  const subscribe: ActionAdapters['subscribe'] = listener =>
+    store.subscribe((state, before) =>
+      state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),
+    );
 
   function start(action: Action, forced = false): void {
     const running = store.getState().action;
@@ -64,7 +70,7 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
       showRun();
       return;
     }
-    if (hasWaited || unreadHosts(collector.snapshot()).length === 0) openIfAvailable(action, forced);
+    if (hasWaited || unreadHosts(collector.snapshot()).length === 0) void openWhenPlannable(action, forced);
     else void openWhenHostsAreRead(action, forced);
   }
 
@@ -78,6 +84,24 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
     if (awaited !== action || !isStillOn(from)) return;
     set({notice: undefined}, false);
     start(action, forced);
+  }
+
+  /** An open dialog repeats its checks, but keeps its plan. */
+  async function openWhenPlannable(action: Action, forced: boolean): Promise<void> {
+    const isPlannable = (at: Situation) => {
+      const reading = monitorOf(at);
+      return action.available(at).available && (reading === undefined || primaryOf(reading) !== undefined);
+    };
+    awaited = action;
+    if (reasonToWait(isPlannable, situation()) !== undefined) {
+      const from = context.screen();
+      const isLeft = () => awaited !== action || !isStillOn(from);
+      const say = (what: string) => notify(`${action.title}: waiting for ${what}`, 'info');
+      await outwait(isPlannable, {situation, subscribe}, say, isLeft);
+      if (isLeft()) return;
+      set({notice: undefined}, false);
+    }
+    openIfAvailable(action, forced);
   }
 
   /** A dialog does not open late if the user has left the screen or is typing. */
@@ -145,10 +169,7 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
       },
       situation,
       ...(collector.readSetup && {readSetup}),
-      subscribe: listener =>
-        store.subscribe((state, before) =>
-          state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),
-        ),
+      subscribe,
       now,
       onChange: changed => set({action: changed}, true),
     };

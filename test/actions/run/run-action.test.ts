@@ -139,7 +139,9 @@ describe('an action from its confirmation to its outcome', () => {
     const opened = openAction(switchover, cluster.situation());
     const identity = switchover.identity(cluster.situation());
     await cluster.see(withNodes([monitorNode(1), monitorNode(2), monitorNode(3, {reportAgeSeconds: 30})]), 2000);
-    const run = await runAction(opened, identity, cluster.adapters);
+    const ended = runAction(opened, identity, cluster.adapters);
+    await cluster.see(withNodes([monitorNode(1), monitorNode(2), monitorNode(3, {reportAgeSeconds: 31})]), 1000);
+    const run = await ended;
     expect(run.outcome?.kind).toBe('refused');
     expect(run.outcome?.message).toContain('R07');
     expect(cluster.executed).toEqual([]);

@@ -1,0 +1,39 @@
+import type {Situation} from '../../actions/action.ts';
+import {outwait} from '../../actions/run/outwait.ts';
+import {untilAborted, withinMs} from '../../scheduling/timer.ts';
+import {safeLine} from '../../text/safe-line.ts';
+import type {Collector} from '../../watch/collector.ts';
+import {answerMs, lateHosts} from '../../watch/settled.ts';
+import type {CommandIo} from '../io/command-io.ts';
+import {watchWithClock} from './follow-action.ts';
+
+/** Resolves with the situation from which a command plans, or refuses. */
+export function waitForChecks(
+  passes: (situation: Situation) => boolean,
+  {collector, situation}: {collector: Collector; situation(): Situation},
+  io: CommandIo,
+): Promise<Situation> {
+  const subscribe = (listener: () => void) => watchWithClock(collector, listener);
+  return outwait(
+    passes,
+    {situation, subscribe},
+    what => sayWaiting(what, io),
+    () => io.signal.aborted,
+  );
+}
+
+function sayWaiting(what: string, io: CommandIo): void {
+  io.stderr(`waiting for ${safeLine(what)}\n`);
+}
+
+/** A plan without the answers of a host would lack the ids and ports of its containers, and be refused when they arrive. */
+export async function waitForLateHosts(collector: Collector, io: CommandIo): Promise<void> {
+  const late = () => lateHosts(collector.snapshot());
+  if (late().length === 0 || io.signal.aborted) return;
+  sayWaiting(`${late().join(', ')} to answer`, io);
+  const {promise, resolve} = Promise.withResolvers<void>();
+  const unsubscribe = collector.subscribe(() => {
+    if (late().length === 0) resolve();
+  });
+  await withinMs(untilAborted(promise, io.signal), answerMs).finally(unsubscribe);
+}
