@@ -122,3 +122,6 @@ export async function readAddress(
     ? good(url)
     : bad('configuration', `${placeName(address)} has no ${scheme} or ${scheme}s URL in it`);
 }
+
+/** A bootstrap lists in this variable the positions of the receivers that `serve --test` leaves out, such as `0,2`. */
+export const testedReceiversVariable = 'PGAF_TESTED_RECEIVERS';

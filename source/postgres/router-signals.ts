@@ -23,6 +23,9 @@ export function checkName(poolSize: number | undefined): string {
 /** Matches the checks of the routers with a pool. */
 export const isPoolCheck = `application_name ~ '^${poolCheck}(-[0-9]+)?$'`;
 
+/** Matches the checks of all routers. */
+export const isRouterCheck = `(application_name = '${check}' or ${isPoolCheck})`;
+
 /** The signal of pgaf, or an empty text. Only the superuser that initdb has created counts. The function needs no privilege on a view. */
 export const signalQuery = `(select coalesce(min(application_name), '') from pg_stat_get_activity(null) where application_name in ('${pause}', '${resume}') and usesysid = 10)`;
 

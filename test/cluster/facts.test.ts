@@ -143,8 +143,11 @@ test.each<[string, Seen, string]>([
 test.each([
   ['10.0.1.5', 1],
   ['127.0.0.2', 0],
+  ['10.0.1.6', 0],
 ])('a switchover with a client from %s has %i warnings about it', (address, count) => {
-  const checks = switchover.of({}).preflight(judged({primary: {sessions: [sessions({address})]}}).situation);
+  const checks = switchover
+    .of({})
+    .preflight(judged({primary: {sessions: [sessions({address})], routers: ['10.0.1.6']}}).situation);
   expect(checks.filter(({id}) => id === 'direct-clients')).toHaveLength(count);
 });
 

@@ -9,11 +9,11 @@ import {nodeIn, nodePlaces, placeOf} from './cluster-facts.ts';
 
 /** Warns of clients that come to the primary through no known router. The server cannot tell whether they know the other nodes. */
 export function directClients(situation: Situation, primary: MonitorNode | undefined): readonly Check[] {
-  const {sessions = [], pools = []} = current(placeOf(situation, primary?.name)?.host.seldom)?.clients ?? {};
+  const {sessions = [], routers = []} = current(placeOf(situation, primary?.name)?.host.seldom)?.clients ?? {};
   const ofRouters = nodePlaces(situation).flatMap(place =>
     place.host.router ? [place.host.address, nodeIn(situation, place)?.host] : [],
   );
-  const direct = sessions.filter(({address}) => ![localSource, ...pools, ...ofRouters].includes(address));
+  const direct = sessions.filter(({address}) => ![localSource, ...routers, ...ofRouters].includes(address));
   if (direct.length === 0) return [];
   const names = fewNames([...new Set(direct.map(clientWords))]);
   return [

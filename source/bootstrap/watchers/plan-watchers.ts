@@ -3,14 +3,19 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import {failedCheck, type HostCheck} from '../checks/host-check.ts';
 import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
 import {surveyWatcher, type WatcherSurvey} from './survey-watchers.ts';
-import {hashOf, knownHosts, type WatcherSupplies, watcherConfiguration} from './watcher-files.ts';
+import {hashOf, knownHosts, receiverHashes, type WatcherSupplies, watcherConfiguration} from './watcher-files.ts';
 
 /**
  * What a bootstrap does about the watchers. `current`: they match the configuration, so only an update renews them. `kept`: this machine lacks a part of
  * what they have, so they stay as they are.
  */
 export type WatchersPlan = {surveys: readonly WatcherSurvey[]; checks: readonly HostCheck[]} & (
-  | {kind: 'start' | 'current'; settings: string; secrets: readonly string[]}
+  | {
+      kind: 'start' | 'current';
+      settings: string;
+      secrets: readonly string[];
+      receivers: readonly {hash: string; isTested: boolean}[];
+    }
   | {kind: 'remove' | 'none'}
   | {kind: 'kept'; why: string}
 );
@@ -80,5 +85,13 @@ export function watchersPlan(
         'make that file readable, or write `watch: false`',
       ),
     );
-  return {kind: surveys.every(isCurrent) ? 'current' : 'start', settings, secrets: secrets.value, surveys, checks};
+  const areCurrent = surveys.every(isCurrent);
+  // An earlier pgaf has sent its test when it started these watchers.
+  const wereTested = areCurrent && surveys.every(({tested}) => tested === undefined);
+  const receivers = receiverHashes(configuration, secrets.value).map(hash => ({
+    hash,
+    isTested: wereTested || surveys.some(({tested}) => tested?.includes(hash)),
+  }));
+  const kind = areCurrent && receivers.every(({isTested}) => isTested) ? 'current' : 'start';
+  return {kind, settings, receivers, secrets: secrets.value, surveys, checks};
 }

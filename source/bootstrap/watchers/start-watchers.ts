@@ -1,6 +1,7 @@
 import type {Progress, Situation, Step, StepTools} from '../../actions/action.ts';
 import {inOrderOfLead, watcherName, workingWatchers} from '../../cluster/readings/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
+import {testedReceiversVariable} from '../../config/receivers.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
 import {installArchive, surveyForInstallation} from '../../install/install-on-host.ts';
@@ -14,7 +15,7 @@ import {newestStored} from './plan-storing.ts';
 import {sectionsOf, type WatchersPlan} from './plan-watchers.ts';
 import {watcherLabel} from './survey-watchers.ts';
 import {connectionTrial, messageTrial, tryWatcher, type WatcherTrial} from './try-watcher.ts';
-import {consoleConfigurationStep, consoleKeyStep, installConsole} from './vm-console.ts';
+import {consoleConfigurationStep, consoleKeyStep, installConsole, testedReceiversStep} from './vm-console.ts';
 import {
   authorizedLine,
   authorizeScript,
@@ -48,7 +49,7 @@ export function startSteps(
   {configuration, adapters}: BootstrapWork,
   {cluster, surveys: hostSurveys, storing}: Inspection,
   supplies: WatcherSupplies,
-  {kind, surveys, settings, secrets, key}: Wanted,
+  {kind, surveys, settings, secrets, receivers, key}: Wanted,
   noConsole: (why: string) => void,
 ): readonly Step[] {
   const name = watcherName(cluster);
@@ -70,8 +71,8 @@ export function startSteps(
       return connection === undefined ? bad('not-connected', `${host} is not connected`) : work(connection, tools);
     },
   });
-  const trial = (host: string, what: WatcherTrial): Step => {
-    const argv = [...inVolume(host, 'host'), ...watcherProgram, ...what.words];
+  const trial = (host: string, what: WatcherTrial, ...variables: readonly string[]): Step => {
+    const argv = [...inVolume(host, 'host'), ...variables, ...watcherProgram, ...what.words];
     return {...step(host, what.title, argv), ...onHost(host, (on, {signal}) => tryWatcher(on, argv, what, signal))};
   };
   const input = writeFilesScript({
@@ -94,7 +95,18 @@ export function startSteps(
     ...['--volume', `${name}:${watcherHome}`, '--env', `PGAF_WATCHER=${host}`],
     ...['--entrypoint', 'env', cluster.image, ...watcherProgram, 'serve'],
   ];
-  const isTested = kind === 'start' && sectionsOf(configuration).includes('notify');
+  const hashes = receivers.map(({hash}) => hash);
+  const tested = receivers.flatMap(({hash, isTested}) => (isTested ? hash : []));
+  const skipped = `${testedReceiversVariable}=${receivers.flatMap(({isTested}, index) => (isTested ? index : [])).join()}`;
+  const testSteps = (host: string): readonly Step[] => {
+    if (tested.length < hashes.length)
+      return [
+        trial(host, messageTrial, skipped),
+        ...surveys.map(each => testedReceiversStep(each.host, cluster.name, hashes)),
+      ];
+    const callsHeartbeat = kind === 'start' && hashes.length > 0 && configuration.heartbeat !== undefined;
+    return callsHeartbeat ? [trial(host, {...messageTrial, title: 'call the heartbeat'}, skipped)] : [];
+  };
   return [
     ...surveys.flatMap(({host}) => [
       {
@@ -102,7 +114,7 @@ export function startSteps(
         ...onHost(host, (on, tools) => copyProgram(behind(on, inVolume(host)), supplies, tools)),
       },
       {...step(host, "write the watcher's configuration, key and secrets", [...inVolume(host), 'sh', '-s']), input},
-      consoleKeyStep(host, cluster.name, key, knownHosts(cluster, surveys)),
+      consoleKeyStep(host, cluster.name, key, knownHosts(cluster, surveys), tested),
       ...(storing?.kind === 'current' ? [consoleConfigurationStep(host, storing.stored, configuration, surveys)] : []),
     ]),
     ...surveys.flatMap(survey => [
@@ -128,7 +140,7 @@ export function startSteps(
       }),
     })),
     // After their start, so that a receiver that fails does not stop the backups.
-    ...(isTested ? hosts.slice(0, 1) : []).map(host => trial(host, messageTrial)),
+    ...hosts.slice(0, 1).flatMap(testSteps),
     {
       ...step(cluster.monitor.host, '', []),
       title: 'wait until one watcher leads',

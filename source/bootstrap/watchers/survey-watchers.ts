@@ -4,6 +4,7 @@ import {parseStored, type StoredConfiguration} from '../../config/shared/stored-
 import {storedConfigurationArgv} from '../../docker/watcher/watcher-volume.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {projectName} from '../files/compose-project.ts';
 import {keyMark, type SshdFacts} from './watcher-files.ts';
 
 /** The label of a watcher's container: the hash of its settings, the hash of its key, and the sections of the configuration that it has. */
@@ -14,11 +15,14 @@ export type WatcherSurvey = SshdFacts & {
   /** The public key that authorized_keys has for the watchers. */
   authorizedKey: string | undefined;
   hasVolume: boolean;
+  /** The hashes of the receivers that have accepted a test alert from a VM. An earlier pgaf kept none. */
+  tested?: readonly string[] | undefined;
   stored?: StoredConfiguration | undefined;
 };
 
-/** Prints facts about the watcher of a host. Arguments: its name, the mark of its key, and the docker command. */
-export const watcherSurveyScript = `name=$1 mark=$2; shift 2
+/** Prints facts about the watcher of a host. Arguments: its name, the mark of its key, the folder of its console, and the docker command. */
+export const watcherSurveyScript = `name=$1 mark=$2 console=$HOME/.config/pgaf/clusters/$3; shift 3
+sed 's/^/tested /' "$console/tested-receivers" 2>/dev/null
 echo "sshd $SSH_CONNECTION"
 awk '{print "host-key", $1, $2}' /etc/ssh/ssh_host_*_key.pub 2>/dev/null
 MARK=$mark awk '$NF == ENVIRON["MARK"] {print "authorized", $(NF - 1)}' "$HOME/.ssh/authorized_keys" 2>/dev/null
@@ -32,7 +36,16 @@ export async function surveyWatcher(
   connection: Pick<HostConnection, 'run'> | undefined,
 ): Promise<Outcome<WatcherSurvey>> {
   const name = watcherName(cluster);
-  const argv = ['sh', '-c', watcherSurveyScript, 'watcher', name, keyMark(cluster), ...docker];
+  const argv = [
+    'sh',
+    '-c',
+    watcherSurveyScript,
+    'watcher',
+    name,
+    keyMark(cluster),
+    projectName(cluster.name),
+    ...docker,
+  ];
   const ran = (await connection?.run(argv, {deadlineMs: 15_000})) ?? bad('not-connected', `${host} is not connected`);
   if (!ran.ok) return ran;
   if (ran.value.exitCode !== 0) return bad('command-failed', `Docker on ${host}: ${ran.value.stderr.trim()}`);
@@ -53,6 +66,7 @@ export async function surveyWatcher(
     hostKeys: all('host-key').map(words => words.join(' ')),
     authorizedKey: all('authorized')[0]?.[0],
     hasVolume,
+    tested: all('tested')[0],
     stored: parseStored(stored?.value.stdout ?? ''),
     container: label === undefined ? undefined : {isRunning: state === 'running', settings, key, sections},
   });

@@ -17,7 +17,12 @@ function folderOf(cluster: string): string {
   return `~/.config/pgaf/clusters/${projectName(cluster)}`;
 }
 
-function consoleStep(host: string, cluster: string, task: 'configure' | 'key' | 'remove', title: string): Step {
+function consoleStep(
+  host: string,
+  cluster: string,
+  task: 'configure' | 'key' | 'note' | 'remove',
+  title: string,
+): Step {
   const argv = ['sh', '-c', consoleScript, 'console', task, projectName(cluster)];
   return {host, title: `${host}: ${title}`, argv, isRepeatable: true, deadlineSeconds: 120};
 }
@@ -51,13 +56,27 @@ export function consoleKeyStep(
   cluster: string,
   key: {private: string; public: string},
   knownHosts: string,
+  tested: readonly string[],
 ): Step {
   const input = writeScript([
     ['key.pub', key.public],
     ['key', key.private],
     ['known_hosts', knownHosts],
+    testedFile(tested),
   ]);
   return {...consoleStep(host, cluster, 'key', 'write the key of its console'), input};
+}
+
+/** Every VM remembers the receivers that work, because any VM may be replaced. */
+export function testedReceiversStep(host: string, cluster: string, hashes: readonly string[]): Step {
+  return {
+    ...consoleStep(host, cluster, 'note', 'note that the receivers work'),
+    input: writeScript([testedFile(hashes)]),
+  };
+}
+
+function testedFile(hashes: readonly string[]): readonly [path: string, text: string] {
+  return ['tested-receivers', `${hashes.join(' ')}\n`];
 }
 
 export function consoleRemovalStep(host: string, cluster: string): Step {

@@ -39,6 +39,12 @@ export async function readWatcherSecrets(
   return read.find(each => !each.ok) ?? good(read.flatMap(each => (each.ok ? each.value : [])));
 }
 
+/** A hash for each receiver of the watchers, in their order, which changes with its address or its secrets. */
+export function receiverHashes(cluster: ClusterConfiguration, secrets: readonly string[]): readonly string[] {
+  const withValue = (secret: Secret) => ({file: secrets[secretsIn(cluster).indexOf(secret)] ?? ''});
+  return (portableReceivers(cluster.notify, withValue) ?? []).map(receiver => hashOf(receiver));
+}
+
 function addressOf({monitor, nodes}: DesiredCluster, host: string): string | undefined {
   return [...nodes, monitor].find(each => each.host === host)?.address;
 }

@@ -9,6 +9,8 @@ export type ClientsReading = {
   sessions?: readonly Sessions[];
   /** The addresses of the routers with a pool that ask this server. */
   pools?: readonly string[];
+  /** The addresses of all routers that are connected, also those on an application's machine. */
+  routers?: readonly string[];
   /** The same pools in detail. A recording may have only their addresses. */
   askingPools?: readonly AskingPool[];
   barriers?: readonly Barrier[];

@@ -42,7 +42,7 @@ export function clientFacts({snapshot}: Evidence, served: readonly Served[]): re
   const read = served.filter(({node, clients}) => clients === current(node.host?.seldom)?.clients);
   if (read.length === 0) return [];
   const none = `none is connected${read.length < served.length ? ` to ${fewNames(read.map(({node}) => node.name))}` : ''}`;
-  const routers = [localSource, ...served.flatMap(({clients}) => clients.pools ?? [])];
+  const routers = [localSource, ...served.flatMap(({clients}) => clients.routers ?? clients.pools ?? [])];
   const nodes = served.flatMap(({node, clients: {sessions = []}}) => {
     const [most] = sessions;
     if (most === undefined) return [];

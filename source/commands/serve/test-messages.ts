@@ -1,4 +1,4 @@
-import {type Address, receiverName} from '../../config/receivers.ts';
+import {type Address, receiverName, testedReceiversVariable} from '../../config/receivers.ts';
 import {bad} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {send} from '../../serve/alerts/delivery/send.ts';
@@ -36,7 +36,9 @@ export async function testMessages(flags: Flags, io: CommandIo): Promise<number>
     return failure === undefined;
   };
   const testHeartbeat = (address: Address) => report(callHeartbeat(address, process.env), 'the heartbeat has answered');
-  const attempts = [...Map.groupBy(all, ({receiver}) => JSON.stringify(receiver)).values()].flatMap(group =>
+  const tested = process.env[testedReceiversVariable]?.split(',') ?? [];
+  const untested = all.filter((_, index) => !tested.includes(String(index)));
+  const attempts = [...Map.groupBy(untested, ({receiver}) => JSON.stringify(receiver)).values()].flatMap(group =>
     group.slice(0, 1).map(({receiver}) => {
       const message = testAlert(
         group.map(({name}) => name),

@@ -1,5 +1,5 @@
 import {routerRole} from '../../cluster/readings/router-reading.ts';
-import {isAsking, isPoolCheck} from '../router-signals.ts';
+import {isAsking, isPoolCheck, isRouterCheck} from '../router-signals.ts';
 import {logEnd, messagesQuery} from './log-queries.ts';
 
 /** Matches sessions that wait for another transaction's lock. Advisory locks are left out, because applications wait for them on purpose. */
@@ -50,6 +50,9 @@ select jsonb_agg(s) from (
 const pools = `
 select jsonb_agg(jsonb_build_object('address', host(client_addr), 'role', usename, 'name', application_name) order by client_addr)
   from pg_stat_activity where ${isPoolCheck} and ${isAsking}`;
+
+const routers = `
+select jsonb_agg(distinct jsonb_build_object('address', host(client_addr))) from pg_stat_activity where ${isRouterCheck}`;
 
 const ordinaryRoles = `pg_roles where rolcanlogin and not rolsuper and rolname not like 'pgautofailover%' and rolname <> 'autoctl_node'`;
 const ordinaryDatabases = `pg_database where not datistemplate and datconnlimit <> -2 and datname <> 'postgres'`;
@@ -172,6 +175,7 @@ select jsonb_build_object('bytes', t.bytes, 'session', (select ${culprit} from p
 export const clientsQueries = {
   sessions,
   pools,
+  routers,
   only,
   barriers,
   blocker,

@@ -25,6 +25,7 @@ export function parseClients(row: JsonObject): ClientsReading {
     newestSeconds: number(each.newest) ?? 0,
   }));
   const askingPools = records(row.pools).map(parsePool);
+  const routers = records(row.routers).flatMap(({address}) => text(address) ?? []);
   const barriers = records(row.barriers).flatMap(parseBarrier);
   const counters = records(row.counters).map(parseCounter);
   const {messages, errors, rareErrors} = parseLog(record(row.log));
@@ -42,6 +43,7 @@ export function parseClients(row: JsonObject): ClientsReading {
     only: parseParty(record(row.only)),
     ...(sessions.length === 0 ? {} : {sessions}),
     ...(askingPools.length === 0 ? {} : {pools: askingPools.map(({address}) => address), askingPools}),
+    ...(routers.length === 0 ? {} : {routers}),
     ...(barriers.length === 0 ? {} : {barriers}),
     ...(counters.length === 0 ? {} : {counters}),
     ...(messages.length === 0 ? {} : {messages}),

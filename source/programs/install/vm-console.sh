@@ -35,6 +35,10 @@ key)
   [ -e former-key ] || cp key former-key
   make_default
   ;;
+note)
+  cd "$base/clusters/$name"
+  sh -s
+  ;;
 remove)
   [ -d "$base/clusters/$name" ] || exit 0
   cd "$base"

@@ -62,3 +62,33 @@ test("a watcher's configuration is valid, and has no path or command of this mac
   });
   expect(text).not.toMatch(/\/home\/a|mail/);
 });
+
+const tested = 'receivers' in first ? first.receivers.map(({hash}) => hash) : [];
+const noted = running.map(each => ({...each, tested}));
+const withSlack: ClusterConfiguration = {
+  ...watched,
+  notify: [
+    {kind: 'slack', address: {environment: 'SLACK'}},
+    {kind: 'ntfy', address: {file: '/home/b/topic'}},
+  ],
+};
+
+test.each([
+  ['a new cluster', watched, secrets, bare, 'start', [true]],
+  ['an update', watched, secrets, noted, 'current', [false]],
+  ['an update from an earlier pgaf', watched, secrets, running, 'current', [false]],
+  ['a replaced VM', watched, secrets, [...bare.slice(0, 1), ...noted.slice(1)], 'start', [false]],
+  ['a changed secret', watched, good(['https://ntfy.sh/other']), noted, 'start', [true]],
+  [
+    'an added receiver',
+    withSlack,
+    good(['https://slack.test/a', 'https://ntfy.sh/S3cret']),
+    noted,
+    'start',
+    [true, false],
+  ],
+  ['a test that has failed', watched, secrets, withSecond({tested: []}), 'start', [true]],
+])('the receivers that get a test alert after %s', (_name, configuration, read, surveys, kind, getsOne) => {
+  const receivers = getsOne.map(gets => ({isTested: !gets}));
+  expect(watchersPlan(configuration, orders, read, surveys)).toMatchObject({kind, receivers});
+});

@@ -1,3 +1,6 @@
+import {surveyWatcher} from '../../../source/bootstrap/watchers/survey-watchers.ts';
+import {testedReceiversStep} from '../../../source/bootstrap/watchers/vm-console.ts';
+import {openLocalHost} from '../../docker/local-host.ts';
 import {execFileSync} from 'node:child_process';
 import {createHash} from 'node:crypto';
 import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
@@ -54,4 +57,15 @@ test('the removal of one cluster leaves the other', () => {
   for (const cluster of ['orders', 'billing']) install(cluster);
   run('remove', 'billing');
   expect([read('config.yaml'), existsSync(path('clusters/billing'))]).toEqual([orders, false]);
+});
+
+test('a survey reads the receivers that a VM has noted as tested', async () => {
+  const {home, install} = account();
+  install('orders');
+  const host = openLocalHost('vm1', {PATH: process.env.PATH, HOME: home});
+  const survey = () => surveyWatcher({name: 'orders'}, {name: 'vm1', docker: ['true']}, host);
+  expect(await survey()).toMatchObject({value: {tested: undefined}});
+  const {argv, input = ''} = testedReceiversStep('vm1', 'orders', ['aa', 'bb']);
+  await host.run(argv, {stdin: input, deadlineMs: 60_000});
+  expect(await survey()).toMatchObject({value: {tested: ['aa', 'bb']}});
 });
