@@ -2,7 +2,9 @@ import {noLock} from '../../monitor/kept-lock.ts';
 import {errorText} from '../../outcome/outcome.ts';
 import type {Action, ActionOutcome} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
-import {type ActionRun, concernsWrites, openAction} from './action-run.ts';
+import {type ActionRun, concernsWrites, mayRun, openAction} from './action-run.ts';
+import {durableOutcome} from './durable-outcome.ts';
+import {outwait} from './outwait.ts';
 import {clockOf, measureWrites} from './state-changes.ts';
 
 type RunOne = (
@@ -34,11 +36,18 @@ export async function runParts(
   const ofPart: ActionAdapters = {
     ...adapters,
     lock: () => Promise.resolve(noLock),
+    sync: undefined,
     onChange: run =>
       show(run.phase === 'ended' ? {...run, phase: 'running', outcome: undefined, endedAt: undefined} : run),
   };
 
   async function perform(part: Action, forced = false): Promise<ActionOutcome> {
+    await outwait(
+      now => mayRun(openAction(part, now, forced)),
+      adapters,
+      waitFor,
+      () => signal.aborted,
+    );
     const run = await runOne(openAction(part, situation(), forced), part.identity(situation()), ofPart, signals);
     ended.push(run);
     return run.outcome ?? {kind: 'unknown', message: 'not known'};
@@ -46,13 +55,15 @@ export async function runParts(
 
   show(shown);
   const unsubscribe = adapters.subscribe(() => writes(situation()));
-  const outcome = await conduct({
+  const waitFor = (waitingFor: string) => show({...shown, waitingFor});
+  const conducted = await conduct({
     perform,
     situation,
-    waitFor: waitingFor => show({...shown, waitingFor}),
+    waitFor,
     signal,
   }).catch((error): ActionOutcome => ({kind: 'failed', message: `an error in pgaf: ${errorText(error)}`}));
   unsubscribe();
+  const outcome = await durableOutcome(whole.action, conducted, adapters, signals, waitFor);
   show({
     ...shown,
     action: whole.action,
