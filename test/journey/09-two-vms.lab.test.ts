@@ -12,7 +12,7 @@ chapter(
     await power('off', primary, standby);
     const offAt = Date.now();
     await theConsole().waitFor(/^.* NO WRITES[\s\S]*report_lsn/);
-    await untilAlert(since, /writes are down|cannot reach|isolated/);
+    await untilAlert(since, /writes are down|cannot see whether writes work/);
     const {exitCode, stdout} = await attempt('triage');
     expect(exitCode, stdout).toBe(2);
     for (const {host} of [primary, standby]) expect(stdout).toContain(host);

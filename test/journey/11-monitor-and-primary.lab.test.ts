@@ -44,7 +44,7 @@ chapter(
     await power('on', behind, newest, lost);
     expect(await nextCommit()).toMatchObject({node: newest.name});
     const isFenced = async () =>
-      (await typed(`docker logs ${lost.container} 2>&1 | grep -q 'is fenced'`, lost.host)).exitCode === 0;
+      (await typed(`docker logs --tail 1 ${lost.container} 2>&1 | grep -q 'is fenced'`, lost.host)).exitCode === 0;
     await waitUntil('the old primary is fenced', 3 * minutes, isFenced, 1000);
     expect(await ask(lost, 'select 1')).not.toBe('1');
     await expectAccounts(gap, result);

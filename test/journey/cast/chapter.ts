@@ -17,6 +17,10 @@ export function chapter(title: string, play: (roles: Roles) => Promise<void>): v
     const alertsBefore = phone.got.length;
     try {
       await play(roles);
+    } catch (error) {
+      // The wait for the cluster can take minutes.
+      console.log(`  ${error}`);
+      throw error;
     } finally {
       whole = endFaults().then(expectWhole);
       await expect.soft(whole).resolves.toBeDefined();
