@@ -9,8 +9,9 @@ export type WriteWatch = {
   /** Everything before this time is recorded already, or precedes the observer. */
   countedUntil?: number | undefined;
   proof?: Proof | undefined;
-  /** The last commit of the standbys, if it has stood still since the proof. */
+  /** The last commit of the standbys, if it has stood still since the proof, and when that was first seen. */
   quietSince?: number | undefined;
+  quietSeenAt?: number | undefined;
 };
 
 type Followed = {watch: WriteWatch; ended: readonly OutageRecord[]};
@@ -33,7 +34,8 @@ export function followWrites(before: WriteWatch, assessed: Assessed, at: number,
   const answers = answersOf(assessed, at);
   const sight: Sight = {assessed, at, answers, isWatcher, reported: reportedOutage(assessed, at)};
   const writer = writerOf(sight);
-  const known = verdict.isCreated === false ? {...before, proof: undefined, quietSince: undefined} : before;
+  const known: WriteWatch =
+    verdict.isCreated === false ? {open: before.open, countedUntil: before.countedUntil} : before;
   const {open, countedUntil} = known;
   if (open !== undefined) {
     if (!worksAgain(open, sight)) return {watch: {countedUntil, open: continued(open, known, sight)}, ended: []};
@@ -87,7 +89,7 @@ function unproven(watch: WriteWatch, {assessed, at, answers}: Sight): WriteWatch
     .sort((one, other) => other.committedAt - one.committedAt);
   if (newest === undefined || newest.answeredAt - newest.committedAt < quietMs) return watch;
   const isNewer = newest.committedAt > (watch.quietSince ?? Number.NEGATIVE_INFINITY) + 1000;
-  return isNewer ? {...watch, quietSince: newest.committedAt} : watch;
+  return isNewer ? {...watch, quietSince: newest.committedAt, quietSeenAt: at} : watch;
 }
 
 /** Whether writes have stopped. A time in which pgaf only cannot see the cluster is no time without writes. */
@@ -127,7 +129,10 @@ function continued(open: OpenOutage, {countedUntil}: WriteWatch, {assessed, at, 
 
 /** Whether writes work again. The answers of the nodes come first: a promoted node is writable before a standby acknowledges its commits. */
 function worksAgain({from, certainAt, refusedAt = {}}: OpenOutage, {assessed, answers}: Sight): boolean {
-  const {verdict: {writable, change}, nodes} = assessed.assessment;
+  const {
+    verdict: {writable, change},
+    nodes,
+  } = assessed.assessment;
   if (writable === false) return false;
   // One answer cannot tell commits that are stuck from a busy server.
   const isDoubtful = ({hasQueue, isFirst, host, at}: Answer) =>
@@ -135,7 +140,10 @@ function worksAgain({from, certainAt, refusedAt = {}}: OpenOutage, {assessed, an
   const isNews = ({at, host}: Answer) => at > Math.max(certainAt ?? from + 1000, refusedAt[host] ?? from);
   // An isolated primary looks healthy whenever no commit waits on it.
   const replaced = writable === true ? undefined : nodes.find(({name}) => name === change?.from)?.host;
-  if (answers.some(answer => answer.isYes === true && answer.host !== replaced && !isDoubtful(answer) && isNews(answer))) return true;
+  if (
+    answers.some(answer => answer.isYes === true && answer.host !== replaced && !isDoubtful(answer) && isNews(answer))
+  )
+    return true;
   return writable === true && !answers.some(answer => answer.isWaiting || (answer.isYes && isDoubtful(answer)));
 }
 
@@ -145,7 +153,7 @@ function missedOutage(
   writer: Answer | undefined,
   sight: Sight,
 ): (OutageRecord & {until: number}) | undefined {
-  const {countedUntil, proof, quietSince} = watch;
+  const {countedUntil, proof, quietSeenAt} = watch;
   const {reported, at, answers} = sight;
   if (reported !== undefined && reported.beganAt > (countedUntil ?? at)) {
     const {beganAt: _, ...outage} = reported;
@@ -154,9 +162,8 @@ function missedOutage(
     return start.bound === 'about' || outage.from - start.from <= togetherMs ? {...outage, ...start} : outage;
   }
   const {opened} = writer ?? {};
-  const workedAt = proof?.provenAt ?? quietSince;
-  if (opened === undefined || workedAt === undefined || opened.at <= workedAt || opened.run === proof?.run)
-    return undefined;
+  const seenAt = Math.max(proof?.provenAt ?? quietSeenAt ?? at, countedUntil ?? 0);
+  if (opened === undefined || opened.at <= seenAt || opened.run === proof?.run) return undefined;
   const start = startOf(watch, sight, opened.at);
   const haveAllStarted = answers.every(each => Math.abs((each.opened?.at ?? opened.at) - opened.at) <= togetherMs);
   if (start.bound !== 'about' && !haveAllStarted && opened.at - start.from > boundedMs) return undefined;

@@ -85,7 +85,7 @@ function hasIncident({incident}: Memory): boolean {
 }
 
 /** An outage of fewer seconds gets no alert of its own once it is over. */
-const briefSeconds = 5;
+const briefSeconds = 3;
 
 /** Reports a new primary or an outage that no other message explains, as after a failover while pgaf did not run. */
 function missedRule(memory: Memory, moment: Moment): RuleResult | undefined {

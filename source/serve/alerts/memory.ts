@@ -54,6 +54,7 @@ const watch = z.object({
     .object({host: z.string(), node: z.string().nullable(), provenAt: z.number(), run: z.number().optional()})
     .optional(),
   quietSince: z.number().optional(),
+  quietSeenAt: z.number().optional(),
 });
 
 /** The time without writes. */

@@ -14,11 +14,12 @@ describe('an action from its confirmation to its outcome', () => {
     const {ended} = await cluster.start();
     await cluster.see(electing, 500);
     expect(cluster.last()?.waitingFor).toContain('pg_node1: draining -> report_lsn');
-    expect(cluster.last()).toMatchObject({withoutWritesSeconds: 0, lacksWrites: true});
+    // The refusal of pg_node1 is half a second old.
+    expect(cluster.last()).toMatchObject({withoutWritesSeconds: 0.5, lacksWrites: true});
     await cluster.see(electing, 1000);
     await cluster.see(switched, 1000);
     // The command still runs, and writes are back: midway between the answers of pg_node2 after 1.3 s and 2.3 s.
-    expect(cluster.last()).toMatchObject({phase: 'running', withoutWritesSeconds: 1.3, lacksWrites: false});
+    expect(cluster.last()).toMatchObject({phase: 'running', withoutWritesSeconds: 1.8, lacksWrites: false});
     cluster.command.resolve(good({exitCode: 0}));
     const run = await ended;
     expect(run.outcome).toEqual({kind: 'done', message: 'pg_node2 is the primary on the monitor, timeline 6'});
@@ -27,7 +28,7 @@ describe('an action from its confirmation to its outcome', () => {
       'draining',
       'secondary',
     ]);
-    expect(run.withoutWritesSeconds).toBe(1.3);
+    expect(run.withoutWritesSeconds).toBe(1.8);
     expect(run.steps.at(-1)).toMatchObject({
       state: 'succeeded',
       exitCode: 0,
@@ -45,7 +46,7 @@ describe('an action from its confirmation to its outcome', () => {
     await cluster.see({...switched, time}, 1000);
     const {startedAt = 0, endedAt = 0, transitions, withoutWritesSeconds} = await ended;
     expect((endedAt - startedAt) / 1000).toBe(15);
-    expect(withoutWritesSeconds).toBe(4);
+    expect(withoutWritesSeconds).toBe(6);
     expect(
       transitions.filter(each => each.node === 'pg_node1').map(({at: moved}) => (moved - startedAt) / 1000),
     ).toEqual([0, 5, 15]);

@@ -17,6 +17,7 @@ import {diceOf} from '../../dice.ts';
 import {seedsOf} from '../../effort.ts';
 import {settledWorld, truth} from '../../simulator/settled-world.ts';
 import {overSsh} from '../over-ssh.ts';
+import {play} from '../play.ts';
 
 /** `off` lose power, and get it back if `returns`. With `losesMonitor`, pgaf never sees the monitor again, as in a recovery. */
 type Fault = {name: string; off?: string[]; returns?: true; commands?: string[]; losesMonitor?: true};
@@ -115,8 +116,38 @@ describe.each(faults)('$name', fault => {
     expectTrue('timeline', total, rows[0]?.bound === 'most');
 
     const report = incidentReport({...laptop, past, witnesses: []}).replaceAll('\\', '');
-    const [, most, minutes = 0, seconds = 0] = /not write for (at most )?(?:(\d+) min ?)?(?:([\d.]+) s)?/.exec(report) ?? [];
+    const [, most, minutes = 0, seconds = 0] =
+      /not write for (at most )?(?:(\d+) min ?)?(?:([\d.]+) s)?/.exec(report) ?? [];
     expectTrue('report', Number(minutes) * 60 + Number(seconds), most !== undefined);
     expect(/(\w+) took over/.exec(report)?.[1] ?? 'pg_node1').toBe(primary);
   });
+});
+
+test('a command that hears the primary last finds no outage in an earlier switchover of an idle cluster', () => {
+  const [first, second] = play(['1 load 0', '8 failover'], 20).slice(-2);
+  if (first === undefined || second === undefined) throw new Error('there are seconds');
+  const primary = first.nodes.find(({name}) => name === first.verdict.primary)?.host;
+  const hosts = first.snapshot.hosts.map(host => (host.name === primary ? {...host, postgres: undefined} : host));
+  const situation = (snapshot: Snapshot, now: number) => ({
+    snapshot,
+    now,
+    assessment: assess(snapshot, now),
+    docker: new Map(),
+  });
+  const measure = measureWrites(situation({...first.snapshot, hosts}, first.now));
+  expect(measure(situation(second.snapshot, second.now))).toEqual({withoutWritesSeconds: null});
+});
+
+test('the open outage in the state of an earlier version is continued', () => {
+  const seconds = play(['2 kill pg_node2', '2 kill pg_node3', '15 start pg_node2'], 30);
+  const gap = {seconds: 0, since: seconds[1]?.now, certainAt: seconds[4]?.now, isUnseen: false, isMost: false};
+  const memory = seconds
+    .slice(10)
+    .reduce(
+      (known, each) => decide(known, {...each, assessment: each}, each.now).memory,
+      memorySchema.parse({...emptyMemory, primary: 'pg_node1', gap}),
+    );
+  const lost = seconds.filter(({writesPossible}) => !writesPossible).length;
+  expect(memory.gap.records).toHaveLength(1);
+  expect(Math.abs(memory.gap.seconds - lost)).toBeLessThanOrEqual(1.5);
 });

@@ -190,7 +190,12 @@ test('only an action that has run and can move the primary is the reason for a s
     },
   });
   const reason = (audit: readonly AuditEntry[]) => eventTimelineOf({events, audit}).failovers.at(-1)?.reason;
-  const others = [entry('shell', null), entry('switchover', 'refused'), entry('reload', 'done'), entry('promote', 'done', endedAt - 10_000)];
+  const others = [
+    entry('shell', null),
+    entry('switchover', 'refused'),
+    entry('reload', 'done'),
+    entry('promote', 'done', endedAt - 10_000),
+  ];
   expect(reason(others)).toBeNull();
   expect(reason([entry('switchover', 'done'), ...others])).toBe('anna: switchover: done after 6 s');
 });
