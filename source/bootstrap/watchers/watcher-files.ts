@@ -39,6 +39,12 @@ export async function readWatcherSecrets(
   return read.find(each => !each.ok) ?? good(read.flatMap(each => (each.ok ? each.value : [])));
 }
 
+/** A hash for each receiver of the watchers, in their order, which changes with its address or its secrets. */
+export function receiverHashes(cluster: ClusterConfiguration, secrets: readonly string[]): readonly string[] {
+  const withValue = (secret: Secret) => ({file: secrets[secretsIn(cluster).indexOf(secret)] ?? ''});
+  return (portableReceivers(cluster.notify, withValue) ?? []).map(receiver => hashOf(receiver));
+}
+
 function addressOf({monitor, nodes}: DesiredCluster, host: string): string | undefined {
   return [...nodes, monitor].find(each => each.host === host)?.address;
 }
@@ -128,4 +134,4 @@ file=$(readlink -f "$file"); trap 'rm -f "$file.pgaf"' EXIT
 cp -p "$file" "$file.pgaf"
 MARK=$1 awk '$NF != ENVIRON["MARK"]' "$file" >"$file.pgaf"
 [ -z "$2" ] || printf '%s\\n' "$2" >>"$file.pgaf"
-sync "$file.pgaf"; mv "$file.pgaf" "$file"`;
+sync "$file.pgaf"; mv "$file.pgaf" "$file"; sync "$(dirname "$file")"`;

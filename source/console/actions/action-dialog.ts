@@ -1,11 +1,13 @@
-import type {Action} from '../../actions/action.ts';
-import {placeOf} from '../../actions/checks/cluster-facts.ts';
+import type {Action, Situation} from '../../actions/action.ts';
+import {monitorOf, placeOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
 import type {ActionAdapters} from '../../actions/run/action-adapters.ts';
 import {type ActionRun, confirmationOf, openAction} from '../../actions/run/action-run.ts';
 import {executeAction} from '../../actions/run/execute-step.ts';
+import {outwait, reasonToWait} from '../../actions/run/outwait.ts';
 import {runAction} from '../../actions/run/run-action.ts';
 import {restsOnSetup} from '../../actions/setup/setup-guards.ts';
 import {operatorName} from '../../audit/operator.ts';
+import {syncDisks} from '../../docker/sync-disks.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {answerMs, unreadHosts} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
@@ -53,9 +55,14 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
   let leave = new AbortController();
   let ending: Promise<unknown> = Promise.resolve();
   let unseen: ActionRun | undefined;
-  /** The last action that the user chose before all hosts had answered. A silent host delays only the first dialog. */
+  /** The last action that the user chose, whose dialog may still wait for an answer. A silent host delays only the first dialog. */
   let awaited: Action | undefined;
   let hasWaited = false;
+
+  const subscribe: ActionAdapters['subscribe'] = listener =>
+    store.subscribe((state, before) =>
+      state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),
+    );
 
   function start(action: Action, forced = false): void {
     const running = store.getState().action;
@@ -63,7 +70,7 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
       showRun();
       return;
     }
-    if (hasWaited || unreadHosts(collector.snapshot()).length === 0) openIfAvailable(action, forced);
+    if (hasWaited || unreadHosts(collector.snapshot()).length === 0) void openWhenPlannable(action, forced);
     else void openWhenHostsAreRead(action, forced);
   }
 
@@ -77,6 +84,24 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
     if (awaited !== action || !isStillOn(from)) return;
     set({notice: undefined}, false);
     start(action, forced);
+  }
+
+  /** An open dialog repeats its checks, but keeps its plan. */
+  async function openWhenPlannable(action: Action, forced: boolean): Promise<void> {
+    const isPlannable = (at: Situation) => {
+      const reading = monitorOf(at);
+      return action.available(at).available && (reading === undefined || primaryOf(reading) !== undefined);
+    };
+    awaited = action;
+    if (reasonToWait(isPlannable, situation()) !== undefined) {
+      const from = context.screen();
+      const isLeft = () => awaited !== action || !isStillOn(from);
+      const say = (what: string) => notify(`${action.title}: waiting for ${what}`, 'info');
+      await outwait(isPlannable, {situation, subscribe}, say, isLeft);
+      if (isLeft()) return;
+      set({notice: undefined}, false);
+    }
+    openIfAvailable(action, forced);
   }
 
   /** A dialog does not open late if the user has left the screen or is typing. */
@@ -135,6 +160,7 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
     leave = new AbortController();
     const adapters: ActionAdapters = {
       execute: (step, onLine, proof) => executeAction(collector, step, onLine, proof),
+      sync: host => syncDisks(collector.host(host)),
       lock: () => collector.lock(operatorName(environment.operator), run.action.lockName ?? run.action.title),
       record(recorded) {
         const written = environment.record(recorded);
@@ -143,10 +169,7 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
       },
       situation,
       ...(collector.readSetup && {readSetup}),
-      subscribe: listener =>
-        store.subscribe((state, before) =>
-          state.snapshot === before.snapshot && state.now === before.now ? undefined : listener(),
-        ),
+      subscribe,
       now,
       onChange: changed => set({action: changed}, true),
     };
