@@ -106,10 +106,23 @@ function otherLine(incident: Incident): string {
   return `- ${plain(headlineOf(incident))}. Its report: \`pgaf report --at "${dayTime(incident.first.from)}"\``;
 }
 
-function outageCells({from, to, writesEndedAt, secondsWithoutWrites, bound, failover}: OutageRow): readonly string[] {
+function outageCells({
+  from,
+  to,
+  writesEndedAt,
+  secondsWithoutWrites,
+  bound,
+  isWait,
+  failover,
+}: OutageRow): readonly string[] {
   const lasted = secondsWithoutWrites === null ? 'not over' : gapLength(secondsWithoutWrites, bound);
   const cells = [from ?? '?', to ?? '?', dayTime(writesEndedAt), lasted];
-  if (failover === undefined) return [...cells, 'outage', from !== null && from === to ? 'no sign of a loss' : '?'];
+  if (failover === undefined)
+    return [
+      ...cells,
+      isWait ? 'commits waited for a standby' : 'outage',
+      from !== null && from === to ? 'no sign of a loss' : '?',
+    ];
   const {possible, because} = failover.dataLoss;
   return [...cells, failover.cause, `${possible === null ? '?' : possible ? 'may be lost' : 'none lost'}: ${because}`];
 }

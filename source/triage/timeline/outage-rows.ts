@@ -5,6 +5,7 @@ import {boundOfFailover, type SummedUp} from './failovers.ts';
 export type OutageRow = Pick<SummedUp, 'to' | 'writesEndedAt' | 'endedAt' | 'secondsWithoutWrites'> & {
   from: string | null;
   bound: Bound;
+  isWait?: boolean | undefined;
   failover: SummedUp | undefined;
 };
 
@@ -13,13 +14,14 @@ export function outageRows({failovers, stops}: Omit<EventTimeline, 'lines'>): re
   return [
     ...failovers.map((failover): OutageRow => ({...failover, bound: boundOfFailover(failover), failover})),
     ...stops.map(
-      ({from, until, bound, oldPrimary, newPrimary}): OutageRow => ({
+      ({from, until, bound, oldPrimary, newPrimary, isWait}): OutageRow => ({
         from: oldPrimary,
         to: newPrimary,
         writesEndedAt: from,
         endedAt: until,
         secondsWithoutWrites: until === null ? null : (until - from) / 1000,
         bound,
+        isWait,
         failover: undefined,
       }),
     ),

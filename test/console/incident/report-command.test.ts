@@ -71,5 +71,5 @@ test('the part on writes says for how long commits waited, as a console has reco
   });
   expect(await command.run([file], file)).toMatchObject({ok: true});
   const [, writes = ''] = readFileSync(file, 'utf8').split('## Writes\n');
-  expect(writes.split('\n## ')[0]).toMatch(/commits get through again, after 4\d s\n/);
+  expect(writes.split('\n## ')[0]).toMatch(/\| 4\d s \| commits waited for a standby \|/);
 });
