@@ -75,7 +75,7 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
   await late.has(2);
   await power('on', 'vm2');
   await Promise.all([all(4), late.has(3)]);
-  await vi.waitFor(() => expect(openAlerts(pagerduty.got)).toEqual([]), {timeout: 60_000});
+  await vi.waitFor(() => expect(openAlerts(pagerduty.got), second.output()).toEqual([]), {timeout: 60_000});
   expect(await second.stop()).toMatchObject({exitCode: 0, stderr: ''});
 
   const log = `${first.output()}${second.output()}`;
