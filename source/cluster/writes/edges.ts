@@ -1,4 +1,5 @@
 import type {Assessed} from '../assess.ts';
+import {clusterNoteOf} from '../readings/cluster-note.ts';
 import type {OutageRecord} from './outage-record.ts';
 import {type Answer, aloneAt, askedFor, lastReportAt, type ReportedOutage} from './signs.ts';
 
@@ -100,7 +101,10 @@ export function endOf(open: OpenOutage, sight: Sight): OutageRecord & {until: nu
   if (hasRefused && proven - refused <= closeMs(sight) && open.bound !== 'most')
     return ended((Math.max(refused, ready <= proven ? ready : refused) + proven) / 2, isRecent(proven));
   if (reportedAt !== undefined && (followedAt ?? at) >= reportedAt) return ended(proven, isRecent(proven));
-  if (ready > from && ready >= refused) return ended(Math.min(proven, ready + 500), isRecent(ready));
+  // A node that the monitor promotes stays read-only until the old primary has certainly stopped. One that a recovery promotes does not.
+  const mayHaveWaited = newPrimary !== open.oldPrimary && !clusterNoteOf(assessed.snapshot).isRecovering;
+  const isReady = ready > from && ready >= refused && (!mayHaveWaited || proven - ready <= closeMs(sight));
+  if (isReady) return ended(Math.min(proven, ready + 500), isRecent(ready));
   return ended(proven, at - lastSeen <= closeMs(sight));
 }
 

@@ -151,3 +151,14 @@ test('the open outage in the state of an earlier version is continued', () => {
   expect(memory.gap.records).toHaveLength(1);
   expect(Math.abs(memory.gap.seconds - lost)).toBeLessThanOrEqual(1.5);
 });
+
+test('a promotion does not date the end of an outage, because the node may have stayed read-only', () => {
+  const seconds = play(['3 poweroff vm1'], 70);
+  let memory = emptyMemory;
+  for (const {snapshot: read, now} of [...seconds.slice(0, 10), ...seconds.slice(-2)]) {
+    const snapshot = {...read, events: []};
+    memory = decide(memory, {snapshot, assessment: assess(snapshot, now), now}, now).memory;
+  }
+  expect(memory.gap.records).toMatchObject([{bound: 'most'}]);
+  expect(memory.gap.seconds).toBeGreaterThanOrEqual(seconds.filter(({writesPossible}) => !writesPossible).length);
+});
