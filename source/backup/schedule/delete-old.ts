@@ -61,7 +61,7 @@ export async function deleteOld(parent: string, taken: string, keep: number, mac
 }
 
 /** Whether a backup's folder and files are not symbolic links, and the files have their recorded sizes. Other backups are never counted or deleted. */
-async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
+export async function isWhole({folder, description}: StoredBackup): Promise<boolean> {
   // A file that cannot be examined counts as missing.
   const inspect = (path: string) => lstat(path).catch(() => undefined);
   for (const {name, bytes} of description.files) {

@@ -6,11 +6,11 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {size} from '../../text/size.ts';
 import {thisWriter} from '../backups-folder.ts';
 import {databaseBytesOf, storedBytesOf} from '../description.ts';
-import {listBackups} from '../list-backups.ts';
+import {isInFuture, listBackups} from '../list-backups.ts';
 import {processRuns} from '../partial-backup.ts';
-import {deleteBackup} from '../schedule/delete-old.ts';
+import {deleteBackup, isWhole} from '../schedule/delete-old.ts';
 import type {StoredBackup} from '../stored-backup.ts';
-import {forNewBackup, forUndo, spare} from './leave-room.ts';
+import {type ExaminedBackup, forNewBackup, forUndo, spare} from './leave-room.ts';
 
 /** Keeps the backups of a watcher within the budget of its disk. Each function rejects if the folder cannot be read. */
 export type RoomKeeper = {
@@ -27,6 +27,9 @@ type Environment = {keep: number | undefined; log(line: string): void; now(): nu
 /** Deletions are based on the lowest disk usage of this period, so that a short peak deletes no backup. */
 const rememberedHours = 6;
 
+/** A backup that was just copied may come from a VM whose clock is a little ahead. */
+const clockSkewMs = 3_600_000;
+
 export const moreRoom = 'enlarge the disks, or keep the backups in an archive: `backup.archive`';
 
 export function keepRoom(
@@ -38,9 +41,11 @@ export function keepRoom(
   let news: RoomNews | undefined;
   let isShort = false;
 
-  async function read(): Promise<{backups: readonly StoredBackup[]; disk: Disk; lasting: Disk}> {
+  async function read(): Promise<{backups: readonly ExaminedBackup[]; disk: Disk; lasting: Disk}> {
     await mkdir(folder, {recursive: true, mode: 0o700});
-    const {backups} = await listBackups(folder);
+    const backups: ExaminedBackup[] = [];
+    for (const each of (await listBackups(folder)).backups)
+      backups.push({...each, isDamaged: !(await isWhole(each)), isMisdated: isInFuture(each, now() + clockSkewMs)});
     const disk = await readDisk();
     // The growth of the databases is no peak.
     const data = backups[0] === undefined ? 0 : databaseBytesOf(backups[0].description);

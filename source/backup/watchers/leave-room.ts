@@ -12,11 +12,14 @@ import type {StoredBackup} from '../stored-backup.ts';
 
 /* Which backups of a watcher have to go before their time. `backups` has the newest first. */
 
+/** A backup with what its description cannot say: that its files are incomplete, or that a wrong clock makes it look like the newest. */
+export type ExaminedBackup = StoredBackup & {isDamaged?: boolean; isMisdated?: boolean};
+
 /** `lackingBytes` is what is missing even without all that may go. Then none goes. */
 export type Shortage = {doomed: readonly StoredBackup[]; lackingBytes: number};
 
 /** The oldest go first. The newest `kept` good ones always stay. */
-function freeing(backups: readonly StoredBackup[], bytes: number, kept: number): Shortage {
+function freeing(backups: readonly ExaminedBackup[], bytes: number, kept: number): Shortage {
   const doomed: StoredBackup[] = [];
   let lackingBytes = bytes;
   for (const backup of spare(backups, kept)) {
@@ -28,17 +31,23 @@ function freeing(backups: readonly StoredBackup[], bytes: number, kept: number):
 }
 
 /** The backups that may go, the oldest first. */
-export function spare(backups: readonly StoredBackup[], kept = 1): readonly StoredBackup[] {
-  const best = backups.toSorted((one, other) => Number(isChecked(other)) - Number(isChecked(one))).slice(0, kept);
+export function spare(backups: readonly ExaminedBackup[], kept = 1): readonly StoredBackup[] {
+  const best = backups.toSorted((one, other) => worthOf(other) - worthOf(one)).slice(0, kept);
   return backups.filter(each => !best.includes(each)).reverse();
 }
 
-export function forNewBackup(backups: readonly StoredBackup[], disk: Disk, bytes: number): Shortage {
+function worthOf(backup: ExaminedBackup): number {
+  if (backup.isDamaged === true) return 0;
+  if (!isChecked(backup)) return backup.trial?.result === 'failed' ? 1 : 2;
+  return backup.isMisdated === true ? 3 : 4;
+}
+
+export function forNewBackup(backups: readonly ExaminedBackup[], disk: Disk, bytes: number): Shortage {
   return freeing(backups, bytes + usableBytes(disk) * freeParts.stored - disk.freeBytes, 1);
 }
 
 /** If the room for all kept WAL cannot be had, an undo soon after a backup still can. */
-export function forUndo(backups: readonly StoredBackup[], disk: Disk): Shortage {
+export function forUndo(backups: readonly ExaminedBackup[], disk: Disk): Shortage {
   const data = backups[0] === undefined ? 0 : databaseBytesOf(backups[0].description);
   const withWal = (walBytes?: number) =>
     freeing(backups, undoReserve(disk, data, walBytes) - disk.freeBytes, leastBackups);
