@@ -1,5 +1,6 @@
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -184,4 +185,17 @@ test.each<[string, (file: string) => void]>([
   store(4);
   expect(await leftAfter(4, 2)).toBe('1 2 3 4');
   expect(await leftAfter(4, 1)).toBe('1 3 4');
+});
+
+test('a backup stays if a restore begins to read it just after the first check', async () => {
+  const folder = store(1);
+  store(2);
+  await markInUse(folder, writer, expect.unreachable);
+  const runs = (process: number) => {
+    if (existsSync(folder))
+      writeFileSync(join(folder, 'in-use-0123456789ab.json'), JSON.stringify({...writer, process: 7}));
+    return process === 7;
+  };
+  await deleteOld(parent, '2', 1, {writer, runs, now: Date.now});
+  expect(readdirSync(parent).toSorted()).toEqual(['1', '2']);
 });

@@ -115,6 +115,19 @@ describe('a cluster of a backup', () => {
     expect(faults).toEqual(['orders was restored from this backup already, and runs']);
   });
 
+  test('is refused where the data is that of another backup', () => {
+    const {faults} = look(withFirstVolume(restored), {restoredFrom: 'another'});
+    expect(faults).toContainEqual(expect.stringContaining('there is data of pg_node1'));
+  });
+
+  test('is refused with an image of another major version', () => {
+    const {faults} = look(
+      hosts.map(host => bareHost(host)),
+      {cluster: {...orders, image: 'pgaf-postgres:17'}},
+    );
+    expect(faults).toContainEqual(expect.stringContaining('the backup is of PostgreSQL 15'));
+  });
+
   test('needs room for the data on every host of a node', () => {
     const surveys = hosts.map(host => bareHost(host, host === 'vm2' ? {freeBytes: 1_000_000} : {}));
     expect(look(surveys).faults).toContainEqual(expect.stringContaining('the backup needs 1.0 MB'));

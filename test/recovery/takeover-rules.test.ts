@@ -30,6 +30,7 @@ test.each([
   ['no record', /^member.*\n/gm, ''],
   ['no record', '1009', '1100'],
   ['changing its state', 'primary|primary', 'wait_primary|primary'],
+  ['changing its state', 'primary|primary', 'primary|wait_primary'],
   ['synchronous_commit is off', 'commit on', 'commit off'],
   ['pg_node4 was a member too', 'pg_node2', 'pg_node4'],
 ])('a commit is in doubt: %s (%s)', (words, from, to) => {

@@ -66,7 +66,7 @@ export function orderFor(
   choice: Choice,
   look: Look,
   servers: Servers,
-  work: Pick<UndoWork, 'cluster' | 'collector'>,
+  work: Pick<UndoWork, 'cluster'> & {collector: Pick<UndoWork['collector'], 'host'>},
 ): UndoOrder {
   const {moment, compared} = look;
   const {database} = moment;

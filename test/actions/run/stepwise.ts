@@ -2,7 +2,7 @@ import type {Action, Situation, Step} from '../../../source/actions/action.ts';
 import {available} from '../../../source/actions/checks/availability.ts';
 import {situationOf} from '../../../source/actions/context.ts';
 import type {ActionAdapters} from '../../../source/actions/run/action-adapters.ts';
-import {type ActionRun, openAction} from '../../../source/actions/run/action-run.ts';
+import {type ActionRun, openAction, refusalReason} from '../../../source/actions/run/action-run.ts';
 import {byExitStatus} from '../../../source/actions/run/by-exit-status.ts';
 import {runAction} from '../../../source/actions/run/run-action.ts';
 import {bootstrapAction} from '../../../source/bootstrap/changes/bootstrap-action.ts';
@@ -14,6 +14,11 @@ import {at, snapshot} from '../../snapshots/snapshot.ts';
 
 export function situationAt(now = at, seen: Snapshot = snapshot()): Situation {
   return situationOf({snapshot: seen, assessment: assess(seen, at), now});
+}
+
+/** Why a command refuses an action even with --force. */
+export function forcedRefusal(action: Action, seen: Snapshot): string | undefined {
+  return refusalReason(openAction(action, situationAt(at, seen), true));
 }
 
 /** A long plan with these steps, which is done when they are. */
