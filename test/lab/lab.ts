@@ -14,9 +14,9 @@ import {configurationFile, writeClusterFiles} from './cluster-files.ts';
 import type {CommandOptions, CommandResult} from './command.ts';
 import {injectFault, machineNamed} from './faults/faults.ts';
 import {describeFaults, faultsInPlace} from './faults/faults-in-place.ts';
-import {restore} from './faults/restore.ts';
+import {rebuild, restore} from './faults/restore.ts';
 import {withLock} from './lock.ts';
-import {prepareCompose, prepareImage, prepareRoot} from './machines/image.ts';
+import {prepareCompose, prepareImage, prepareNewestCompose, prepareRoot} from './machines/image.ts';
 import {userKey} from './machines/keys.ts';
 import {
   anyMachineRuns,
@@ -81,8 +81,10 @@ export type Lab = {
   loadProgress(): LoadProgress | undefined;
   /** Waits until the monitor's states match the predicate, and returns them. `deadline` is in ms. */
   waitFor(predicate: (nodes: NodeState[]) => boolean, deadline: number): Promise<NodeState[]>;
-  /** Undoes all faults and waits until the cluster has a primary and healthy secondaries. */
+  /** Undoes the injected faults, and waits for a primary and healthy secondaries. Rejects if a node needs help. */
   restore(): Promise<NodeState[]>;
+  /** The same for a test that expects a stopped, stuck or dropped node: the lab starts, promotes or reclones it. */
+  rebuild(): Promise<NodeState[]>;
   /** Removes the lab and everything that it created. */
   down(): Promise<void>;
 };
@@ -96,6 +98,7 @@ type RaiseOptions = {
   fast?: boolean;
   shape?: ShapeName | undefined;
   suite?: SuiteName | undefined;
+  newestDocker?: boolean;
   bare?: boolean;
   machines?: number;
   owner?: number;
@@ -133,7 +136,7 @@ export function openedLabs(): readonly Lab[] {
   return [...opened].filter(name => readPlan(name) !== undefined).map(openLab);
 }
 
-/** What runs before a lab is restored. A restore wipes the disk of a node that is stuck, and with it the logs. */
+/** What runs before a lab is restored. A rebuild wipes the disk of a node that is stuck, and with it the logs. */
 export const beforeRestore = new Set<() => Promise<void>>();
 
 /** Opens a running lab by its name. */
@@ -145,6 +148,11 @@ export function openLab(name: string): Lab {
   const describeServer = (server: Server) => {
     const {machine, container, port} = server;
     return {name: serverName(plan, server), host: hostName(plan, machine), container, port};
+  };
+  const settle = async (repair: typeof restore) => {
+    for (const step of beforeRestore) await step();
+    await repair(plan);
+    return waitForState(plan, rows => isSettled(rows, nodes.length), 10_000);
   };
   const lab: Lab = {
     name,
@@ -171,11 +179,8 @@ export function openLab(name: string): Lab {
     fault: (fault, ...args) => injectFault(plan, fault, ...args.map(String)),
     loadProgress: () => loadProgress(name),
     waitFor: (predicate, deadline) => waitForState(plan, predicate, deadline),
-    restore: async () => {
-      for (const step of beforeRestore) await step();
-      await restore(plan);
-      return waitForState(plan, rows => isSettled(rows, nodes.length), 10_000);
-    },
+    restore: () => settle(restore),
+    rebuild: () => settle(rebuild),
     down: () => removeLab(name),
   };
   return lab;
@@ -192,7 +197,15 @@ export function planOf(name: string): Plan {
 const usualMachines: Readonly<Record<ShapeName, number>> = {three: 3, two: 3, foreign: 4, bridge: 1, ubuntu: 4};
 
 async function planFor(
-  {name, fast = false, shape, suite, bare = false, machines = usualMachines[shape ?? 'three']}: RaiseOptions,
+  {
+    name,
+    fast = false,
+    shape,
+    suite,
+    newestDocker = false,
+    bare = false,
+    machines = usualMachines[shape ?? 'three'],
+  }: RaiseOptions,
   say: (line: string) => void,
 ): Promise<Plan> {
   if (machines !== usualMachines[shape ?? 'three'] && !bare)
@@ -217,10 +230,11 @@ async function planFor(
   claim(name);
   const chosen = suite ?? 'bookworm';
   const image = await prepareImage(chosen, say);
-  const root = await prepareRoot(chosen, say);
-  const ubuntu = shape === 'ubuntu' ? {bare: true, compose: await prepareCompose(say)} : {};
+  const root = await prepareRoot(newestDocker ? 'forky' : chosen, say);
+  const ubuntu =
+    shape === 'ubuntu' ? {bare: true, compose: await (newestDocker ? prepareNewestCompose : prepareCompose)(say)} : {};
   const {number} = await createNetwork(name);
-  const layout = {shape: shape ?? 'three', suite: chosen, bare, machines, ...ubuntu};
+  const layout = {shape: shape ?? 'three', suite: chosen, newestDocker, bare, machines, ...ubuntu};
   const made: Plan = {name, networkNumber: number, fast, ...layout, image, ...(root === undefined ? {} : {root})};
   writePlan(made);
   return made;

@@ -1,9 +1,8 @@
-import {problemOf} from '../../cluster/sample.ts';
 import {noLock} from '../../monitor/kept-lock.ts';
 import {errorText} from '../../outcome/outcome.ts';
 import type {Action, ActionOutcome} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
-import {type ActionRun, mayRun, openAction} from './action-run.ts';
+import {type ActionRun, concernsWrites, mayRun, openAction} from './action-run.ts';
 import {durableOutcome} from './durable-outcome.ts';
 import {outwait} from './outwait.ts';
 import {clockOf, measureWrites} from './state-changes.ts';
@@ -31,8 +30,7 @@ export async function runParts(
   const writes = measureWrites(before);
   let shown: ActionRun = {...whole, steps: []};
   const show = (run: ActionRun) => {
-    shown = {...run, startedAt: whole.startedAt};
-    writes(situation());
+    shown = {...run, startedAt: whole.startedAt, ...(concernsWrites(whole) && writes(situation()))};
     adapters.onChange(shown);
   };
   const ofPart: ActionAdapters = {
@@ -56,6 +54,7 @@ export async function runParts(
   }
 
   show(shown);
+  const unsubscribe = adapters.subscribe(() => writes(situation()));
   const waitFor = (waitingFor: string) => show({...shown, waitingFor});
   const conducted = await conduct({
     perform,
@@ -63,11 +62,8 @@ export async function runParts(
     waitFor,
     signal,
   }).catch((error): ActionOutcome => ({kind: 'failed', message: `an error in pgaf: ${errorText(error)}`}));
+  unsubscribe();
   const outcome = await durableOutcome(whole.action, conducted, adapters, signals, waitFor);
-  // A node on a host that does not answer may accept writes, so pgaf is then sure of only a part of the time without them.
-  const hasGap =
-    before.snapshot.hosts.every(({link}) => problemOf(link) === undefined) &&
-    ended.some(({withoutWritesSeconds}) => withoutWritesSeconds !== null);
   show({
     ...shown,
     action: whole.action,
@@ -75,7 +71,6 @@ export async function runParts(
     outcome,
     endedAt: clockOf(situation()),
     waitingFor: undefined,
-    withoutWritesSeconds: hasGap ? writes(situation()) : null,
   });
   // The parts have their own entries in the audit log.
   if (ended.length === 0 && outcome.kind === 'refused') adapters.record(shown);
