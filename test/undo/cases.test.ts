@@ -69,6 +69,41 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
     expect(await live("select count(*) from pgaf_undo_1.customers_replaced where city = 'oops'")).toBe('9');
   });
 
+  test.each([
+    [
+      'a row that the accident added',
+      "delete from notes; insert into notes values (2, 'oops')",
+      "update notes set body = 'new'",
+      'body from notes where id = 2',
+      'new',
+    ],
+    [
+      'a column that the accident added',
+      'alter table notes drop body, add tag text',
+      "update notes set tag = 'new'",
+      'tag from notes',
+      'new',
+    ],
+    [
+      'a column that the accident widened',
+      'alter table notes alter body type text',
+      "update notes set body = 'too long'",
+      'body from notes',
+      'too long',
+    ],
+    [
+      'a table that the accident replaced',
+      'drop table notes; create table notes (tag text)',
+      "insert into notes values ('new')",
+      'tag from notes',
+      'new',
+    ],
+  ])('later data stays in %s', async (_, accident, later, query, value) => {
+    const notes = "create table notes (id int primary key, body varchar(4)); insert into notes values (1, 'old')";
+    await (await server.compare(await happens(notes, accident, later))).undo();
+    expect(await live(`select ${query}`)).toBe(value);
+  });
+
   test('a second undo changes nothing', async () => {
     const {undo, preview} = await server.compare(
       await happens(shop, 'drop table customers cascade; delete from invoices where id > 5'),
