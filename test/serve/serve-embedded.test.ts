@@ -1,10 +1,12 @@
+import {execFile} from 'node:child_process';
 import {appendFileSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
+import {promisify} from 'node:util';
 import {expect, test} from 'vitest';
 import {levelOfLine} from '../../source/recording/recording.ts';
 import {recordedSince, recordingFolder} from '../../source/recording/recording-files.ts';
 import {runPgaf} from '../commands/run-pgaf.ts';
-import {temporaryFolder, unreachableConfiguration} from '../robot/driver/console-program.ts';
+import {consoleProgram, temporaryFolder, unreachableConfiguration} from '../robot/driver/console-program.ts';
 import {manyClusters} from '../simulator/many-clusters.ts';
 import {openHeartbeat, openSlack, openWebhook} from './receivers.ts';
 import {startServe} from './run-serve.ts';
@@ -76,4 +78,14 @@ test('--test sends one message to each receiver, and says which one fails', asyn
     ],
   });
   expect(slack.got).toMatchObject([{text: expect.stringContaining('orders: this is a test of pgaf')}]);
+});
+
+test('the test of a bootstrap leaves out the receivers that have accepted one before', async () => {
+  const HOME = temporaryFolder();
+  const config = unreachableConfiguration(HOME);
+  const [old, added] = [await openSlack(), await openSlack()];
+  appendFileSync(config, 'notify: [{slack: {environment: OLD}}, {slack: {environment: ADDED}}]\n');
+  const env = {HOME, PATH: process.env.PATH, OLD: old.url, ADDED: added.url, PGAF_TESTED_RECEIVERS: '0'};
+  await promisify(execFile)(consoleProgram.node, [consoleProgram.bundle, 'serve', '--test', '--config', config], {env});
+  expect([old.got.length, added.got.length]).toEqual([0, 1]);
 });
