@@ -193,7 +193,7 @@ test(
     expect(await ended(start('backup'))).toMatchObject({exitCode: 0});
     await waitUntil('its end is told', 4 * minutes, () => told().length > 1);
     expect(told()).toEqual([
-      expect.stringMatching(/the backup rotten has failed its test restore: .*base\.tar has changed/),
+      expect.stringMatching(/the backup rotten has failed its test restore: .*base\.tar\.gz has changed/),
       expect.stringContaining('test restore works again'),
     ]);
   },

@@ -1,6 +1,7 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {parse, stringify} from 'yaml';
+import {statusDocumentSchema} from '../commands/status/status-document.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {type UpgradeLab, upgradeLab} from './upgrade-lab.ts';
 
@@ -33,10 +34,21 @@ async function bringBack(host: string): Promise<void> {
   expect(await on.done('upgrade', '--yes')).toContain(`${host} is in the cluster again`);
 }
 
+/** The verdict cannot say this, because a cluster whose primary is beside the monitor is degraded. */
+async function untilSettled(): Promise<void> {
+  const states = async () => {
+    const {nodes} = statusDocumentSchema.parse(JSON.parse((await on.pgaf('status', '--json')).stdout));
+    return nodes.map(node => `${node.reportedState}/${node.assignedState}/${node.health}`).toSorted();
+  };
+  await expect
+    .poll(states, {timeout: 300_000})
+    .toEqual(['primary/primary/good', 'secondary/secondary/good', 'secondary/secondary/good']);
+}
+
 async function makePrimary(name: string): Promise<void> {
-  await waitUntil('the cluster is healthy', patience, async () => (await on.pgaf('status')).exitCode === 0);
+  await untilSettled();
   if ((await on.primary()).container !== name) await on.done('switchover', '--to', name, '--yes');
-  await waitUntil('the cluster is healthy', patience, async () => (await on.pgaf('status')).exitCode === 0);
+  await untilSettled();
 }
 
 function moveMonitor(to: string): void {
@@ -111,8 +123,9 @@ test(
 test(
   'the new primary and the monitor are lost together: a standby of the new version has every commit',
   async () => {
-    await makePrimary('pg_node3');
+    await untilSettled();
     await on.done('apply', '--rolling', '--yes');
+    await makePrimary('pg_node3');
     await on.killAt('read the settings of the nodes', '--to', '17');
     await on.writer.untilItWrites();
     await on.lab.fault('poweroff', 'vm3');

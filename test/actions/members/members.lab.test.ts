@@ -137,6 +137,8 @@ it('a planned outage leaves the others able to fail over, and is taken back (R54
   await observer.sees('silent', now => (nodeNamed(now, 'pg_node2')?.reportAgeSeconds ?? 0) > 6, 60_000);
   await keys.done(promotion, {node: 'pg_node3'});
   await command.done(outageEnd, {node: 'pg_node2'});
+  // A cluster whose primary is beside the monitor is degraded.
+  await movePrimary(lab, 'pg_node1');
   await healthy();
   await command.done(outageBegin, {node: 'pg_node2'});
   await keys.done(outageEnd, {node: 'pg_node2'});

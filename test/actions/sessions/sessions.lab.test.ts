@@ -75,7 +75,8 @@ test('a, K and the confirmation end the transaction at the root of a queue, and 
   robot.press('tab');
   await robot.waitFor(/pg_monitor +auto\S+_node/, patience);
   robot.press('tab');
-  await robot.waitFor('statements that ended in the last', patience);
+  await robot.waitFor(/Connections +\[Load\]/, patience);
+  robot.resize(170, 50);
   await waitUntil(
     'the insert is listed',
     patience,
