@@ -43,6 +43,7 @@ afterEach(async ({task}) => {
   if (task.result?.state !== 'fail') return;
   console.error(pictures());
   await hands.close();
+  await lab.rebuild();
   await fromTheBeginning();
   hands = await openHands(lab);
 });

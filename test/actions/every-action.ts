@@ -27,6 +27,7 @@ import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.t
 import {holdRestartScript} from '../../source/docker/keeper-process.ts';
 import {primaryOf, witness} from '../lab/clients/witness.ts';
 import {isSettled} from '../lab/cluster.ts';
+import {expectToSettle} from '../lab/expect-to-settle.ts';
 import {inNode, whileStuck} from '../lab/faults/stale-timeline.ts';
 import type {Lab, LabServer} from '../lab/lab.ts';
 import {openShop} from '../lab/truth/shop.ts';
@@ -53,17 +54,14 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
     hands.keys.robot.resize(120, 50);
   }, timeout);
   beforeEach(async () => {
-    await lab.restore();
     primary = await primaryOf(lab);
     [standby = primary] = lab.nodes.filter(({name}) => name !== primary.name);
   }, timeout);
-  afterEach(({task}) => {
+  afterEach(async ({task}) => {
     if (task.result?.state === 'fail') console.error(pictures());
-  });
-  afterAll(async () => {
-    await hands.close();
-    await lab.restore();
+    await expectToSettle(lab);
   }, timeout);
+  afterAll(() => hands.close());
 
   const done = (kind: ActionKind, request: Request = {}) => hands[way].done(kind, request);
   const settled = () => lab.waitFor(rows => isSettled(rows, lab.nodes.length), 3 * minutes);

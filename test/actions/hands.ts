@@ -14,10 +14,7 @@ import type {Robot, Target} from '../robot/driver/robot.ts';
 
 /** One way in which people run an action: with the console's keys, or as a command. */
 type Way = {
-  /**
-   * Starts and confirms an action, and waits until it is done. Retries after a refusal, because keepers report late on a busy machine. Returns the text
-   * of the outcome: the screen, or the message of the JSON document.
-   */
+  /** Starts and confirms an action, and waits until it is done. Returns the screen, or the message of the JSON document. */
   done(kind: ActionKind, request: Request): Promise<string>;
   /** Expects a refusal with this reason (nothing to confirm, or exit status 4), and no change on the monitor. */
   refused(kind: ActionKind, request: Request, reason: string): Promise<void>;
@@ -53,8 +50,6 @@ export type Hands = {
 };
 
 const patience = 120_000;
-/** How long a refused action is retried, in milliseconds. */
-const refusedFor = 30_000;
 /** An unknown outcome is not matched, because a final one may still follow. */
 const outcome = /^ .*(✔ done after|✖ failed|✖ refused)/m;
 
@@ -128,11 +123,7 @@ function keysOf(robot: Robot, lab: Lab): Keys {
       await robot.waitFor(target, patience);
     },
     async done(kind, request) {
-      const giveUpAt = performance.now() + refusedFor;
-      do {
-        await started(kind, request);
-        await robot.waitFor(outcome, patience);
-      } while (robot.screen().includes('✖ refused') && performance.now() < giveUpAt);
+      await started(kind, request);
       return end(kind);
     },
     takenBack: kind => doneByKey('u', kind),
@@ -166,9 +157,7 @@ function commandsOf(home: string, lab: Lab): Way {
   }
   return {
     async done(kind, request) {
-      const giveUpAt = performance.now() + refusedFor;
-      let {exitCode, stdout, stderr} = await run(kind, request);
-      while (exitCode === 4 && performance.now() < giveUpAt) ({exitCode, stdout, stderr} = await run(kind, request));
+      const {exitCode, stdout, stderr} = await run(kind, request);
       expect(exitCode, stderr).toBe(0);
       const document = JSON.parse(stdout);
       expect(document).toMatchObject({action: kind.id, outcome: 'done'});

@@ -59,12 +59,9 @@ async function nodeIn(state: string): Promise<string> {
   return nodes.find(row => row.current_group_state === state)?.nodename ?? '';
 }
 
-/** Expects exit status 0 and returns the message. Retries while a keeper reports late on a busy machine, but never for a leftover lock. */
+/** Expects exit status 0 and returns the message. */
 async function done(...words: readonly string[]): Promise<string> {
-  const giveUpAt = performance.now() + 60_000;
-  let run = await pgaf(words);
-  while (run.exitCode === 4 && !run.stderr.includes('another console') && performance.now() < giveUpAt)
-    run = await pgaf(words);
+  const run = await pgaf(words);
   expect(run.exitCode, run.stderr).toBe(0);
   return JSON.parse(run.stdout).message;
 }

@@ -40,11 +40,7 @@ export function archivesInS3(suite: SuiteName): void {
       return {exitCode, stdout, text: `${stdout}${stderr}`.replaceAll(/\s+/g, ' ')};
     }
     async function done(...argv: string[]) {
-      // On a starved machine, an action is rightly refused while its readings are old.
-      const result = await waitUntil('the readings are fresh', patience, async () => {
-        const ran = await pgaf(...argv);
-        return ran.exitCode === 4 && /last (answered|reported) [\w ]+ ago \(limit/.test(ran.text) ? undefined : ran;
-      });
+      const result = await pgaf(...argv);
       expect(result.exitCode, result.text).toBe(0);
       return result;
     }

@@ -8,8 +8,9 @@ export async function openLabCluster(lab: Lab): Promise<Cluster> {
   if (!loaded.ok) throw new Error(loaded.problem.message);
   const [configuration] = loaded.value.clusters;
   if (configuration === undefined) throw new Error(`${lab.configFile} names no cluster`);
+  // The contract drops a node.
   const mend = async () => {
-    await lab.restore();
+    await lab.rebuild();
   };
   return {
     kind: 'real',

@@ -1,8 +1,9 @@
-import {expect, it} from 'vitest';
+import {expect, it, onTestFinished} from 'vitest';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {nodeIn} from './any-cluster.ts';
 import {witness} from './clients/witness.ts';
+import {expectToSettle} from './expect-to-settle.ts';
 import {followAdvice} from './faults/follow-advice.ts';
 import type {Lab, LabServer} from './lab.ts';
 
@@ -22,8 +23,7 @@ export function followsAdvice(lab: () => Lab, isChosen: (fault: string) => boole
   it.each(Object.entries(faults).filter(([name]) => isChosen(name)))(
     '%s: following the first finding to the letter makes the cluster healthy',
     async (_name, inject) => {
-      // One failed test must not make the others fail.
-      await lab().restore();
+      onTestFinished(() => expectToSettle(lab()), 15 * minutes);
       const home = temporaryFolder();
       const pgaf = (words: readonly string[]) => ended(spawnPgaf(home, ...words, '--config', lab().configFile));
       const {lostRows} = await witness(lab(), async () => {
@@ -31,7 +31,6 @@ export function followsAdvice(lab: () => Lab, isChosen: (fault: string) => boole
         await followAdvice(lab(), pgaf, 5 * minutes);
       });
       expect(lostRows).toBe(0);
-      await lab().restore();
     },
     15 * minutes,
   );

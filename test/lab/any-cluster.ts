@@ -1,15 +1,16 @@
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {afterAll, beforeEach, expect, it} from 'vitest';
+import {afterAll, afterEach, beforeEach, expect, it} from 'vitest';
 import {ended, runPgaf, spawnPgaf} from '../commands/run-pgaf.ts';
 import {primaryOf, witness} from './clients/witness.ts';
 import {isSettled, type NodeState} from './cluster.ts';
+import {expectToSettle} from './expect-to-settle.ts';
 import {beginElection} from './faults/begin-election.ts';
 import type {Lab, LabServer} from './lab.ts';
 
 const minutes = 60_000;
-/** A restore may have to recreate a node. */
+/** A rebuild may have to recreate a node. */
 const patience = 15 * minutes;
 
 /** The tests that a lab of any shape must pass without pgaf. */
@@ -31,7 +32,7 @@ export function behavesAsLab(lab: () => Lab): void {
   );
 
   it(
-    'comes to rest again after the power of the primary was cut',
+    'can be rebuilt after the power of the primary was cut',
     async () => {
       const {host: dark} = await primaryOf(lab());
       await lab().fault('poweroff', dark);
@@ -41,7 +42,8 @@ export function behavesAsLab(lab: () => Lab): void {
           rows => rows.some(row => lab().nodeOf(row)?.host === dark && row.health === 0),
           2 * minutes,
         );
-      expect(isSettled(await lab().restore(), lab().nodes.length)).toBe(true);
+      // A cluster without pgaf's start script does not repair an old primary.
+      expect(isSettled(await lab().rebuild(), lab().nodes.length)).toBe(true);
     },
     patience,
   );
@@ -74,11 +76,10 @@ export function isSafeWithPgaf(lab: () => Lab): void {
   let standby: LabServer;
 
   beforeEach(async () => {
-    // One failed test must not make the others fail.
-    await lab().restore();
     [primary, standby] = [await nodeIn(lab(), 'primary'), await nodeIn(lab(), 'secondary')];
   });
 
+  afterEach(() => expectToSettle(lab()), patience);
   afterAll(() => rmSync(home, {recursive: true, force: true}));
 
   it(
@@ -170,11 +171,8 @@ export function isSafeWithPgaf(lab: () => Lab): void {
     return `${container}@${host}`;
   }
 
-  /** Retries while a keeper reports late on a busy machine. A refused action has changed nothing. */
   async function done(...words: readonly string[]): Promise<void> {
-    const giveUpAt = performance.now() + 90_000;
-    let run = await pgaf([...words, '--yes', '--json']);
-    while (run.exitCode === 4 && performance.now() < giveUpAt) run = await pgaf([...words, '--yes', '--json']);
+    const run = await pgaf([...words, '--yes', '--json']);
     expect(run.exitCode, `${words.join(' ')}: ${run.stderr}`).toBe(0);
   }
 

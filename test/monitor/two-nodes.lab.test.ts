@@ -26,7 +26,7 @@ beforeAll(async () => {
   await lab.waitFor(nodes => isSettled(nodes, 2), patience);
 });
 
-afterAll(() => lab.restore());
+afterAll(() => lab.rebuild());
 
 type Change = [name: string, begin: (primary: string) => Promise<void>, end: (primary: string) => Promise<void>];
 

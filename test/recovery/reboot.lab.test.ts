@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {says} from '../bootstrap/bare-lab.ts';
+import {says, settledStates} from '../bootstrap/bare-lab.ts';
 import {ended} from '../commands/run-pgaf.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {patience, recoveryLab} from './recovery-lab.ts';
@@ -86,7 +86,8 @@ test(
     const {findings} = await status();
     expect(findings.filter(({severity}: {severity: string}) => severity !== 'info')).toMatchObject([{code: 'R54'}]);
     await lab.fault('poweron', host);
-    await expect.poll(async () => (await pgaf('outage', 'end', host, '--yes')).exitCode, {timeout: 300_000}).toBe(0);
+    await settledStates(lab);
+    await type('outage', 'end', host, '--yes');
     await expectWhole();
     expect(loudAlerts(since)).toEqual([]);
   },

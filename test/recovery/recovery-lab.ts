@@ -22,9 +22,7 @@ export function recoveryLab() {
     cluster.lab.monitor.host = hosts.find((host: {monitor?: unknown}) => host.monitor).name;
     return cluster.lab.nodes.find(({host}) => host === cluster.lab.monitor.host) ?? cluster.lab.monitor;
   }
-  /** The timeout is five times the default, for a machine that is five times slower. */
-  const status = async (...more: string[]) =>
-    JSON.parse((await cluster.pgaf('status', '--json', '--timeout', '75', ...more)).stdout);
+  const status = async (...more: string[]) => JSON.parse((await cluster.pgaf('status', '--json', ...more)).stdout);
   const commitOn = (isMeant: (node: string) => boolean, since = Date.now()) =>
     waitUntil('a node commits', waitMs, () =>
       writers.commits.find(({node, sentAt}) => node && isMeant(node) && sentAt > since),
@@ -54,15 +52,7 @@ export function recoveryLab() {
     type,
     commitOn,
     besideMonitor: findMonitor,
-    /** Makes a node the primary. On busy CPUs a keeper reports late, and then pgaf is right to refuse. */
-    async promote({name}: LabServer) {
-      const {exitCode, stderr} = await waitUntil(`the checks allow promoting ${name}`, waitMs, async () => {
-        const result = await cluster.pgaf('promote', name, '--yes');
-        console.log(result.stderr);
-        return !(result.exitCode === 4 && result.stderr.includes('last reported')) && result;
-      });
-      expect(exitCode, stderr).toBe(0);
-    },
+    promote: ({name}: LabServer) => type('promote', name, '--yes'),
     /** Waits until every node has recorded the present primary, after the last change. */
     async untilRecorded() {
       const script = `docker exec "$1" sh -c 'grep -q "|primary|primary|1|" ~/.pgaf-members && stat -c %Y ~/.pgaf-members'`;

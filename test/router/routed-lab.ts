@@ -71,7 +71,7 @@ export function routedLab(lab: Lab) {
         return String(error);
       }
     },
-    status: async () => JSON.parse((await pgaf('status', '--json', '--timeout', '75')).stdout),
+    status: async () => JSON.parse((await pgaf('status', '--json')).stdout),
     async add(more: object = {}) {
       const said = await bootstrap({...settings, ...more});
       const {password, variables} = JSON.parse((await pgaf('connect', '--json', '--show-password')).stdout);

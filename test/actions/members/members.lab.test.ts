@@ -39,6 +39,7 @@ afterEach(async ({task}) => {
   if (task.result?.state !== 'fail') return;
   console.error(pictures());
   await hands.close();
+  await lab.rebuild();
   await ready();
   hands = await openHands(lab);
 });

@@ -7,6 +7,7 @@ import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {rollingRestart} from '../../../source/actions/procedures/rolling-restart.ts';
 import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {primaryOf} from '../../lab/clients/witness.ts';
+import {expectToSettle} from '../../lab/expect-to-settle.ts';
 import type {LabServer} from '../../lab/lab.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
 import {type Operator, openOperator, outcomeOf} from '../operator.ts';
@@ -78,7 +79,7 @@ for (const {title, on, shell, cause, advice, undo = ''} of mistakes) {
       if (cause !== undefined) await keepFiles(() => each(nodes, undo));
       else onTestFinished(() => each(nodes, `${undo}; pg_ctl -s reload`).then(healthy), patience);
       // This runs before the undo above. An election that does not end must not fail the next tests too.
-      if (cause === undefined) onTestFinished(async () => void (await lab.restore()), patience);
+      if (cause === undefined) onTestFinished(() => expectToSettle(lab), patience);
       const pool = await applicationWrites(lab);
       onTestFinished(() => pool.end());
 

@@ -5,6 +5,7 @@ import {finishElection} from '../../../source/actions/primary/finish-election.ts
 import {restartNotes} from '../../../source/docker/keeper-process.ts';
 import {ended, spawnPgaf} from '../../commands/run-pgaf.ts';
 import {primaryOf, witness} from '../../lab/clients/witness.ts';
+import {expectToSettle} from '../../lab/expect-to-settle.ts';
 import {beginElection} from '../../lab/faults/begin-election.ts';
 import {movePrimary} from '../../lab/faults/move-primary.ts';
 import {
@@ -37,7 +38,7 @@ const stops = {
 export function endsStuckElections(suite: SuiteName): void {
   const lab = labOfShape('three', suite);
   beforeAll(() => setFailover(lab(), 'quick'));
-  afterEach(() => lab().restore(), timeout);
+  afterEach(() => expectToSettle(lab()), timeout);
 
   test('the pg_autoctl that has created a node is not restarted, even by force', {timeout}, async () => {
     const {exitCode, stderr} = await pgaf(lab(), 'restart-autoctl', 'pg_node2', '--yes', '--force');

@@ -1,7 +1,5 @@
 import {execFile} from 'node:child_process';
-import {setTimeout as sleep} from 'node:timers/promises';
 import {promisify} from 'node:util';
-import {refusedStatus} from '../../../source/commands/command-line/exit-status.ts';
 import {primaryOf} from '../clients/witness.ts';
 import {plainEnvironment} from '../command.ts';
 import {movePrimary} from '../faults/move-primary.ts';
@@ -45,20 +43,7 @@ export async function castOf(lab: Lab, program: string, poller: Poller): Promise
     pgaf: async (...words) => {
       const argv = [program, ...words, '--config', lab.configFile];
       const options = {env: {...plainEnvironment, HOME: lab.directory}, timeout: 5 * patienceMs};
-      const end = performance.now() + patienceMs;
-      for (;;) {
-        try {
-          return void (await run(process.execPath, argv, options));
-        } catch (error) {
-          // On a busy machine a node reports late now and then, and the checks refuse to act on an old report.
-          if (!isRefusal(error) || performance.now() > end) throw error;
-          await sleep(1000);
-        }
-      }
+      await run(process.execPath, argv, options);
     },
   };
-}
-
-function isRefusal(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === refusedStatus;
 }

@@ -1,5 +1,6 @@
-import {afterAll, beforeAll, expect, it} from 'vitest';
+import {afterAll, afterEach, beforeAll, expect, it} from 'vitest';
 import {writeFindingsPage} from '../../../scripts/findings-page.ts';
+import {expectToSettle} from '../expect-to-settle.ts';
 import type {Lab} from '../lab.ts';
 import {builtProgram} from '../program/built-program.ts';
 import {measure} from './measure.ts';
@@ -16,10 +17,8 @@ export function namesCauses(lab: () => Lab, troubles: readonly Trouble[]): void 
     program = await builtProgram(console.error);
   });
 
-  afterAll(async () => {
-    writeFindingsPage();
-    await lab().restore();
-  });
+  afterEach(() => expectToSettle(lab()));
+  afterAll(() => writeFindingsPage());
 
   it.each(troubles)(
     'names the cause first, and is right about writes, when $name',

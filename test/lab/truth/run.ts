@@ -24,6 +24,7 @@ export async function runTruth(name: string, words: readonly string[], say: (lin
       );
     } catch (error) {
       say(`  not measured: ${error instanceof Error ? error.message : String(error)}`);
+      await lab.rebuild();
     }
   }
   await lab.restore();
