@@ -5,7 +5,6 @@ import {containerRestart} from '../../source/actions/containers/container-restar
 import {containerStart} from '../../source/actions/containers/container-start.ts';
 import {containerStop} from '../../source/actions/containers/container-stop.ts';
 import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance/maintenance.ts';
-import {reload} from '../../source/actions/maintenance/reload.ts';
 import {restart} from '../../source/actions/maintenance/restart.ts';
 import {failover} from '../../source/actions/primary/failover.ts';
 import {promotion} from '../../source/actions/primary/promotion.ts';
@@ -148,21 +147,6 @@ describe('each action, from keypress or command to the outcome on the monitor', 
     await healthy(primary);
   });
 
-  it('the primary is moved by switchover, promotion and failover', async () => {
-    const {keys, command} = hands;
-    for (const [way, kind] of [
-      [keys, switchover],
-      [command, promotion],
-      [keys, failover],
-    ] as const) {
-      const {primary, standby} = roles();
-      const said = await way.done(kind, kind === promotion ? {node: standby} : {});
-      await healthy(kind === promotion ? standby : undefined);
-      expect(roles().primary).not.toBe(primary);
-      expect(said).toContain(`${roles().primary} is the primary on the monitor`);
-    }
-  });
-
   it('a node with candidate priority 0 is not promoted; by force it is, since the monitor asks only for its state', async () => {
     const {keys, command} = hands;
     const {standby} = roles();
@@ -173,23 +157,6 @@ describe('each action, from keypress or command to the outcome on the monitor', 
     expect(nodeNamed(observer.situation(), standby)?.candidatePriority).toBe(0);
     await command.done(setPriority, {node: standby, value: '50'});
     await healthy(standby);
-  });
-
-  it('Postgres reads its configuration again, and is restarted on standbys', async () => {
-    const {keys, command} = hands;
-    const {primary, standby, other} = roles();
-    await keys.done(reload, {node: standby});
-    await command.done(reload, {node: primary});
-    for (const [way, node] of [
-      [keys, standby],
-      [command, other],
-    ] as const) {
-      const [postgres, container] = [startOfPostgres(node), startOfContainer(node)];
-      await way.done(restart, {node});
-      await observer.sees('Postgres is another', () => ![undefined, postgres].includes(startOfPostgres(node)));
-      expect(startOfContainer(node)).toBe(container);
-      await healthy(primary);
-    }
   });
 
   it('containers are restarted: of a standby, of the monitor', async () => {

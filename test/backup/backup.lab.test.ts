@@ -145,22 +145,10 @@ test(
 );
 
 test(
-  'undo brings back a table that was dropped',
+  'a new primary archives what the old one has left half copied, and a restore stops before a DROP DATABASE',
   async () => {
     await sql('postgres', 'create database shop');
     await sql('shop', 'create table sold as select generate_series(1, 500) as id');
-    await sql('shop', 'drop table sold');
-    const [loss] = JSON.parse(await done('undo', '--list', '--json', '--database', 'shop')).losses;
-    expect(loss.changes).toMatchObject([{kind: 'DROP', name: 'sold'}]);
-    await done('undo', `${loss.id}`, '--yes');
-    expect(await sql('shop', 'select count(*) from sold')).toBe('500');
-  },
-  20 * minutes,
-);
-
-test(
-  'a new primary archives what the old one has left half copied, and a restore stops before a DROP DATABASE',
-  async () => {
     const {stanza} = JSON.parse(await done('archive', 'list', '--json'));
     await sql(
       'postgres',

@@ -18,9 +18,9 @@ const faults = {
   'a standby that was dropped': dropStandby,
 };
 
-/** Follows the advice for common faults, by default for all, while an application writes. No acknowledged row may be lost. */
-export function followsAdvice(lab: () => Lab, isChosen: (fault: string) => boolean = () => true): void {
-  it.each(Object.entries(faults).filter(([name]) => isChosen(name)))(
+/** Follows the advice for common faults while an application writes. No acknowledged row may be lost. */
+export function followsAdvice(lab: () => Lab): void {
+  it.each(Object.entries(faults))(
     '%s: following the first finding to the letter makes the cluster healthy',
     async (_name, inject) => {
       onTestFinished(() => expectToSettle(lab()), 15 * minutes);

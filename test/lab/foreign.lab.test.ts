@@ -1,10 +1,13 @@
-import {expect, it} from 'vitest';
+import {describe, expect, it} from 'vitest';
 import {runPgaf} from '../commands/run-pgaf.ts';
 import {closeRobotsAfterEach} from '../robot/driver/close-robots.ts';
-import {followsAdvice} from './advice-on-any-cluster.ts';
-import {isKnownToPgaf} from './any-cluster.ts';
+import {hasOwnRouter} from '../router/own-router.ts';
+import {loadNewImage} from '../upgrade/upgrade-lab.ts';
+import {isKnownToPgaf, isSafeWithPgaf} from './any-cluster.ts';
 import {recordContainers} from './clients/container-events.ts';
+import {witness} from './clients/witness.ts';
 import {isSettled, type NodeState} from './cluster.ts';
+import {inNode, restartStandby} from './faults/stale-timeline.ts';
 import {initConfiguration} from './program/config-init.ts';
 import {labOfShape} from './shared-lab.ts';
 
@@ -82,5 +85,34 @@ it('bootstrap --plan says what it would take over, and touches nothing', async (
 });
 
 isKnownToPgaf(lab);
-// foreign-actions.lab.test.ts has the other faults.
-followsAdvice(lab, fault => fault === 'a killed primary');
+
+it('on a cluster that pgaf did not create, the rehearsal passes and the upgrade is refused', async () => {
+  const upgrade = (option: string) => runPgaf('upgrade', '--to', '17', option, '--config', lab().configFile);
+  await loadNewImage(lab(), 'orders-db-b');
+  const {lostRows} = await witness(lab(), async () => {
+    const [rehearsed, refused] = [await upgrade('--rehearse'), await upgrade('--yes')];
+    expect([rehearsed.exitCode, rehearsed.stderr]).toEqual([0, expect.stringContaining('nothing blocks the upgrade')]);
+    expect([refused.exitCode, refused.stderr]).toEqual([4, expect.stringContaining('pgaf did not create')]);
+  });
+  expect(lostRows).toBe(0);
+}, 1_800_000);
+
+it('the pg_autoctl of a `create postgres --run` is restarted only from the second start of its container on', async () => {
+  const row = (await lab().showState()).find(each => each.current_group_state === 'secondary');
+  const node = row && lab().nodeOf(row);
+  if (row === undefined || node === undefined) throw new Error('the lab has no standby');
+  const restart = () => runPgaf('restart-autoctl', row.nodename, '--yes', '--config', lab().configFile);
+  const postmaster = () => inNode(lab(), node, 'pgrep -o -x postgres');
+  const first = await restart();
+  expect([first.exitCode, first.stderr]).toEqual([4, expect.stringContaining('has run since it created')]);
+  await restartStandby(lab(), node);
+  const before = await postmaster();
+  const {exitCode, stderr} = await restart();
+  expect(exitCode, stderr).toBe(0);
+  await lab().restore();
+  expect(await postmaster()).toBe(before);
+});
+
+describe('every action', () => isSafeWithPgaf(lab));
+
+hasOwnRouter(lab);

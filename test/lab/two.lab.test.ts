@@ -1,12 +1,19 @@
-import {expect, it} from 'vitest';
-import {followsAdvice} from './advice-on-any-cluster.ts';
-import {behavesAsLab, isSafeWithPgaf} from './any-cluster.ts';
-import {isNotSlowedByWatching} from './clients/watched-switchovers.ts';
+import {afterEach, beforeAll, describe, expect, it} from 'vitest';
+import {maintainsTwoNodes} from '../actions/two-nodes.ts';
+import {secondsAfter} from '../bootstrap/quick/quick-lab.ts';
+import {survivesWatching} from '../monitor/two-nodes.ts';
+import {isSafeWithPgaf} from './any-cluster.ts';
+import {watchAcknowledgements} from './clients/acknowledgements.ts';
+import {witness} from './clients/witness.ts';
 import {isSettled} from './cluster.ts';
+import {movePrimary} from './faults/move-primary.ts';
+import {setFailover} from './program/failover.ts';
 import {labOfShape} from './shared-lab.ts';
+import {waitUntil} from './wait.ts';
 
 // Two data nodes and a monitor on a machine of its own: upstream's standard set-up.
 const lab = labOfShape('two');
+const minutes = 60_000;
 
 it('the shape two has two data nodes, and nothing beside the monitor on its machine', async () => {
   const rows = await lab().showState();
@@ -16,7 +23,39 @@ it('the shape two has two data nodes, and nothing beside the monitor on its mach
   expect(stdout.trim()).toBe('pg_monitor');
 });
 
-behavesAsLab(lab);
-isSafeWithPgaf(lab);
-followsAdvice(lab);
-isNotSlowedByWatching(lab);
+describe('maintenance', () => maintainsTwoNodes(lab));
+describe('every action', () => isSafeWithPgaf(lab));
+describe('the monitor', () => survivesWatching(lab));
+
+describe('two nodes with `failover: quick`', () => {
+  beforeAll(() => setFailover(lab(), 'quick'));
+  afterEach(() => lab().restore());
+
+  it('continue without a lost standby, and do not promote it over the commits that it lacks', async () => {
+    await movePrimary(lab(), 'pg_node1');
+    const seen = await witness(lab(), async () => {
+      const watch = watchAcknowledgements(lab());
+      await lab().fault('partition', 'vm1', 'vm2');
+      await lab().fault('partition', 'vm2', 'vm3');
+      const began = performance.now();
+      await lab().waitFor(nodes => nodes.some(node => node.current_group_state === 'wait_primary'), minutes);
+      const resumed = await waitUntil('commits resume', minutes, () =>
+        watch.all.find(({at, waited}) => waited && at > began + 1000),
+      );
+      console.log(`two nodes: commits waited ${secondsAfter(began, resumed)} s for the lost standby`);
+      // The primary acknowledges alone now, and pg_autoctl never stops it in this state.
+      await lab().fault('heal');
+      await lab().fault('partition', 'vm1', 'vm2');
+      await lab().fault('partition', 'vm1', 'vm3');
+      await waitUntil('the primary is silent for longer than a failover takes', 2 * minutes, async () => {
+        const silent =
+          "select from pgautofailover.node where nodename = 'pg_node1' and reporttime < now() - interval '30 s'";
+        return (await lab().monitorQuery(silent)).length > 0;
+      });
+      await watch.stop();
+      expect(new Set(watch.all.map(({node}) => node))).toEqual(new Set(['pg_node1']));
+      await lab().fault('heal');
+    });
+    expect(seen.lostRows).toBe(0);
+  });
+});

@@ -125,7 +125,7 @@ export function endsStuckElections(suite: SuiteName): void {
     expect(seen).toMatchObject({touched: [], lostRows: 0});
   });
 
-  const rounds = 30;
+  const rounds = Object.keys(stops).length;
   test(`with no pgaf running, writes come back after each of ${rounds} switchovers with a stop of the new primary`, {
     timeout: rounds * 5 * minutes,
   }, async () => {

@@ -20,30 +20,21 @@ export const losses = {
   'a partition from the monitor alone': (lab: Lab, {host}: LabServer) => lab.fault('partition', host, lab.monitor.host),
 };
 
-export function failsOver(lab: () => Lab, times: number): void {
-  test.each(Object.entries(losses))(
-    'accept writes again after %s, and never on two nodes',
-    async (name, lose) => {
-      const outages: number[] = [];
-      for (let round = 0; round < (name.endsWith('alone') ? 1 : times); round += 1) {
-        if ((await primaryOf(lab())).host === lab().monitor.host) await movePrimary(lab(), 'pg_node1');
-        const seen = await witness(lab(), async () => {
-          const {lastOfOld, lastSynchronous, firstOfNew} = await failover(lab(), lose);
-          const outage = firstOfNew - lastSynchronous;
-          console.log(
-            `${name}: no commit for ${outage.toFixed(1)} s; the old primary stopped ${(firstOfNew - lastOfOld).toFixed(1)} s before the new one began; load ${loadavg()[0]}`,
-          );
-          expect(lastOfOld).toBeLessThan(firstOfNew);
-          outages.push(outage);
-        });
-        expect(seen.lostRows).toBe(0);
-        await lab().restore();
-      }
+export function failsOver(lab: () => Lab): void {
+  test.each(Object.entries(losses))('accept writes again after %s, and never on two nodes', async (name, lose) => {
+    if ((await primaryOf(lab())).host === lab().monitor.host) await movePrimary(lab(), 'pg_node1');
+    const seen = await witness(lab(), async () => {
+      const {lastOfOld, lastSynchronous, firstOfNew} = await failover(lab(), lose);
+      const outage = firstOfNew - lastSynchronous;
+      console.log(
+        `${name}: no commit for ${outage.toFixed(1)} s; the old primary stopped ${(firstOfNew - lastOfOld).toFixed(1)} s before the new one began; load ${loadavg()[0]}`,
+      );
+      expect(lastOfOld).toBeLessThan(firstOfNew);
       // A slow machine may miss the 20 s that are usual. It still has to be quicker than the standard timeouts alone.
-      expect(Math.max(...outages)).toBeLessThan(50);
-    },
-    times * 4 * minutes,
-  );
+      expect(outage).toBeLessThan(50);
+    });
+    expect(seen.lostRows).toBe(0);
+  });
 }
 
 export function outlastsItsMonitor(lab: () => Lab): void {

@@ -13,6 +13,7 @@ import {waitUntil} from '../../lab/wait.ts';
 import {
   breakNetwork,
   expectTimeouts,
+  failsOver,
   keeperLogs,
   outlastsItsMonitor,
   pgaf,
@@ -63,6 +64,7 @@ describe('three nodes with `failover: quick`', () => {
     10 * minutes,
   );
 
+  failsOver(lab);
   outlastsItsMonitor(lab);
 
   test('stop a primary that has lost the monitor and both standbys, and start it again with the monitor (R19)', async () => {

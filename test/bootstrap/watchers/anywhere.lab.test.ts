@@ -49,6 +49,14 @@ test('after a bootstrap with the defaults, the cluster needs no laptop', {timeou
   await sql('create table orders (id int primary key); insert into orders select generate_series(1, 1000)');
 });
 
+test('the laptop reads from a standby, and logs in to each node, also in the other subnet', {timeout}, async () => {
+  const {password, reads} = JSON.parse(await output(`${onVm} connect --json --show-password`, vms[2]));
+  const ask = (url: string, query: string) => output(`psql -XqAt '${url}' -c '${query}'`);
+  expect(await ask(reads, 'select pg_is_in_recovery()')).toBe('t');
+  for (const {address} of lab().hosts().slice(0, 3))
+    expect(await ask(`postgresql://orders:${password}@${address}/orders`, 'show server_encoding')).toBe('UTF8');
+});
+
 test('the alert about a power cut leads to triage on a VM that is up', {timeout}, async () => {
   await lab().fault('poweroff', vms[0]);
   const [, address, command = ''] = await waitUntil(

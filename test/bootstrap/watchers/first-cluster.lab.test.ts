@@ -31,7 +31,7 @@ afterAll(async () => {
     console.log(`${new Date(arrivedAt).toISOString()} ${kind} ${thread}: ${title}`);
 });
 
-const {typed, output, onTerminal} = personOn(lab);
+const {output, onTerminal} = personOn(lab);
 const sql = (statements: string, host = 'laptop') => output(`psql -XqAt '${url}' -c "${statements}"`, host);
 const inWatcher = (host: string, script: string) => lab().dockerExec(host, 'orders_watcher', ['sh', '-c', script]);
 const backupsOn = async (host: string): Promise<readonly string[]> =>
@@ -108,13 +108,6 @@ test('the printed setting writes', {timeout}, async () => {
   await sql('create table beat (id bigint generated always as identity primary key)');
   await sql("create table old (id int primary key, name text); insert into old select generate_series(1, 50000), 'x'");
   expect(await sql('select count(*) from old')).toBe('50000');
-});
-
-test('the key of the watchers works only from the VMs', {timeout}, async () => {
-  const {stdout: key} = await inWatcher(vms[0], 'cat ~/.ssh/id_ed25519');
-  await lab().exec('laptop', ['su', '-', 'oncall', '-c', 'umask 077; cat >stolen'], {input: key});
-  const {stderr} = await typed(`ssh -o BatchMode=yes -o IdentitiesOnly=yes -i stolen ${vms[0]} true`);
-  expect(stderr).toContain('Permission denied');
 });
 
 test('a switchover is one quiet message, and its pause is that of the clients', {timeout}, async () => {

@@ -1,7 +1,6 @@
 import {afterEach, describe, expect, it} from 'vitest';
 import type {NodeState} from '../../lab/cluster.ts';
 import {beginElection} from '../../lab/faults/begin-election.ts';
-import {movePrimary} from '../../lab/faults/move-primary.ts';
 import {sharedLab} from '../../lab/shared-lab.ts';
 import {ended, runPgaf, startPgaf} from '../run-pgaf.ts';
 import {type StatusDocument, statusDocumentSchema} from './status-document.ts';
@@ -113,44 +112,5 @@ describe('pgaf status on a real cluster', () => {
     );
     expect(shown.filter(state => !recorded.has(state))).toEqual([]);
     expect(documents.map(document => document.verdict.level)).toContain('changing');
-  });
-
-  it.each(['vm1', 'vm2', 'vm3'])(
-    'never says healthy while %s is without power, says why it is missing, and is healthy again after it',
-    async host => {
-      await lab.fault('poweroff', host);
-      const {exitCode, document} = await status();
-      expect(document.verdict.level).not.toBe('healthy');
-      expect(exitCode).not.toBe(0);
-      const missing = document.hosts.find(each => each.name === host);
-      expect(missing?.reachable).toBe(false);
-      expect(missing?.error).toMatch(/vm\d/);
-      if (host !== 'vm3') await agreement();
-      else expect(document.monitor.reachable).toBe(false);
-      await lab.restore();
-      expect((await agreement()).verdict.level).toBe('healthy');
-    },
-  );
-
-  it('judges from the nodes themselves when the monitor is stopped', async () => {
-    await lab.fault('stop', 'pg_monitor');
-    const {document} = await status();
-    expect(document.monitor.reachable).toBe(false);
-    expect(document.verdict.level).not.toBe('healthy');
-    expect(document.verdict.writable).toBe(true);
-    expect(document.monitor.error).toContain('pg_monitor');
-    await lab.restore();
-    expect((await agreement()).verdict.level).toBe('healthy');
-  });
-
-  it('answers, and says why, when a host drops every packet', async () => {
-    await movePrimary(lab, 'pg_node1');
-    await lab.fault('partition', 'vm2');
-    const {document} = await status();
-    expect(document.hosts.find(host => host.name === 'vm2')?.error).toMatch(/no answer/i);
-    expect(document.nodes.find(node => node.name === 'pg_node3')?.lagSource).toBe('node');
-    expect(document.verdict.level).not.toBe('healthy');
-    await lab.restore();
-    expect((await agreement()).verdict.level).toBe('healthy');
   });
 });

@@ -1,42 +1,43 @@
 import {expect, it} from 'vitest';
-import {ended, startPgaf} from '../../commands/run-pgaf.ts';
-import {openConsole, temporaryFolder} from '../../robot/driver/console-program.ts';
-import {closeRobots} from '../../robot/driver/robot.ts';
-import {isSettled} from '../cluster.ts';
-import {endedBySignal} from '../ended-by-signal.ts';
-import {beginElection} from '../faults/begin-election.ts';
-import type {Lab} from '../lab.ts';
-import {waitUntil} from '../wait.ts';
-import {primaryOf} from './witness.ts';
+import {ended, startPgaf} from '../commands/run-pgaf.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
+import {isSettled} from '../lab/cluster.ts';
+import {endedBySignal} from '../lab/ended-by-signal.ts';
+import {beginElection} from '../lab/faults/begin-election.ts';
+import type {Lab} from '../lab/lab.ts';
+import {labOfShape} from '../lab/shared-lab.ts';
+import {waitUntil} from '../lab/wait.ts';
+import {openConsole, temporaryFolder} from '../robot/driver/console-program.ts';
+import {closeRobots} from '../robot/driver/robot.ts';
 
 const minutes = 60_000;
 const rounds = 10;
 
-/** Alternates switchovers with and without the console and `status --watch` running. Watching must not delay the monitor's work for pg_autoctl. */
-export function isNotSlowedByWatching(lab: () => Lab): void {
-  it(
-    'ten switchovers that pgaf watches take no longer than ten that nobody watches, and nothing crashes',
-    async () => {
-      const before = await endedBySignal(lab());
-      const seconds: Record<'watched' | 'unwatched', number[]> = {watched: [], unwatched: []};
-      await lab().fault('load', 20);
-      try {
-        for (let round = 0; round < rounds; round += 1) {
-          seconds.unwatched.push(await withoutWrites(lab()));
-          seconds.watched.push(await watched(lab(), () => withoutWrites(lab())));
-        }
-      } finally {
-        await lab().fault('load', 0);
+const twoNodes = labOfShape('two');
+
+// Watching must not delay the monitor's work for pg_autoctl.
+it(
+  'ten switchovers that pgaf watches take no longer than ten that nobody watches, and nothing crashes',
+  async () => {
+    const before = await endedBySignal(twoNodes());
+    const seconds: Record<'watched' | 'unwatched', number[]> = {watched: [], unwatched: []};
+    await twoNodes().fault('load', 20);
+    try {
+      for (let round = 0; round < rounds; round += 1) {
+        seconds.unwatched.push(await withoutWrites(twoNodes()));
+        seconds.watched.push(await watched(twoNodes(), () => withoutWrites(twoNodes())));
       }
-      const [fast, slow] = [median(seconds.unwatched), median(seconds.watched)];
-      console.log(`seconds without writes, median and all: unwatched ${fast} (${seconds.unwatched.join(' ')}),`);
-      console.log(`watched ${slow} (${seconds.watched.join(' ')})`);
-      expect(slow).toBeLessThan(fast + 1);
-      expect(await endedBySignal(lab())).toEqual(before);
-    },
-    rounds * 4 * minutes,
-  );
-}
+    } finally {
+      await twoNodes().fault('load', 0);
+    }
+    const [fast, slow] = [median(seconds.unwatched), median(seconds.watched)];
+    console.log(`seconds without writes, median and all: unwatched ${fast} (${seconds.unwatched.join(' ')}),`);
+    console.log(`watched ${slow} (${seconds.watched.join(' ')})`);
+    expect(slow).toBeLessThan(fast + 1);
+    expect(await endedBySignal(twoNodes())).toEqual(before);
+  },
+  rounds * 4 * minutes,
+);
 
 async function watched<Value>(lab: Lab, work: () => Promise<Value>): Promise<Value> {
   const {name} = await primaryOf(lab);
