@@ -92,7 +92,7 @@ describe('a cluster that is written to all the time', () => {
       const first = spawnPgaf(temporaryFolder(), '--config', encrypted, 'bootstrap', '--ssl', '--yes');
       await says(first, 'done: pg_node2 connects only with sslmode=require');
       await killed(first);
-      const {exitCode, stderr} = await pgaf(encrypted, 'bootstrap', '--ssl', '--yes');
+      const {exitCode, stderr} = await pgaf(encrypted, 'enable-tls', '--yes');
       expect([exitCode, stderr]).toEqual([0, expect.stringContaining('now use ssl: self-signed')]);
       const open = 'not ssl and client_addr is not null';
       const replication = `select count(*), count(*) filter (where ${open}) from pg_stat_replication join pg_stat_ssl using (pid)`;
@@ -113,7 +113,7 @@ describe('a cluster that is written to all the time', () => {
     'is joined by a fourth machine without a failed statement',
     async () => {
       const before = broken();
-      await expectFour(await pgaf(lab.configFile, 'bootstrap', '--yes'), before);
+      await expectFour(await pgaf(lab.configFile, 'add-node', 'pg_node4', '--yes'), before);
     },
     4 * minutes,
   );
@@ -148,7 +148,7 @@ describe('a cluster that is written to all the time', () => {
       await lab.exec('vm3', ['docker', 'volume', 'rm', `${name}_pg_monitor`]);
       const plain = await pgaf(lab.configFile, 'bootstrap', '--yes');
       expect([plain.exitCode, plain.stderr]).toEqual([4, expect.stringContaining('pgaf rebuild-monitor')]);
-      await expectFour(await pgaf(lab.configFile, 'bootstrap', '--rebuild-monitor', '--yes'), before);
+      await expectFour(await pgaf(lab.configFile, 'rebuild-monitor', '--yes'), before);
       expect(await lab.monitorQuery('select number_sync_standbys from pgautofailover.formation')).toEqual([
         {number_sync_standbys: 1},
       ]);

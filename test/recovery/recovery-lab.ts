@@ -13,7 +13,7 @@ export const patience = 1_800_000;
 const waitMs = 300_000;
 
 /** A cluster with all parts, and a writer at every node, router and pool. PGAF_TEST_SOAK_LAB names a standing lab of the soak. */
-export function recoveryLab() {
+export function recoveryLab(createdBy?: string) {
   let cluster: SoakCluster;
   let writers: Writers;
 
@@ -36,7 +36,7 @@ export function recoveryLab() {
   }
 
   beforeAll(async () => {
-    cluster = await soakCluster({nodes: 3, failover: 'quick', postgres: 15}, process.env.PGAF_TEST_SOAK_LAB);
+    cluster = await soakCluster({nodes: 3, failover: 'quick', postgres: 15}, process.env.PGAF_TEST_SOAK_LAB, createdBy);
     await Promise.all(cluster.lab.nodes.map(node => cluster.ask(node, `set role shop; ${rowsTable}`)));
   }, patience);
   beforeEach(() => {

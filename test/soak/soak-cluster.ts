@@ -4,15 +4,17 @@ import {parse, stringify} from 'yaml';
 import {openPhone} from '../bootstrap/watchers/first-user.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {hastenCheckpoints} from '../lab/cluster.ts';
+import {must, plainEnvironment} from '../lab/command.ts';
 import {type Lab, type LabServer, planOf, raiseLab} from '../lab/lab.ts';
 import {giveDisks} from '../lab/machines/own-disks.ts';
+import {released} from '../lab/program/released.ts';
 import {loadRouterImage} from '../router/pooled-lab.ts';
 import type {Shape} from './episode.ts';
 
 export type SoakCluster = Awaited<ReturnType<typeof soakCluster>>;
 
-/** A cluster with all parts: routers, pools, watchers and an archive. A lab with a `standing` name is kept, and used again. */
-export async function soakCluster(shape: Shape, standing?: string) {
+/** A cluster with all parts: routers, pools, watchers and an archive. A lab with a `standing` name is kept, and used again. `createdBy` is the commit of an older pgaf. */
+export async function soakCluster(shape: Shape, standing?: string, createdBy?: string) {
   const lab = await raiseLab({
     name: standing ?? `soak-${process.pid}`,
     shape: shape.nodes === 2 ? 'two' : 'three',
@@ -49,7 +51,12 @@ export async function soakCluster(shape: Shape, standing?: string) {
     await giveDisks(lab, '100G');
     await loadRouterImage(lab);
     writeFileSync(file, configurationOf(lab, shape, phone.url));
-    await done('bootstrap', '--yes');
+    if (createdBy === undefined) await done('bootstrap', '--yes');
+    else
+      await must([process.execPath, await released(createdBy, lab.directory), 'bootstrap', '--yes', '--config', file], {
+        env: {...plainEnvironment, HOME: home},
+        timeout: 1_200_000,
+      });
     await hastenCheckpoints(planOf(lab.name));
   }
   const password: string = JSON.parse(await done('connect', '--json', '--show-password')).password;

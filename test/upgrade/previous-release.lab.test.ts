@@ -1,0 +1,70 @@
+import {expect, test} from 'vitest';
+import {gateScript} from '../../source/bootstrap/files/gate-script.ts';
+import {gatePath} from '../../source/cluster/readings/own-container.ts';
+import {startTimes} from '../bootstrap/quick/quick-lab.ts';
+import {primaryOf} from '../lab/clients/witness.ts';
+import {publish, startMirror} from '../lab/machines/own-mirror.ts';
+import {patience, recoveryLab} from '../recovery/recovery-lab.ts';
+import {lostRows} from '../soak/promises/of-cluster.ts';
+
+// One story, in order. The previous release creates a cluster with routers, pools, watchers and an archive, and this pgaf takes it over.
+const previousRelease = 'd1d867d9';
+const {cluster, writers, status, type, besideMonitor, untilRecorded, recover, expectWhole} =
+  recoveryLab(previousRelease);
+const limits = {timeout: patience};
+
+const sql = async (statements: string) => cluster().ask(await primaryOf(cluster().lab), statements);
+
+test('its state and its audit log are read, and its backup serves an undo', limits, async () => {
+  expect((await status()).verdict).toMatchObject({writable: true, primary: 'pg_node1'});
+  expect(await cluster().done('audit')).toContain('Bootstrap');
+  await sql('set role shop; create table sold as select generate_series(1, 500) as id');
+  await type('undo', `${await sql('drop table sold; select txid_current()')}`, '--yes');
+  expect(await sql('select count(*) from sold')).toBe('500');
+});
+
+test('apply restarts no PostgreSQL', limits, async () => {
+  const before = await startTimes(cluster().lab);
+  expect(before).not.toContain('');
+  await type('apply', '--yes');
+  expect(await startTimes(cluster().lab)).toEqual(before);
+});
+
+test('update gives every server a new image and this start script, and loses no row', limits, async () => {
+  const {lab, done} = cluster();
+  await startMirror(lab);
+  await publish(lab, '999', ':');
+  await type('update', '--yes');
+  for (const {host, container} of [lab.monitor, ...lab.nodes]) {
+    expect((await lab.dockerExec(host, container, ['dpkg-query', '--show', 'less'])).stdout).toContain('999');
+    expect((await lab.dockerExec(host, container, ['cat', gatePath])).stdout).toBe(gateScript);
+  }
+  await expectWhole();
+  expect(await done('apply', '--plan')).toContain('Nothing to do');
+});
+
+test('the passwords change, and the application logs in with its new one', limits, async () => {
+  const {lab, login, done} = cluster();
+  const logIn = (password: string) =>
+    lab.dockerExec('vm1', 'pg_node1', ['psql', `postgresql://shop:${password}@127.0.0.1/shop`, '-XAtc', 'select user']);
+  await type('change-passwords', '--keep-password', '--yes');
+  await expectWhole();
+  writers().stop();
+  const old = login.password;
+  await type('change-application-password', 'new', '--yes');
+  login.password = JSON.parse(await done('connect', '--json', '--show-password')).password;
+  expect((await logIn(login.password)).stdout).toBe('shop\n');
+  expect((await logIn(old)).stderr).toContain('password authentication failed');
+});
+
+test("it recovers from the loss of the monitor's VM with every row", limits, async () => {
+  const lost = besideMonitor();
+  await untilRecorded();
+  await cluster().lab.fault('poweroff', lost.host);
+  await recover(lost);
+  expect(besideMonitor()).not.toEqual(lost);
+  const ids = writers().commits.map(({id}) => id);
+  const {lab} = cluster();
+  const survivors = {...cluster(), lab: {...lab, nodes: lab.nodes.filter(node => node !== lost)}};
+  await expect.poll(() => lostRows(survivors, ids)).toEqual([]);
+});
