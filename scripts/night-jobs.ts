@@ -1,4 +1,9 @@
-import {nightJobs} from '../test/suites.ts';
+import {partsOfNight} from '../test/parts.ts';
 
-// The workflow of the night reads its jobs from this line.
-console.log(`files=${JSON.stringify(nightJobs())}`);
+// The nightly workflow reads its jobs from this line.
+const jobs = partsOfNight(new Date().getUTCDay()).map(({command, name, files}) => ({
+  command,
+  name,
+  needsS3: files.some(each => each.includes('s3-')),
+}));
+console.log(`parts=${JSON.stringify(jobs)}`);

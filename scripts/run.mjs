@@ -47,7 +47,7 @@ const scripts = {
   },
   'test:soak': (...argv) => {
     scripts.build();
-    run(node, ['test/soak/cli.ts', ...argv]);
+    run(node, namesTests(argv) ? ['scripts/test.ts', 'test:soak', ...argv] : ['test/soak/cli.ts', ...argv]);
   },
   lab: (...argv) => {
     if (argv.length > 0) return run(node, ['test/lab/cli.ts', ...argv]);
@@ -69,7 +69,7 @@ const scripts = {
   },
   bench: (...argv) => {
     scripts.build();
-    run(node, ['test/bench/bench.ts', ...argv]);
+    run(node, namesTests(argv) ? ['scripts/test.ts', 'bench', ...argv] : ['test/bench/bench.ts', ...argv]);
   },
   start: (...argv) => {
     scripts.build();
@@ -90,6 +90,11 @@ if (process.platform === 'win32') {
 if (!isInstalled()) install();
 if (!provideNode()) process.exit(78);
 script(...argv);
+
+/** Whether the first argument names a part or test files, and not an option or a saved episode. */
+function namesTests([first]) {
+  return first !== undefined && !/^-|\.(json|log)$/.test(first);
+}
 
 /** Whether node_modules matches package-lock.json. After a complete installation, npm lists the installed packages in node_modules. */
 function isInstalled() {

@@ -3,10 +3,10 @@ import {parseCLI, startVitest} from 'vitest/node';
 import {installPackages} from '../test/lab/machines/packages.ts';
 import type {Project, TestFile} from '../test/suites.ts';
 import {endWithChildren} from './end-with-children.ts';
-import {installsPrograms, mustRunEveryTest, selectTests} from './select-tests.ts';
+import {batchesOf, installsPrograms, mustRunEveryTest, selectTests} from './select-tests.ts';
 
 /**
- * Runs the tests: `node scripts/test.ts COMMAND [parts of paths, and options of vitest]`. COMMAND is the name of the npm script. The lab needs root on
+ * Runs the tests: `node scripts/test.ts COMMAND [names of parts, parts of paths, and options of vitest]`. COMMAND is the name of the npm script. The lab needs root on
  * Debian with network namespaces. Elsewhere `npm test -- WORDS` leaves out its tests and says so; for the other commands that is a failure.
  */
 const [command = 'test', ...argv] = process.argv.slice(2);
@@ -30,7 +30,7 @@ const rounds: readonly (readonly Project[])[] = [
 ];
 
 endWithChildren();
-if (command === 'test:all') process.env.PGAF_THOROUGH = '1';
+if (command === 'test:all' || command === 'test:soak') process.env.PGAF_THOROUGH = '1';
 // Tests of programs skip what is missing. Root on Debian gets all of it, before the first of them looks.
 const hasAllPrograms = installsPrograms(command) && reasonWithoutLab() === undefined;
 if (hasAllPrograms)
@@ -49,13 +49,16 @@ const skipped: string[] = [];
 /** Failures are repeated at the end, where people start to read a long log. */
 const failures: string[] = [];
 const times: string[] = [];
-for (const {name, files} of selection.parts) {
+const usualJourney = process.env.PGAF_JOURNEY ?? '';
+for (const {name, files, journey = usualJourney} of selection.parts) {
+  process.env.PGAF_JOURNEY = journey;
   const startedAt = Date.now();
   for (const projects of rounds) {
     const chosen = files.filter(({project}) => projects.includes(project));
-    if (chosen.length > 0) await runRound(name, chosen);
+    for (const batch of batchesOf(chosen)) await runRound(name, batch);
   }
   times.push(`${name} took ${((Date.now() - startedAt) / 60_000).toFixed(1)} min`);
+  if (selection.parts.length > 1) console.log(times.at(-1));
 }
 
 for (const failure of failures) console.log(`FAILED ${failure}`);

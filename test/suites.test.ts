@@ -1,8 +1,9 @@
 import {globSync, readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {parse} from 'yaml';
-import {mustRunEveryTest, selectTests} from '../scripts/select-tests.ts';
-import {nightJobs, testFiles} from './suites.ts';
+import {batchesOf, mustRunEveryTest, selectTests} from '../scripts/select-tests.ts';
+import {parts, partsOfNight} from './parts.ts';
+import {testFiles} from './suites.ts';
 
 const read = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
 
@@ -12,10 +13,20 @@ function pathsOf(command: string, ...words: readonly string[]): readonly string[
   return selection.parts.flatMap(({files}) => files.map(({path}) => path));
 }
 
-test('every test file runs in `npm test`, in `test:slow`, or as a job of the night', () => {
+test('every test file runs in a week of nights, and every job has files', () => {
   const files = globSync('test/**/*.test.{ts,tsx}', {cwd: new URL('..', import.meta.url)});
-  expect(new Set([...pathsOf('test'), ...pathsOf('test:slow'), ...nightJobs()])).toEqual(new Set(files));
-  expect(pathsOf('test:all').toSorted()).toEqual(files.toSorted());
+  const week = new Set([0, 1, 2, 3, 4, 5, 6].flatMap(partsOfNight));
+  expect(week).toEqual(new Set(parts));
+  expect(new Set(['test:all', 'test:soak', 'bench'].flatMap(command => pathsOf(command)))).toEqual(new Set(files));
+  expect(new Set(testFiles().flatMap(file => file.parts))).toEqual(week);
+});
+
+test('`test:all` has all of CI, and its estimates add up to at most four hours', () => {
+  const all = pathsOf('test:all');
+  expect(testFiles().filter(({command, path}) => command !== undefined && !all.includes(path))).toEqual([]);
+  const minutes = parts.flatMap(part => (part.command === 'test:all' ? part.minutes : []));
+  expect(Math.max(...minutes)).toBeLessThanOrEqual(35);
+  expect(minutes.reduce((sum, each) => sum + each)).toBeLessThanOrEqual(240);
 });
 
 test('`npm test` needs no lab, and CI has an upgrade, a restore, an undo and the hung keeper', () => {
@@ -25,11 +36,22 @@ test('`npm test` needs no lab, and CI has an upgrade, a restore, an undo and the
   expect(pathsOf('test:lab', 'upgrade/lifecycle', 'hung-keeper')).toHaveLength(2);
 });
 
-test('a job of the night runs its file alone, and a workflow has room for all jobs', () => {
-  const paths = testFiles().map(({path}) => path);
-  expect(nightJobs().filter(job => paths.filter(path => path.includes(job)).length !== 1)).toEqual([]);
-  expect(pathsOf('test:all', 'test/undo/undo.lab.test.ts')).toEqual(['test/undo/undo.lab.test.ts']);
-  expect(nightJobs().length).toBeLessThanOrEqual(256);
+test('a word is the name of a part, or else a part of a path', () => {
+  expect(pathsOf('test:all', 'foreign')).toEqual([
+    'test/contract/contract.lab.test.ts',
+    'test/lab/foreign.lab.test.ts',
+  ]);
+  expect(pathsOf('test:soak', 'new-episodes', 'undo/undo.lab')).toEqual([
+    'test/soak/one-hour.lab.test.ts',
+    'test/undo/undo.lab.test.ts',
+  ]);
+  expect(selectTests('test:all', ['journey-17'])).toMatchObject({parts: [{journey: 'newest'}]});
+  expect(() => pathsOf('bench', 'nowhere')).toThrow('Its parts are: failovers, ');
+});
+
+test('the files of `test:all` share a cluster, and those of the soak do not', () => {
+  const files = testFiles().filter(({path}) => /robot\/(console|lifeline|remote|session)\.lab/.test(path));
+  expect(batchesOf(files).map(({length}) => length)).toEqual([2, 1, 1]);
 });
 
 test('a file gets the shared lab only if it asks for it', () => {
@@ -45,9 +67,9 @@ test('the night may skip no test, and the workflow of the night installs the one
     'test:all',
   ]);
   expect(mustRunEveryTest('test:all', 'a title')).toBe(false);
-  expect(parse(read('.github/workflows/night.yml')).jobs.file.steps).toContainEqual(
+  expect(parse(read('.github/workflows/night.yml')).jobs.part.steps).toContainEqual(
     expect.objectContaining({
-      if: "contains(matrix.file, '/s3-')",
+      if: 'matrix.needsS3',
       run: expect.stringContaining('/usr/local/bin/weed'),
     }),
   );

@@ -1,26 +1,24 @@
 import {globSync, readFileSync} from 'node:fs';
 import {matchesGlob} from 'node:path';
 import {fileURLToPath} from 'node:url';
+import {localPart, type Part, parts} from './parts.ts';
 
 /** The project of vitest that runs a file. docs/development.md says what each one provides. */
 export type Project = 'unit' | 'programs' | 'robot' | 'lab' | 'own-lab' | 'journey';
 
-/** The command that runs a file, besides `npm run test:all`. */
+/** The command that runs a file in CI. */
 export type Command = 'test' | 'test:slow' | 'test:lab';
 
 type Row = readonly [files: string, project: Exclude<Project, 'own-lab'>, command?: Command];
 
 /**
  * Where each test file runs. A pattern is a path below test/, without `.test.ts`. The first row that matches a file counts, and the files of a project
- * start in the order of the rows. A file without a command runs only at night.
+ * start in the order of the rows. A file without a command needs a place in parts.ts.
  */
 const rows: readonly Row[] = [
   ['journey/*.lab', 'journey', 'test:lab'],
-  ['{commands/config/config-check,commands/status/problems,docker/*,monitor/monitor}.lab', 'lab', 'test:lab'],
-  ['{postgres/*,robot/{console,lifeline},upgrade/proof}.lab', 'lab', 'test:lab'],
-  ['{bootstrap/files/{carried-values,recreate},programs/repair-statements}.lab', 'lab', 'test:lab'],
-  ['router/{router,rules}.lab', 'lab', 'test:lab'],
-  ['{soak/hung-keeper,upgrade/lifecycle,recovery/lost-primary}.lab', 'lab', 'test:lab'],
+  ['{monitor/monitor,bootstrap/files/*,programs/repair-statements}.lab', 'lab', 'test:lab'],
+  ['{router/rules,soak/hung-keeper,upgrade/{proof,lifecycle}}.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
   ['{serve/night-embedded,install/documented-commands}', 'programs'],
   ['robot/solve-others.robot', 'robot'],
@@ -51,8 +49,14 @@ const rows: readonly Row[] = [
   ['**/*', 'unit', 'test'],
 ];
 
-/** A test file and where it runs. `rank` is the number of its row. */
-export type TestFile = {path: string; project: Project; command: Command | undefined; rank: number};
+/** A test file and where it runs. `rank` is the number of its row, or for a lab that of its pattern in parts.ts. */
+export type TestFile = {
+  path: string;
+  parts: readonly Part[];
+  project: Project;
+  command: Command | undefined;
+  rank: number;
+};
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -66,10 +70,15 @@ function placeOf(path: string): readonly TestFile[] {
   const [, project, command] = rows[rank] ?? [];
   if (project === undefined) return [];
   const hasOwnLab = project === 'lab' && !readFileSync(`${root}${path}`, 'utf8').includes('sharedLab(');
-  return [{path, project: hasOwnLab ? 'own-lab' : project, command, rank}];
-}
-
-/** The files that each get a job at night. One more job runs all others. */
-export function nightJobs(): readonly string[] {
-  return testFiles().flatMap(({path, command}) => (command === 'test' || command === 'test:slow' ? [] : path));
+  const matches = (files: string) => matchesGlob(name, files);
+  const isLocal = command === 'test' || command === 'test:slow';
+  return [
+    {
+      path,
+      parts: isLocal ? [localPart] : parts.filter(({files}) => files.some(matches)),
+      project: hasOwnLab ? 'own-lab' : project,
+      command,
+      rank: project === 'lab' ? parts.flatMap(({files}) => files).findIndex(matches) : rank,
+    },
+  ];
 }

@@ -13,30 +13,20 @@ jobs:
     runs-on: ubuntu-latest
     container: node:24-bookworm
     outputs:
-      files: ${{ steps.list.outputs.files }}
+      parts: ${{ steps.list.outputs.parts }}
     steps:
       - uses: actions/checkout@v4
       - id: list
         run: node scripts/night-jobs.ts >>"$GITHUB_OUTPUT"
-  more-seeds:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: node:24-bookworm
-      options: --privileged --init
-    env:
-      PGAF_THOROUGH: "1"
-    steps:
-      - uses: actions/checkout@v4
-      - run: npm test && npm run test:slow
-  file:
+  part:
+    name: ${{ matrix.command }} ${{ matrix.name }}
     needs: list
     strategy:
       fail-fast: false
       matrix:
-        file: ${{ fromJSON(needs.list.outputs.files) }}
+        include: ${{ fromJSON(needs.list.outputs.parts) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     # The same container as in test.yml.
     container:
       image: node:24-bookworm
@@ -47,7 +37,7 @@ jobs:
           # Some tests build released commits.
           fetch-depth: 0
       # Debian has no server of S3. A test fails if a program is missing.
-      - if: contains(matrix.file, '/s3-')
+      - if: matrix.needsS3
         id: s3
         uses: mamba-org/setup-micromamba@v2
         with:
@@ -55,11 +45,11 @@ jobs:
           create-args: --channel conda-forge seaweedfs=4.18
           init-shell: none
           generate-run-shell: false
-      - if: contains(matrix.file, '/s3-')
+      - if: matrix.needsS3
         run: ln -s "${{ steps.s3.outputs.environment-path }}/bin/weed" /usr/local/bin/weed
-      - run: npm run test:all -- ${{ matrix.file }}
+      - run: npm run ${{ matrix.command }} -- ${{ matrix.name }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-${{ strategy.job-index }}
+          name: logs-${{ matrix.name }}
           path: failed-*.log

@@ -2,6 +2,7 @@ import {rmSync} from 'node:fs';
 import {constants, getPriority, setPriority} from 'node:os';
 import {parseArgs} from 'node:util';
 import {type Lab, raiseLab} from '../lab/lab.ts';
+import {parts} from '../parts.ts';
 import {openBlackHole} from '../robot/driver/black-hole.ts';
 import {closeRobots, type Robot} from '../robot/driver/robot.ts';
 import {type ClusterUnderTest, changedConfiguration, openClusterUnderTest} from './cluster-under-test.ts';
@@ -59,7 +60,8 @@ These run only when --only names them:
   saved *       a saved log of N lines (a million) and one of ten times as many, beside lnav. Needs 5 GB in the temporary folder
   assessment *  the time from a snapshot to its verdict
   day *         memory over a simulated day of incidents
-node test/bench/measure/log-memory.ts measures the memory of the log screen with 10 million lines, without SSH and a terminal.`;
+node test/bench/measure/log-memory.ts measures the memory of the log screen with 10 million lines, without SSH and a terminal.
+npm run bench -- NAME runs lab tests that measure, for about an hour: ${parts.flatMap(({command, name}) => (command === 'bench' ? name : [])).join(', ')}.`;
 
 const linesPerSecond = 10_000;
 const idleSeconds = 10;

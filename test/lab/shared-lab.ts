@@ -1,4 +1,6 @@
 import {afterAll, beforeAll, inject} from 'vitest';
+import {expectToSettle} from './expect-to-settle.ts';
+import {movePrimary} from './faults/move-primary.ts';
 import {type Lab, openLab, planOf, raiseLab} from './lab.ts';
 import {leaseOf, takeLock} from './lock.ts';
 import {removeLab} from './machines/remove.ts';
@@ -7,7 +9,7 @@ import {waitUntil} from './wait.ts';
 
 /**
  * Reserves one of the labs from global-setup.ts for this test file. Each file has its own process, and the previous one may still be exiting. (vitest's
- * worker numbers are not always unique.) Each test must leave the lab settled: `await lab.restore()`.
+ * worker numbers are not always unique.) Each file begins with pg_node1 as the primary, and must leave the lab settled: `await lab.restore()`.
  */
 export function sharedLab(): Promise<Lab> {
   leased ??= waitUntil(
@@ -15,8 +17,13 @@ export function sharedLab(): Promise<Lab> {
     60_000,
     () => inject('labs').find(name => planOf(name).shape === 'three' && takeLock(leaseOf(name))),
     50,
-  );
-  return leased.then(openLab);
+  ).then(async name => {
+    const lab = openLab(name);
+    await expectToSettle(lab);
+    await movePrimary(lab, 'pg_node1');
+    return lab;
+  });
+  return leased;
 }
 
 /**
@@ -39,7 +46,7 @@ export function labOfShape(shape: ShapeName, suite?: SuiteName): () => Lab {
   };
 }
 
-let leased: Promise<string> | undefined;
+let leased: Promise<Lab> | undefined;
 
 declare module 'vitest' {
   interface ProvidedContext {
