@@ -58,10 +58,10 @@ test('the events and the report have a switchover', async () => {
   const {endedAt} = JSON.parse(await done(home, 'switchover', '--yes', '--json'));
   const {name} = await primaryOf(lab);
   const [newest] = await lab.monitorQuery('select eventid, nodename from pgautofailover.event order by 1 desc limit 1');
-  const events = (await done(home, 'events', '--json')).trim().split('\n');
+  const events = (await done(home, 'events', '-n', '50', '--json')).trim().split('\n');
   expect(events.map(line => JSON.parse(line))).toContainEqual(expect.objectContaining(newest));
-  expect(await done(home, 'report', '--at', endedAt)).toMatch(
-    new RegExp(`switchover\\s+from\\s+pg_node1\\s+to\\s+${name}`),
+  expect(await done(home, 'report', '--at', endedAt)).toContain(
+    `a switchover from pg_node1 began, and ${name} took over`,
   );
 });
 

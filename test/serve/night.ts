@@ -14,9 +14,9 @@ const downMs = 120_000;
 
 /**
  * A night with a switchover and a power cut. One receiver is down for the first two minutes of the power cut, and pgaf is killed in the middle of it.
- * Returns the seconds until the first message, and the seconds without writes that the messages name.
+ * Returns the seconds without writes that the messages name.
  */
-export async function liveThroughNight({config, power}: Cluster): Promise<{toldAfter: number; withoutWrites: number}> {
+export async function liveThroughNight({config, power}: Cluster): Promise<{withoutWrites: number}> {
   const home = temporaryFolder();
   const [slack, ntfy, pagerduty, webhook, late, heartbeat] = await Promise.all([
     ...([openSlack(), openNtfy(), openPagerDuty(), openWebhook(), openWebhook(), openHeartbeat()] as const),
@@ -59,7 +59,6 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
   const cutAt = Date.now();
   await power('off', 'vm2');
   await Promise.all([all(2), pagerduty.has(1)]);
-  const toldAfter = ((webhook.times[1] ?? Number.NaN) - cutAt) / 1000;
   // A kill after a receiver's answer, but before that is stored, would repeat the message. This gap cannot be closed.
   const stateFile = join(home, '.local/state/pgaf/serve', `${webhook.got[0]?.cluster}.json`);
   const stored = () => JSON.parse(readFileSync(stateFile, 'utf8')).outbox.at(-1).deliveredTo;
@@ -89,5 +88,5 @@ export async function liveThroughNight({config, power}: Cluster): Promise<{toldA
   const report = (await pgaf('report')).stdout;
   expect(report).toMatch(/could not write for [\d.]+ s/);
   expect(log + report).not.toContain('S3cret');
-  return {toldAfter, withoutWrites: webhook.got.find(({kind}) => kind === 'end')?.secondsWithoutWrites ?? Number.NaN};
+  return {withoutWrites: webhook.got.find(({kind}) => kind === 'end')?.secondsWithoutWrites ?? Number.NaN};
 }

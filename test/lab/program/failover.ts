@@ -1,7 +1,6 @@
 import {readFileSync, writeFileSync} from 'node:fs';
 import {parseDocument} from 'yaml';
 import type {FailoverChoice} from '../../../source/config/schema/failover-schema.ts';
-import {lowerTimeouts} from '../cluster.ts';
 import {type Lab, planOf} from '../lab.ts';
 import {makeCluster} from './bootstrap.ts';
 
@@ -13,12 +12,4 @@ export async function setFailover(lab: Lab, failover: FailoverChoice | undefined
   else file.setIn(key, failover);
   writeFileSync(lab.configFile, file.toString());
   await makeCluster(planOf(lab.name));
-}
-
-/** Restores the timeouts that the lab was started with. */
-export async function resetFailover(lab: Lab): Promise<void> {
-  await setFailover(lab, 'standard');
-  await setFailover(lab, undefined);
-  const plan = planOf(lab.name);
-  if (plan.fast) await lowerTimeouts(plan);
 }
