@@ -47,6 +47,12 @@ jobs:
           generate-run-shell: false
       - if: matrix.needsS3
         run: ln -s "${{ steps.s3.outputs.environment-path }}/bin/weed" /usr/local/bin/weed
+      # The lab fetches the newest Compose with micromamba.
+      - if: matrix.needsNewestCompose
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
       - run: npm run ${{ matrix.command }} -- ${{ matrix.name }}
       - if: failure()
         uses: actions/upload-artifact@v4

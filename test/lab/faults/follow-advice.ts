@@ -47,6 +47,7 @@ export async function followAdvice(
 async function follow(move: Move, lab: Lab, pgaf: (words: readonly string[]) => Promise<Ended>): Promise<string> {
   if (move.kind === 'action') {
     const {exitCode, stderr} = await pgaf([...move.words.replace(/^force (.*)$/, '$1 --force').split(' '), '--yes']);
+    if (exitCode === 4) throw new Error(`pgaf refuses its own advice, pgaf ${move.words}: ${stderr}`);
     return `pgaf ${move.words}: ${exitCode} ${stderr.trim().split('\n').at(-1)}`;
   }
   if (move.kind === 'command') {

@@ -40,7 +40,8 @@ export async function rebuild(plan: Plan): Promise<void> {
   await endFaults(plan);
   const {nodes, monitor} = shapeOf(plan);
   await Promise.all([monitor, ...nodes].map(server => startAsMade(plan, server)));
-  if ((await comesToRest(plan, settlingMs)) && (await pausedMachines(plan)).length === 0) return;
+  const help = plan.shape === 'foreign' ? recreateLocked : undefined;
+  if ((await comesToRest(plan, settlingMs, help)) && (await pausedMachines(plan)).length === 0) return;
   // A node that should fetch missing WAL from itself waits forever, and there is no primary (R09). It has all WAL, so it is promoted.
   await monitorPsql(
     plan,
@@ -93,11 +94,11 @@ async function rebuildStuckNodes(plan: Plan): Promise<void> {
  * Waits until the states are correct and every node has reported a running PostgreSQL since this call. The monitor is slow to notice the effect of a
  * short fault.
  */
-async function comesToRest(plan: Plan, deadline: number): Promise<boolean> {
+async function comesToRest(plan: Plan, deadline: number, help?: typeof recreateLocked): Promise<boolean> {
   let began: unknown;
   try {
     return await waitUntil('the cluster is at rest', deadline, async () => {
-      if (plan.shape === 'foreign') await recreateLocked(plan);
+      await help?.(plan);
       began ??= (await monitorQuery(plan, 'select now()::text as now'))?.[0]?.now;
       return (
         began !== undefined &&
