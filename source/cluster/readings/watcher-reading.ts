@@ -25,6 +25,8 @@ export type RoomNews = {kind: 'deleted' | 'emergency' | 'no-undo'; at: number; b
 
 export type Lead = {
   since: number;
+  /** When the alert state that it began with was saved; 0 without one. */
+  continuesFrom?: number | undefined;
   /** It has heard no other watcher at some time in the last minute, so it may have been cut off. */
   wasAlone: boolean;
   hasVerdict: boolean;

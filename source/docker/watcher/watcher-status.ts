@@ -47,6 +47,7 @@ const statusSchema = z.object({
   lead: z
     .object({
       since: z.number(),
+      continuesFrom: z.number().optional(),
       wasAlone: z.boolean(),
       hasVerdict: z.boolean(),
       flaw: z.string().optional(),

@@ -1,7 +1,21 @@
 import type {Lead} from '../../cluster/readings/watcher-reading.ts';
 
 /** A watcher that has answered in the last seconds. `rank` is the place of its host in `inOrderOfLead`. */
-export type Candidate = {rank: number; lead?: Pick<Lead, 'since' | 'wasAlone' | 'flaw'> | undefined};
+export type Candidate = {
+  rank: number;
+  lead?: Pick<Lead, 'since' | 'continuesFrom' | 'wasAlone' | 'flaw'> | undefined;
+  /** When its alert state was saved. A watcher knows that only of itself. */
+  savedAt?: number;
+};
+
+/** The states of watchers that have stopped together differ by less. */
+const togetherMs = 30_000;
+
+/** Whether a leader began without a part of the past that this watcher knows, as when a VM that was off boots first after a power failure. */
+export function knowsMore({savedAt = 0}: Candidate, leader: Candidate | undefined): boolean {
+  const {since = 0, continuesFrom = savedAt} = leader?.lead ?? {};
+  return savedAt > continuesFrom + togetherMs && savedAt < since;
+}
 
 /**
  * Whether a watcher should lead now. Each watcher decides alone, from those that it hears. So watchers that are cut off from each other all lead, and a
@@ -10,6 +24,7 @@ export type Candidate = {rank: number; lead?: Pick<Lead, 'since' | 'wasAlone' | 
 export function shouldLead(self: Candidate, heard: readonly Candidate[]): boolean {
   if (self.lead !== undefined) return leaderAmong([self, ...heard]) === self;
   const leader = leaderAmong(heard);
+  if (knowsMore(self, leader)) return true;
   if (leader !== undefined && leader.lead?.flaw === undefined) return false;
   return heard.every(({rank, lead}) => lead !== undefined || rank > self.rank);
 }

@@ -14,6 +14,8 @@ export type HandOver = {
   follow(text: string, leader: string): Promise<void>;
   /** What this watcher has said while it led. The leader corrects it in the threads that both have used. */
   formerLead(): FormerLead | undefined;
+  /** When the state that this watcher would lead with was saved; 0 without one. */
+  savedAt(): number;
   /** Makes the last state of the leader that of this watcher. */
   takeOver(): void;
   /** Delivers what is due. */
@@ -33,6 +35,7 @@ export function openHandOver(
   const open = () => openAlerter({name, notify}, leftOver, {...environment, kept: new Map()});
   let leaving: Alerter | undefined = read(leftOver) && open();
   let followed: string | undefined;
+  let followedSavedAt: number | undefined;
   let formerLead: FormerLead | undefined;
   let leaderName = 'another VM';
 
@@ -40,7 +43,7 @@ export function openHandOver(
     async follow(text, leader) {
       const state = text === followed ? undefined : parseStateText(text);
       if (typeof state !== 'object') return;
-      [followed, leaderName] = [text, leader];
+      [followed, followedSavedAt, leaderName] = [text, state.savedAt.machine, leader];
       replaceFile(copy, `${text}\n`);
       syncSoon(copy);
       const mine = read(own);
@@ -58,8 +61,9 @@ export function openHandOver(
       leaving = open();
     },
     formerLead: () => formerLead,
+    savedAt: () => followedSavedAt ?? (read(own) ?? read(copy))?.savedAt.machine ?? 0,
     takeOver() {
-      followed = undefined;
+      [followed, followedSavedAt] = [undefined, undefined];
       const state = read(own) === undefined ? read(copy) : undefined;
       if (state !== undefined) replaceFile(own, `${JSON.stringify(state)}\n`);
     },

@@ -13,7 +13,7 @@ import {startHeartbeat} from '../heartbeat.ts';
 import {scheduleBackups} from '../scheduled-backups.ts';
 import {type Service, type ServiceEnvironment, startService} from '../service.ts';
 import {consoleCommand} from './console-command.ts';
-import {leaderAmong, shouldLead} from './election.ts';
+import {type Candidate, knowsMore, leaderAmong, shouldLead} from './election.ts';
 import {openHandOver} from './hand-over.ts';
 import {openPeers, type Peer} from './peers.ts';
 import {lonelyBackup, shareBackups} from './shared-backups.ts';
@@ -28,7 +28,7 @@ const seamlessMs = 30_000;
 const lonelyMs = 3_600_000;
 
 /** The time in which a watcher leads. */
-type Term = {service: Service; since: number; beganAt: number; end(): Promise<void>};
+type Term = {service: Service; since: number; continuesFrom: number; beganAt: number; end(): Promise<void>};
 
 /** Runs the watcher of one VM: it follows the watcher that leads, and leads itself when that one is gone. */
 export function startWatcher(
@@ -50,6 +50,7 @@ export function startWatcher(
 
   async function beginTerm(): Promise<Term> {
     log(`the watcher on ${own} leads`);
+    const [since, continuesFrom] = [environment.now(), handOver.savedAt()];
     handOver.takeOver();
     // The operators may be unable to reach the address that the VMs use between them.
     const login = parseStored(readText(storedConfigurationFile) ?? '')?.logins.find(({host}) => host === own);
@@ -68,7 +69,7 @@ export function startWatcher(
       if (stopHeartbeat) stopHeartbeat();
       return service.close();
     };
-    return {service, since: environment.now(), beganAt: elapsed(), end};
+    return {service, since, continuesFrom, beganAt: elapsed(), end};
   }
 
   function lead(): Lead | undefined {
@@ -77,6 +78,7 @@ export function startWatcher(
     const present = served?.present();
     return {
       since: term.since,
+      continuesFrom: term.continuesFrom,
       wasAlone: elapsed() - aloneAt < settlingMs,
       hasVerdict: present !== undefined,
       flaw: elapsed() - term.beganAt < settlingMs ? undefined : term.service.flaw(),
@@ -106,7 +108,8 @@ export function startWatcher(
     const heard = peers.heard();
     const isStarting = elapsed() - startedAt < startingMs && heard.length < peers.count;
     if (heard.length === 0 && !isStarting) aloneAt = elapsed();
-    const leads = !isStarting && shouldLead({rank, lead: lead()}, heard);
+    const self: Candidate = term === undefined ? {rank, savedAt: handOver.savedAt()} : {rank, lead: lead()};
+    const leads = !isStarting && shouldLead(self, heard);
     const leader = leaderAmong(heard);
     if (term !== undefined && !leads) {
       log(`the watcher on ${leader?.host.name} leads, so this one follows`);
@@ -115,7 +118,7 @@ export function startWatcher(
       publish();
       await ended;
     }
-    if (term === undefined && leader?.messages !== undefined) {
+    if (term === undefined && leader?.messages !== undefined && !knowsMore(self, leader)) {
       followedAt = elapsed();
       await handOver.follow(leader.messages, leader.host.name);
     }

@@ -42,3 +42,14 @@ test('a leader that cannot deliver is replaced, and one that was cut off gives w
   expect(shouldLead(flawed, [steady])).toBe(false);
   expect(shouldLead({rank: 0, lead: {since: 9, wasAlone: true}}, [steady])).toBe(false);
 });
+
+test('after a power failure, a watcher that was off before it gives way to one that knows the time in between', () => {
+  const returned = {rank: 0, lead: {since: 300_000, continuesFrom: 100_000, wasAlone: false}};
+  const leaders = (savedAt: number) => {
+    const first = round([returned, {rank: 1, savedAt: 100_000}, {rank: 2, savedAt}], 301_000, () => true);
+    return round(first, 302_000, () => true).flatMap(each => (each.lead ? each.rank : []));
+  };
+  expect(leaders(280_000)).toEqual([2]);
+  // It has stopped together with the leader, or has the leader's own state.
+  expect([105_000, 300_500].map(leaders)).toEqual([[0], [0]]);
+});

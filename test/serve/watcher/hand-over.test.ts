@@ -24,8 +24,10 @@ test('an alert that one watcher has begun, the next one ends', async () => {
   const first = await led(notify, 0, 12);
   const stateFolder = temporaryFolder();
   const handOver = openHandOver({name: 'orders', notify}, {...first.environment, stateFolder});
+  expect(handOver.savedAt()).toBe(0);
   await handOver.follow(first.state, 'vm1');
   handOver.takeOver();
+  expect(handOver.savedAt()).toBe(JSON.parse(first.state).savedAt.machine);
   start(notify, {}, stateFileOf(stateFolder, 'orders'), 12).until(190);
   await vi.waitFor(() => expect(webhook.got.at(-1)?.kind).toBe('end'), patience);
   expect(new Set(webhook.got.map(({thread}) => thread)).size).toBe(1);
