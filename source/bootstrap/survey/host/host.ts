@@ -200,13 +200,12 @@ function versionOf(
 async function composeOf(docker: readonly string[], run: Run): Promise<readonly string[] | undefined> {
   const plugin = [...docker, 'compose'];
   const standalone = [...docker.slice(0, -1), 'docker-compose'];
-  const answers = await Promise.all(
-    [plugin, standalone].map(argv => run([...argv, 'version', '--short'], composeDeadlineMs)),
-  );
-  return [plugin, standalone].find((_, index) => {
-    const answer = answers[index];
-    return answer?.ok === true && answer.value.exitCode === 0 && readsFilesWithoutVersion(answer.value.stdout);
-  });
+  // The standalone one needs a second of CPU time to start.
+  for (const argv of [plugin, standalone]) {
+    const answer = await run([...argv, 'version', '--short'], composeDeadlineMs);
+    if (answer.ok && answer.value.exitCode === 0 && readsFilesWithoutVersion(answer.value.stdout)) return argv;
+  }
+  return undefined;
 }
 
 /** Before 1.27, Compose reads a file without `version` as format 1, which has no `services`. */
