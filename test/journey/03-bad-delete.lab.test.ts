@@ -7,7 +7,9 @@ import {confirmAction, pressOn} from './cast/keys.ts';
 import {lab, minutes, output, pgaf} from './cast/person.ts';
 import {ask, inWatcher} from './cast/servers.ts';
 
-const checksum = "select count(*), md5(string_agg(customer::text, '' order by id)) from customer";
+const checksums = ['customer', 'coupon']
+  .map(table => `select count(*), md5(string_agg(${table}::text, '' order by id)) from ${table};`)
+  .join('');
 
 chapter('a scheduled backup with the data reaches every VM', async () => {
   const since = Date.now();
@@ -25,17 +27,16 @@ chapter('a scheduled backup with the data reaches every VM', async () => {
 chapter('U reverts a bad DELETE and a DROP from the backup on the VMs, and writes continue', async ({primary}) => {
   const since = Date.now();
   await output('rm -rf .local/share/pgaf/backups');
-  const before = await ask(primary, checksum);
-  const deletion = await sql('delete from customer where id > 10000; select txid_current()');
-  await sql('drop table customer');
+  const before = await ask(primary, checksums);
+  expect(before).toMatch(/^50000\|\w+\n100\|\w+$/);
+  await sql('delete from customer where id > 10000; drop table coupon');
 
   const robot = await pressOn(primary, 'U');
-  await robot.waitFor(/DROP +customer/, 3 * minutes);
+  await robot.waitFor(/coupon|customer/, 3 * minutes);
   robot.press('enter');
-  await robot.waitFor(/customer +10,000/, 5 * minutes);
+  await robot.waitFor(/customer +40,000/, 5 * minutes);
   robot.press('U');
   await confirmAction();
-  await pgaf(`undo ${deletion} --yes`);
-  expect(await ask(primary, checksum)).toBe(before);
+  expect(await ask(primary, checksums)).toBe(before);
   await expectNoOutage(since);
 });

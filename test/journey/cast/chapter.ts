@@ -29,7 +29,7 @@ export function chapter(title: string, play: (roles: Roles) => Promise<void>): v
     }
     const needless = phone.got
       .slice(alertsBefore)
-      .filter(({kind, text}) => kind === 'test' || (kind === 'repair' && /routine/i.test(text)));
+      .filter(({kind, title: said}) => kind === 'test' || (kind === 'repair' && /routine|nothing to do/i.test(said)));
     expect(needless).toEqual([]);
   });
 }

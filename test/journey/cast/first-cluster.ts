@@ -25,6 +25,7 @@ export async function bootstrapOnce(): Promise<void> {
 
 const tables = `create table customer (id int primary key, name text);
   insert into customer select id, 'Müller ' || id from generate_series(1, 50000) id;
+  create table coupon as select id, random() as discount from generate_series(1, 100) id;
   create table invoice (id int primary key, customer int, body text);
   insert into invoice select id, id % 50000, repeat(md5(id::text), 24) from generate_series(1, 250000) id;
   create table orders (id uuid primary key)`;
