@@ -28,7 +28,8 @@ export function personOn(lab: () => Lab) {
 
   function onTerminal(words: string, size = {}) {
     const args = ['-F', join(lab().directory, 'ssh_config'), '-tt', 'laptop', `exec ${pgaf} ${words}`];
-    return openRobot({command: 'ssh', args, ...size});
+    // A VM that boots later inherits the terminal, so the end of this process would not hang it up.
+    return openRobot({command: 'setpriv', args: ['--pdeathsig=KILL', 'ssh', ...args], ...size});
   }
 
   return {typed, output, onTerminal};
