@@ -29,11 +29,11 @@ test('`test:all` has all of CI, and its estimates add up to at most four hours',
   expect(minutes.reduce((sum, each) => sum + each)).toBeLessThanOrEqual(240);
 });
 
-test('`npm test` needs no lab, and CI has an upgrade, a restore, an undo and the hung keeper', () => {
+test('`npm test` needs no lab, and CI has an upgrade, a restore and an undo', () => {
   const others = testFiles().filter(({command, project}) => command === 'test' && project !== 'unit');
   expect(others.map(({path}) => path)).toEqual(['test/robot/switchover.robot.test.ts']);
   expect(read('.ci/run').match(/^npm .*/gm)).toEqual(['npm test', 'npm run test:slow', 'npm run test:lab']);
-  expect(pathsOf('test:lab', 'upgrade/lifecycle', 'hung-keeper')).toHaveLength(2);
+  expect(pathsOf('test:lab', 'upgrade/lifecycle', 'bad-delete')).toHaveLength(2);
 });
 
 test('a word is the name of a part, or else a part of a path', () => {
@@ -77,4 +77,11 @@ test('the night may skip no test, and the workflow of the night installs the one
 
 test('an unknown file is refused', () => {
   expect(() => pathsOf('test', 'test/nowhere')).toThrow('No file of `npm run test` matches: test/nowhere');
+});
+
+test('every guarantee cites a test that CI runs', () => {
+  const rows = /^\| failure .*\n.*\n((?:\|.*\n)+)/m.exec(read('docs/guarantees.md'))?.[1]?.trim().split('\n') ?? [];
+  expect(rows).not.toEqual([]);
+  const cited = rows.map(row => `test/${/\| `([^`]+)` \|$/.exec(row)?.[1]}.lab.test.ts`);
+  expect(pathsOf('test:lab')).toEqual(expect.arrayContaining(cited));
 });

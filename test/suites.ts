@@ -17,8 +17,7 @@ type Row = readonly [files: string, project: Exclude<Project, 'own-lab'>, comman
  */
 const rows: readonly Row[] = [
   ['journey/*.lab', 'journey', 'test:lab'],
-  ['{monitor/monitor,bootstrap/files/*,programs/repair-statements}.lab', 'lab', 'test:lab'],
-  ['{router/rules,soak/hung-keeper,upgrade/{proof,lifecycle}}.lab', 'lab', 'test:lab'],
+  ['upgrade/lifecycle.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
   ['{serve/night-embedded,install/documented-commands}', 'programs'],
   ['robot/solve-others.robot', 'robot'],
@@ -45,7 +44,11 @@ const rows: readonly Row[] = [
   ['{advice/{advice,agreement,host-dies},actions/run/host-dies,serve/decide}', 'programs', 'test:slow'],
   ['screens/{hold-still,rows-fit,situations,chrome/footer}', 'programs', 'test:slow'],
   ['{triage/solve-scenarios,simulator/scenarios,config/parsing/pasted-secrets}', 'programs', 'test:slow'],
-  ['cluster/{writes/gaps,verdict/{first-word,planned-work},findings/late-findings}', 'programs', 'test:slow'],
+  [
+    'cluster/{writes/{accounts,gaps},verdict/{first-word,planned-work},findings/late-findings}',
+    'programs',
+    'test:slow',
+  ],
   ['**/*', 'unit', 'test'],
 ];
 

@@ -8,7 +8,7 @@ import {ask, missingRows, power, untilSettled} from './cast/servers.ts';
 chapter('all VMs are lost for good, and the WAL archive restores all but the last minute', async () => {
   await mountSharedFolder(lab);
   await output("sed -i 's|backup: { *|&archive: {folder: /mnt/archive}, |' pgaf.yaml");
-  console.log(await pgaf('apply --rolling --yes'));
+  await pgaf('apply --rolling --yes');
   // The first backup has switched the WAL segment. Nothing but archive_timeout brings the later rows into the archive.
   const {at: afterBackup} = await nextCommit();
   await nextCommit('router', afterBackup + minutes + 5000);
@@ -19,7 +19,7 @@ chapter('all VMs are lost for good, and the WAL archive restores all but the las
   // The restored cluster has timelines of its own, so the application's log begins again.
   const promised = commits.splice(0).filter(({at}) => at < lostAt - minutes);
 
-  console.log(await pgaf('restore latest --keep-password --yes'));
+  await pgaf('restore latest --keep-password --yes');
   const {primary} = await untilSettled();
   expect(await missingRows(primary, promised)).toBe('0');
   expect(await ask(primary, 'select count(*) from invoice')).toBe('250000');

@@ -1,5 +1,5 @@
 import {afterAll, expect, test} from 'vitest';
-import {places, restore, undoDrop, upgrade} from './lifecycle.ts';
+import {places, restore, upgrade} from './lifecycle.ts';
 import {type UpgradeLab, upgradeLab} from './upgrade-lab.ts';
 
 // One story, in order. It builds no image; extensions.lab.test.ts is its long form.
@@ -12,10 +12,6 @@ afterAll(() => on.down());
 test('a bootstrap creates the extensions of the list', patience, async () => {
   on = await upgradeLab({rows: 1000, extensions: ['hstore']});
   expect(await on.sql(`${places}; select id from place where tags @> 'number => 7'`)).toBe('7');
-});
-
-test('undo brings a dropped table back while the application writes', patience, async () => {
-  await undoDrop(on);
 });
 
 test('an upgrade to 17 keeps every row', patience, async () => {

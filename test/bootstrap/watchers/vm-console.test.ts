@@ -1,13 +1,13 @@
-import {surveyWatcher} from '../../../source/bootstrap/watchers/survey-watchers.ts';
-import {testedReceiversStep} from '../../../source/bootstrap/watchers/vm-console.ts';
-import {openLocalHost} from '../../docker/local-host.ts';
 import {execFileSync} from 'node:child_process';
 import {createHash} from 'node:crypto';
 import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
+import {surveyWatcher} from '../../../source/bootstrap/watchers/survey-watchers.ts';
+import {testedReceiversStep} from '../../../source/bootstrap/watchers/vm-console.ts';
 import {programText} from '../../../source/programs/program-text.ts';
+import {openLocalHost} from '../../docker/local-host.ts';
 
 function account(defaultFile?: string) {
   const home = mkdtempSync(join(tmpdir(), 'pgaf-vm-'));

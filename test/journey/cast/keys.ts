@@ -19,9 +19,9 @@ export async function pressOn({name}: LabServer, key: string): Promise<Robot> {
 export async function confirmAction(): Promise<string> {
   const robot = theConsole();
   await readDialog(robot);
-  const dialog = robot.screen();
-  expect(dialog).not.toContain('Refused: ');
-  await confirm(robot, /Type (\S+) and press enter/.exec(dialog)?.[1] ?? '');
+  // The dialog shows its checks live, so the prompt appears when the previous change has ended.
+  await robot.waitFor('and press enter to start it', 15_000);
+  await confirm(robot, /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '');
   await robot.waitFor(/✔ done after|✖ (failed|refused)/, 5 * minutes);
   const result = robot.screen();
   expect(result).toContain('✔ done after');
