@@ -10,7 +10,12 @@ test.skipIf(programs === undefined)('a router is known by its check, with or wit
   const login = {user: 'app', password: 'secret', database: 'app'};
   const server = await startPrimary(programs ?? '', login, '');
   onTestFinished(() => server.close());
-  const client = new pg.Client({...login, host: '127.0.0.1', port: server.primary.port, ssl: false});
+  const client = new pg.Client({
+    ...login,
+    host: '127.0.0.1',
+    port: server.primary.port,
+    ssl: {rejectUnauthorized: false},
+  });
   await client.connect();
   onTestFinished(() => client.end());
   const found = [];
