@@ -81,7 +81,7 @@ echo "$SSH_CONNECTION"
 `;
 
 /**
- * Arguments: prefix, name, bytes, checksum. Prints the version, and the `pgaf` that this session's PATH finds. The archive is unpacked under a
+ * Arguments: prefix, name, bytes, checksum (empty for a tarball that was made on that host). Prints the version, and the `pgaf` that this session's PATH finds. The archive is unpacked under a
  * temporary name, and the link `current` is switched atomically, so that the command always starts a complete program. It also has to
  * work with the commands of macOS.
  */

@@ -36,7 +36,8 @@ export async function programArchive({packageFolder, node, name}: ProgramParts):
   for (const file of await packageFiles(packageFolder))
     files.push({path: file, isProgram: false, content: await readFile(path.join(packageFolder, file))});
   const inFolder = files.map(file => ({...file, path: `${name}/${file.path}`}));
-  return promisify(gzip)(tar(inFolder));
+  // Each chunk waits for a turn of the event loop, which a console keeps busy.
+  return promisify(gzip)(tar(inFolder), {chunkSize: 4 * 1024 ** 2});
 }
 
 /** Lists the files that the npm package has. They are sorted, so that the same program gives the same archive. */

@@ -88,8 +88,8 @@ const fromVolumeScript = `set -e; prefix=$1 installed=$2 there=${watcherHome}/.l
 name=$("$@" readlink "$there/current" </dev/null); file=$prefix/lib/pgaf/incoming-$name
 if [ "$name" != "$installed" ]; then
   mkdir -p "$prefix/lib/pgaf"; trap 'rm -f "$file"' EXIT
-  "$@" tar -C "$there" -cf - "$name" </dev/null >"$file"
-  sh -s -- "$prefix" "$name" "$(wc -c <"$file")" "$(sha256sum <"$file" | cut -c 1-64)"
+  "$@" tar -C "$there" -b 256 -cf - "$name" </dev/null >"$file"
+  sh -s -- "$prefix" "$name" "$(wc -c <"$file")" ''
 fi
 readlink "$HOME/.config/pgaf/config.yaml" || :`;
 

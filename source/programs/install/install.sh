@@ -8,7 +8,7 @@ trap 'rm -rf "$file" "$new" "next-$$"' EXIT
 here=$(wc -c < "$file")
 [ "$here" -eq "$bytes" ] || { echo "only $here of $bytes bytes arrived" >&2; exit 1; }
 checksum() { if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi; }
-[ "$(checksum < "$file" | cut -c 1-64)" = "$sum" ] || { echo "the copy has another checksum than the archive" >&2; exit 1; }
+[ -z "$sum" ] || [ "$(checksum < "$file" | cut -c 1-64)" = "$sum" ] || { echo "the copy has another checksum than the archive" >&2; exit 1; }
 mkdir "$new"
 tar -xf "$file" -C "$new"
 set -- "$new"/*/
