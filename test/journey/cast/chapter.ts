@@ -10,7 +10,7 @@ import {missingRows, type Roles, untilOneWatcherLeads, untilSettled} from './ser
 let whole: Promise<Roles> | undefined;
 
 /** A test on the cluster in use, which it creates if it runs alone. Afterwards the VMs return, and the cluster must become whole without help. */
-export function chapter(title: string, play: (roles: Roles) => Promise<void>): void {
+export function chapter(title: string, play: (roles: Roles) => Promise<void>, {testAlerts = 0} = {}): void {
   test(title, {timeout: 30 * minutes}, async () => {
     whole ??= bootstrapOnce().then(importOnce).then(startApplication).then(expectWhole);
     const roles = await whole;
@@ -27,10 +27,9 @@ export function chapter(title: string, play: (roles: Roles) => Promise<void>): v
       for (const {arrivedAt, kind, urgency, title: said} of phone.got.slice(alertsBefore))
         console.log(`  alert at ${new Date(arrivedAt).toISOString().slice(11, 19)}, ${kind}, ${urgency}: ${said}`);
     }
-    const needless = phone.got
-      .slice(alertsBefore)
-      .filter(({kind, title: said}) => kind === 'test' || (kind === 'repair' && /routine|nothing to do/i.test(said)));
-    expect(needless).toEqual([]);
+    const alerts = phone.got.slice(alertsBefore);
+    expect(alerts.filter(({kind}) => kind === 'test')).toHaveLength(testAlerts);
+    expect(alerts.filter(each => /routine|nothing to do/.test(each.title))).toEqual([]);
   });
 }
 
