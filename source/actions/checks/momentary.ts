@@ -17,7 +17,7 @@ import {aboutToBePrimary} from './node-states.ts';
 
 /**
  * Names a state that a working cluster leaves within seconds, as the words after "waiting for": a late answer, or the end of a change. Undefined if
- * there is none. A stopped container, a dead VM, a long silence and an election are not momentary.
+ * there is none. A stopped container, a dead VM, a long silence, a failing primary and an election are not momentary.
  */
 export function momentaryState(situation: Situation): string | undefined {
   const reading = monitorOf(situation);
@@ -26,6 +26,11 @@ export function momentaryState(situation: Situation): string | undefined {
     const host = monitorHost(situation);
     return mayAnswer && host !== undefined && problemOf(host.link) === undefined ? 'the monitor to answer' : undefined;
   }
+  const isFailing = (node: MonitorNode) =>
+    staysPrimary(node) &&
+    !reportsNow(situation, node) &&
+    (node.health === 'bad' || situation.assessment.verdict.writable !== true);
+  if (reading.nodes.some(isFailing)) return undefined;
   return reading.nodes.map(node => momentaryStateOf(node, reading, situation)).find(Boolean);
 }
 
