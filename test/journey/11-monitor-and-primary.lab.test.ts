@@ -35,6 +35,7 @@ chapter(
     await theConsole().waitFor(/^.* NO WRITES/);
     expect(await untilAlert(since, /pgaf recover/)).toMatchObject({urgency: 'urgent'});
     const result = (await pgaf('recover --yes')).replaceAll(/\s+/g, ' ');
+    console.log(`  ${/done after.{0,150}/.exec(result)?.[0]}`);
     expect(result).toContain('No acknowledged commit is lost');
     const gap = await longestGap(since);
     expect(gap).toMatchObject({oldPrimary: lost.name, newPrimary: newest.name});

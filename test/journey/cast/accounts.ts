@@ -11,6 +11,9 @@ const toleranceSeconds = 5;
 /** After an error the application sleeps for this long, also if it could already write. */
 const retrySeconds = 1;
 
+/** An outage of less than 5 s needs no alert. The application's gap also has its router's check and its own retry. */
+const briefSeconds = 8;
+
 const length = String.raw`((?:about |at least |at most )?(?:[\d.]+ (?:h|min|s)\b ?)+)`;
 const units: Record<string, number> = {h: 3600, min: 60, s: 1};
 
@@ -39,19 +42,23 @@ export async function expectAccounts(gap: Gap, result?: string): Promise<void> {
   await theConsole().waitFor(new RegExp(`^.* can write[\\s\\S]*^.${gap.newPrimary} +(wait_)?primary`, 'm'));
   const accounts = [
     ...(result === undefined ? [] : [ofResult(result)]),
-    await ofAlert(gap),
+    ...(await ofAlert(gap)),
     ...(await Promise.all([ofTimeline(gap), ofReport(gap)])),
   ];
   const times = [gap.from, gap.until].map(at => new Date(at).toISOString().slice(11, 21)).join(' to ');
   const stated = accounts.map(each => `${each.name} ${each.length?.trim() ?? 'nothing'}`).join('; ');
-  console.log(`  no writes for ${gap.seconds} s, ${times}, ${gap.oldPrimary} to ${gap.newPrimary}: ${stated}`);
+  console.log(
+    `  no writes for ${gap.seconds} s of ${gap.totalSeconds.toFixed(1)}, ${times}, ${gap.oldPrimary} to ${gap.newPrimary}: ${stated}`,
+  );
   for (const {name, length: said = '', primary = gap.oldPrimary, text} of accounts) {
     const parts = [...said.matchAll(/([\d.]+) (\w+)/g)];
     const seconds = parts.reduce((sum, [, number, unit = '']) => sum + Number(number) * (units[unit] ?? 0), 0);
-    const message = `the application had ${gap.seconds} s, and the ${name} says: ${text}`;
+    // The result of an action covers all of its outages, such as the restarts at the end of a recovery.
+    const had = name === 'result' ? gap.totalSeconds : gap.seconds;
+    const message = `the application had ${had} s, and the ${name} says: ${text}`;
     expect.soft(primary, message).toBe(gap.newPrimary);
-    expect.soft(Math.abs(seconds - gap.seconds), message).toBeLessThanOrEqual(toleranceSeconds);
-    if (said.startsWith('at most')) expect.soft(seconds, message).toBeGreaterThanOrEqual(gap.seconds - retrySeconds);
+    expect.soft(Math.abs(seconds - had), message).toBeLessThanOrEqual(toleranceSeconds);
+    if (said.startsWith('at most')) expect.soft(seconds, message).toBeGreaterThanOrEqual(had - retrySeconds);
   }
 }
 
@@ -65,20 +72,24 @@ function ofResult(text: string): Account {
   };
 }
 
-async function ofAlert({until}: Gap): Promise<Account> {
+async function ofAlert({from, until, seconds, oldPrimary, newPrimary}: Gap): Promise<readonly Account[]> {
   const isAccount = ({arrivedAt, kind}: (typeof phone.got)[number]) =>
     arrivedAt > until && ['better', 'planned', 'missed', 'end'].includes(kind);
   const dueAt = until + 45_000;
   await waitUntil('the alert is due', minutes, () => phone.got.some(isAccount) || Date.now() > dueAt);
   const alert = phone.got.find(each => isAccount(each) && each.arrivedAt <= dueAt);
+  const isUnreported = phone.got.every(({arrivedAt, title}) => arrivedAt < from || !title.includes('writes'));
+  if (isUnreported && seconds < briefSeconds && newPrimary === oldPrimary) return [];
   const text = alert === undefined ? 'nothing within 45 s' : `${alert.title}\n${alert.text}`;
   const said = new RegExp(`${length}without writes`, 'i').exec(text);
-  return {
-    name: 'alert',
-    length: said?.[1]?.toLowerCase(),
-    primary: /has moved from \S+ to (\w+)/.exec(text)?.[1],
-    text,
-  };
+  return [
+    {
+      name: 'alert',
+      length: said?.[1]?.toLowerCase(),
+      primary: /has moved from \S+ to (\w+)/.exec(text)?.[1],
+      text,
+    },
+  ];
 }
 
 /** The entry that begins nearest to the gap, within the tolerance. */

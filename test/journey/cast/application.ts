@@ -12,8 +12,15 @@ import {lab, minutes, output, printed} from './person.ts';
 /** The application's log: every acknowledged row of every writer, oldest first. */
 export const commits: Commit[] = [];
 
-/** The longest time between two commits of the application, and the nodes that acknowledged them. */
-export type Gap = {from: number; until: number; seconds: number; oldPrimary: string; newPrimary: string};
+/** The longest time between two commits of the application, and the nodes that acknowledged them. `totalSeconds` adds its other gaps of over a second. */
+export type Gap = {
+  from: number;
+  until: number;
+  seconds: number;
+  totalSeconds: number;
+  oldPrimary: string;
+  newPrimary: string;
+};
 
 const nodeAt = new Map(
   lab.hosts().map(({name, address}) => [address, lab.nodes.find(({host}) => host === name)?.name]),
@@ -71,5 +78,6 @@ export async function longestGap(since: number): Promise<Gap> {
     const seconds = (first.at - last.at) / 1000;
     return {from: last.at, until: first.at, seconds, oldPrimary: last.node ?? '', newPrimary: first.node ?? ''};
   });
-  return gaps.reduce((longest, gap) => (gap.seconds > longest.seconds ? gap : longest));
+  const totalSeconds = gaps.reduce((sum, {seconds}) => (seconds > 1 ? sum + seconds : sum), 0);
+  return {...gaps.reduce((longest, gap) => (gap.seconds > longest.seconds ? gap : longest)), totalSeconds};
 }
