@@ -11,6 +11,6 @@ const syncMs = 30_000;
 
 /** Resolves with whether all that a host has written so far would survive a power failure. */
 export async function syncDisks(host: Pick<HostConnection, 'run'> | undefined, signal?: AbortSignal): Promise<boolean> {
-  const ran = await host?.run(['sh', '-c', syncScript], {deadlineMs: syncMs, ...(signal && {signal})});
+  const ran = await host?.run(['sh', '-c', syncScript, 'write'], {deadlineMs: syncMs, ...(signal && {signal})});
   return ran?.ok === true && ran.value.exitCode === 0;
 }
