@@ -51,6 +51,8 @@ chapter('M takes a standby out of service and back, and writes continue', async 
 chapter('S switches over, and e shows it', async ({primary, standby}) => {
   const since = Date.now();
   const robot = await pressOn(primary, 'S');
+  await robot.waitFor('checks passed');
+  expect.soft(robot.screen()).not.toMatch(/connected\s+directly/);
   const result = await confirmAction();
   const gap = await longestGap(since);
   expect(gap).toMatchObject({oldPrimary: primary.name, newPrimary: standby.name});
