@@ -17,6 +17,7 @@ type Row = readonly [files: string, project: Exclude<Project, 'own-lab'>, comman
  */
 const rows: readonly Row[] = [
   ['journey/*.lab', 'journey', 'test:lab'],
+  ['journey/emergencies/*.lab', 'journey'],
   ['upgrade/lifecycle.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
   ['{serve/night-embedded,install/documented-commands}', 'programs'],
