@@ -8,6 +8,7 @@ import {hostName, type Server, serverName, shapeOf} from '../shape.ts';
 import {faultsInPlace, including, keepFaults, without} from './faults-in-place.ts';
 import {blackHole, healNetwork} from './partition.ts';
 import {slowDown} from './slow.ts';
+import {limitBandwidth} from './throttle.ts';
 
 /** A fault with its name, arguments, description and implementation. Injecting a fault twice has the same effect as once. */
 type Fault = {
@@ -28,7 +29,7 @@ export const faults: readonly Fault[] = [
     effect: 'drops all packets of a machine, or those between two',
     inject: partition,
   },
-  {name: 'heal', parameters: '', effect: 'ends every partition', inject: heal},
+  {name: 'heal', parameters: '', effect: 'ends every partition and throttle', inject: heal},
   {
     name: 'freeze',
     parameters: 'HOST sshd|dockerd',
@@ -45,6 +46,7 @@ export const faults: readonly Fault[] = [
   {name: 'stop', parameters: 'CONTAINER', effect: 'stops a container in good order', inject: stopContainer},
   {name: 'start', parameters: 'CONTAINER', effect: 'starts it again', inject: startContainer},
   {name: 'slow', parameters: 'HOST MS', effect: 'adds milliseconds to every round trip; 0 ends it', inject: slow},
+  {name: 'throttle', parameters: 'HOST MBIT', effect: 'limits the bandwidth; 0 or heal ends it', inject: throttle},
   {name: 'load', parameters: 'TPS', effect: 'writes numbered rows to the primary; 0 ends it', inject: load},
 ];
 
@@ -109,6 +111,7 @@ async function partition(plan: Plan, host?: string, other?: string): Promise<voi
 
 async function heal(plan: Plan): Promise<void> {
   await healNetwork(networkOf(plan));
+  for (const index of machinesOf(plan)) await limitBandwidth(networkOf(plan), index, 0);
   keepFaults(plan.name, () => ({partitions: []}));
 }
 
@@ -153,6 +156,10 @@ async function slow(plan: Plan, host?: string, milliseconds?: string): Promise<v
   keepFaults(plan.name, ({slow: {[hostName(plan, index)]: _before, ...others}}) => ({
     slow: delay === 0 ? others : {...others, [hostName(plan, index)]: delay},
   }));
+}
+
+function throttle(plan: Plan, host?: string, megabits?: string): Promise<void> {
+  return limitBandwidth(networkOf(plan), machineNamed(plan, host), atLeastZero(megabits, 'megabits a second'));
 }
 
 async function load(plan: Plan, rate?: string): Promise<void> {
