@@ -10,7 +10,7 @@ import {databaseScript} from '../files/application.ts';
 import {usualLocale} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {passwordFile} from '../files/password-file.ts';
-import {scramVerifier, secretsFile} from '../files/secrets.ts';
+import {internalVerifier, scramVerifier, secretsFile} from '../files/secrets.ts';
 import {type BootstrapStep, titleOf} from '../plan/step.ts';
 import {argvOf} from '../plan/step-argv.ts';
 import {surveySoftware} from '../survey/image/software.ts';
@@ -137,7 +137,7 @@ function inputOf(
     case 'secrets':
       return secretsFile(step.secrets);
     case 'password':
-      return `alter role ${step.role} password '${scramVerifier(step.password, random(16))}';\n`;
+      return `alter role ${step.role} password '${internalVerifier(step.password, random(16))}';\n`;
     case 'pgpass':
       return passwordFile(step.passwords);
     case 'database':

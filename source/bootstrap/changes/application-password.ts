@@ -94,11 +94,12 @@ export function rolePasswordStep(
   database: string,
   {user, password}: NewPassword,
   random: Random,
+  verifierOf: (password: string, salt: Buffer) => string = scramVerifier,
 ): Step {
   return {
     host,
     argv: psqlIn(dockerOn(docker, host), {container, port}, database),
-    input: `alter role "${user}" password '${scramVerifier(password, random(16))}';\n`,
+    input: `alter role "${user}" password '${verifierOf(password, random(16))}';\n`,
     title: `the new password of ${user}`,
   };
 }

@@ -10,6 +10,7 @@ import {type DesiredCluster, type DesiredContainer, databasesOf, folderOn, hosts
 import {mountedPasswordsCommand, passwordFile, passwordFileCommand} from '../files/password-file.ts';
 import {
   type FreshSecrets,
+  internalVerifier,
   keptSecrets,
   type NextPasswords,
   type Secrets,
@@ -111,7 +112,7 @@ function stepsOf(
     argv: dockerExec(docker(host), container, argv, {interactive: true}),
   });
   const role = (of: DesiredContainer, database: string, user: string, password: string): Step =>
-    rolePasswordStep(situation, of, database, {user, password}, random);
+    rolePasswordStep(situation, of, database, {user, password}, random, internalVerifier);
   return [
     ...hostsOf(cluster)
       .filter(host => surveys.find(survey => survey.host === host)?.secrets?.next === undefined)

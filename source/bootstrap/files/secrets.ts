@@ -74,15 +74,24 @@ function samePasswords(one: Passwords, other: Passwords): boolean {
   return linesOf(one, 'PGAF') === linesOf(other, 'PGAF');
 }
 
-const iterations = 4096;
+const usualIterations = 4096;
 
 /**
  * The SCRAM verifier that PostgreSQL stores instead of a password (RFC 5803; scram-common.c). Sending the verifier keeps the password away from the
  * server and its logs. Only for plain ASCII passwords, which need no SASLprep.
  */
-export function scramVerifier(password: string, salt: Buffer): string {
+export function scramVerifier(password: string, salt: Buffer, iterations = usualIterations): string {
   const salted = pbkdf2Sync(password, salt, iterations, 32, 'sha256');
   const key = (name: string) => createHmac('sha256', salted).update(name).digest();
   const storedKey = createHash('sha256').update(key('Client Key')).digest('base64');
   return `SCRAM-SHA-256$${iterations}:${salt.toString('base64')}$${storedKey}:${key('Server Key').toString('base64')}`;
+}
+
+/**
+ * The verifier of a password in secrets.env. pg_autoctl logs in several times a second, and the iterations would take a third of its CPU time. They
+ * only slow down guessing, which is hopeless for a generated password of 190 bits.
+ */
+export function internalVerifier(password: string, salt: Buffer): string {
+  const isGenerated = /^[A-Za-z0-9]{32}$/.test(password) && [/[a-z]/, /[A-Z]/].every(kind => kind.test(password));
+  return scramVerifier(password, salt, isGenerated ? 1 : usualIterations);
 }

@@ -20,7 +20,7 @@ export type BootstrapStep =
   | {kind: 'own-image'; host: string; image: string}
   /** Writes the file with the cluster's passwords. Its content is never shown. */
   | {kind: 'secrets'; host: string; path: string; secrets: Secrets}
-  /** Sets a role's password. Only the SCRAM verifier leaves this machine. */
+  /** Sets the password of a role of pg_autoctl. Only the SCRAM verifier leaves this machine. */
   | {kind: 'password'; host: string; role: string; argv: readonly string[]; password: string}
   /** Writes a password file from standard input: the file inside `container`, or else the file that all containers of the host mount. */
   | {kind: 'pgpass'; host: string; container?: string; argv: readonly string[]; passwords: Passwords}

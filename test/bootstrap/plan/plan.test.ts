@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {labelsOf} from '../../../source/bootstrap/files/compose-file.ts';
 import type {DesiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
 import {hbaBlock} from '../../../source/bootstrap/files/host-based-access.ts';
-import {scramVerifier} from '../../../source/bootstrap/files/secrets.ts';
+import {internalVerifier, makeSecrets, scramVerifier} from '../../../source/bootstrap/files/secrets.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
 import {bootstrapPlanLines, nothingToDo} from '../../../source/bootstrap/plan/plan-text.ts';
 import type {Renewal} from '../../../source/bootstrap/plan/renewals.ts';
@@ -417,5 +417,11 @@ describe('a cluster that asks for passwords', () => {
     expect(scramVerifier('pencil', salt)).toBe(
       'SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=',
     );
+  });
+
+  test('saves the iterations only for a password as long as a generated one', () => {
+    const iterations = (password: string) => /\$(\d+):/.exec(internalVerifier(password, Buffer.alloc(16)))?.[1];
+    const generated = makeSecrets(bytes => Buffer.from('0123456789abcdefghijklmn'.slice(0, bytes))).monitorPassword;
+    expect([generated, 'TypedByHand12345', 'a'.repeat(32)].map(iterations)).toEqual(['1', '4096', '4096']);
   });
 });
