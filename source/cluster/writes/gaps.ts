@@ -1,4 +1,5 @@
 import type {Assessed} from '../assess.ts';
+import type {Finding} from '../assessment.ts';
 import {endOf, type OpenOutage, type Proof, type Sight, startOf, watchedMs} from './edges.ts';
 import type {OutageRecord} from './outage-record.ts';
 import {type Answer, answersOf, askedFor, lastReportAt, reportedOutage} from './signs.ts';
@@ -119,12 +120,15 @@ function continued(open: OpenOutage, {countedUntil}: WriteWatch, {assessed, at, 
     from: Math.round(Math.max(from, Math.min(at, countedUntil ?? from))),
     certainAt,
     refusedAt: {...open.refusedAt, ...Object.fromEntries(refusals)},
-    why:
-      open.why ??
-      (certainAt === undefined ? null : (findings.find(({severity}) => severity !== 'info')?.title ?? verdict.summary)),
+    why: open.why ?? (certainAt === undefined ? null : (findings.find(mayStopWrites)?.title ?? verdict.summary)),
     asked: open.asked ?? (change?.from && at - from < 2 * watchedMs ? askedFor(change.kind) : undefined),
     isWait: level === 'blocked' || (open.isWait === true && at - (certainAt ?? at) > guessMs),
   };
+}
+
+/** A VM often responds slowly beside an outage, and that proves nothing about its cause. */
+function mayStopWrites({severity, code}: Finding): boolean {
+  return severity !== 'info' && code !== 'answers-late';
 }
 
 /** Whether writes work again. The answers of the nodes come first: a promoted node is writable before a standby acknowledges its commits. */

@@ -1,5 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {measureWrites} from '../../../source/actions/run/state-changes.ts';
+import {followWrites, type WriteWatch} from '../../../source/cluster/writes/gaps.ts';
 import {emptyMemory} from '../../../source/serve/alerts/memory.ts';
 import {followGap} from '../../../source/serve/alerts/write-gap.ts';
 import {eventTimelineOf} from '../../../source/triage/timeline/event-timeline.ts';
@@ -91,3 +92,12 @@ test.each(['3 poweroff vm2', '3 stop pg_monitor', '3 freeze vm1 sshd'])(
     expect(figuresOf(frames)).toEqual({action: 0, messages: 0, story: 0});
   },
 );
+
+test('a VM that responds slowly is not recorded as the cause of an outage', () => {
+  const slow = {code: 'answers-late', severity: 'warning', node: null, title: 'vm3 responds slowly'} as const;
+  const {open} = playPolled(['3 kill pg_node1'], 10, {seed: 1}).reduce<WriteWatch>((watch, frame) => {
+    const findings = [{...slow, evidence: [], remedy: ''}, ...frame.assessment.findings];
+    return followWrites(watch, {...frame, assessment: {...frame.assessment, findings}}, frame.now).watch;
+  }, {});
+  expect(open?.why).toContain('pg_node1');
+});
