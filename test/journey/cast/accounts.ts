@@ -38,12 +38,19 @@ export async function expectNoOutage(since: number): Promise<void> {
 }
 
 /** The console, the alert, the timeline, the report and the `result` of an action agree with the application about the time and the primary. */
-export async function expectAccounts(gap: Gap, result?: string): Promise<void> {
-  await theConsole().waitFor(new RegExp(`^.* can write[\\s\\S]*^.${gap.newPrimary} +(wait_)?primary`, 'm'));
+export async function expectAccounts(longest: Gap, result?: string): Promise<void> {
+  const whole = longest.joined ?? longest;
+  await theConsole().waitFor(new RegExp(`^.* can write[\\s\\S]*^.${whole.newPrimary} +(wait_)?primary`, 'm'));
+  const alert = await ofAlert(whole);
+  const [outages, report] = await Promise.all([outagesOfTimeline(), reportAt((longest.from + longest.until) / 2)]);
+  // The timeline decides between the two ways to count, and all other accounts must count as it does.
+  const gap =
+    Math.abs(secondsOf(ofTimeline(outages, whole).length) - whole.seconds) <= toleranceSeconds ? whole : longest;
   const accounts = [
     ...(result === undefined ? [] : [ofResult(result)]),
-    ...(await ofAlert(gap)),
-    ...(await Promise.all([ofTimeline(gap), ofReport(gap)])),
+    ...alert,
+    ofTimeline(outages, gap),
+    ofReport(report, gap),
   ];
   const times = [gap.from, gap.until].map(at => new Date(at).toISOString().slice(11, 21)).join(' to ');
   const stated = accounts.map(each => `${each.name} ${each.length?.trim() ?? 'nothing'}`).join('; ');
@@ -51,8 +58,7 @@ export async function expectAccounts(gap: Gap, result?: string): Promise<void> {
     `  no writes for ${gap.seconds} s of ${gap.totalSeconds.toFixed(1)}, ${times}, ${gap.oldPrimary} to ${gap.newPrimary}: ${stated}`,
   );
   for (const {name, length: said = '', primary = gap.oldPrimary, text} of accounts) {
-    const parts = [...said.matchAll(/([\d.]+) (\w+)/g)];
-    const seconds = parts.reduce((sum, [, number, unit = '']) => sum + Number(number) * (units[unit] ?? 0), 0);
+    const seconds = secondsOf(said);
     // The result of an action covers all of its outages, such as the restarts at the end of a recovery.
     const had = name === 'result' ? gap.totalSeconds : gap.seconds;
     const message = `the application had ${had} s, and the ${name} says: ${text}`;
@@ -60,6 +66,11 @@ export async function expectAccounts(gap: Gap, result?: string): Promise<void> {
     expect.soft(Math.abs(seconds - had), message).toBeLessThanOrEqual(toleranceSeconds);
     if (said.startsWith('at most')) expect.soft(seconds, message).toBeGreaterThanOrEqual(had - retrySeconds);
   }
+}
+
+function secondsOf(said = ''): number {
+  const parts = [...said.matchAll(/([\d.]+) (\w+)/g)];
+  return parts.reduce((sum, [, number, unit = '']) => sum + Number(number) * (units[unit] ?? 0), 0);
 }
 
 function ofResult(text: string): Account {
@@ -98,19 +109,23 @@ function entryOf<Entry>(entries: readonly Entry[], beginOf: (entry: Entry) => st
   return entries.filter(entry => distance(entry) <= toleranceSeconds).toSorted((a, b) => distance(a) - distance(b))[0];
 }
 
-async function ofTimeline(gap: Gap): Promise<Account> {
-  type Outage = {writesEndedAt: string; secondsWithoutWrites: number; bound: string; to: string};
-  const outages: Outage[] = JSON.parse((await attempt('triage --json')).stdout).outages ?? [];
+type Outage = {writesEndedAt: string; secondsWithoutWrites: number; bound: string; to: string};
+
+async function outagesOfTimeline(): Promise<readonly Outage[]> {
+  return JSON.parse((await attempt('triage --json')).stdout).outages ?? [];
+}
+
+function ofTimeline(outages: readonly Outage[], gap: Gap): Account {
   const outage = entryOf(outages, each => each.writesEndedAt, gap);
   const said = outage && `${outage.bound === 'about' ? '' : `at ${outage.bound} `}${outage.secondsWithoutWrites} s`;
   return {name: 'timeline', length: said, primary: outage?.to, text: JSON.stringify(outages.slice(-3))};
 }
 
-async function ofReport(gap: Gap): Promise<Account> {
-  const report = (await printed(`report --at ${new Date((gap.from + gap.until) / 2).toISOString()}`)).replaceAll(
-    '\\',
-    '',
-  );
+async function reportAt(time: number): Promise<string> {
+  return (await printed(`report --at ${new Date(time).toISOString()}`)).replaceAll('\\', '');
+}
+
+function ofReport(report: string, gap: Gap): Account {
   const rows = [
     ...report.matchAll(new RegExp(String.raw`^\| \S+ \| (\S+) \| ([\d-]+ [\d:]+Z) \| ${length}\|.*`, 'gm')),
   ];

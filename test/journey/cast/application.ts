@@ -20,6 +20,8 @@ export type Gap = {
   totalSeconds: number;
   oldPrimary: string;
   newPrimary: string;
+  /** The same with the gaps beside it, if only a few commits got through between them. An account may count that as one outage. */
+  joined?: Gap;
 };
 
 const nodeAt = new Map(
@@ -79,5 +81,11 @@ export async function longestGap(since: number): Promise<Gap> {
     return {from: last.at, until: first.at, seconds, oldPrimary: last.node ?? '', newPrimary: first.node ?? ''};
   });
   const totalSeconds = gaps.reduce((sum, {seconds}) => (seconds > 1 ? sum + seconds : sum), 0);
-  return {...gaps.reduce((longest, gap) => (gap.seconds > longest.seconds ? gap : longest)), totalSeconds};
+  const longest = gaps.reduce((most, gap) => (gap.seconds > most.seconds ? gap : most));
+  const beside = gaps.filter(
+    ({from, until, seconds}) => seconds > 1 && from < longest.until + 2000 && until > longest.from - 2000,
+  );
+  const [{from, oldPrimary} = longest, {until, newPrimary} = longest] = [beside[0], beside.at(-1)];
+  const joined = {from, until, seconds: (until - from) / 1000, totalSeconds, oldPrimary, newPrimary};
+  return {...longest, totalSeconds, ...(beside.length > 1 && {joined})};
 }
