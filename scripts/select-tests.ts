@@ -25,9 +25,10 @@ export function selectTests(command: string, words: readonly string[]): Selectio
   return {refusal: `No file of \`npm run ${command}\` matches: ${paths.join(' ')}${hint}`};
 }
 
-/** The files that start together. One of the soak or the benchmark may leave its cluster changed, so it gets a new one. */
+/** The files that start together. One of the soak or the benchmark may leave its cluster changed, so it gets a new one. A chapter leaves it whole. */
 export function batchesOf(files: readonly TestFile[]): readonly (readonly TestFile[])[] {
-  const isAlone = (file: TestFile) => file.parts.some(({command}) => command !== 'test:all');
+  const isAlone = (file: TestFile) =>
+    file.project !== 'journey' && file.parts.some(({command}) => command !== 'test:all');
   return [...Map.groupBy(files, file => (isAlone(file) ? file.path : '')).values()];
 }
 

@@ -53,6 +53,7 @@ export const parts: readonly Part[] = [
     files: ['lab/two.lab', 'bootstrap/rebuild.lab', 'recovery/move-monitor.lab'],
   },
   {command: 'test:all', name: 'foreign', minutes: 26, files: ['lab/foreign.lab', 'contract/contract.lab']},
+  {command: 'test:soak', name: 'emergencies', minutes: 50, files: ['journey/emergencies/*.lab']},
   {command: 'test:soak', name: 'new-episodes', minutes: 68, files: ['soak/one-hour.lab']},
   {
     command: 'test:soak',

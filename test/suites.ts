@@ -40,7 +40,11 @@ const rows: readonly Row[] = [
   ['{commands/console/prepare-change,commands/act/act-cut-off,actions/run/run-steps}', 'programs', 'test:slow'],
   ['bootstrap/apply/{container-scripts,host-scripts,write-file}', 'programs', 'test:slow'],
   ['bootstrap/{files/gate-script,files/upgrade-record,survey/read-host-file}', 'programs', 'test:slow'],
-  ['{monitor/verified-monitor,programs/repairs,docker/container-checks,end-with-children}', 'programs', 'test:slow'],
+  [
+    '{monitor/verified-monitor,programs/{repairs,failover-statements},docker/container-checks,end-with-children}',
+    'programs',
+    'test:slow',
+  ],
   // Each of these computes for many seconds.
   ['{advice/{advice,agreement,host-dies},actions/run/host-dies,serve/decide}', 'programs', 'test:slow'],
   ['screens/{hold-still,rows-fit,situations,chrome/footer}', 'programs', 'test:slow'],

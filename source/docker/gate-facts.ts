@@ -1,4 +1,4 @@
-import type {AutomaticRepair} from '../cluster/readings/container-checks.ts';
+import type {ContainerChecks} from '../cluster/readings/container-checks.ts';
 import {gatePath} from '../cluster/readings/own-container.ts';
 
 /** The file beside PGDATA in which the start script records its repairs: `SECONDS CODE acted` or `SECONDS CODE failed`. */
@@ -12,13 +12,14 @@ export function parseGateRevision(output: string): {gateRevision?: number} {
   return revision === undefined ? {} : {gateRevision: Number(revision)};
 }
 
-/** Prints the last repairs of the server in `data`, each after the present time of the same clock. */
-export const repairsLine = `[ ! -r "$data/../${repairRecordName}" ] || tail -n 10 "$data/../${repairRecordName}" | sed -n "s/^/repair $(date +%s) /p"`;
+/** Prints whether the repairs are off, and the last repairs of the server in `data`, each after the present time of the same clock. */
+export const repairsLine = `[ "\${PGAF_REPAIRS:-}" != off ] || echo 'repairs off'
+[ ! -r "$data/../${repairRecordName}" ] || tail -n 10 "$data/../${repairRecordName}" | sed -n "s/^/repair $(date +%s) /p"`;
 
 /** An older repair is only in the timeline. So a watch that starts does not report the repairs of last week. */
 const recentSeconds = 900;
 
-export function parseRepairs(output: string): {repairs?: readonly AutomaticRepair[]} {
+export function parseRepairs(output: string): Pick<ContainerChecks, 'repairs' | 'repairsAreOff'> {
   const repairs = [...output.matchAll(/^repair (\d+) (\d+) ([a-z-]{1,40}) (acted|failed)$/gm)].flatMap(
     ([, now, at, code = '', result]) => {
       const ageSeconds = Number(now) - Number(at);
@@ -27,5 +28,5 @@ export function parseRepairs(output: string): {repairs?: readonly AutomaticRepai
         : [];
     },
   );
-  return repairs.length === 0 ? {} : {repairs};
+  return {...(repairs.length > 0 && {repairs}), ...(/^repairs off$/m.test(output) && {repairsAreOff: true})};
 }

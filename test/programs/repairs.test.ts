@@ -78,6 +78,10 @@ const faults: Readonly<Record<string, Fault>> = {
     role: 'monitor',
     stage: ({monitorSays}) => monitorSays({'with pair': 'echo pg_node3 is promoted', 'as winner': 'echo 1'}),
   },
+  'lagging-standbys': {
+    role: 'monitor',
+    stage: ({monitorSays}) => monitorSays({'with found': 'echo pg_node1 is silent', 'as lost': 'echo 1'}),
+  },
   'shifted-priority': {
     role: 'monitor',
     stage: ({monitorSays}) => monitorSays({'set candidatepriority': 'echo restored', 'not between': 'echo 1'}),
@@ -128,6 +132,23 @@ test.each(['echo f', 'echo Connection refused'])(
     expect(container.check()).toEqual(nothing);
   },
 );
+
+test('a primary that was isolated opens again, also while the repairs are off', () => {
+  const container = stagedContainer();
+  container.monitorSays({has_ended: 'echo reopened'});
+  expect(container.check()).toEqual(nothing);
+  container.write('data/postgresql.auto.conf', "pgaf.isolated_at = '0/3000148'\n");
+  expect(timeline(container.check(1, {PGAF_REPAIRS: 'off'}).log)).toEqual([
+    expect.stringContaining('no longer kept read-only'),
+  ]);
+});
+
+test.each([
+  ['off', {repairsAreOff: true}],
+  ['on', {}],
+])('pgaf reads that the repairs are %s', (value, expected) => {
+  expect(parseRepairs(shell(`PGAF_REPAIRS=${value}\n${repairsLine}`))).toEqual(expected);
+});
 
 test('a node that a recovery has replaced stops once, also while the repairs are off', () => {
   const container = stagedContainer();
@@ -226,7 +247,7 @@ test('the manual lists every repair', () => {
 test('a changed script has a new revision, or running clusters would not get it', () => {
   const commands = gateScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([3, 'ce1fd6307583']);
+  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([4, '52867213fafd']);
 });
 
 test.each([

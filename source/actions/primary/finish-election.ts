@@ -5,6 +5,7 @@ import {
   lostPrimaryStates,
   rightfulWinners,
 } from '../../cluster/analysis/election.ts';
+import type {LagBarrier} from '../../cluster/analysis/lag-barrier.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
@@ -20,11 +21,13 @@ import {withinGroupOfNode} from '../checks/one-group.ts';
 import {monitorQuery, withNodesLocked} from '../commands.ts';
 import {keeperProcessOf, restartGuards, restartKeeperStep} from '../maintenance/restart-service.ts';
 import {both} from '../procedures/procedure.ts';
+import {barrierBeside, lagChecks, lagPlan} from './lagging-successor.ts';
 import {followerOf, movingNodes} from './new-primary.ts';
 
 /**
  * Ends an election in which the monitor has told the winner to fetch WAL from itself (R09). It promotes the node that has all WAL of the newest
- * timeline. That is the winner, unless the winner is a former primary that was never rewound.
+ * timeline. That is the winner, unless the winner is a former primary that was never rewound. It also lets a failover go ahead that the lag of the
+ * standbys prevents (R08).
  */
 export const finishElection: ActionKind = {
   id: 'finish-election',
@@ -45,19 +48,28 @@ export const finishElection: ActionKind = {
           hostIsReachable(situation, monitorPlace(situation)?.container),
         );
         if (!known.available) return known;
-        return winnerBeside(situation, name) !== undefined
+        return (winnerBeside(situation, name) ?? barrierBeside(situation, name)) !== undefined
           ? available
           : unavailable(`no election waits for ${name} to fetch WAL`);
       },
       preflight: situation =>
-        withNode(situation, name, (reading, node) => [
-          monitorIsFresh(situation),
-          ...hasAllCommits(situation, reading, node),
-          isOnNewestTimeline(situation, reading, node),
-          keeperReports(situation, node),
-        ]),
-      plan: situation => plan(situation, name),
+        withNode(situation, name, (reading, node) => {
+          const barrier = barrierBeside(situation, name);
+          return [
+            monitorIsFresh(situation),
+            ...(barrier === undefined
+              ? [...hasAllCommits(situation, reading, node), isOnNewestTimeline(situation, reading, node)]
+              : lagChecks(barrier, node)),
+            keeperReports(situation, node),
+          ];
+        }),
+      plan(situation) {
+        const barrier = barrierBeside(situation, name);
+        return barrier === undefined ? plan(situation, name) : lagPlan(situation, barrier, name);
+      },
       verify(before, now, steps) {
+        const barrier = barrierBeside(before, name);
+        if (barrier !== undefined) return hasSuccessor(now, barrier);
         // Only the winner has tried to fetch WAL.
         const restart = winnerBeside(before, name)?.name === name ? steps[1]?.state : 'succeeded';
         const isRestarting = restart === 'waiting' || restart === 'running' || restart === 'watching';
@@ -203,6 +215,16 @@ function forgetTarget(situation: Situation, name: string): readonly Step[] {
       holds: isImpossible,
     },
   ];
+}
+
+/** Among standbys of equal priority, the monitor chooses. */
+function hasSuccessor(now: Situation, {lost, successors}: LagBarrier): Progress {
+  const rows = monitorOf(now)?.nodes ?? [];
+  const promoted = rows.find(row => acceptsWrites(row) && successors.some(({id}) => id === row.id));
+  if (promoted !== undefined) return isPrimary(now, promoted.name);
+  return rows.some(row => row.id === lost.id && acceptsWrites(row) && row.postgresRunning && row.reportAgeSeconds < 3)
+    ? {state: 'unchanged', message: `${lost.name} is back, and stays the primary`}
+    : {state: 'pending', waitingFor: 'the monitor to promote a standby'};
 }
 
 function targetWords(name: string): string {

@@ -3,9 +3,10 @@ import {fewNames} from '../../text/words.ts';
 import type {Countdown} from '../assessment.ts';
 import type {MonitorNode, MonitorSettings} from '../snapshot.ts';
 import {isBlockedByPriority} from './blocked-failover.ts';
-import {electionObstacle, type Obstacle} from './election.ts';
+import {electionObstacle, type Obstacle, rowsOf} from './election.ts';
 import type {MonitorEvidence} from './evidence.ts';
 import type {Group, GroupNode} from './group.ts';
+import {distanceWords, type LagBarrier, lagBarrier} from './lag-barrier.ts';
 import {canBePromoted, isSoundStandby} from './tolerance.ts';
 import {hasStopped, refusesSessions} from './writable.ts';
 
@@ -114,11 +115,31 @@ function slowestHealthCheckSeconds(settings: MonitorSettings): number {
   return (settings.healthCheckPeriod + round) / 1000;
 }
 
+/** The start script looks for a lag barrier this often, in seconds. */
+const repairSeconds = 10;
+
+/** A lag barrier that has outlasted the monitor's timeout and the automatic repair. */
+export function lastingLagBarrier(group: Group): LagBarrier | undefined {
+  const {monitorCurrent, numberSyncStandbys, settings} = group;
+  const barrier = monitorCurrent
+    ? lagBarrier(rowsOf(group), numberSyncStandbys, settings.promoteWalLogThreshold)
+    : undefined;
+  if (barrier === undefined) return undefined;
+  const {lost, newest} = barrier;
+  const seconds =
+    newest.reportedState === 'report_lsn'
+      ? newest.stateAgeSeconds
+      : lost.reportAgeSeconds - settings.nodeConsideredUnhealthyTimeout / 1000;
+  return seconds > repairSeconds ? barrier : undefined;
+}
+
 function hindranceOf(group: Group, node: GroupNode, silent: number): string | undefined {
   const {settings} = group;
   const standbys = group.nodes.filter(each => each !== node && each.row?.assignedState !== 'dropped');
   const candidates = standbys.filter(each => isSoundStandby(each) && canBePromoted(each));
   if (standbys.length === 0) return 'there is no standby';
+  const barrier = lastingLagBarrier(group);
+  if (barrier !== undefined) return distanceWords(barrier);
   if (candidates.length === 0)
     return isBlockedByPriority(group) ? 'every standby has candidate priority 0' : 'no healthy standby can take over';
   if (standbys.length > 1 && node.row?.assignedState === 'wait_primary') {

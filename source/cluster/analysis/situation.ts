@@ -50,10 +50,13 @@ export type Blocked = {
   /** Unregistered nodes that may still acknowledge commits. If there are any, blocked commits are likely but not proven. */
   unless: readonly GroupNode[];
   source: 'node' | 'monitor';
+  /** The primary refuses writes, so no commit gets as far as waiting. */
+  isReadOnly?: true;
 };
 
 /** Describes that commits are waiting on a node, or that the next commit will wait. */
-export function waitingWords({waiting}: Blocked, name: string): string {
+export function waitingWords({waiting, isReadOnly}: Blocked, name: string): string {
+  if (isReadOnly) return `${name} is read-only`;
   if (waiting === 0) return `the next commit on ${name} will wait`;
   return waiting === 1 ? `1 commit on ${name} is waiting` : `${waiting} commits on ${name} are waiting`;
 }
@@ -123,8 +126,18 @@ const heardSeconds = 20;
 /** After a change of state, the standbys reconnect within this many seconds. */
 const settlingSeconds = 3;
 
+const noWaiting = {waiting: 0, live: 0, stalledSeconds: 0, unless: []};
+
+/** Whether a primary is read-only while no standby could acknowledge a commit, as after the repair `isolated-primary`. The standbys come first then. */
+function isClosedWithoutStandby({primary, synchronous}: Group): boolean {
+  const hasNoStandby = synchronous !== undefined && synchronous.required > 0 && synchronous.live.length === 0;
+  return hasNoStandby && primary?.postgres?.readOnly === true && primary.row?.reportedState === 'primary';
+}
+
 function blockedOf(group: Group): Blocked | undefined {
   const {primary, synchronous} = group;
+  if (isClosedWithoutStandby(group))
+    return {...noWaiting, required: synchronous?.required ?? 1, source: 'node', isReadOnly: true};
   if (primary === undefined || primary.proof.writable !== true) return undefined;
   if (synchronous !== undefined) {
     const {required, live, waiting, stalledSeconds} = synchronous;
@@ -165,7 +178,7 @@ function blockedByMonitor(group: Group): Blocked | undefined {
   if (!disconnected && !lost) return undefined;
   const required = Math.max(1, group.numberSyncStandbys);
   const unless = disconnected ? [] : group.strangers.filter(mayFollow);
-  return {waiting: 0, required, live: 0, stalledSeconds: 0, unless, source: 'monitor'};
+  return {...noWaiting, required, unless, source: 'monitor'};
 }
 
 /** Whether an unregistered node may still stream. A node dropped by force acknowledges commits until it stops or the primary stops naming it. */

@@ -106,7 +106,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'lock-waits': onNode('commits-wait'),
   slowdown: onNode('commits-wait', 'lock-waits', 'full-disk', 'gone-machine', 'R12', 'postgres-down'),
   'slow-writes': onNode('commits-wait', 'lock-waits', 'slowdown', 'full-disk', ...serverErrors),
-  'read-only': {},
+  'read-only': onNode('commits-wait'),
   connections: onNode('commits-wait'),
   'certificate-expires': {},
   'logins-refused': {},

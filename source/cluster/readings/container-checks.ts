@@ -13,6 +13,7 @@ export type ContainerChecks = {
   keepsPidfile?: boolean;
   /** The revision of pgaf's start script, if the container has one. */
   gateRevision?: number;
+  repairsAreOff?: true;
   /** What that script has repaired in the last minutes, the oldest first. */
   repairs?: readonly AutomaticRepair[];
 };

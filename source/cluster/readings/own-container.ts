@@ -1,4 +1,5 @@
 import type {Container} from '../snapshot.ts';
+import type {ContainerChecks} from './container-checks.ts';
 
 /** Where a container of `pgaf bootstrap` has its start script. */
 export const gatePath = '/pgaf/gate.sh';
@@ -7,7 +8,7 @@ export const gatePath = '/pgaf/gate.sh';
  * The revision of the start script. It is a number and not a hash, so that an older pgaf does not call a newer script outdated. A script without
  * one has the revision 0.
  */
-export const gateRevision = 3;
+export const gateRevision = 4;
 
 /** Whether the revision that was read in a container is older than that of this pgaf. */
 export function isOutdatedGate(revision: number | undefined): boolean {
@@ -17,6 +18,11 @@ export function isOutdatedGate(revision: number | undefined): boolean {
 /** Whether a start script is older than the repair `standby-signal`. */
 export function lacksFailoverGuards(revision: number | undefined): boolean {
   return revision !== undefined && revision < 2;
+}
+
+/** Whether the start script of a monitor runs the repair `lagging-standbys`. */
+export function disregardsLag({gateRevision: revision = 0, repairsAreOff}: ContainerChecks = {}): boolean {
+  return revision >= 4 && repairsAreOff !== true;
 }
 
 export function isCreatedByPgaf(container: Container | undefined): boolean {

@@ -28,7 +28,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
     examples: [['pgaf failover --dry-run', 'see whether it is possible, and change nothing'], ['pgaf failover']],
     options: {group: 'the group of a formation that has several, as of Citus'},
   },
-  'finish-election': {examples: [['pgaf finish-election pg_node2', 'when the finding R09 says so']]},
+  'finish-election': {examples: [['pgaf finish-election pg_node2', 'when the finding R08 or R09 says so']]},
   'maintenance-on': {
     examples: [
       ['pgaf maintenance on pg_node3'],

@@ -76,11 +76,13 @@ repair_in_health_check() {
     repair orphan-session has_orphan_sessions end_orphan_sessions
     repair hung-keeper stays_hung end_hung_container
     if [ "$PGAF_ROLE" = monitor ]; then
+      repair lagging-standbys has_lagging_standbys disregard_lag
       repair forked-winner has_forked_winner promote_newest
       repair shifted-priority has_shifted_priority restore_priority
     fi
   fi
   [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 0
+  reopen_to_clients
   repair recovery-target allows_recovery_target override_recovery_target
   repair standby-signal lacks_restore_command keep_standby_signal
   pg_autoctl_has_started || return 0

@@ -8,7 +8,9 @@ import pg from 'pg';
 // A writer of the application, on the laptop: `writer-program.ts node|psql URL`. It prints each acknowledged row, and ends with its standard input.
 
 const [driver, url = ''] = process.argv.slice(2);
-const insert = (id: string) => `with saved as (insert into orders (id) values ('${id}') on conflict do nothing)
+const insert = (
+  id: string,
+) => `with saved as (insert into orders (id) values ('${id}') on conflict (id) do update set id = excluded.id)
   select host(inet_server_addr()) || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8) as server`;
 
 /** node-postgres, with the timeout and the retries of docs/application.md. Any other error ends the program. */

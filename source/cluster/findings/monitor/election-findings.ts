@@ -1,5 +1,6 @@
+import {size} from '../../../text/size.ts';
 import {furthest, isBlockedByPriority} from '../../analysis/blocked-failover.ts';
-import {onlyKeeperIsSilent} from '../../analysis/countdown.ts';
+import {lastingLagBarrier, onlyKeeperIsSilent} from '../../analysis/countdown.ts';
 import {
   candidateSetup,
   electionObstacle,
@@ -12,6 +13,7 @@ import {
 } from '../../analysis/election.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import {type GroupNode, reports} from '../../analysis/group.ts';
+import {distanceWords, type LagBarrier, lossWords} from '../../analysis/lag-barrier.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {staleReportSeconds} from '../../analysis/writable.ts';
 import type {Found} from '../../assessment.ts';
@@ -27,8 +29,32 @@ import {noPrimary} from '../../writes/words.ts';
 
 /** Reports elections that cannot complete, and those that could not complete if the primary were lost now. */
 export function electionFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
+  const barrier = lastingLagBarrier(situation.group);
+  if (barrier !== undefined) return [tooFarBehind(evidence, situation, barrier)];
   if (situation.election !== undefined) return stuckElection(evidence, situation);
   return [...noFailover(evidence, situation), ...nextFailover(evidence, situation)];
+}
+
+/** Reports a failover that only the monitor's limit on lag prevents. The standbys are healthy, so nothing on them needs a repair. */
+function tooFarBehind(evidence: Evidence, {group}: GroupSituation, barrier: LagBarrier): Found {
+  const lost = group.nodes.find(({row}) => row?.id === barrier.lost.id);
+  const promote = actionMove('finish-election', barrier.successors[0]?.name);
+  const back = lost === undefined ? 'bring it back' : bringBack(lost);
+  return {
+    code: 'R08',
+    severity: 'critical',
+    node: null,
+    title: `${noPrimary}${distanceWords(barrier)}, too far for a failover`,
+    evidence: [
+      `the monitor's limit is ${size(group.settings.promoteWalLogThreshold)} (promote_wal_log_threshold)`,
+      `in a failover, ${lossWords(barrier)}`,
+      ...(lost === undefined ? [] : nodeFacts(evidence, lost)),
+    ],
+    remedy:
+      barrier.risk === undefined
+        ? advice`Fail over anyway: ${promote}. Or ${back}`
+        : advice`${asSentence(back)}, which loses nothing. Or fail over, which can lose acknowledged commits: ${promote}`,
+  };
 }
 
 function stuckElection(evidence: Evidence, situation: GroupSituation): readonly Found[] {
@@ -95,7 +121,7 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
           evidence: [...words, ...group.nodes.flatMap(node => nodeFacts(evidence, node).slice(0, 1))],
           remedy: election.nobodyMayWin
             ? advice`Allow one to be promoted: ${actionMove('set-priority', furthest(group.nodes)?.name ?? 'NODE', {value: 50})}`
-            : "Read the monitor's message above: it names the candidate that is unhealthy, or too far behind. Repair that node",
+            : "Read the monitor's message above: it names the candidate that is unhealthy. Repair that node",
         },
       ];
     case 'R09':
@@ -301,9 +327,10 @@ export const electionCodes = [
     name: 'all nodes have reported, and none is chosen',
     meaning:
       'No node may be promoted: every candidate priority is 0, or the monitor finds the candidates unhealthy or too far behind the old primary.',
-    effect: 'Nobody can write. No acknowledged commit is lost.',
+    effect: 'Nobody can write. Nothing is lost if the old primary comes back.',
     whatToDo: [
       'If every priority is 0: `:set NODE priority 50`, for the node with the newest data',
+      'If the standbys are too far behind: bring the old primary back, or `:finish-election NODE`, which first says what would be lost',
       'Otherwise read the message of the monitor in the finding. It names the node to repair',
     ],
     avoid: ['Do not promote a node manually: the monitor would not know it'],

@@ -1,13 +1,16 @@
 import {duration} from '../../../text/duration.ts';
 import {size} from '../../../text/size.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
-import type {GroupNode} from '../../analysis/group.ts';
+import type {Group, GroupNode} from '../../analysis/group.ts';
 import {type Lag, replicationLag, replicationRow} from '../../analysis/lag.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
+import {isSoundStandby} from '../../analysis/tolerance.ts';
 import {servedBy} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {disregardsLag} from '../../readings/own-container.ts';
 import {advice} from '../../remedies/remedy.ts';
+import {latest} from '../../sample.ts';
 import {culpritName, culpritState, endCulprit} from '../../sessions/culprit.ts';
 
 /** The lag in seconds at which a standby gets a finding. Its queries may delay the replay for 30 s (max_standby_streaming_delay). */
@@ -22,7 +25,7 @@ export function lagFindings(evidence: Evidence, {group}: GroupSituation): readon
   return group.nodes.flatMap((node): readonly Found[] => {
     const lag = replicationLag(node, primary);
     if (lag.bytes === null) return [];
-    const isFar = lag.bytes > settings.promoteWalLogThreshold;
+    const isFar = lag.bytes > settings.promoteWalLogThreshold && !failsOverDespiteLag(evidence, group);
     const step = slowStep(lag);
     const owed = owedSeconds(node, primary);
     // While a standby sends no replies, pg_stat_replication keeps showing the last lag that was measured.
@@ -51,6 +54,17 @@ export function lagFindings(evidence: Evidence, {group}: GroupSituation): readon
       },
     ];
   });
+}
+
+/** Whether the repair `lagging-standbys` runs beside the monitor, and would find its proof if the primary were lost now. */
+function failsOverDespiteLag({snapshot}: Evidence, {nodes, primary}: Group): boolean {
+  const quorum = nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
+  return (
+    snapshot.hosts.some(({monitorDisk}) => disregardsLag(latest(monitorDisk)?.value)) &&
+    primary?.row?.reportedState === 'primary' &&
+    quorum.length > 0 &&
+    quorum.every(isSoundStandby)
+  );
 }
 
 type Step = 'send' | 'receive' | 'write' | 'replay';
@@ -108,8 +122,8 @@ export const lagCodes = [
     symptoms: ['noTakeover'],
     name: 'a standby is too far behind to be promoted',
     meaning:
-      'The monitor does not promote a standby that lacks more than 16 MB of WAL (promote_wal_log_threshold). The usual causes are a slow disk, a slow network or long queries on the standby.',
-    effect: 'Writes work. If the primary is lost, this standby does not take over.',
+      'The monitor does not promote a standby that lacks more than 16 MB of WAL (promote_wal_log_threshold). The automatic repair lagging-standbys lifts that limit while replication is synchronous. The usual causes are a slow disk, a slow network or long queries on the standby.',
+    effect: 'Writes work. If the primary is lost, this standby does not take over automatically.',
     whatToDo: ['Press `enter` on its row: the lag of each step shows whether sending, writing or replaying is slow'],
     avoid: ['Do not start a switchover until it has caught up'],
   },

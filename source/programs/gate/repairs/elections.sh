@@ -32,3 +32,15 @@ restore_priority() {
 -- include ./restore-priority.sql
 SQL
 }
+
+has_lagging_standbys() {
+  ask_own_monitor <<'SQL' | grep -q .
+-- include ./lagging-standbys.sql
+SQL
+}
+
+disregard_lag() {
+  change_nodes <<'SQL'
+-- include ./disregard-lag.sql
+SQL
+}

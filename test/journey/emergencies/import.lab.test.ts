@@ -1,0 +1,33 @@
+import {expect} from 'vitest';
+import type {LabServer} from '../../lab/lab.ts';
+import {waitUntil} from '../../lab/wait.ts';
+import {failoverSeconds} from '../cast/accounts.ts';
+import {nextCommit} from '../cast/application.ts';
+import {chapter} from '../cast/chapter.ts';
+import {lab, minutes} from '../cast/person.ts';
+import {ask, power} from '../cast/servers.ts';
+
+/** Starts an import that outruns the primary's link, and waits until the monitor knows that both standbys are 100 MB behind. */
+async function fallBehind(primary: LabServer, monitor: LabServer): Promise<void> {
+  await lab.fault('throttle', primary.host, 16);
+  void ask(
+    primary,
+    "create temporary table import (); select count(pg_logical_emit_message(true, 'import', repeat('x', 100000))) from generate_series(1, 1400)",
+  );
+  const lag = `select max(reportedlsn) filter (where goalstate = 'primary') - max(reportedlsn) filter (where goalstate <> 'primary')
+    from pgautofailover.node`;
+  await waitUntil('the standbys are 100 MB behind', minutes, async () => Number(await ask(monitor, lag)) > 100e6, 500);
+}
+
+chapter(
+  "the primary's VM loses power during an import, and the failover needs no person",
+  async ({primary, besideMonitor}) => {
+    await fallBehind(primary, {...lab.monitor, host: besideMonitor.host});
+    const offAt = Date.now();
+    await power('off', primary);
+    const {at, node} = await nextCommit();
+    console.log(`  writes again ${(at - offAt) / 1000} s after the power cut, on ${node}`);
+    expect(node).not.toBe(primary.name);
+    expect((at - offAt) / 1000).toBeLessThan(failoverSeconds + 5);
+  },
+);

@@ -1,0 +1,115 @@
+import {execFile} from 'node:child_process';
+import {promisify} from 'node:util';
+import pg from 'pg';
+import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {programText} from '../../source/programs/program-text.ts';
+import {type Server, serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
+
+const programs = serverPrograms();
+const login = {user: 'shop', password: 'secret', database: 'shop'};
+
+describe.skipIf(programs === undefined)('the statements of the start script, on a real PostgreSQL', () => {
+  let server: Server;
+  let own: pg.Client;
+  let close: () => Promise<void>;
+  beforeAll(async () => {
+    ({primary: server, close} = await startPrimary(programs ?? '', login));
+    own = await server.client();
+  });
+  afterAll(async () => {
+    await own.end();
+    await close();
+  });
+
+  async function runFile(name: string, before = ''): Promise<string> {
+    const options = ['-XAtq', '-v', 'ON_ERROR_STOP=1', '-h', own.host, '-p', String(server.port), '-U', 'shop'];
+    const running = promisify(execFile)(`${programs}/psql`, options);
+    running.child.stdin?.end(
+      `${before};\n${programText(`gate/repairs/${name}.sql`).replace(/pgautofailover\.(?=node|event)/g, '')}`,
+    );
+    return (await running).stdout.trim();
+  }
+
+  /** The primary was lost during an import. Its standbys had received 96 MB less, and have begun to replay that. */
+  const duringImport = `set pgautofailover.promote_wal_log_threshold = 16777216;
+    create temporary table node (nodeid, nodename, reportedstate, goalstate, reportedlsn, reporttime) as values
+      (1, 'first', 'primary', 'draining', '0/9000000'::pg_lsn, now() - interval '9 s'),
+      (2, 'second', 'report_lsn', 'report_lsn', '0/2000000', now()),
+      (3, 'third', 'report_lsn', 'report_lsn', '0/2100000', now());
+    alter table node add formationid text default 'default', add groupid int default 0, add reportedtli int default 4,
+      add replicationquorum bool default true, add reportedpgisrunning bool default true;
+    create temporary table event (eventid, nodeid, reportedstate, goalstate, reportedlsn) as values
+      (1, 1, 'wait_primary', 'primary', '0/1000000'::pg_lsn), (2, 1, 'primary', 'primary', '0/1000000'),
+      (3, 1, 'primary', 'primary', '0/9000000'), (4, 1, 'primary', 'draining', '0/9000000'),
+      (5, 2, 'secondary', 'report_lsn', '0/3000000'), (6, 3, 'secondary', 'report_lsn', '0/2100000')`;
+  const beforeElection = `delete from event where eventid > 3; update node set goalstate = 'primary' where nodeid = 1;
+    update node set reportedstate = 'secondary', goalstate = 'secondary' where nodeid > 1`;
+
+  test.each([
+    ['in an election, by what they had received', '', '96 MB ahead of'],
+    ['before the election', beforeElection, '111 MB ahead of'],
+    ['with two nodes', `${beforeElection}; delete from node where nodeid = 3`, '112 MB ahead of'],
+    [
+      'if the primary went on without its monitor',
+      "update node set reportedlsn = '0/1000000' where nodeid = 1",
+      '32 MB behind',
+    ],
+  ])('the lag of synchronous standbys is disregarded %s', async (_, change, words) => {
+    expect(await runFile('disregard-lag', `${duringImport}; ${change}`)).toContain(`last LSN is ${words} the standbys`);
+  });
+
+  test.each([
+    ['the primary reports', 'update node set reporttime = now()'],
+    ['the lag is within the limit', "update node set reportedlsn = '0/4000000' where nodeid = 1"],
+    ['the primary committed alone', "update node set reportedstate = 'wait_primary' where nodeid = 1"],
+    ['it was told to commit alone', "update event set goalstate = 'wait_primary' where eventid = 3"],
+    [
+      'the standbys lack what it wrote before commits waited',
+      "update event set reportedlsn = '0/5000000' where eventid = 2",
+    ],
+    ['the events were deleted', 'delete from event where eventid = 1'],
+    ['the standbys are asynchronous', 'update node set replicationquorum = false'],
+    ['a standby is silent', "update node set reporttime = now() - interval '1 min' where nodeid = 3"],
+    ['a standby is in maintenance', "update node set reportedstate = 'maintenance' where nodeid = 3"],
+    ['a standby is on another timeline', 'update node set reportedtli = 3 where nodeid = 3'],
+  ])('the limit on lag stays if %s', async (_, change) => {
+    expect(await runFile('disregard-lag', `${duringImport}; ${change}`)).toBe('');
+  });
+
+  test('an isolated primary refuses the retry of an unreplicated row, until a standby has that row', async () => {
+    await own.query('create table orders (id int primary key)');
+    const standby = await server.standby();
+    const startStandby = await standby.stop();
+    await own.query("alter system set synchronous_standby_names = '*'");
+    await own.query('select pg_reload_conf()');
+    const value = async (sql: string) => Object.values((await own.query(sql)).rows[0])[0];
+    await expect.poll(() => value('show synchronous_standby_names')).toBe('*');
+    async function save(): Promise<string> {
+      const client = new pg.Client({...login, host: '127.0.0.1', port: server.port, ssl: {rejectUnauthorized: false}});
+      await client.on('error', () => undefined).connect();
+      const insert = client.query('insert into orders values (1) on conflict do nothing');
+      return insert
+        .then(
+          () => 'saved',
+          ({code = 'closed'}) => code,
+        )
+        .finally(() => client.end());
+    }
+    const waiting = (event: string) =>
+      value(`select count(*)::int from pg_stat_activity where wait_event = '${event}'`);
+    const first = save();
+    await expect.poll(() => waiting('SyncRep')).toBe(1);
+    const second = save();
+    await expect.poll(() => waiting('transactionid')).toBe(1);
+
+    expect(await runFile('close-to-clients')).toBe('2');
+    expect([await first, await second]).not.toContain('saved');
+    expect(await runFile('reopen-to-clients')).toBe('');
+    expect(await save()).toBe('25006');
+
+    await startStandby();
+    await expect.poll(() => runFile('reopen-to-clients')).toBe('reopened');
+    await expect.poll(save).toBe('saved');
+    expect(await value("select count(*)::int from pg_file_settings where name ~ 'isolated|read_only'")).toBe(0);
+  });
+});
