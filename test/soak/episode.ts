@@ -42,6 +42,7 @@ const faultKinds = z.enum([
   'stop with most WAL',
   'freeze pg_rewind',
   'stall monitor',
+  'bulk write',
 ]);
 const actionKinds = z.enum([...usualActions, 'update', 'upgrade']);
 
@@ -94,6 +95,8 @@ export function hasUpgrade({steps}: Episode): boolean {
 /** A new cluster takes minutes, so this many seeds in a row have the same shape. */
 const seedsOfShape = 20;
 
+const bulkWrite: Step = {kind: 'bulk write', role: 'primary', moment: {seconds: 0}};
+
 export function inventEpisode(seed: number): Episode {
   const {pick} = diceOf(-1 - Math.floor(seed / seedsOfShape));
   const shape: Shape = {
@@ -111,6 +114,10 @@ export function inventEpisode(seed: number): Episode {
       moment: {seconds: 0},
     });
   for (const count = 2 + dice.below(4); steps.length < count; ) steps.push(inventStep(dice, shape, steps.at(-1)));
+  // The standbys are far behind when the other steps come. The last seed of a cluster is odd, so no update shares the slow link.
+  const [first, ...later] = steps;
+  if (seed % 2 === 0 && first !== undefined)
+    steps.splice(0, steps.length, bulkWrite, {...first, moment: {seconds: 4}}, ...later);
   const name = `seed-${seed}`;
   const holdSeconds = dice.pick([2, 5, 12, 25, shape.failover === 'quick' ? 25 : 65]);
   const loss = seed % 5 < 2 ? 'primary, fetching' : dice.pick<Loss>(['vm1', 'vm2', 'vm3']);

@@ -1,4 +1,5 @@
 import {expect} from 'vitest';
+import {startBulkWrite} from '../../lab/faults/bulk-write.ts';
 import type {LabServer} from '../../lab/lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {failoverSeconds} from '../cast/accounts.ts';
@@ -9,11 +10,7 @@ import {ask, power} from '../cast/servers.ts';
 
 /** Starts an import that outruns the primary's link, and waits until the monitor knows that both standbys are 100 MB behind. */
 async function fallBehind(primary: LabServer, monitor: LabServer): Promise<void> {
-  await lab.fault('throttle', primary.host, 16);
-  void ask(
-    primary,
-    "create temporary table import (); select count(pg_logical_emit_message(true, 'import', repeat('x', 100000))) from generate_series(1, 1400)",
-  );
+  await startBulkWrite(lab, primary, 140);
   const lag = `select max(reportedlsn) filter (where goalstate = 'primary') - max(reportedlsn) filter (where goalstate <> 'primary')
     from pgautofailover.node`;
   await waitUntil('the standbys are 100 MB behind', minutes, async () => Number(await ask(monitor, lag)) > 100e6, 500);

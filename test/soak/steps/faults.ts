@@ -1,3 +1,4 @@
+import {startBulkWrite} from '../../lab/faults/bulk-write.ts';
 import {faultsInPlace} from '../../lab/faults/faults-in-place.ts';
 import {stopWithMostWal} from '../../lab/faults/stale-timeline.ts';
 import {endMonitorStall, stallMonitor} from '../../lab/faults/stall-monitor.ts';
@@ -54,6 +55,7 @@ export const faults: Readonly<Record<FaultKind, Fault>> = {
   'kill pg_autoctl': signalling('-KILL -x pg_autoctl'),
   'freeze pg_autoctl': signalling('-STOP -x pg_autoctl'),
   'stall monitor': ({lab}) => stallMonitor(lab),
+  'bulk write': ({lab}, victim) => startBulkWrite(lab, victim, 60),
   'kill router': signalling('-KILL .', 'shop_router'),
   'freeze router': signalling('-STOP .', 'shop_router'),
   'kill watcher': signalling('-KILL .', 'shop_watcher'),
