@@ -16,6 +16,7 @@ import type {FreshSecrets} from '../files/secrets.ts';
 import type {ArchiveMoment} from '../plan/archive-restore.ts';
 import {withArchive} from '../plan/archive-steps.ts';
 import {type CheckedPlan, checksAndPlan} from '../plan/checks-and-plan.ts';
+import {purposeChecks} from '../plan/purpose-checks.ts';
 import {withRestore} from '../plan/restore.ts';
 import {surveyAll} from '../survey/all-hosts.ts';
 import {type HostSurvey, problemOn} from '../survey/host/facts.ts';
@@ -36,7 +37,7 @@ export type BootstrapWork = {
   /** The options that apply to every survey of the hosts, also to those after the first plan. */
   choices: Pick<
     BootstrapChoices,
-    'changeAddresses' | 'rolling' | 'removeAccess' | 'isUpgrading' | 'isRecovering' | 'lostAddresses'
+    'changeAddresses' | 'rolling' | 'removeAccess' | 'purpose' | 'isUpgrading' | 'isRecovering' | 'lostAddresses'
   > & {
     isPullRefused?: boolean;
   };
@@ -128,6 +129,8 @@ export async function inspectHosts(
         result === 'pass' || id === 'hidden' || !surveys.some(each => each.host === host && each.hidden.length > 0),
     ),
   };
+  const misuse = purposeChecks(choices, found);
+  if (misuse.length > 0) return {...found, checks: misuse};
   if (options.restore !== undefined && restored !== undefined && found.misfit === undefined) {
     const restoredFrom = await readRestoredFrom(found.cluster, adapters.host, docker);
     const {keepPassword} = options;

@@ -13,6 +13,7 @@ import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
 import {hostsOf} from '../files/desired-cluster.ts';
 import {inOrder, laterSentences, planSentences} from '../plan/plan-sentences.ts';
 import {bootstrapPlanLines, checkLines, doubtsOf, nothingToDo, unknownPlan} from '../plan/plan-text.ts';
+import {purposeCheckId} from '../plan/purpose-checks.ts';
 import {titleOf} from '../plan/step.ts';
 import {argvOf} from '../plan/step-argv.ts';
 import {notServing} from '../survey/membership.ts';
@@ -41,8 +42,10 @@ export function proposeBootstrap(
   found: Inspection,
   situation: Situation,
 ): Proposed {
+  // The checks of its changes would only hide that it is the wrong command.
+  const isMisused = found.checks.some(({id}) => id === purposeCheckId);
   const actions = new Map<BootstrapChange, Action | undefined>(
-    askedChanges(options).map(change => [change, changeAction(work, found, change)]),
+    (isMisused ? [] : askedChanges(options)).map(change => [change, changeAction(work, found, change)]),
   );
   return {
     work,

@@ -1,3 +1,14 @@
+/** What a verb such as `pgaf update` may do to a cluster that exists. */
+export type Purpose = {
+  verb: string;
+  /** The keys of the configuration whose edits belong to it. */
+  keys: readonly string[];
+  /** The nodes that it may create: one, by its name or that of its host, or any. */
+  creates?: {node: string} | 'any';
+  /** The options with which `pgaf bootstrap` does this and all else. Set if `pgaf apply` would be refused before the verb has run. */
+  together?: string;
+};
+
 /** The changes that a bootstrap makes only with a command-line option, because they delete something or affect running containers. */
 export type BootstrapChoices = {
   /** Allows the bootstrap to recreate running containers if needed. */
@@ -24,6 +35,8 @@ export type BootstrapChoices = {
   applicationPassword?: string | undefined;
   /** Applications that the configuration does not describe any more lose their lines in pg_hba.conf. */
   removeAccess?: boolean;
+  /** Absent if the command is meant to apply the whole configuration. */
+  purpose?: Purpose | undefined;
   /** The bootstrap is a part of `pgaf upgrade`. */
   isUpgrading?: boolean;
   /** The bootstrap is a part of `pgaf recover`, or lets the lost VM join again. */

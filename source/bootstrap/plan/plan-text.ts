@@ -6,6 +6,7 @@ import {counted, fewNames} from '../../text/words.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {inOrder, laterSentences, planSentences} from './plan-sentences.ts';
+import {purposeCheckId} from './purpose-checks.ts';
 import {type BootstrapStep, titleOf} from './step.ts';
 
 const marks = {pass: '✔', warn: '!', fail: '✖'} as const;
@@ -125,6 +126,7 @@ export function unknownPlan(checks: readonly HostCheck[]): string | undefined {
   const [withoutSsh, withoutDocker] = [failing('ssh'), failing('docker')];
   if (withoutSsh.length > 0) return `pgaf cannot plan without an answer from ${fewNames(withoutSsh)}.`;
   if (failing('serial').length > 0) return 'pgaf shows no plan, because it would revert newer changes.';
+  if (failing(purposeCheckId).length > 0) return 'pgaf shows no plan, because this is not the command for it.';
   if (failing('hidden').length > 0) return 'pgaf cannot plan without the files of the cluster.';
   return withoutDocker.length === 0
     ? undefined

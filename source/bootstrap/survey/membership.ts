@@ -39,7 +39,7 @@ export function lostNodes(
 }
 
 /** Whether Docker has confirmed that a node has neither a container nor data. A volume that cannot be inspected is assumed to have data. */
-function isGone(surveys: readonly HostSurvey[], {host, container}: DesiredNode): boolean {
+export function isGone(surveys: readonly HostSurvey[], {host, container}: DesiredNode): boolean {
   const survey = surveys.find(each => each.host === host);
   const docker = survey?.docker;
   if (survey === undefined || docker === undefined || 'problem' in docker) return false;

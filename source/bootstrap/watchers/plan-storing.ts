@@ -9,10 +9,15 @@ import {
 import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
 import {failedCheck, type HostCheck, warned} from '../checks/host-check.ts';
+import {withPackages} from '../files/own-image.ts';
 import type {WatcherSurvey} from './survey-watchers.ts';
 
 /** What a bootstrap does about the configuration on the VMs. `stale`: they have a newer one than the file. */
-export type StoringPlan = {checks: readonly HostCheck[]} & (
+export type StoringPlan = {
+  checks: readonly HostCheck[];
+  /** The keys in which the file differs from the configuration on the VMs. Absent if they have none. */
+  edited?: readonly string[];
+} & (
   | {kind: 'current' | 'store'; stored: ReadableConfiguration}
   | {kind: 'stale'; own: SharedPart; stored: ReadableConfiguration}
   | {kind: 'none'}
@@ -68,6 +73,7 @@ export function planStoring(
       kind: surveys.every(({stored}) => isDeepStrictEqual(stored, newest)) ? 'current' : 'store',
       stored: newest,
       checks: [],
+      edited: [],
     };
   const fault = whyStale(configuration, newest, now);
   if (newest !== undefined && fault !== undefined) {
@@ -86,7 +92,10 @@ export function planStoring(
             '`pgaf config init` fetches the newest configuration',
           ),
         ];
-  if (configuration.bootstrap.watch !== true) return {kind: 'none', checks};
+  const edits = newest && {
+    edited: keys.filter(key => key !== 'image' || !isSameImage(newest.shared.image, shared.image)),
+  };
+  if (configuration.bootstrap.watch !== true) return {kind: 'none', checks, ...edits};
   const serial = Math.max(base ?? 0, newest?.serial ?? 0) + 1;
   const revisions = [...(newest?.revisions ?? []), {serial, author, at: now, keys}].slice(-mostRevisions);
   const logins = loginsOf(configuration, shared, newest);
@@ -94,7 +103,13 @@ export function planStoring(
     kind: 'store',
     stored: {serial, revisions, shared, secrets: [...secrets], logins, timeZone: newest?.timeZone ?? timeZone},
     checks,
+    ...edits,
   };
+}
+
+/** An upgrade stores the name of its image with the packages of the extensions, and writes it into the file without them. */
+export function isSameImage(one: string | undefined, other: string | undefined): boolean {
+  return (one && withPackages(one, [])) === (other && withPackages(other, []));
 }
 
 /** Who has changed what since the file's serial. Undefined if the file is current, or has no serial. */

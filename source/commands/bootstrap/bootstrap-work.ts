@@ -80,7 +80,7 @@ export async function workFor(
   const backup =
     restore === undefined ? good(undefined) : await backupToRestore(configuration, restore, order.at, warn, asking);
   if (!backup.ok) return unfit(backup.problem, configurationStatus);
-  const {changeAddresses, rolling, removeAccess = false} = order;
+  const {changeAddresses, rolling, removeAccess = false, purpose} = order;
   const value: UnconnectedWork = {
     cluster,
     configuration,
@@ -89,7 +89,7 @@ export async function workFor(
     backup: backup.value,
     archive: await desiredArchive(configuration, process.env),
     supplies: configuration.bootstrap.watch === undefined ? undefined : await watcherSupplies(configuration),
-    choices: {changeAddresses, rolling, removeAccess},
+    choices: {changeAddresses, rolling, removeAccess, purpose},
   };
   return {ok: true, value};
 }

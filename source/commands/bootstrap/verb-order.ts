@@ -1,5 +1,6 @@
-import {noChoices} from '../../bootstrap/files/choices.ts';
+import {noChoices, type Purpose} from '../../bootstrap/files/choices.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
+import {typedWord} from '../../text/quoting.ts';
 import {type ChangeVerb, changeVerbs} from '../command-line/change-verbs.ts';
 import {wrongUsage} from '../command-line/options.ts';
 import type {BootstrapOrder} from './bootstrap-work.ts';
@@ -24,6 +25,25 @@ const orders: Readonly<Record<ChangeVerb, (operand: string) => Partial<Bootstrap
   teardown: cluster => ({teardown: cluster}),
 };
 
+/** A new monitor may be on an empty VM, whose node cannot join before it. */
+const ofMonitor = {keys: ['hosts'], creates: 'any', together: '--rebuild-monitor'} as const;
+
+/** `apply` and `restore` are meant to apply the whole file. `recover` is too urgent to stop for an edit, and `teardown` applies none. */
+const purposes: Readonly<Record<ChangeVerb, (operand: string) => Omit<Purpose, 'verb'> | undefined>> = {
+  apply: () => undefined,
+  update: () => ({keys: ['image']}),
+  restore: () => undefined,
+  'change-passwords': () => ({keys: []}),
+  'change-application-password': () => ({keys: []}),
+  'enable-tls': () => ({keys: ['bootstrap.ssl', 'bootstrap.certificates', 'hosts'], together: '--ssl'}),
+  'add-node': node => ({keys: ['hosts'], creates: {node}}),
+  'replace-node': node => ({keys: ['hosts'], creates: {node}, together: `--replace ${typedWord(node)}`}),
+  'move-monitor': () => ofMonitor,
+  'rebuild-monitor': () => ofMonitor,
+  recover: () => undefined,
+  teardown: () => undefined,
+};
+
 /** What a verb asks of a bootstrap. `before` is what the user types before the verb. */
 export function verbOrder(
   verb: ChangeVerb,
@@ -36,8 +56,10 @@ export function verbOrder(
   if (placeholder !== undefined && (operand ?? '') === '')
     return wrongUsage(`${before}${verb} needs${placeholder}`, `usage: ${before}${usage}`);
   const {rolling = false, changeAddresses = false, removeAccess = false, keepPassword = false, database, at} = flags;
+  const purpose = purposes[verb](operand ?? '');
   return good({
     ...noChoices,
+    purpose: purpose && {...purpose, verb},
     rolling,
     changeAddresses,
     removeAccess,

@@ -89,6 +89,20 @@ test('B creates a cluster on three bare machines and goes on while its screen is
   expect(await confirm('demo/demo')).toMatchObject({kind: 'done'});
 });
 
+test('a verb creates no cluster on empty VMs, and a new password applies no other edit', async () => {
+  const {file, type, confirm} = await consoleOn('bare');
+  for (const verb of ['update', 'replace-node pg_node2', 'rebuild-monitor']) {
+    const shown = await type(verb);
+    expect(shown).toMatch(/no VM has a node of demo[\s\S]*`pgaf bootstrap` creates it empty/);
+    expect(shown).not.toContain('Start');
+  }
+  await type('bootstrap');
+  await confirm();
+  expect(await type('change-application-password new')).toContain('gets a new password');
+  file.now = {...file.now, bootstrap: {...file.now.bootstrap, parameters: {work_mem: '9MB'}}};
+  expect(await type('change-application-password new')).toMatch(/would also change settings[\s\S]*`pgaf apply`/);
+});
+
 test.each([
   [1, {kind: 'done', message: '3 nodes and their monitor are up'}],
   [2, {kind: 'failed', message: 'pgaf could not read vm1: SSH was cut; run the same command again to continue'}],
