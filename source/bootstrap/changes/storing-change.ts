@@ -4,12 +4,15 @@ import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {watcherName} from '../../cluster/readings/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {editConfiguration} from '../../config/edit-configuration.ts';
-import {withSerial} from '../../config/shared/local-file.ts';
-import {storedText} from '../../config/shared/stored-configuration.ts';
+import {withMonitorMoved} from '../../config/moved-monitor.ts';
+import {entryIn, withSerial} from '../../config/shared/local-file.ts';
+import type {SharedPart} from '../../config/shared/shared-part.ts';
+import {type ReadableConfiguration, storedText} from '../../config/shared/stored-configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {storedConfigurationFile, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
 import {good} from '../../outcome/outcome.ts';
 import type {BootstrapWork, Inspection} from '../apply/inspect-hosts.ts';
+import {isSameImage} from '../watchers/plan-storing.ts';
 import {consoleConfigurationStep} from '../watchers/vm-console.ts';
 import {writeScript} from '../watchers/watcher-files.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
@@ -30,8 +33,8 @@ export function storingChange(
     argv: [],
     title: `write the serial into ${file}`,
     async work() {
-      if (!editConfiguration(file, text => withSerial(text, cluster.name, stored.serial)))
-        message += `\nStill to do: write \`serial: ${stored.serial}\` below the name of the cluster in ${file}.`;
+      if (!editConfiguration(file, text => withRevision(text, stored)))
+        message += `\nStill to do: pgaf could not update ${file}. \`pgaf config init\` fetches the serial ${stored.serial}.`;
       return good(undefined);
     },
   };
@@ -68,4 +71,20 @@ export function storingChange(
       identity: () => '',
     },
   );
+}
+
+/**
+ * A user's file with the serial of a revision, and with its content. pgaf follows a recovery and an upgrade without the file, so that may have an
+ * older monitor or image. Undefined if it cannot get them: with the serial alone, it would pass for the newest file.
+ */
+export function withRevision(text: string, {serial, shared}: ReadableConfiguration): string | undefined {
+  const entry = entryIn(text.replace(/^\ufeff/, ''), shared.name);
+  if (entry === undefined || !isSameImage(entry.image ?? shared.image, shared.image)) return undefined;
+  const [from = '', to = ''] = [entry, shared].map(monitorHostOf);
+  const moved = from === to ? text : withMonitorMoved(text, shared.name, from, to);
+  return moved && withSerial(moved, shared.name, serial);
+}
+
+function monitorHostOf({hosts}: Pick<SharedPart, 'hosts'>): string | undefined {
+  return hosts.find(({monitor}) => monitor !== undefined)?.name;
 }

@@ -45,7 +45,7 @@ function clusterIn(document: Document, name: string): YAMLMap | undefined {
   return isSeq(clusters) ? clusters.items.filter(isMap).find(each => String(each.get('name')) === name) : undefined;
 }
 
-function entryIn(text: string, name: string): ClusterEntry | undefined {
+export function entryIn(text: string, name: string): ClusterEntry | undefined {
   const parsed = parseConfiguration(text, '');
   const {clusters = [], notify = undefined} = parsed.ok ? parsed.value.content : {};
   const entry = clusters.find(each => each.name === name);

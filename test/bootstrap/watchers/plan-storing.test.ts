@@ -3,11 +3,13 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {parse} from 'yaml';
+import {withRevision} from '../../../source/bootstrap/changes/storing-change.ts';
 import {unknownPlan} from '../../../source/bootstrap/plan/plan-text.ts';
 import {staleFileChecks} from '../../../source/bootstrap/recovery/takeover-checks.ts';
 import {planStoring} from '../../../source/bootstrap/watchers/plan-storing.ts';
 import {readWatcherSecrets} from '../../../source/bootstrap/watchers/watcher-files.ts';
 import {loadConfiguration, ownPlaces} from '../../../source/config/load-configuration.ts';
+import {withMonitorMoved} from '../../../source/config/moved-monitor.ts';
 import {localText, newerText, secretsBeside, withSerial} from '../../../source/config/shared/local-file.ts';
 import {
   isReadable,
@@ -172,6 +174,25 @@ test.each([
   const written = withSerial(withSerial(source, 'orders', 9) ?? '', 'orders', 10) ?? '';
   expect(parse(written).clusters[0].serial).toBe(10);
   expect(written.replace(/"?serial"?: 10(,| #.*)\s*/, '')).toBe(source);
+});
+
+test('a file from before a recovery gets the new monitor with the new serial', async () => {
+  const recovered = await applied(withMonitorMoved(based, 'orders', 'vm2', 'vm1'), [first, first]);
+  const written = withRevision(`\ufeff${based}`, recovered);
+  expect(written).toContain('my-pass');
+  expect((await clusterOf(written)).source?.serial).toBe(2);
+  expect(await planFor(written, [recovered, recovered])).toMatchObject({kind: 'current'});
+});
+
+test('a file with another image keeps its serial', async () => {
+  const withImage = (image: string) => based.replace('    onChange', `    image: ${image}\n$&`);
+  const upgraded = await applied(withImage('pgaf-postgres:17-with-cron'), [first, first]);
+  expect(withRevision(withImage('pgaf-postgres:15'), upgraded)).toBeUndefined();
+  const written = withRevision(withImage('pgaf-postgres:17'), upgraded);
+  expect(written).toContain('serial: 2');
+  expect(await planFor(written?.replace('8MB', '9MB'), [upgraded, upgraded])).toMatchObject({
+    edited: ['bootstrap.parameters.work_mem'],
+  });
 });
 
 test('two clusters of one file do not overwrite the secrets of each other', () => {
