@@ -26,6 +26,7 @@ import {type GivenHost, type ResolutionContext, resolveHost} from './ssh-config/
 import {sshClientReader} from './ssh-config/ssh-client.ts';
 import {sshConfigFileReader} from './ssh-config/ssh-config-file.ts';
 import type {SshOptionsReader} from './ssh-config/ssh-options.ts';
+import {withKeyRemedy} from './watchers-key.ts';
 
 /**
  * `homeDirectory` is the value of HOME. `accountHome` is the account's home directory, which ssh uses. `sshConfigFile` acts like `ssh -F`. `sshCommand`
@@ -208,6 +209,7 @@ async function resolveHosts(
   return good(
     hosts.map(host => ({
       ...host,
+      ssh: withKeyRemedy(host.ssh, entry),
       ...(router && servers.includes(host) ? {router} : {}),
       ...(watchers.includes(host) && {watcher: watcherName(entry)}),
     })),

@@ -12,6 +12,8 @@ export type HostSettings = {
   /** IdentitiesOnly of ssh_config: offer only the configured keys, not all keys of the ssh agent. */
   identitiesOnly: boolean;
   agentSocket: string | undefined;
+  /** What to do if the host refuses the keys. With it, pgaf asks for no password. */
+  keyRemedy?: string;
   /** known_hosts files, the user's before the system's; those that do not exist hold no keys. */
   knownHostsFiles: string[];
   /** HostKeyAlgorithms of ssh_config, limited to those that pgaf can verify; undefined selects the defaults. */

@@ -1,10 +1,11 @@
 import type {Step} from '../../actions/action.ts';
 import {watcherName} from '../../cluster/readings/watcher-reading.ts';
+import {keyMark} from '../../config/watchers-key.ts';
 import {watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {WatcherSurvey} from './survey-watchers.ts';
 import {consoleRemovalStep} from './vm-console.ts';
-import {authorizeScript, keyMark} from './watcher-files.ts';
+import {authorizeScript} from './watcher-files.ts';
 
 /** The steps that remove the watcher of a host, its console, its key and its secrets. Its backups stay, because they may be the only copy of the data. */
 export function removalSteps(

@@ -2,6 +2,7 @@ import type {Progress, Situation, Step, StepTools} from '../../actions/action.ts
 import {inOrderOfLead, watcherName, workingWatchers} from '../../cluster/readings/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {testedReceiversVariable} from '../../config/receivers.ts';
+import {keyMark} from '../../config/watchers-key.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
 import {installArchive, surveyForInstallation} from '../../install/install-on-host.ts';
@@ -20,7 +21,6 @@ import {
   authorizedLine,
   authorizeScript,
   hashOf,
-  keyMark,
   knownHosts,
   type WatcherSupplies,
   watcherConfiguration,

@@ -1,11 +1,12 @@
 import {watcherName} from '../../cluster/readings/watcher-reading.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {parseStored, type StoredConfiguration} from '../../config/shared/stored-configuration.ts';
+import {keyMark} from '../../config/watchers-key.ts';
 import {storedConfigurationArgv} from '../../docker/watcher/watcher-volume.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {projectName} from '../files/compose-project.ts';
-import {keyMark, type SshdFacts} from './watcher-files.ts';
+import type {SshdFacts} from './watcher-files.ts';
 
 /** The label of a watcher's container: the hash of its settings, the hash of its key, and the sections of the configuration that it has. */
 export const watcherLabel = 'pgaf.watcher';

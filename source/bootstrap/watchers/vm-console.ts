@@ -3,6 +3,7 @@ import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {HostEntry} from '../../config/schema/configuration-schema.ts';
 import {type HostLogin, localText} from '../../config/shared/local-file.ts';
 import type {ReadableConfiguration} from '../../config/shared/stored-configuration.ts';
+import {vmClustersFolder} from '../../config/watchers-key.ts';
 import {watcherHome} from '../../docker/watcher/watcher-volume.ts';
 import {surveyForInstallation} from '../../install/install-on-host.ts';
 import {installScript} from '../../install/install-scripts.ts';
@@ -14,7 +15,7 @@ import {type SshdFacts, writeScript} from './watcher-files.ts';
 const consoleScript = programText('install/vm-console.sh');
 
 function folderOf(cluster: string): string {
-  return `~/.config/pgaf/clusters/${projectName(cluster)}`;
+  return `~/${vmClustersFolder}/${projectName(cluster)}`;
 }
 
 function consoleStep(

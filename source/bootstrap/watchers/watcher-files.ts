@@ -5,6 +5,7 @@ import type {ClusterConfiguration, HostConfiguration} from '../../config/configu
 import {portableReceivers} from '../../config/portable-receivers.ts';
 import {readSecret, type Secret, secretsOf, type Variables} from '../../config/receivers.ts';
 import {sharedBackup} from '../../config/shared/shared-part.ts';
+import {keyMark} from '../../config/watchers-key.ts';
 import {watcherBackups, watcherHome} from '../../docker/watcher/watcher-volume.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import {singleQuoted} from '../../text/quoting.ts';
@@ -114,11 +115,6 @@ export function writeScript(files: readonly (readonly [path: string, text: strin
       `mkdir -p ${posix.dirname(path)}; printf %s ${singleQuoted(text)} >${path}.new; sync ${path}.new; mv ${path}.new ${path}; sync ${posix.dirname(path)}`,
   );
   return ['{', 'set -e; umask 077', ...writes, '}', ''].join('\n');
-}
-
-/** The comment that marks the line of a cluster's watchers in authorized_keys. */
-export function keyMark(cluster: {name: string}): string {
-  return `pgaf-watchers:${encodeURIComponent(cluster.name)}`;
 }
 
 /** The line that admits the watchers from the VMs only. They need a tunnel to the monitor, and a console needs a terminal for psql. */

@@ -214,7 +214,9 @@ function shortType(key: Buffer): string {
 }
 
 function sshCommand(settings: HostSettings): string {
-  if (settings.sshWords !== undefined) return shownCommand(['ssh', ...settings.sshWords]);
+  const file = fileForNewKeys(settings.knownHostsFiles);
+  // The configuration may name a file that ssh would not write to.
+  const place = file === undefined || file.endsWith('/.ssh/known_hosts') ? [] : ['-o', `UserKnownHostsFile=${file}`];
   const port = settings.port === 22 ? [] : ['-p', String(settings.port)];
-  return shownCommand(['ssh', ...port, `${settings.user}@${settings.address}`]);
+  return shownCommand(['ssh', ...place, ...(settings.sshWords ?? [...port, `${settings.user}@${settings.address}`])]);
 }

@@ -2,7 +2,8 @@ import {spawnSync} from 'node:child_process';
 import {lstatSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {authorizedLine, authorizeScript, keyMark} from '../../../source/bootstrap/watchers/watcher-files.ts';
+import {authorizedLine, authorizeScript} from '../../../source/bootstrap/watchers/watcher-files.ts';
+import {keyMark} from '../../../source/config/watchers-key.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
 
 const cluster = {name: 'orders'};

@@ -74,7 +74,8 @@ describe.skipIf(!ready)('host keys are checked as ssh_config says', () => {
 
   test('HostKeyAlias is the name in known_hosts, and remedies name what ssh is called with', async () => {
     const aliased = settings({hostKeyAlias: 'The-VM', sshWords: ['vm2']});
-    expect(await problemOfConnecting(aliased)).toMatchObject({remedy: expect.stringContaining('`ssh vm2`')});
+    const command = `\`ssh -o UserKnownHostsFile=${knownHosts} vm2\``;
+    expect(await problemOfConnecting(aliased)).toMatchObject({remedy: expect.stringContaining(command)});
     writeFileSync(knownHosts, `the-vm ${sshd.hostKeys.ed25519}\n`);
     expect(await firstResult(open(aliased))).toBeUndefined();
   });
