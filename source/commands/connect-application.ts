@@ -3,7 +3,7 @@ import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {type Framework, frameworkNamed, frameworks} from '../connect/frameworks.ts';
 import type {Handover} from '../connect/handover.ts';
-import {directSetting, routedSetting} from '../connect/one-setting.ts';
+import {directSetting, routedSetting, tunedLines} from '../connect/one-setting.ts';
 import {openRuleNotes} from '../connect/open-rule-notes.ts';
 import {ownRouter} from '../connect/own-router.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
@@ -31,14 +31,18 @@ export async function askForFramework(): Promise<Framework | undefined> {
   }
 }
 
-/** Prints the setting of an application. Only the setting goes to standard output, and nothing wraps or indents it, so it can be copied. */
+/**
+ * Prints the setting of an application. Only the setting goes to standard output, and nothing wraps or indents it, so it can be copied. A person gets
+ * a router, which is the quick way for every driver. A script cannot start one, so it gets a URL that works as it is, if its driver has one.
+ */
 export function printSetting(
   {framework, wantsRouter}: {framework: Framework; wantsRouter: boolean},
   {configuration, handover, snapshot}: {configuration: ClusterConfiguration; handover: Handover; snapshot: Snapshot},
   io: CommandIo,
 ): Outcome<undefined> {
   const say = (...lines: readonly string[]) => io.stderr(`${lines.map(safeLine).join('\n')}\n`);
-  let setting = wantsRouter ? undefined : directSetting(framework, handover);
+  const isRead = io.columns !== undefined;
+  let setting = wantsRouter || isRead ? undefined : directSetting(framework, handover);
   if (setting === undefined) {
     const folder = routerFolder(configuration.name);
     const own = ownRouter(configuration, handover, latest(snapshot.monitor)?.value, hasPool(folder));
@@ -48,6 +52,7 @@ export function printSetting(
     say(...written.value.steps, ...openRuleNotes(snapshot.hosts), '');
     setting = routedSetting(framework, handover, own.value.router.port);
   }
+  if (setting.lead !== undefined) say(...setting.lead, '');
   say(`${framework.instruction}${handover.password === undefined ? ', with its password for PASSWORD' : ''}:`, '');
   io.stdout(`${setting.lines.map(safeLine).join('\n')}\n`);
   say(
@@ -55,6 +60,7 @@ export function printSetting(
     ...(setting.inContainer === undefined
       ? []
       : ['In a Docker container, use this line instead:', setting.inContainer, '']),
+    ...(isRead && !wantsRouter ? tunedLines(framework, handover) : []),
     'After a connection error, reconnect. A commit that ended in such an error may',
     'have happened: check before you repeat it (docs/application.md).',
     ...setting.notes,

@@ -11,8 +11,10 @@ export type Framework = {
   instruction: string;
   /** The setting for the one address of a router. It needs no timeout, because the router closes the sessions of a lost node. */
   routed: (login: Login) => string;
-  /** The setting that lists all nodes, and what happens to it when a VM loses power. */
+  /** The setting that lists all nodes, and what happens to it when a VM loses power. It needs nothing else, so scripts get it. */
   direct?: {setting: (login: Login) => string; notes: readonly string[]};
+  /** The same for a kernel with these settings. It is as quick as a router, but without them it hangs for 15 minutes or more. */
+  tuned?: {setting: (login: Login) => string; sysctls: readonly string[]};
 };
 
 /**
@@ -26,14 +28,19 @@ function url(login: Login, more: Readonly<Record<string, string>> = {}): string 
 }
 
 const ofPrimary = {target_session_attrs: 'read-write', connect_timeout: String(connectTimeout - 1)};
-const alive = {keepalives_idle: '4', keepalives_interval: '2', tcp_user_timeout: String(silenceSeconds * 1000)};
+const alive = {keepalives_idle: '4', keepalives_interval: '2'};
 
-const libpq: Pick<Framework, 'routed' | 'direct'> = {
+/** Keepalives notice a dead VM only if all data is acknowledged. This gives up on the rest after 13 s, and spares a live server that reads nothing. */
+const fewRetries = 'net.ipv4.tcp_retries2=5';
+
+const libpq: Pick<Framework, 'routed' | 'direct' | 'tuned'> = {
   routed: url,
   direct: {
-    setting: login => url(login, {...ofPrimary, ...alive}),
+    setting: login => url(login, {...ofPrimary, ...alive, tcp_user_timeout: String(silenceSeconds * 1000)}),
     notes: [`When the primary's VM loses power, an open connection hangs for ${silenceSeconds} s or more.`],
   },
+  // tcp_user_timeout would override both counts.
+  tuned: {setting: login => url(login, {...ofPrimary, ...alive, keepalives_count: '3'}), sysctls: [fewRetries]},
 };
 
 /** node-postgres treats `require` as `verify-full` by default. It also insists on TLS with `prefer`, the mode of a cluster without TLS. */
@@ -44,6 +51,10 @@ function nodePostgresUrl(login: Login): string {
 function jdbcUrl({nodes, database, user, password, sslMode}: Login): string {
   const login = `user=${encodeURIComponent(user)}&password=${encodeURIComponent(password)}`;
   return `jdbc:postgresql://${hostList(nodes)}/${encodeURIComponent(database)}?${login}&sslmode=${sslMode}`;
+}
+
+function jdbcPrimaryUrl(login: Login): string {
+  return `${jdbcUrl(login)}&targetServerType=primary&connectTimeout=2`;
 }
 
 function hostList(nodes: Login['nodes']): string {
@@ -142,11 +153,16 @@ export const frameworks: readonly Framework[] = [
     instruction: 'Give this to JDBC',
     routed: jdbcUrl,
     direct: {
-      setting: login => `${jdbcUrl(login)}&targetServerType=primary&connectTimeout=2&socketTimeout=${silenceSeconds}`,
+      setting: login => `${jdbcPrimaryUrl(login)}&socketTimeout=${silenceSeconds}`,
       notes: [
         `JDBC gives up on a statement after ${silenceSeconds} s, and that statement may still commit.`,
         `When the primary's VM loses power, an open connection hangs for up to ${2 * silenceSeconds} s.`,
       ],
+    },
+    // JDBC takes the times of its keepalives from the kernel.
+    tuned: {
+      setting: login => `${jdbcPrimaryUrl(login)}&tcpKeepAlive=true`,
+      sysctls: [fewRetries, ...['time=4', 'intvl=2', 'probes=3'].map(each => `net.ipv4.tcp_keepalive_${each}`)],
     },
   },
   {

@@ -40,7 +40,13 @@ export function handoverLines(
         ]),
     ['Data', data.map(({host, container, storage}) => `${container} on ${host}: ${storageText(storage)}`)],
     ['Last backup', [lastBackupText(now, newest, configuration.backup?.archive !== undefined)]],
-    ['Failover', ['connections break: the application reconnects and tries again (docs/application.md)']],
+    [
+      'Failover',
+      [
+        'connections break: the application reconnects and tries again (docs/application.md)',
+        'a dead VM blocks them for minutes, unless you follow `pgaf connect FRAMEWORK`',
+      ],
+    ],
   ];
   const width = Math.max(...rows.map(([name]) => name.length));
   const lines = rows.flatMap(([name, values]) =>

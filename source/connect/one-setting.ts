@@ -3,17 +3,39 @@ import {anyUser, type Handover} from './handover.ts';
 import {dockerHost} from './own-router.ts';
 
 /** The lines to paste into an application. In a container, `inContainer` replaces the line with the address. */
-export type Setting = {lines: readonly string[]; inContainer: string | undefined; notes: readonly string[]};
+export type Setting = {
+  /** What to know before pasting. */
+  lead?: readonly string[];
+  lines: readonly string[];
+  inContainer: string | undefined;
+  notes: readonly string[];
+};
 
 function loginOf({nodes, database, user = anyUser, sslMode, password = 'PASSWORD'}: Handover): Login {
   return {nodes, database, user, sslMode, password};
 }
 
-/** The setting that lists all nodes. Undefined for a framework that always gets a router. */
+/** The setting for a script, which lists all nodes. Undefined for a framework that always gets a router. */
 export function directSetting({name, direct}: Framework, handover: Handover): Setting | undefined {
   if (direct === undefined) return undefined;
-  const notes = [...direct.notes, `A router notices that within 15 s: pgaf connect ${name} --router`];
-  return {lines: [direct.setting(loginOf(handover))], inContainer: undefined, notes};
+  const lead = [
+    `For an application, type instead: pgaf connect ${name} --router`,
+    'A router notices a dead VM within 15 s. The URL below is for scripts.',
+    ...direct.notes,
+  ];
+  return {lead, lines: [direct.setting(loginOf(handover))], inContainer: undefined, notes: []};
+}
+
+/** How the application recovers as quickly without a router, if its driver can. */
+export function tunedLines({tuned}: Framework, handover: Handover): readonly string[] {
+  if (tuned === undefined) return [];
+  return [
+    "Or, without a router, start the application's container with",
+    ...tuned.sysctls.map(each => `  --sysctl ${each}`),
+    'and use this URL. Without that, it hangs for 15 minutes or more on a dead VM.',
+    tuned.setting(loginOf(handover)),
+    '',
+  ];
 }
 
 /** The setting for a router that listens on this port of the application's machine. */

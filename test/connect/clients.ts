@@ -4,15 +4,20 @@ import {installPackages} from '../lab/machines/packages.ts';
 
 const jdbc = '/usr/share/java/postgresql.jar';
 
+const ofPython = (name: string) => [`/usr/lib/python3/dist-packages/${name}`, `python3-${name}`] as const;
+const drivers = [['javac', 'default-jdk-headless'], [jdbc, 'libpostgresql-jdbc-java'], ofPython('psycopg2')] as const;
+
+/** Installs only JDBC and psycopg. */
+export function installDrivers(): Promise<void> {
+  return installPackages(() => undefined, drivers);
+}
+
 export function installClients(): Promise<void> {
   return installPackages(
     () => undefined,
     [
-      ['javac', 'default-jdk-headless'],
-      [jdbc, 'libpostgresql-jdbc-java'],
-      ...['django', 'psycopg2', 'sqlalchemy', 'asyncpg'].map(
-        name => [`/usr/lib/python3/dist-packages/${name}`, `python3-${name}`] as const,
-      ),
+      ...drivers,
+      ...['django', 'sqlalchemy', 'asyncpg'].map(ofPython),
       ...['ruby-activerecord', 'ruby-pg', 'php-cli', 'php-pgsql', 'php-illuminate-database'].map(
         name => [`/var/lib/dpkg/info/${name}.md5sums`, name] as const,
       ),

@@ -72,6 +72,7 @@ describe('a cluster with a database of pgaf', () => {
       '             pg_node3 on vm3: volume orders_pg_node3, PGDATA /var/lib/postgres/pgaf',
       'Last backup  none is known: pgaf backup',
       'Failover     connections break: the application reconnects and tries again (docs/application.md)',
+      '             a dead VM blocks them for minutes, unless you follow `pgaf connect FRAMEWORK`',
     ]);
   });
 

@@ -3,7 +3,7 @@ import pg from 'pg';
 import {assert, expect, test} from 'vitest';
 import {frameworkNamed, frameworks} from '../../source/connect/frameworks.ts';
 import {type Handover, handoverOf} from '../../source/connect/handover.ts';
-import {directSetting, routedSetting} from '../../source/connect/one-setting.ts';
+import {directSetting, routedSetting, tunedLines} from '../../source/connect/one-setting.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
 
 const facts = {hosts: [], monitor: undefined, formationUri: undefined, monitorUri: undefined};
@@ -26,6 +26,21 @@ test.each(['python', 'java', 'go', 'psql'])('the setting for %s is one word with
   const url = directSetting(frameworkNamed(name) ?? assert.fail(name), handover)?.lines.join('\n');
   expect(url).toMatch(/^\S*a%40b%26c%2Fd%25e\S*$/);
   expect(url?.match(/[\d.]+(?=:5\d{3})/g)).toEqual(['10.0.0.11', '10.0.0.12', '10.0.0.13']);
+});
+
+test.each([
+  ['psql', 'connect_timeout=2&keepalives_idle=4&keepalives_interval=2&tcp_user_timeout=70000'],
+  ['java', 'targetServerType=primary&connectTimeout=2&socketTimeout=70'],
+])('a script keeps the timeout of %s, and hears first of the quick way', (name, end) => {
+  const setting = directSetting(frameworkNamed(name) ?? assert.fail(name), handover);
+  expect(setting?.lines.join().endsWith(end)).toBe(true);
+  expect(setting?.lead?.[0]).toContain(`pgaf connect ${name} --router`);
+});
+
+test.each(['python', 'java', 'psql'])('the quick URL for %s comes with its sysctls, and limits no statement', name => {
+  const text = tunedLines(frameworkNamed(name) ?? assert.fail(name), handover).join('\n');
+  expect(text).toMatch(/--sysctl net.ipv4.tcp_retries2=5[\s\S]*10.0.0.13\S*(keepalives_count=3|tcpKeepAlive=true)/);
+  expect(text).not.toMatch(/tcp_user_timeout|socketTimeout/);
 });
 
 test.each([
