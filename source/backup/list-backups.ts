@@ -1,11 +1,12 @@
 import {readdir} from 'node:fs/promises';
 import {join} from 'node:path';
+import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
 import {errorText, isMissing} from '../outcome/outcome.ts';
 import {partialSuffix} from './backups-folder.ts';
 import type {Scheduled, StoredBackup} from './stored-backup.ts';
 
-/** Backups, the newest first. `unread`: folders that cannot be read or understood, each with the reason. */
-export type Listed = {backups: readonly StoredBackup[]; unread: readonly string[]};
+/** Backups, the newest first. `unread`: folders that cannot be read or understood, each with the reason. `silent`: the places that did not answer. */
+export type Listed = {backups: readonly StoredBackup[]; unread: readonly string[]; silent?: readonly string[]};
 
 export async function listBackups(parent: string): Promise<Listed> {
   let names: readonly string[];
@@ -37,10 +38,28 @@ export function isInFuture({description}: Scheduled, now: number): boolean {
   return [startedAt, endedAt, verifiedAt].some(time => time !== null && Date.parse(time) > now);
 }
 
-/** The newest of these backups that has neither failed its test restore nor a date in the future; undefined if there is none. An empty one comes last. */
+export function backupsOf(cluster: string, backups: readonly StoredBackup[]): readonly StoredBackup[] {
+  return backups.filter(({description}) => description.cluster === cluster);
+}
+
+/** Whether a bootstrap took the backup. Undo can start from it, but it has none of the application's data. */
+export function isEmpty({description}: StoredBackup): boolean {
+  return description.isFirst === true;
+}
+
+/** Whether a backup has neither failed its test restore nor a date in the future. */
+export function isUsable(backup: StoredBackup, now: number): boolean {
+  return backup.trial?.result !== 'failed' && !isInFuture(backup, now);
+}
+
+/** The one rule for "the newest backup" of every command and finding: the newest that is usable, and has data. */
 export function newestBackup(backups: readonly StoredBackup[], now: number): StoredBackup | undefined {
-  const usable = newestFirst(backups).filter(backup => backup.trial?.result !== 'failed' && !isInFuture(backup, now));
-  return usable.find(({description}) => description.isFirst !== true) ?? usable[0];
+  return newestFirst(backups).find(backup => isUsable(backup, now) && !isEmpty(backup));
+}
+
+/** When a backup was taken, and where it is. */
+export function asKnown({description, folder}: StoredBackup): KnownBackup {
+  return {at: Date.parse(description.startedAt), place: folder};
 }
 
 /** One sentence for each folder that may hold the newest backup, although pgaf cannot choose it. */

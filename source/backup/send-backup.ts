@@ -25,6 +25,8 @@ type SendOptions = {
 /** The command that receives a backup, its host, and the command that cleans up if the connection is lost. */
 type Receiver = {host: HostConnection; argv: readonly string[]; afterLoss: readonly string[]};
 
+export type SentBackup = Pick<StoredBackup, 'folder' | 'description' | 'watcher'> & {name?: string};
+
 type Received = {exitCode: number | null; stderr: string};
 
 const startDeadlineMs = 30_000;
@@ -44,9 +46,9 @@ export const unpackFunction = `unpack() { mkdir -p "$1" && chmod 700 "$1" && ${c
   '{ head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && tar -xf - -C "$1/pg_wal" && cat >/dev/null; }',
 )} && for file in "$1"/pg_wal/????????????????????????; do ! cmp -s -n 8192 "$file" /dev/zero || rm "$file"; done; }`;
 
-/** Streams a backup into a command. `isDamaged` means that a file cannot be read, or has changed since the backup was taken. */
+/** Streams a backup into a command. `isDamaged` means that a file on this machine cannot be read, or that a file has changed since the backup was taken. */
 export async function sendBackup(
-  backup: Pick<StoredBackup, 'folder' | 'description' | 'watcher'> & {name?: string},
+  backup: SentBackup,
   {host, argv, afterLoss}: Receiver,
   {progress, signal, bytesPerSecond, before = '', hostOf}: SendOptions,
 ): Promise<Outcome<Received> & {isDamaged?: true}> {
@@ -82,6 +84,7 @@ export async function sendBackup(
       if (hash.digest('hex') !== file.sha256) throw new Damaged(file);
     }
   };
+  let isDamaged = false;
   let damage: {ok: false; problem: Problem} | undefined;
   try {
     if (before !== '') session.stdin.write(before);
@@ -90,6 +93,8 @@ export async function sendBackup(
       : pipeline(chunks, session.stdin));
   } catch (error) {
     session.close();
+    // A read from a watcher also fails if only the connection is lost.
+    isDamaged = error instanceof Damaged || backup.watcher === undefined;
     damage =
       error instanceof Damaged
         ? bad('internal', `${folder}: ${error.message}`, {remedy: 'use another copy of the backup'})
@@ -97,7 +102,7 @@ export async function sendBackup(
   }
   const {exitCode, problem} = await session.ended;
   if (signal.aborted) return bad('cancelled', 'it was interrupted');
-  if (damage !== undefined) return {...damage, isDamaged: true};
+  if (damage !== undefined) return isDamaged ? {...damage, isDamaged} : damage;
   return problem === undefined ? good({exitCode, stderr: words()}) : {ok: false, problem};
 }
 

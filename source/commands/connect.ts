@@ -1,4 +1,4 @@
-import {newestKnown} from '../backup/work/newest-backup.ts';
+import {newestAnywhere} from '../backup/work/every-backup.ts';
 import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
 import {latest} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
@@ -85,7 +85,7 @@ export async function connectCommand(
       );
       if (!json) return 0;
     }
-    const newest = await newestKnown(configuration);
+    const newest = await newestAnywhere(configuration, collector.host);
     if (json) io.stdout(`${jsonText(handoverDocument(configuration, handover, showPassword, newest), 2)}\n`);
     else io.stdout(`${shownLines(configuration, handover, newest, showPassword).join('\n')}\n`);
     return isReached ? 0 : unreachableStatus;

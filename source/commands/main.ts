@@ -3,6 +3,7 @@ import type {Outcome} from '../outcome/outcome.ts';
 import {safeLine} from '../text/safe-line.ts';
 import type {VerbFlags} from './bootstrap/verb-order.ts';
 import {type CommandLine, type Flags, flagsOf, unknownCommand} from './command-line/arguments.ts';
+import {mistakenBackupWord} from './command-line/backup-words.ts';
 import type {ChangeVerb} from './command-line/change-verbs.ts';
 import {
   type CommandName,
@@ -46,6 +47,8 @@ function isCommandName(name: string | undefined): name is CommandName {
 }
 
 async function run<Name extends CommandName>(name: Name, line: CommandLine): Promise<number> {
+  const mistaken = name === 'backup' ? mistakenBackupWord(line.words[1]) : undefined;
+  if (mistaken !== undefined) return complain(mistaken, usageStatus);
   const flags = flagsOf<(typeof commands)[Name]['options']>(line, commands[name]);
   if (!flags.ok) return complain(flags.problem, usageStatus);
   return runners[name](flags.value, line.words.slice(fixedWords(name).length), line);

@@ -88,7 +88,7 @@ export type ConsoleEnvironment = AdapterClock & {
   /** Opens an undo with its own connections; absent without a real cluster. */
   undo?(ask: Ask): Promise<Undo>;
   /** Returns the cluster's newest backup on this machine. */
-  lastBackup?(doubt?: (sentence: string) => void): Promise<KnownBackup | undefined>;
+  lastBackup?(doubt?: (sentence: string) => void): Promise<Partial<KnownBackup> | undefined>;
   /** Finds out who gets the messages about the cluster. */
   alerting?: () => Promise<Alerting>;
   /** Reads the audit log of the cluster. */

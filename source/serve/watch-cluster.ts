@@ -19,7 +19,7 @@ export type WatchEnvironment = Omit<
   withNames(cluster: ClusterConfiguration): Promise<Outcome<ClusterConfiguration>>;
   /** Another pgaf has watched the cluster until now, so a host may just have been lost. */
   isTakeover?: boolean;
-  lastBackup?(cluster: ClusterConfiguration, doubt: (sentence: string) => void): Promise<{at: number} | undefined>;
+  lastBackup?(cluster: ClusterConfiguration, doubt: (sentence: string) => void): Promise<{at?: number} | undefined>;
 };
 
 export type ClusterWatch = {

@@ -3,10 +3,10 @@ import {checkSentence} from '../actions/checks/check.ts';
 import {isHealthyStandby, primaryOf} from '../actions/checks/cluster-facts.ts';
 import {nothingUnderWay, primaryIsStable, withMonitor} from '../actions/checks/guards.ts';
 import {otherFormations} from '../actions/members/member-places.ts';
-import {isChecked, listBackups} from '../backup/list-backups.ts';
+import {asKnown, isChecked, newestBackup} from '../backup/list-backups.ts';
 import {readTrial, type TestRestore} from '../backup/test-restore.ts';
 import {archiveTrialFolder} from '../backup/work/archive-work.ts';
-import {folderOf} from '../backup/work/newest-backup.ts';
+import {everyBackup} from '../backup/work/every-backup.ts';
 import type {Inspection} from '../bootstrap/apply/inspect-hosts.ts';
 import {leftToEncrypt} from '../bootstrap/changes/encryption-change.ts';
 import {keptWalBytes, walToCome} from '../bootstrap/checks/kept-wal.ts';
@@ -137,15 +137,11 @@ export function rehearsedCheck(
 }
 
 export async function backedUpCheck({work, found}: Site, {systemIdentifier}: PrimaryFacts): Promise<Check> {
-  const {backups} = await listBackups(folderOf(work.configuration));
+  const {backups} = await everyBackup(work.configuration, work.collector.host, new AbortController().signal);
   const {now} = work.situation();
-  const isHere = backups.some(
-    backup =>
-      backup.description.systemIdentifier === systemIdentifier &&
-      backup.description.isFirst !== true &&
-      isChecked(backup) &&
-      now - Date.parse(backup.description.startedAt) < validMs.backup,
-  );
+  const own = backups.filter(backup => backup.description.systemIdentifier === systemIdentifier && isChecked(backup));
+  const newest = newestBackup(own, Date.now());
+  const isHere = newest !== undefined && now - asKnown(newest).at < validMs.backup;
   const isArchived = !isHere && found.cluster.archive !== undefined;
   const doubt = isArchived ? await doubtOfArchive(work) : undefined;
   const none = 'there is no verified backup of the last 24 hours';

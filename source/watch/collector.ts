@@ -69,7 +69,7 @@ export type CollectorEnvironment = AdapterClock & {
   /** Returns the simulated time of an embedded cluster. */
   time?: () => ClusterTime | undefined;
   /** The newest backup that this machine has of the cluster. */
-  lastBackup?(doubt: (sentence: string) => void): Promise<{at: number; local?: LocalBackups} | undefined>;
+  lastBackup?(doubt: (sentence: string) => void): Promise<{at?: number; local?: LocalBackups} | undefined>;
   /** Who gets the messages about the cluster now. It matters only to a program that keeps watching a real cluster. */
   alerting?: () => Promise<Alerting>;
   /** The slots that limit concurrent SSH handshakes, shared with the other clusters that are being connected. */

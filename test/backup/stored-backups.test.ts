@@ -16,7 +16,7 @@ import {backupName, backupsFolder} from '../../source/backup/backups-folder.ts';
 import {findBackup} from '../../source/backup/find-backup.ts';
 import {listBackups, newestBackup} from '../../source/backup/list-backups.ts';
 import {beginPartial, removeLeftovers, roomFor} from '../../source/backup/partial-backup.ts';
-import {newestKnown, newestWithData} from '../../source/backup/work/newest-backup.ts';
+import {newestKnown} from '../../source/backup/work/newest-backup.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {listCommand} from '../../source/commands/backup/backup.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
@@ -44,7 +44,7 @@ describe('a backup', () => {
   test('of a cluster that was still empty is no copy of its data, and hides no older one', async () => {
     const cluster = {...recordedConfiguration(snapshot()), name: 'orders', backup: {folder}};
     await store('first', '2026-01-20T00:00:00.000Z', 'orders', {isFirst: true});
-    expect([await newestKnown(cluster), await newestWithData(cluster)]).toMatchObject([{isEmpty: true}, undefined]);
+    expect(await newestKnown(cluster)).toEqual({local: {starts: [expect.anything()]}});
     await store('real', '2026-01-10T00:00:00.000Z');
     expect(await findBackup('latest', folder, 'orders', finder)).toMatchObject({value: {name: 'real'}});
   });
@@ -138,7 +138,10 @@ describe('a backup that pgaf cannot judge', () => {
     await store('true', '2026-01-15T00:00:00.000Z');
     const warn = vi.fn();
     expect(await findBackup('latest', folder, 'orders', {...finder, warn})).toMatchObject({value: {name: 'true'}});
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/ahead has a date in the future.* means true$/)]]);
+    expect(warn.mock.calls.flat()).toEqual([
+      expect.stringMatching(/ahead has a date in the future.* means true$/),
+      'warning: `latest` means true, which is 17 d old',
+    ]);
     expect(await findBackup('ahead', folder, 'orders', finder)).toMatchObject({value: {name: 'ahead'}});
     const takenAt = Date.parse('2026-01-15T00:00Z');
     expect(await newestKnown(cluster())).toMatchObject({at: takenAt, local: {checkedAt: takenAt}});

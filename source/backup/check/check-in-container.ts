@@ -4,9 +4,9 @@ import type {ServingNode} from '../../exec/node-session.ts';
 import {copyFolder, imageWithRoom, isDiskLow} from '../../exec/temporary-container.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {type BackupDescription, bytesOf, dataBytes} from '../description.ts';
+import {bytesOf, dataBytes} from '../description.ts';
 import {keptImageFor} from '../kept-version.ts';
-import {sendBackup, unpackFunction} from '../send-backup.ts';
+import {type SentBackup, sendBackup, unpackFunction} from '../send-backup.ts';
 
 export type CheckAdapters = {
   host(name: string): HostConnection | undefined;
@@ -65,12 +65,12 @@ wait $!`.trim();
 
 /** Unpacks a stored backup in a temporary container of the nodes' image, on the first host that has room, and runs a check there. */
 export async function checkInContainer(
-  folder: string,
-  description: BackupDescription,
+  backup: SentBackup,
   candidates: readonly ServingNode[],
   check: Check,
   adapters: CheckAdapters,
 ): Promise<CheckEnd> {
+  const {description} = backup;
   const missing: string[] = [];
   for (const node of candidates) {
     const host = adapters.host(node.host);
@@ -91,7 +91,7 @@ export async function checkInContainer(
       options: ['--volume', '/tmp', '--name', name, ...prepared.value.options],
     });
     const remove = [...docker, 'rm', '--force', '--volumes', name];
-    const received = await sendBackup({folder, description}, {host, argv, afterLoss: remove}, adapters);
+    const received = await sendBackup(backup, {host, argv, afterLoss: remove}, {...adapters, hostOf: adapters.host});
     if (!received.ok) {
       // Remove the container, because it outlives its `docker run`. If the host is unreachable now, `afterLoss` removes the container.
       await host.run(remove, {deadlineMs: removeDeadlineMs});

@@ -30,10 +30,11 @@ export const trialScript = programText('backup/test-restore.sh', {
  * completed, not that the backup is damaged.
  */
 export async function tryBackup(
-  {folder, description}: StoredBackup,
+  backup: StoredBackup,
   candidates: readonly ServingNode[],
   adapters: CheckAdapters & {now(): Date},
 ): Promise<Outcome<TestRestore>> {
+  const {description} = backup;
   let beganAt = adapters.now();
   const prepare = async (node: ServingNode, host: HostConnection): Promise<Outcome<Preparation>> => {
     const memory = await memoryLimit(host, adapters.signal);
@@ -52,7 +53,7 @@ export async function tryBackup(
     });
   };
   const check = {name: 'trial', script: trialScript, fault, prepare};
-  const end = await checkInContainer(folder, description, candidates, check, adapters);
+  const end = await checkInContainer(backup, candidates, check, adapters);
   if (end.kind === 'not run') return {ok: false, problem: end.problem};
   const endedAt = adapters.now();
   const triedAt = endedAt.toISOString();

@@ -20,7 +20,7 @@ export async function verifyBackup(
   adapters: CheckAdapters,
 ): Promise<Verification> {
   const check = {name: 'verify', script: verifyScript, fault};
-  const end = await checkInContainer(folder, description, candidates, check, adapters);
+  const end = await checkInContainer({folder, description}, candidates, check, adapters);
   return end.kind === 'sound' ? {kind: 'sound', host: end.host} : end;
 }
 

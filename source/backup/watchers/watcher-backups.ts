@@ -7,7 +7,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {descriptionFile, parseDescription} from '../description.ts';
 import type {StoredBackup} from '../stored-backup.ts';
-import {parseTrial, trialFile} from '../test-restore.ts';
+import {parseTrial, type TestRestore, trialFile} from '../test-restore.ts';
 
 export type HostOf = (name: string) => HostConnection | undefined;
 
@@ -61,6 +61,35 @@ export async function* readStoredFile(
   } finally {
     program.close();
   }
+}
+
+/** Replaces a file by a text. Arguments: the file, and the text. Retention would spare a backup with a file that is left over. */
+const replaceScript = `umask 077; trap 'rm -f "$1.new"' EXIT
+printf '%s\\n' "$2" >"$1.new" && sync "$1.new" && mv "$1.new" "$1"`;
+
+/** Writes the result of a test restore beside a watcher's backup. If that is the newest one, the other watchers copy the result. */
+export async function recordTrialOnWatcher(
+  name: string,
+  {host, prefix}: NonNullable<StoredBackup['watcher']>,
+  trial: TestRestore,
+  hostOf: HostOf,
+): Promise<Outcome<TestRestore>> {
+  const argv = [
+    ...prefix,
+    'sh',
+    '-c',
+    replaceScript,
+    'record',
+    `${watcherBackups}/${name}/${trialFile}`,
+    JSON.stringify(trial),
+  ];
+  const ran = (await hostOf(host)?.run(argv, {deadlineMs: 30_000})) ?? bad('not-connected', `${host} is not connected`);
+  if (ran.ok && ran.value.exitCode === 0) return good(trial);
+  const reason = ran.ok ? ran.value.stderr.trim() : ran.problem.message;
+  return bad(
+    'command-failed',
+    `the test restore has ${trial.result}, but that cannot be recorded on ${host}: ${reason}`,
+  );
 }
 
 /** Writes the mark of `markInUse` for its own process, which ends with its input, or after a day. */

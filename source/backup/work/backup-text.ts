@@ -1,10 +1,11 @@
 import {duration, exactDuration} from '../../text/duration.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {size} from '../../text/size.ts';
-import {aligned} from '../../text/words.ts';
+import {aligned, counted} from '../../text/words.ts';
+import type {Window} from '../archive/stanza.ts';
 import type {Verification} from '../check/verify-backup.ts';
 import {type BackupDescription, storedBytesOf} from '../description.ts';
-import {isInFuture} from '../list-backups.ts';
+import {isEmpty, isInFuture} from '../list-backups.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import {type TestRestore, trialFile} from '../test-restore.ts';
 
@@ -29,7 +30,8 @@ export function trialLine(trial: TestRestore): string {
   return `The backup has passed its test restore on ${host}. The restore took ${exactDuration(seconds)}. Databases that answered: ${databases}, tables in them: ${tables}`;
 }
 
-export function backupLines(backups: readonly StoredBackup[], now: number): readonly string[] {
+/** The table of `pgaf backup list`. An archive is one row, under the name that restores it. */
+export function backupLines(backups: readonly StoredBackup[], now: number, archive?: ListedArchive): readonly string[] {
   const rows = backups.map(backup => {
     const {name, description, trial, watcher} = backup;
     return [
@@ -37,11 +39,27 @@ export function backupLines(backups: readonly StoredBackup[], now: number): read
       isInFuture(backup, now) ? 'IN THE FUTURE' : ageOf(description.startedAt, now),
       size(storedBytesOf(description)),
       description.verifiedAt === null && trial?.result !== 'passed' ? 'not verified' : 'verified',
-      `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}${watcher ? `, on ${watcher.host}` : ''}`,
+      `${description.cluster}, PostgreSQL ${description.version}, from ${description.takenFrom.node}${watcher ? `, on ${watcher.host}` : ''}${isEmpty(backup) ? ', still empty' : ''}`,
       trialCell(backup, now),
     ];
   });
-  return aligned([['name', 'age', 'size', 'pg_verifybackup', 'of', 'test restore'], ...rows]).map(safeLine);
+  const archived = archive === undefined ? [] : [archiveRow(archive, now)];
+  return aligned([['name', 'age', 'size', 'pg_verifybackup', 'of', 'test restore'], ...archived, ...rows]).map(
+    safeLine,
+  );
+}
+
+export type ListedArchive = {window: Window; trial: TestRestore | undefined};
+
+function archiveRow({window: {name, major, backups, until}, trial}: ListedArchive, now: number): string[] {
+  return [
+    name,
+    duration(Math.max(0, now - until) / 1000),
+    size(backups.at(-1)?.bytes ?? 0),
+    '-',
+    `the archive, PostgreSQL ${major}, ${counted(backups.length, 'backup')} and the WAL`,
+    trialCell({...(trial && {trial})}, now),
+  ];
 }
 
 export function trialCell({trial, unreadTrial}: Pick<StoredBackup, 'trial' | 'unreadTrial'>, now: number): string {

@@ -21,6 +21,7 @@ import {beginPartial, processRuns, removeLeftovers, roomFor} from '../partial-ba
 import type {StoredBackup} from '../stored-backup.ts';
 import {takeBackup} from '../take-backup.ts';
 import {type TestRestore, trialFile} from '../test-restore.ts';
+import {markOnWatcher} from '../watchers/watcher-backups.ts';
 
 /** The dependencies that the backup commands and the backup schedule need to take or test a backup. */
 export type BackupWork = StepTools & {cluster: ClusterConfiguration; collector: Collector; rate: Rate | undefined};
@@ -149,7 +150,9 @@ export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<
   if (!source.ok) return source;
   const {from, others} = source.value;
   work.note(`Test restore of ${backup.folder}`);
-  const release = await markInUse(backup.folder, thisWriter(), work.note);
+  const release = backup.watcher
+    ? await markOnWatcher(backup.name, backup.watcher, {hostOf: work.collector.host, signal: work.signal}, work.note)
+    : await markInUse(backup.folder, thisWriter(), work.note);
   try {
     return await tryBackup(backup, [from, ...others], {...adaptersOf(work), progress: progressOf(work, 'sent')});
   } finally {

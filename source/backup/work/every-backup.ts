@@ -6,7 +6,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {Ask} from '../../ssh/ask.ts';
 import {firstLink} from '../../ssh/host-connection.ts';
 import {openHost} from '../../ssh/keep-connected.ts';
-import {type Listed, listBackups, newestBackup, newestFirst} from '../list-backups.ts';
+import {asKnown, backupsOf, type Listed, listBackups, newestBackup, newestFirst} from '../list-backups.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import {backupsOfWatcher, type HostOf} from '../watchers/watcher-backups.ts';
 import {folderOf} from './newest-backup.ts';
@@ -20,7 +20,7 @@ export async function everyBackup(
   hostOf: HostOf,
   signal: AbortSignal,
   folder = folderOf(cluster),
-): Promise<Listed & {silent: readonly string[]}> {
+): Promise<Required<Listed>> {
   async function on({name, docker}: HostConfiguration): Promise<Outcome<readonly StoredBackup[]>> {
     const host = hostOf(name);
     if (host === undefined) return bad('not-connected', `${name} is not connected`);
@@ -54,15 +54,12 @@ export async function everyBackup(
 export async function askForEveryBackup(
   cluster: ClusterConfiguration,
   {ask, signal}: {ask: Ask; signal: AbortSignal},
-  warn: (line: string) => void,
-): Promise<Listed> {
+): Promise<Required<Listed>> {
   const hosts = cluster.hosts.flatMap(({ssh, watcher}) =>
     watcher === undefined ? [] : openHost(ssh, {ask, now: Date.now, random: Math.random}),
   );
   try {
-    const found = await everyBackup(cluster, name => hosts.find(host => host.name === name), signal);
-    for (const line of found.silent) warn(`warning: ${line}`);
-    return found;
+    return await everyBackup(cluster, name => hosts.find(host => host.name === name), signal);
   } finally {
     await Promise.all(hosts.map(host => host.close()));
   }
@@ -71,7 +68,6 @@ export async function askForEveryBackup(
 /** The newest backup with data, on this machine or on a watcher. */
 export async function newestAnywhere(cluster: ClusterConfiguration, hostOf: HostOf): Promise<KnownBackup | undefined> {
   const {backups} = await everyBackup(cluster, hostOf, new AbortController().signal);
-  const own = backups.filter(({description}) => description.cluster === cluster.name && description.isFirst !== true);
-  const newest = newestBackup(own, Date.now());
-  return newest && {at: Date.parse(newest.description.startedAt), place: newest.folder};
+  const newest = newestBackup(backupsOf(cluster.name, backups), Date.now());
+  return newest && asKnown(newest);
 }

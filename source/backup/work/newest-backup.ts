@@ -5,7 +5,17 @@ import type {Snapshot} from '../../cluster/snapshot.ts';
 import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {backupsFolder} from '../backups-folder.ts';
-import {doubtsAbout, isChecked, isInFuture, listBackups, newestBackup} from '../list-backups.ts';
+import {
+  asKnown,
+  backupsOf,
+  doubtsAbout,
+  isChecked,
+  isEmpty,
+  isInFuture,
+  isUsable,
+  listBackups,
+  newestBackup,
+} from '../list-backups.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 
 /** The folder with the backups of a cluster: the given one, that of the configuration, or the default. */
@@ -14,31 +24,25 @@ export function folderOf(cluster: ClusterConfiguration, directory = cluster.back
 }
 
 /**
- * The newest usable backup in the cluster's folder, and what is known about all backups there. `doubt` hears of each folder that cannot be read or has
+ * The newest backup in the cluster's folder, and what is known about all backups there. With only an empty one, it has no `at`. `doubt` hears of each folder that cannot be read or has
  * a date in the future.
  */
 export async function newestKnown(
   cluster: ClusterConfiguration,
   doubt?: (sentence: string) => void,
-): Promise<(KnownBackup & {local: LocalBackups; isEmpty: boolean}) | undefined> {
+): Promise<(Partial<KnownBackup> & {local: LocalBackups}) | undefined> {
   const {backups, unread} = await listBackups(folderOf(cluster));
   const now = Date.now();
-  const own = backups.filter(({description}) => description.cluster === cluster.name);
+  const own = backupsOf(cluster.name, backups);
   for (const sentence of doubtsAbout(own, unread, now)) doubt?.(sentence);
   const newest = newestBackup(own, now);
   const local = localBackups(own.filter(backup => !isInFuture(backup, now)));
-  return newest && {at: takenAt(newest), place: newest.folder, local, isEmpty: newest.description.isFirst === true};
-}
-
-/** The same, but the backup of a cluster that was still empty does not count. */
-export async function newestWithData(cluster: ClusterConfiguration): Promise<KnownBackup | undefined> {
-  const newest = await newestKnown(cluster);
-  return newest?.isEmpty === true ? undefined : newest;
+  return own.some(backup => isUsable(backup, now)) ? {...(newest && asKnown(newest)), local} : undefined;
 }
 
 /** Summarizes the backups on this machine. `backups` must be sorted with the newest first. */
 function localBackups(backups: readonly StoredBackup[]): LocalBackups {
-  const checked = backups.find(isChecked);
+  const checked = backups.find(backup => isChecked(backup) && !isEmpty(backup));
   const [tried] = backups.flatMap(backup => {
     const {trial} = backup;
     if (trial?.result !== 'passed') return [];
@@ -66,7 +70,5 @@ function takenAt({description}: StoredBackup): number {
 
 /** Adds the time of the newest local backup when no host has a container of the cluster. A backup shows that the cluster is lost, not new. */
 export async function withFormerBackup(cluster: ClusterConfiguration, snapshot: Snapshot): Promise<Snapshot> {
-  return isNothingCreated(snapshot)
-    ? {...snapshot, newestBackup: (await newestWithData(cluster))?.at ?? null}
-    : snapshot;
+  return isNothingCreated(snapshot) ? {...snapshot, newestBackup: (await newestKnown(cluster))?.at ?? null} : snapshot;
 }

@@ -5,11 +5,10 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {archivingPrimary} from '../readings/archiving-primary.ts';
+import {oldBackupSeconds} from '../readings/backup-readings.ts';
 import {undoReach} from '../readings/undo-reach.ts';
 import {latest, problemOf} from '../sample.ts';
 
-/** A backup that is older than this many seconds gets a finding, because few users can afford to lose that much data. */
-const oldSeconds = 7 * 86_400;
 /** The age limit for a pgBackRest backup is one day longer, because many users take one backup a week. */
 const oldInArchiveSeconds = 8 * 86_400;
 
@@ -77,7 +76,7 @@ function missingBackup({snapshot, now}: Evidence): readonly Found[] {
   if (primary !== undefined && archiveBackups === undefined) return [];
   const archive = latest(archiveBackups)?.value;
   const age = typeof newestBackup === 'number' ? (now - newestBackup) / 1000 : undefined;
-  const hasLocal = age !== undefined && age < oldSeconds;
+  const hasLocal = age !== undefined && age < oldBackupSeconds;
   if (archive?.tool === 'pgbackrest') {
     const {stanza, newestAt, status} = archive;
     const leftOut = archive.leftOut === undefined ? [] : [archive.leftOut];
@@ -135,7 +134,7 @@ export const backupCodes = [
     symptoms: ['nextFailure'],
     name: 'this machine has no backup of the cluster',
     meaning:
-      'pgaf looks for backups that `pgaf backup` stored here, and asks pgBackRest if `archive_command` calls it. A backup does not count if it has failed its test restore, or is older than a week. Standbys do not replace a backup: they copy a `DROP TABLE` within milliseconds.',
+      'pgaf looks for backups that `pgaf backup` stored here, and asks pgBackRest if `archive_command` calls it. A backup does not count if it has failed its test restore, is older than a week, or is the empty one of a bootstrap. Standbys do not replace a backup: they copy a `DROP TABLE` within milliseconds.',
     effect: 'Writes work. Nobody can restore a table that was deleted by mistake.',
     whatToDo: [
       'Take one: `pgaf backup`',

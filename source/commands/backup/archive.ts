@@ -1,10 +1,16 @@
 import {type Window, windowText} from '../../backup/archive/stanza.ts';
 import {readTrial} from '../../backup/test-restore.ts';
-import {archiveTrialFolder, listArchive, runArchiveTrial, storeInArchive} from '../../backup/work/archive-work.ts';
-import {trialCell, trialLine} from '../../backup/work/backup-text.ts';
-import {recordTrial} from '../../backup/work/backup-work.ts';
+import {
+  archiveTrialFolder,
+  listArchive,
+  readArchive,
+  runArchiveTrial,
+  storeInArchive,
+} from '../../backup/work/archive-work.ts';
+import {type ListedArchive, trialCell, trialLine} from '../../backup/work/backup-text.ts';
+import {recordTrial, whileConnected} from '../../backup/work/backup-work.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
-import {good} from '../../outcome/outcome.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {size} from '../../text/size.ts';
@@ -25,10 +31,18 @@ export function archiveBackup(cluster: ClusterConfiguration, io: CommandIo): Pro
   });
 }
 
-/** `pgaf archive try`: restores the newest backup and all WAL of the archive in a temporary container. */
-export function archiveTrial(cluster: ClusterConfiguration, json: boolean, io: CommandIo): Promise<number> {
+/** `pgaf archive try`: restores the newest backup and all WAL of the archive in a temporary container. `stanza` is the one that the user has named. */
+export function archiveTrial(
+  cluster: ClusterConfiguration,
+  json: boolean,
+  io: CommandIo,
+  stanza?: string,
+): Promise<number> {
   const title = 'start PostgreSQL on a copy from the archive';
   return onHosts(cluster, {title, problemStatus: notChecked}, io, async work => {
+    const present = stanza === undefined ? undefined : await readArchive(work);
+    if (present?.ok === true && present.value.name !== stanza)
+      return bad('configuration', `pgaf can test only the archive that the cluster writes, ${present.value.name}`);
     const tried = await runArchiveTrial(work);
     if (!tried.ok) return tried;
     say(trialLine(tried.value), io);
@@ -56,6 +70,16 @@ export function archiveList(cluster: ClusterConfiguration, json: boolean, io: Co
     const document = {...windowDocument(window.value), missingWal: missing, trial: trial ?? null};
     io.stdout(`${json ? jsonText(document, 2) : lines.map(safeLine).join('\n')}\n`);
     return good(done);
+  });
+}
+
+/** The archive as a row of `pgaf backup list`. */
+export function askArchive(cluster: ClusterConfiguration, io: CommandIo): Promise<Outcome<ListedArchive>> {
+  const tools = {signal: io.signal, note: () => undefined, transferred: () => undefined};
+  return whileConnected(cluster, io, async collector => {
+    const window = await readArchive({...tools, cluster, collector, rate: undefined});
+    const trial = await readTrial(archiveTrialFolder(cluster));
+    return window.ok ? good({window: window.value, trial: trial.ok ? trial.value : undefined}) : window;
   });
 }
 

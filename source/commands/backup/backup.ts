@@ -1,17 +1,20 @@
 import {storedBytesOf} from '../../backup/description.ts';
-import {findBackup} from '../../backup/find-backup.ts';
+import {findBackup, isOld} from '../../backup/find-backup.ts';
 import {doubtsAbout, isInFuture, listBackups} from '../../backup/list-backups.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
+import {recordTrialOnWatcher} from '../../backup/watchers/watcher-backups.ts';
 import {copyTitle} from '../../backup/work/backup-action.ts';
 import {backupLines, outcomeLines, trialLine} from '../../backup/work/backup-text.ts';
 import {recordTrial, runTrial, storeBackup} from '../../backup/work/backup-work.ts';
 import {askForEveryBackup} from '../../backup/work/every-backup.ts';
 import {folderOf} from '../../backup/work/newest-backup.ts';
+import {isStanzaOf} from '../../bootstrap/files/archive-files.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {jsonText} from '../../text/json.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {complain} from '../io/endings.ts';
+import {archiveTrial, askArchive} from './archive.ts';
 import {backupStatus, onHosts, say} from './on-hosts.ts';
 
 const {done, failed, notChecked} = backupStatus;
@@ -46,10 +49,19 @@ export async function tryCommand(
   options: {word: string | undefined; rate: string | undefined; json: boolean},
   io: CommandIo,
 ): Promise<number> {
-  const found = await findBackup(options.word ?? 'latest', folderOf(cluster), cluster.name, {
+  const {word = 'latest'} = options;
+  const hasArchive = cluster.backup?.archive !== undefined;
+  if (hasArchive && isStanzaOf(cluster.name, word)) return archiveTrial(cluster, options.json, io, word);
+  const warnings: string[] = [];
+  const found = await findBackup(word, folderOf(cluster), cluster.name, {
     now: Date.now(),
-    warn: line => say(line, io),
+    warn: line => warnings.push(line),
+    list: () => askForEveryBackup(cluster, io),
   });
+  // The schedule fills only the archive. A recent backup beside it is one that somebody has taken to test it.
+  if (hasArchive && word === 'latest' && (!found.ok || isOld(found.value, Date.now())))
+    return archiveTrial(cluster, options.json, io);
+  for (const line of warnings) say(line, io);
   if (!found.ok) return complain(found.problem, usageStatus, io);
   return onHosts(
     cluster,
@@ -60,7 +72,10 @@ export async function tryCommand(
       if (!tried.ok) return tried;
       const trial = tried.value;
       say(trialLine(trial), io);
-      const recorded = recordTrial(found.value, trial);
+      const {name, watcher} = found.value;
+      const recorded = watcher
+        ? await recordTrialOnWatcher(name, watcher, trial, work.collector.host)
+        : recordTrial(found.value, trial);
       if (!recorded.ok) say(`pgaf: ${recorded.problem.message}`, io);
       if (options.json) io.stdout(`${jsonText(backupDocument({...found.value, trial}, Date.now()), 2)}\n`);
       return {ok: true, value: trial.result === 'passed' ? done : failed};
@@ -68,17 +83,24 @@ export async function tryCommand(
   );
 }
 
-/** `pgaf backup list [DIR]`: the backups in a folder, or on this machine and the watchers, the newest first. */
+/** `pgaf backup list [DIR]`: the backups in a folder, or on this machine, the watchers and the archive, the newest first. */
 export async function listCommand(
   cluster: ClusterConfiguration,
   options: {directory: string | undefined; json: boolean},
   io: CommandIo,
 ): Promise<number> {
   const folder = folderOf(cluster, options.directory);
-  const {backups, unread} = await (options.directory === undefined
-    ? askForEveryBackup(cluster, io, line => say(line, io))
-    : listBackups(folder));
+  const isEverywhere = options.directory === undefined;
+  const {backups, unread, silent = []} = await (isEverywhere ? askForEveryBackup(cluster, io) : listBackups(folder));
+  // Programs expect a directory in each entry. `pgaf archive list --json` has the archive.
+  const asksArchive = isEverywhere && !options.json && cluster.backup?.archive !== undefined;
+  const archive = asksArchive ? await askArchive(cluster, io) : undefined;
+  const unseen = [
+    ...silent,
+    ...(archive?.ok === false ? [`pgaf cannot see the archive: ${archive.problem.message}`] : []),
+  ];
   const now = Date.now();
+  for (const line of unseen) say(`warning: ${line}`, io);
   for (const doubt of doubtsAbout(backups, unread, now)) say(`warning: ${doubt}. It does not count as \`latest\``, io);
   if (options.json) {
     io.stdout(
@@ -89,8 +111,9 @@ export async function listCommand(
     );
     return done;
   }
-  if (backups.length > 0) io.stdout(`${backupLines(backups, now).join('\n')}\n`);
-  else if (unread.length === 0) say(`There are no backups in ${folder}. Take one: pgaf backup`, io);
+  const archived = archive?.ok === true ? archive.value : undefined;
+  if (backups.length > 0 || archived !== undefined) io.stdout(`${backupLines(backups, now, archived).join('\n')}\n`);
+  else if (unread.length + unseen.length === 0) say(`There are no backups in ${folder}. Take one: pgaf backup`, io);
   return done;
 }
 

@@ -124,7 +124,7 @@ async function backupToRestore(
 ): Promise<Outcome<UnconnectedWork['backup']>> {
   const {name, backup} = configuration;
   if (backup?.archive === undefined || (word !== 'latest' && !isStanzaOf(name, word))) {
-    const list = () => askForEveryBackup(configuration, asking, warn);
+    const list = () => askForEveryBackup(configuration, asking);
     if (at === undefined) return findBackup(word, folderOf(configuration), name, {now: Date.now(), warn, list});
     return bad('configuration', 'point-in-time recovery needs a WAL archive', {
       remedy: backup?.archive ? 'write latest in place of the backup' : 'the configuration needs its `backup.archive`',

@@ -212,7 +212,7 @@ export const commands = {
   },
   'backup list': {
     usage: 'backup list [DIR] [--json]',
-    help: 'list the backups on this machine, newest first',
+    help: 'list the backups on this machine, on the VMs and in the archive',
     options: {json},
     examples: [['pgaf backup list'], ['pgaf backup list /mnt/backups']],
     exits: exitMeanings.printedForCluster,

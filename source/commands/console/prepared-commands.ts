@@ -4,6 +4,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {BootstrapOrder} from '../bootstrap/bootstrap-work.ts';
 import {verbOrder} from '../bootstrap/verb-order.ts';
 import {flagsOf, readCommandLine} from '../command-line/arguments.ts';
+import {mistakenBackupWord} from '../command-line/backup-words.ts';
 import {changeVerbs, isChangeVerb, verbOptions} from '../command-line/change-verbs.ts';
 import {commands} from '../command-line/command-list.ts';
 import {commonOptions, type Options} from '../command-line/options.ts';
@@ -55,6 +56,8 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       usage: commands.backup.usage,
       help: commands.backup.help,
       async prepare(words, {cluster, ask}) {
+        const problem = mistakenBackupWord(words[0]);
+        if (problem !== undefined) return {ok: false, problem};
         if (program.isSimulated) return bad('configuration', 'a simulated cluster has no data to back up');
         if (words[0] === 'list' || words[0] === 'try')
           return bad('configuration', `the console cannot do that: type pgaf backup ${words[0]} in a shell`);

@@ -35,7 +35,9 @@ export function uriCommand(context: UriContext): PromptCommand {
 /** Builds a page with the text that `pgaf connect --all` prints. */
 export async function connectPage(context: UriContext): Promise<PromptAnswer> {
   const {cluster, now, environment} = context;
-  const [facts, newest] = await Promise.all([factsOf(context), environment.lastBackup?.()]);
+  const [facts, {at = 0, place = ''} = {}] = await Promise.all([factsOf(context), environment.lastBackup?.()]);
+  const known = context.situation().snapshot.newestBackup ?? 0;
+  const newest = known > at ? {at: known, place: "the watchers' volumes"} : at > 0 ? {at, place} : undefined;
   const lines = handoverLines(cluster, handoverOf(cluster, facts), now(), newest);
   return good({page: {title: 'How to connect', lines: [oneSetting, '', ...lines]}});
 }

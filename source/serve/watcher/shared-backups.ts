@@ -40,7 +40,7 @@ export function shareBackups(
 
   async function lookHere(): Promise<void> {
     const [known, {backups}] = await Promise.all([newestKnown(cluster), listBackups(folder)]);
-    newest = known && {at: known.at, local: known.local, stamp: stampOf(backups[0])};
+    newest = known?.at === undefined ? undefined : {at: known.at, local: known.local, stamp: stampOf(backups[0])};
   }
 
   async function copyFrom({host, prefix}: Peer, signal: AbortSignal): Promise<Outcome<unknown>> {

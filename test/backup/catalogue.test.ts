@@ -1,0 +1,132 @@
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {assert, describe, expect, onTestFinished, test} from 'vitest';
+import {tryBackup} from '../../source/backup/check/try-backup.ts';
+import {findBackup} from '../../source/backup/find-backup.ts';
+import type {TestRestore} from '../../source/backup/test-restore.ts';
+import {backupLines} from '../../source/backup/work/backup-text.ts';
+import {everyBackup, newestAnywhere} from '../../source/backup/work/every-backup.ts';
+import {newestKnown} from '../../source/backup/work/newest-backup.ts';
+import {noChoices} from '../../source/bootstrap/files/choices.ts';
+import {workFor} from '../../source/commands/bootstrap/bootstrap-work.ts';
+import {mistakenBackupWord} from '../../source/commands/command-line/backup-words.ts';
+import {bad} from '../../source/outcome/outcome.ts';
+import {clusterOf} from '../bootstrap/fixtures.ts';
+import {host} from '../snapshots/snapshot.ts';
+import {description, failedTrial} from './description.ts';
+import {mockHost} from './mock-host.ts';
+
+// The default user on day 90: the laptop has the empty backup of the bootstrap. Each row adds backups elsewhere.
+
+type Stored = {days: number; trial?: TestRestore};
+type Places = {laptop?: Stored[]; vm1?: Stored[] | 'silent'; vm2?: Stored[] | 'silent'};
+
+const now = Date.now();
+const startOf = (days: number) => new Date(now - days * 86_400_000).toISOString();
+const nameOf = (days: number) => startOf(days).replaceAll(/:|\.\d+/g, '');
+const textOf = (days: number) => JSON.stringify({...description, startedAt: startOf(days), isFirst: days === 90});
+
+function dayNinety({laptop = [], ...vms}: Places) {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-catalogue-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  for (const {days} of [{days: 90}, ...laptop]) {
+    mkdirSync(join(folder, nameOf(days)));
+    writeFileSync(join(folder, nameOf(days), 'backup.json'), textOf(days));
+  }
+  const plain = clusterOf({});
+  const cluster = {...plain, backup: {folder}, hosts: plain.hosts.map(each => ({...each, watcher: 'orders_watcher'}))};
+  function hostOf(name: string) {
+    const stored = name === 'vm1' || name === 'vm2' ? vms[name] : undefined;
+    if (stored === 'silent') return undefined;
+    const lines = stored?.map(({days, trial}) => [nameOf(days), textOf(days), JSON.stringify(trial)].join('\t'));
+    const {connection} = mockHost(name, command => {
+      if (lines === undefined) return {stdout: ''};
+      return {stdout: command.startsWith('docker ps') ? 'orders_watcher' : lines.join('\n')};
+    });
+    return {...connection, link: () => host(1).link};
+  }
+  const list = () => everyBackup(cluster, hostOf, new AbortController().signal);
+  async function find(word: string) {
+    const warnings: string[] = [];
+    const found = await findBackup(word, folder, 'orders', {now, list, warn: line => warnings.push(line)});
+    return {found, said: found.ok ? warnings.join('\n') : found.problem.message};
+  }
+  return {cluster, hostOf, list, find};
+}
+
+describe.each<[string, Places, number | undefined, RegExp]>([
+  ['on the VMs', {vm1: [{days: 2}, {days: 1}], vm2: [{days: 1}]}, 1, /^$/],
+  ['on the laptop', {laptop: [{days: 1}], vm1: [{days: 2}]}, 1, /^$/],
+  ['on the VM that answers', {vm1: 'silent', vm2: [{days: 1}]}, 1, /cannot see the backups on vm1/],
+  ['behind one that has failed', {vm1: [{days: 2}, {days: 1, trial: failedTrial}], vm2: [{days: 1}]}, 2, /has failed/],
+  ['old, because the VMs are gone', {laptop: [{days: 60}]}, 60, /60 d old/],
+  ['gone with the VMs', {}, undefined, /no backup with data.*still empty/],
+  ['on VMs that do not answer', {vm1: 'silent', vm2: 'silent'}, undefined, /cannot tell.*on vm1/],
+])('the newest backup is %s', (_where, places, days, said) => {
+  test('`backup try` and `restore` take it as latest, or say why not', async () => {
+    const latest = await dayNinety(places).find('latest');
+    expect(latest.found.ok ? latest.found.value.name : undefined).toBe(days && nameOf(days));
+    expect(latest.said).toMatch(said);
+  });
+
+  test('they take every name that `backup list` shows', async () => {
+    const {list, find} = dayNinety(places);
+    const [, ...rows] = backupLines((await list()).backups, now);
+    expect(rows.at(-1)).toContain('still empty');
+    for (const [name = ''] of rows.map(row => row.split(' ')))
+      expect((await find(name)).found).toMatchObject({value: {name}});
+  });
+
+  test('`connect`, `bootstrap` and `teardown` name it', async () => {
+    const {cluster, hostOf} = dayNinety(places);
+    expect((await newestAnywhere(cluster, hostOf))?.at).toBe(days && Date.parse(startOf(days)));
+  });
+
+  test('the findings do not count the empty one, and undo still starts from it', async () => {
+    const [{days: here = undefined} = {}] = places.laptop ?? [];
+    const known = await newestKnown(dayNinety(places).cluster);
+    const at = here && Date.parse(startOf(here));
+    expect([known?.at, known?.local.checkedAt]).toEqual([at, at]);
+    expect(known?.local.starts).toHaveLength(here === undefined ? 1 : 2);
+  });
+});
+
+test('`restore` takes an archive as the latest, and by the name that `backup list` shows', async () => {
+  const {cluster} = dayNinety({laptop: [{days: 1}]});
+  const archived = {...cluster, backup: {...cluster.backup, archive: {folder: '/mnt/archive'}}};
+  for (const [restore, stanza] of [
+    ['latest', undefined],
+    ['orders-20261220-104100', 'orders-20261220-104100'],
+  ]) {
+    const work = await workFor(archived, {...noChoices, restore}, assert.fail);
+    expect(work).toMatchObject({value: {backup: {id: expect.stringContaining('archive'), stanza}}});
+  }
+});
+
+test("a watcher's backup does not fail its test restore because the connection to its VM is lost", async () => {
+  const {found} = await dayNinety({vm1: [{days: 1}]}).find('latest');
+  assert(found.ok);
+  const tester = mockHost('vm3', command => {
+    if (command.includes('stat -c %u')) return {stdout: '0 999 /data\n'};
+    if (command.includes('meminfo')) return {stdout: 'MemAvailable:   4194304 kB\n'};
+    if (command.includes('--entrypoint df')) return {stdout: 'overlay 1000000 1 900000 1% /\n'};
+    return {stdout: 'sha256:1\n'};
+  });
+  const lost = {...tester.connection, session: async () => bad('closed', 'vm1 is gone')};
+  const node = {node: 'pg_node3', host: 'vm3', container: 'pg_node3', port: 5432, role: 'standby'} as const;
+  const tried = await tryBackup(found.value, [node], {
+    ...{host: (name: string) => (name === 'vm3' ? tester.connection : lost), docker: () => ['docker'], mark: 'abc'},
+    ...{signal: new AbortController().signal, bytesPerSecond: undefined, progress: () => undefined},
+    now: () => new Date(),
+  });
+  expect(tried).toMatchObject({ok: false, problem: {message: expect.stringContaining('vm1 is gone')}});
+});
+
+test.each([
+  ['restore', 'pgaf restore latest'],
+  ['verify', 'pgaf backup try'],
+])('`pgaf backup %s` leads to %s, and takes no backup', (word, command) => {
+  expect(mistakenBackupWord(word)?.remedy).toContain(`\`${command}\`; for a directory, write ./${word}`);
+  expect(mistakenBackupWord(`./${word}`)).toBeUndefined();
+});
