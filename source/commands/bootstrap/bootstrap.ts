@@ -39,6 +39,7 @@ import {bootstrapLines} from './bootstrap-text.ts';
 import {adaptersOn, type BootstrapOrder, workFor} from './bootstrap-work.ts';
 import {offerNewerFile} from './newer-file.ts';
 import {recoveryAction} from './recovery-order.ts';
+import {askToKeepPassword} from './restored-password.ts';
 import {teardownCommand} from './teardown.ts';
 
 const {done, refused} = actionStatus;
@@ -64,14 +65,18 @@ type Connected = {collector: Collector; situation(): Situation; record: ActRecor
  */
 export async function bootstrap(
   configuration: ClusterConfiguration,
-  options: BootstrapOptions,
+  given: BootstrapOptions,
   {stderr, ...others}: CommandIo,
   record: ActRecord,
 ): Promise<number> {
   const io: CommandIo = {...others, stderr: plain(stderr)};
-  const unconnected = await workFor(configuration, options, line => io.stderr(`${line}\n`), io);
+  const unconnected = await workFor(configuration, given, line => io.stderr(`${line}\n`), io);
   if (!unconnected.ok) return complain(unconnected.problem, unconnected.status, io);
   const {cluster} = unconnected.value;
+  const asksForPassword = given.restore !== undefined && !(given.keepPassword || given.yes || given.plan || given.json);
+  const keepPassword = asksForPassword ? await askToKeepPassword(cluster.settings) : given.keepPassword === true;
+  if (keepPassword === undefined) return refused;
+  const options = {...given, keepPassword};
   const collector = collect(configuration, {
     now: Date.now,
     random: Math.random,
