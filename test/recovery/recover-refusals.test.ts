@@ -100,6 +100,8 @@ test.each<[string, Survivor, Survivor, string]>([
   ['the data of another cluster', {}, {files: files.replace('system 7', 'system 8')}, 'other data'],
   ['a VM that a survivor still reaches', {}, {files: `${files}answers 5432\n`}, 'vm3 is not lost'],
   ['a survivor that does not answer', {}, {host: {link}}, 'vm2: no answer'],
+  ['pg_autoctl 2.3', {}, {files: `${files}cannot-assign pg_autoctl version 2.3\n`}, 'version 2.3, which lacks'],
+  ['pg_autoctl 2.3 when it resumes', {}, {files: `${files}${begun}cannot-assign \n`}, 'a pg_autoctl, which lacks'],
   ['a survivor without data', {}, {files: ''}, 'no complete copy'],
   ['a foreign container', {}, {host: {containers: sample([container('pg_node2')])}}, 'did not create pg_node2'],
 ])('not even --force and --vm-is-off let recover run with %s', async (_, first, second, reason) => {

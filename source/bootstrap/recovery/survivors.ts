@@ -19,6 +19,8 @@ export type SurvivorFacts = {
   /** The current state in the files of its pg_autoctl. */
   role: string;
   synchronousCommit: string;
+  /** The name and version of its pg_autoctl, if that lacks the command that promotes a node without a monitor. */
+  unfitProgram: string | undefined;
   note: ClusterNote | undefined;
   monitorAddress: string;
   /** The ports of the lost VM on which PostgreSQL answers to this node. */
@@ -66,6 +68,7 @@ export function parseSurvivor(output: string): SurvivorFacts | undefined {
     systemIdentifier: one('system'),
     role: one('role'),
     synchronousCommit: one('synchronous-commit'),
+    unfitProgram: all('cannot-assign')[0],
     note: parseClusterNote(one('note')),
     monitorAddress: one('monitor-address'),
     answeringPorts: all('answers').map(Number),

@@ -34,6 +34,12 @@ export function takeoverChecks(
       'the recovery needs every other node, because each may have the newest commits; the last resort: pgaf explain R60',
   });
   if (all.result === 'fail') return [all];
+  const unfit = survivors.find(({unfitProgram}) => unfitProgram !== undefined);
+  const canPromote = check('program', unfit === undefined, 'pg_autoctl can promote a node without a monitor', '', {
+    fault: `${unfit?.node.container} has ${unfit?.unfitProgram || 'a pg_autoctl'}, which lacks \`do fsm assign\``,
+    remedy: 'pgaf cannot recover with this version: bring the VM back, or promote manually as pgaf explain R60 says',
+  });
+  if (unfit !== undefined) return [canPromote];
   const seen = adapters.snapshot();
   const [primary, second] = runningPrimaries(seen, survivors);
   const timeline = ({node}: Survivor) => readingOf(seen, node)?.timeline ?? 0;

@@ -9,6 +9,8 @@ pg_controldata "$PGDATA" | sed -n 's/^Database system identifier: */system /p'
 pg_autoctl show file --state --contents --json 2>/dev/null | sed -n 's/.*"current_role": *"\([a-z_]*\)".*/role \1/p'
 sed -n "s/^${NOTE_PARAMETER} = '\(.*\)'$/note \1/p" "$PGDATA/postgresql.auto.conf" | sed "s/''/'/g; s/\\\\\\\\/\\\\/g"
 echo "synchronous-commit $(postgres -D "$PGDATA" -C synchronous_commit)"
+# With --help, pg_autoctl only looks the command up. Version 2.3 has moved it.
+PG_AUTOCTL_DEBUG=1 pg_autoctl do fsm assign --help >/dev/null 2>&1 || echo "cannot-assign $(pg_autoctl version | head -n 1)"
 
 if [ -f "$members" ]; then
   sed 's/^/member /' "$members"
