@@ -79,6 +79,50 @@ describe('the verdict counts VMs', () => {
   });
 });
 
+describe('two VMs are lost', () => {
+  const own = (id: number, postgres = postgresReading(2, {receiverStatus: undefined})) => ({
+    postgres: {value: postgres, at, source: ''},
+    containers: {
+      value: [container(`pg_node${id}`, {mounts: ['/pgaf/gate.sh']}), ...(id === 3 ? [container('pg_monitor')] : [])],
+      at,
+      source: '',
+    },
+  });
+  const remedies = (snapshot: Snapshot) =>
+    assessed(snapshot)
+      .findings.map(({remedy}) => remedy)
+      .join('\n');
+  const electing = {reportedState: 'report_lsn', assignedState: 'report_lsn'} as const;
+
+  test.each([
+    ['vm2 and vm3', withoutMonitor(cluster({hosts: {1: own(1), 2: off, 3: off}}))],
+    [
+      'vm1 and vm2',
+      cluster({
+        hosts: {1: off, 2: off, 3: own(3)},
+        nodes: {1: {...dead(60), assignedState: 'draining'}, 2: dead(60), 3: electing},
+      }),
+    ],
+  ])(
+    'without %s, the advice leads to recover and replace-node, and ! does not state that they are off',
+    (lost, seen) => {
+      expect(remedies(seen)).toContain(
+        `turn ${lost} off at your provider, then :recover --vm-is-off. Then \`pgaf replace-node\``,
+      );
+      expect(remedies(seen)).not.toMatch(/force drop|explain R60/);
+      expect(offered(seen).command).toEqual(['recover']);
+    },
+  );
+
+  test('they are not called lost while they report to the monitor, or the survivor streams', () => {
+    for (const seen of [
+      cluster({hosts: {1: off, 2: off, 3: own(3)}}),
+      withoutMonitor(cluster({hosts: {1: off, 2: own(2, postgresReading(2)), 3: off}})),
+    ])
+      expect(assessed(seen).findings.map(({code}) => code)).not.toContain('R60');
+  });
+});
+
 describe("no action leaves the primary on the monitor's VM", () => {
   const promoted = (action: Action, snapshot: Snapshot) =>
     action

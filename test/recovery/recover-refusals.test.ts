@@ -1,4 +1,4 @@
-import {expect, test} from 'vitest';
+import {describe, expect, test} from 'vitest';
 import type {Action, Step} from '../../source/actions/action.ts';
 import type {ChangingWork} from '../../source/bootstrap/changes/asked-changes.ts';
 import {proposeReadmission} from '../../source/bootstrap/recovery/readmit.ts';
@@ -98,8 +98,8 @@ test.each<[string, Survivor, Survivor, string]>([
   ['a second primary when it resumes', primary, {...primary, files: primary.files + begun}, 'second primary'],
   ['a standby on a newer timeline', primary, {postgres: {timeline: 6}}, 'newer timeline'],
   ['the data of another cluster', {}, {files: files.replace('system 7', 'system 8')}, 'other data'],
-  ['a VM that a survivor still reaches', {}, {files: `${files}answers 5432\n`}, 'vm3 is not lost'],
-  ['a survivor that does not answer', {}, {host: {link}}, 'vm2: no answer'],
+  ['a VM that a survivor still reaches', {}, {files: `${files}answers pg_node3\n`}, 'vm3 is not lost'],
+  ['a survivor whose Docker does not answer', {}, {host: {containers: link}}, 'vm2: no answer'],
   ['pg_autoctl 2.3', {}, {files: `${files}cannot-assign pg_autoctl version 2.3\n`}, 'version 2.3, which lacks'],
   ['pg_autoctl 2.3 when it resumes', {}, {files: `${files}${begun}cannot-assign \n`}, 'a pg_autoctl, which lacks'],
   ['a survivor without data', {}, {files: ''}, 'no complete copy'],
@@ -113,7 +113,7 @@ test('recover runs no step if the VM has come back while the plan was shown', as
   const second: Survivor = {};
   const {recover, seen} = withoutVm3({}, second);
   const action = await recover();
-  second.files = `${files}answers 6000\n`;
+  second.files = `${files}answers pg_monitor\n`;
   const run = steered(action, seen);
   await run.after(1);
   expect(run.executed).toEqual([]);
@@ -141,6 +141,76 @@ test('recover stops the containers of an isolated VM that pgaf still reaches, be
   work.adapters.snapshot = () => ({...seen, hosts: seen.hosts.with(2, host(3, {containers}))});
   const stops = plan(await recover()).steps.filter(({argv}) => argv[1] === 'stop' || argv[1] === 'update');
   expect(stops.map(step => `${step.host} ${step.argv[1]}`)).toEqual(['vm3 update', 'vm3 stop', 'vm1 stop', 'vm2 stop']);
+});
+
+describe('two VMs are lost', () => {
+  const off = {link, containers: link, postgres: link};
+
+  /** Only this VM is left. `empty` answers, has no containers, and gives this answer about its volumes. */
+  function onlyLeft(id: number, survivor: Survivor = {}, empty?: {id: number; volume: Answer}) {
+    const made = withoutVm3({}, {});
+    const containers = sample([container(`pg_node${id}`, {mounts: [gatePath]})]);
+    const postgres = sample(postgresReading(2, {receiverStatus: undefined, ...survivor.postgres}));
+    const stateOf = (each: number) =>
+      each === id ? {containers, postgres} : each === empty?.id ? {containers: sample([]), postgres: link} : off;
+    const seen = {...made.seen, hosts: [1, 2, 3].map(each => host(each, stateOf(each)))};
+    const onEmpty = (command: string): Answer => {
+      if (command.includes('volume inspect')) return empty?.volume ?? {stdout: ''};
+      if (command.includes('inspect')) return {stdout: '', exitCode: 1, stderr: 'Error: No such object'};
+      return {stdout: command.includes('docker version') ? '26.1.5' : ''};
+    };
+    const onSurvivor = (command: string) => ({
+      stdout: command.startsWith('docker logs') ? '' : (survivor.files ?? files),
+    });
+    made.work.adapters.snapshot = () => seen;
+    made.work.adapters.host = name => mockHost(name, name === `vm${id}` ? onSurvivor : onEmpty).connection;
+    return {...made, refusal: (action: Action) => forcedRefusal(action, seen)};
+  }
+
+  test.each<[string, number, Survivor, string]>([
+    ['a standby', 1, {postgres: {replayAgeSeconds: 40}}, 'its newest commit is 40 s old'],
+    ['a standby beside the monitor', 3, {}, 'pg_node3 may lack the last commits'],
+    ['the primary', 1, primary, 'pg_node1 was the primary'],
+    ['the primary beside the monitor', 3, primary, 'pg_node3 was the primary'],
+  ])('recover continues with %s only with --vm-is-off, and says what may be lost', async (_, id, survivor, words) => {
+    const {recover, refusal, plan} = onlyLeft(id, survivor);
+    const lost = [1, 2, 3].filter(each => each !== id);
+    expect(refusal(await recover())).toContain(`commits that only vm${lost.join(' and vm')} have would be lost`);
+    expect(refusal(await recover())).toContain(words);
+    const stated = await recover(true);
+    expect(refusal(stated)).toBeUndefined();
+    const {meaning, steps} = plan(stated);
+    expect(meaning.join()).not.toContain('No acknowledged commit');
+    for (const each of lost) expect(steps[0]?.argv.join()).toContain(`"node":"pg_node${each}"`);
+    expect(steps.slice(0, -1).filter(step => step.host !== `vm${id}`)).toEqual([]);
+  });
+
+  test('recover refuses if only pgaf has lost one of them', async () => {
+    const {recover, refusal} = onlyLeft(1, {files: `${files}answers pg_node2\n`});
+    expect(refusal(await recover(true))).toContain('vm2 is not lost');
+  });
+
+  test('a VM without containers is lost only if it has no data either', async () => {
+    const withData = onlyLeft(1, {}, {id: 2, volume: {stdout: '[{}]'}});
+    expect(withData.refusal(await withData.recover(true))).toContain('may still have the data of pg_node2');
+    const empty = onlyLeft(1, {}, {id: 2, volume: {stdout: '', exitCode: 1, stderr: 'Error: No such volume'}});
+    expect(empty.refusal(await empty.recover(true))).toBeUndefined();
+  });
+
+  test("recover does not give up the monitor's VM with another one while it answers", async () => {
+    const {work, seen, recover, refusal} = withoutVm3({}, {host: off});
+    work.adapters.snapshot = () => ({...seen, hosts: seen.hosts.with(2, host(3))});
+    expect(refusal(await recover(true))).toContain('vm2: no answer');
+  });
+
+  test.each([
+    ['resumes without --vm-is-off', ['pg_node1', 'pg_node2'], undefined],
+    ['needs --vm-is-off for a VM that was lost since', ['pg_node1'], expect.stringContaining('split-brain')],
+  ])('an interrupted recovery %s', async (_, nodes, expected) => {
+    const lost = nodes.map(node => ({node, address: '', at, isCleared: false}));
+    const {recover, refusal} = onlyLeft(3, {postgres: {note: {...emptyNote, serial: 1, isRecovering: true, lost}}});
+    expect(refusal(await recover())).toEqual(expected);
+  });
 });
 
 const recovered: ClusterNote = {...emptyNote, serial: 3, lost: [{node: 'pg_node3', address: '', at, isCleared: false}]};

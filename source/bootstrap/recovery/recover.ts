@@ -2,22 +2,23 @@ import type {Action, ActionOutcome, Parts} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
 import {checkWithRemedy} from '../../actions/checks/check.ts';
 import {nothingChanged, resumes} from '../../actions/run/why-ended.ts';
-import {type ClusterNote, clusterNoteOf, newestClusterNote} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf, newestClusterNote} from '../../cluster/readings/cluster-note.ts';
 import {fewNames} from '../../text/words.ts';
 import type {ChangingWork} from '../changes/asked-changes.ts';
 import {bootstrapAction} from '../changes/bootstrap-action.ts';
 import {stepwisePlan} from '../changes/plan-action.ts';
+import {isGivenUp, lostVms, whyNotEmpty, withLostVms} from './loss.ts';
 import {completeMembers, membersOnly} from './members-only.ts';
 import {hostStep, noteSteps, readingOf, recoveryKind, recoveryPart} from './recovery-steps.ts';
-import {type Survivor, surveySurvivor} from './survivors.ts';
+import {surveySurvivor} from './survivors.ts';
 import {runningPrimaries, takeoverSteps} from './takeover.ts';
-import {accountChecks, staleFileChecks, takeoverChecks} from './takeover-checks.ts';
+import {accountChecks, lossChecks, staleFileChecks, survivorChecks} from './takeover-checks.ts';
 
 /** `configureMonitor` writes the monitor's new host into the user's file, and says what it has done. */
 export type RecoveryOrder = {vmIsOff: boolean; configureMonitor(host: string): Promise<string>};
 
 /**
- * `pgaf recover`: the cluster continues without the monitor's VM. The takeover comes first, because a new monitor elects nobody. A bootstrap then
+ * `pgaf recover`: the cluster continues without the monitor's VM, or without several VMs. The takeover comes first, because a new monitor elects nobody. A bootstrap then
  * rebuilds the monitor. The note on the nodes says which of the two an interrupted run has reached.
  */
 export async function proposeRecovery(whole: ChangingWork, order: RecoveryOrder, signal: AbortSignal): Promise<Action> {
@@ -25,7 +26,7 @@ export async function proposeRecovery(whole: ChangingWork, order: RecoveryOrder,
   const {cluster} = members;
   const [shown, ...warnings] = await Promise.all([
     planTakeover(whole, order, signal),
-    accountChecks(members),
+    accountChecks(members, lostVms(whole.cluster, whole.adapters.snapshot())),
     staleFileChecks(members.configuration, members.adapters),
   ]);
   const title = 'New monitor';
@@ -50,6 +51,9 @@ export async function proposeRecovery(whole: ChangingWork, order: RecoveryOrder,
     const lines = [
       `${fewNames(nodes.map(({container}) => container))} ${nodes.length === 1 ? 'is' : 'are'} up, with the monitor on ${monitor.host}`,
       ...(primary === undefined ? [] : [`${primary.container} is the primary.`]),
+      ...(nodes.length === 1
+        ? ['Until a standby has joined, there is no failover, and commits are on one VM only.']
+        : []),
       configured,
       ...(lost.length < note.lost.length ? ['Still to do: `pgaf apply` renews the watchers.'] : []),
       ...lost.map(({node}) => `Still to do: start the lost VM or an empty one, then \`pgaf replace-node ${node}\`.`),
@@ -60,7 +64,7 @@ export async function proposeRecovery(whole: ChangingWork, order: RecoveryOrder,
 
   const meaning = [
     ...(shown?.meaning ?? ['Resume the recovery. There is a primary already.']),
-    `Create a monitor on ${shown === undefined ? cluster.monitor.host : 'another VM'}, and write that into your configuration.`,
+    `Create a monitor on ${shown === undefined ? cluster.monitor.host : 'a VM that is left'}, and write that into your configuration.`,
     ...(cluster.settings.router === undefined ? [] : ['Recreate the routers, which closes their connections once.']),
     'The application keeps its setting. Until the new monitor runs, there is no failover, and commits may be on one VM only.',
   ];
@@ -78,7 +82,7 @@ export async function proposeRecovery(whole: ChangingWork, order: RecoveryOrder,
       identity: () => '',
       conduct,
     },
-    shown === undefined ? 'Recovery' : `Recovery without ${cluster.monitor.host}`,
+    shown === undefined ? 'Recovery' : `Recovery without ${shown.hosts}`,
   );
   return {...action, request: {options: order.vmIsOff ? ['vm-is-off'] : []}};
 }
@@ -89,42 +93,34 @@ async function planTakeover(whole: ChangingWork, {vmIsOff}: RecoveryOrder, signa
   const {cluster, adapters} = work;
   const read = clusterNoteOf(adapters.snapshot());
   if (read.isRecovering && read.monitorBeside !== undefined) return undefined;
-  const {host} = cluster.monitor;
-  const others = cluster.nodes.filter(node => node.host !== host);
+  const lost = lostVms(whole.cluster, adapters.snapshot());
+  const servers = lost.flatMap(each => each.servers);
+  const others = cluster.nodes.filter(node => lost.every(({host}) => host !== node.host));
   const surveyed = await Promise.all(
-    others.map(async node => ({node, found: await surveySurvivor(work, node, signal)})),
+    others.map(async node => ({node, found: await surveySurvivor(work, node, servers, signal)})),
   );
   const survivors = surveyed.flatMap(({found}) => (found.ok ? found.value : []));
   const note = newestClusterNote([read, ...survivors.map(each => each.note)]);
-  const checks = takeoverChecks(work, surveyed, {hasBegun: note.isRecovering, vmIsOff});
+  const undecided = lost.filter(vm => !isGivenUp(vm, note));
+  const doubts = lost.length > 1 ? await Promise.all(undecided.map(vm => whyNotEmpty(whole, vm))) : [];
+  const ofSurvivors = survivorChecks(work, surveyed);
+  const checks =
+    undecided.length === 0 || survivors.length < Math.max(1, others.length)
+      ? ofSurvivors
+      : [...ofSurvivors, ...lossChecks(work, lost, survivors, {vmIsOff, remains: doubts.find(Boolean)})];
   const [primary] = runningPrimaries(adapters.snapshot(), survivors);
   const isProven = checks.some(({id, result}) => id === 'commits' && result === 'pass');
+  const hosts = lost.map(({host}) => host).join(' and ');
+  const names = fewNames(others.map(({container}) => container));
   return {
+    hosts,
     checks,
-    steps: takeoverSteps(work, survivors, withLostMachine(work, survivors, note)),
+    steps: takeoverSteps(work, lost, survivors, withLostVms(note, lost, survivors, adapters.now())),
     meaning: [
       primary === undefined
-        ? `Detach ${fewNames(others.map(({container}) => container))} from ${host}, and promote the one with the newest WAL.`
-        : `Continue without ${host}. ${primary.node.container} stays the primary.`,
-      ...(isProven ? [`No acknowledged commit is lost, even if ${host} is only isolated.`] : []),
+        ? `Detach ${names} from ${hosts}, and promote ${others.length === 1 ? 'it' : 'the one with the newest WAL'}.`
+        : `Continue without ${hosts}. ${primary.node.container} stays the primary.`,
+      ...(isProven ? [`No acknowledged commit is lost, even if ${hosts} is only isolated.`] : []),
     ],
-  };
-}
-
-function withLostMachine(
-  {cluster, adapters}: ChangingWork,
-  [first]: readonly Survivor[],
-  note: ClusterNote,
-): ClusterNote {
-  if (note.isRecovering) return note;
-  const node = cluster.nodes.find(({host}) => host === cluster.monitor.host)?.container;
-  const machine = {node, address: first?.monitorAddress ?? '', at: adapters.now(), isCleared: false};
-  // The new monitor starts with the settings of the configuration, which ends every planned outage.
-  return {
-    serial: note.serial,
-    outages: [],
-    lost: [...note.lost, machine],
-    isRecovering: true,
-    monitorBeside: undefined,
   };
 }

@@ -8,10 +8,10 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {programText} from '../../programs/program-text.ts';
 import type {BootstrapWork} from '../apply/inspect-hosts.ts';
 import {home} from '../files/compose-file.ts';
-import type {DesiredNode} from '../files/desired-cluster.ts';
+import type {DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {gateValues} from '../files/gate-script.ts';
 
-/** A node that is left after the loss of the monitor's VM. */
+/** A node that is left after the loss of VMs. */
 export type Survivor = SurvivorFacts & {node: DesiredNode; image: string};
 
 export type SurvivorFacts = {
@@ -22,9 +22,10 @@ export type SurvivorFacts = {
   /** The name and version of its pg_autoctl, if that lacks the command that promotes a node without a monitor. */
   unfitProgram: string | undefined;
   note: ClusterNote | undefined;
-  monitorAddress: string;
-  /** The ports of the lost VM on which PostgreSQL answers to this node. */
-  answeringPorts: readonly number[];
+  /** The addresses at which this node knows the lost servers, by container. */
+  addresses: ReadonlyMap<string, string>;
+  /** The containers among those whose PostgreSQL answers to this node. */
+  answering: readonly string[];
   /** Absent if the start script keeps none, or if the monitor has changed something after it. */
   record: MembersRecord | undefined;
 };
@@ -70,8 +71,12 @@ export function parseSurvivor(output: string): SurvivorFacts | undefined {
     synchronousCommit: one('synchronous-commit'),
     unfitProgram: all('cannot-assign')[0],
     note: parseClusterNote(one('note')),
-    monitorAddress: one('monitor-address'),
-    answeringPorts: all('answers').map(Number),
+    addresses: new Map(
+      all('address')
+        .map(line => line.split(' '))
+        .map(([name = '', address = '']) => [name, address]),
+    ),
+    answering: all('answers'),
     record: isFresh ? {at, syncStandbys: Number(rows[0]?.[5]), members} : undefined,
   };
 }
@@ -85,10 +90,11 @@ function containerOf({adapters}: BootstrapWork, {host, container}: DesiredNode):
   return isCreatedByPgaf(found) ? good(found) : bad('configuration', `pgaf did not create ${container}`);
 }
 
-/** Reads a survivor, and changes nothing. */
+/** Reads a survivor, asks from there whether the `lost` servers answer, and changes nothing. */
 export async function surveySurvivor(
   work: BootstrapWork,
   node: DesiredNode,
+  lost: readonly DesiredContainer[],
   signal: AbortSignal,
 ): Promise<Outcome<Survivor>> {
   const {cluster, configuration, adapters} = work;
@@ -98,12 +104,15 @@ export async function surveySurvivor(
   const run = async (argv: readonly string[]) =>
     adapters.host(node.host)?.run(argv, {deadlineMs: 60_000, signal}) ??
     bad('not-connected', `${node.host} is not connected`);
-  const lostPorts = [cluster.monitor, ...cluster.nodes].flatMap(({host, port}) =>
-    host === cluster.monitor.host ? `${port}` : [],
-  );
+  const servers = lost.flatMap(({container, address, port}) => [
+    container === cluster.monitor.container ? 'monitor' : 'node',
+    container,
+    address,
+    `${port}`,
+  ]);
   const place = {node, image: found.value.image};
   const script = programText('recovery/survey.sh', gateValues);
-  const ran = await run(onNodeFiles(docker, place, script, cluster.monitor.address, ...lostPorts));
+  const ran = await run(onNodeFiles(docker, place, script, ...servers));
   if (!ran.ok) return ran;
   const facts = parseSurvivor(ran.value.stdout);
   if (facts === undefined)

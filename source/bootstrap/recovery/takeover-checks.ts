@@ -12,26 +12,23 @@ import type {DesiredNode} from '../files/desired-cluster.ts';
 import {surveyFolder} from '../survey/host/folder.ts';
 import {newestStored, whyStale} from '../watchers/plan-storing.ts';
 import {surveyWatcher} from '../watchers/survey-watchers.ts';
+import type {LostVm} from './loss.ts';
 import {readingOf} from './recovery-steps.ts';
 import type {Survivor} from './survivors.ts';
 import {runningPrimaries} from './takeover.ts';
-import {doubtAboutCommits} from './takeover-rules.ts';
+import {doubtAboutCommits, whatSurvives} from './takeover-rules.ts';
 
 export type Surveyed = readonly {node: DesiredNode; found: Outcome<Survivor>}[];
 
-/** The checks before the survivors continue without the monitor's VM. `hasBegun`: a person has decided that already. */
-export function takeoverChecks(
-  {cluster, adapters}: BootstrapWork,
-  surveyed: Surveyed,
-  {hasBegun, vmIsOff}: {hasBegun: boolean; vmIsOff: boolean},
-): readonly Check[] {
+/** The checks of the nodes that continue. They hold in every takeover, also in one that resumes. */
+export function survivorChecks({adapters}: BootstrapWork, surveyed: Surveyed): readonly Check[] {
   const survivors = surveyed.flatMap(({found}) => (found.ok ? found.value : []));
   const names = fewNames(survivors.map(({node}) => node.container));
   const [missing] = surveyed.flatMap(({node, found}) => (found.ok ? [] : `${node.host}: ${found.problem.message}`));
   const all = check('survivors', missing === undefined && names !== '', 'all other nodes take part', names, {
     fault: missing ?? 'no other VM has a node',
     remedy:
-      'the recovery needs every other node, because each may have the newest commits; the last resort: pgaf explain R60',
+      'the recovery needs every node that is left, because each may have the newest commits; pgaf triage says what is wrong',
   });
   if (all.result === 'fail') return [all];
   const unfit = survivors.find(({unfitProgram}) => unfitProgram !== undefined);
@@ -54,44 +51,67 @@ export function takeoverChecks(
     fault: `${rival?.node.container} is a second primary, or has a newer timeline or other data`,
     remedy: 'pgaf triage shows the nodes; stop the container of an old primary',
   });
-  if (hasBegun) return [all, oneHistory];
-  const {host} = cluster.monitor;
-  const witness = survivors.find(({answeringPorts}) => answeringPorts.length > 0);
-  const isLost = check('lost', witness === undefined, `no node reaches PostgreSQL on ${host}`, '', {
-    fault: `${host} is not lost: ${witness?.node.container} reaches its port ${witness?.answeringPorts[0]}`,
+  return [all, oneHistory];
+}
+
+/** The checks before VMs are given up. `remains` says why one of several that seem empty is not. */
+export function lossChecks(
+  {adapters}: BootstrapWork,
+  lost: readonly LostVm[],
+  survivors: readonly Survivor[],
+  {vmIsOff, remains}: {vmIsOff: boolean; remains: string | undefined},
+): readonly Check[] {
+  const seen = adapters.snapshot();
+  const hosts = lost.map(({host}) => host).join(' and ');
+  const [reached] = survivors.flatMap(({node, answering}) =>
+    lost
+      .flatMap(({servers}) => servers.filter(({container}) => answering.includes(container)))
+      .map(({host, port}) => `${host} is not lost: ${node.container} reaches its port ${port}`),
+  );
+  const fault = reached ?? remains;
+  const isLost = check('lost', fault === undefined, `no node reaches PostgreSQL on ${hosts}`, '', {
+    fault: fault ?? '',
     remedy: 'pgaf triage says what is wrong',
   });
-  if (witness !== undefined) return [isLost];
-  const lostNode = cluster.nodes.find(node => node.host === host)?.container;
-  const doubt = doubtAboutCommits(survivors, lostNode);
-  const proof = lostNode === undefined ? `${host} had no data node` : 'every commit waited for a standby';
-  const answers = current(seen.hosts.find(({name}) => name === host)?.containers) !== undefined;
+  if (fault !== undefined) return [isLost];
+  const [only, second] = lost;
+  const lostNode = only?.node?.container;
+  const doubt =
+    second === undefined
+      ? doubtAboutCommits(survivors, lostNode)
+      : survivors.map(each => whatSurvives(each, readingOf(seen, each.node))).join('; ');
+  const proof = lostNode === undefined ? `${hosts} had no data node` : 'every commit waited for a standby';
+  const [has, is, it, runs] =
+    second === undefined ? ['has', 'is', 'it', 'it still runs'] : ['have', 'are', 'them', 'they still run'];
+  const answers =
+    second === undefined && current(seen.hosts.find(({name}) => name === only?.host)?.containers) !== undefined;
   const isOutdated = seen.hosts.some(({nodeDisk}) => isOutdatedGate(current(nodeDisk)?.gateRevision));
   return [
-    all,
-    oneHistory,
     isLost,
     (vmIsOff ? warning : check)('commits', doubt === undefined, 'no acknowledged commit is lost', doubt ?? proof, {
-      fault: `commits that only ${host} has would be lost, and if it still runs, that is a split-brain: ${doubt}`,
+      fault: `commits that only ${hosts} ${has} would be lost, and if ${runs}, that is a split-brain: ${doubt}`,
       remedy: vmIsOff
-        ? `you have stated that ${host} is off: keep it off until the recovery has ended`
-        : `turn ${host} off at your provider, then type :recover --vm-is-off`,
+        ? `you have stated that ${hosts} ${is} off: keep ${it} off until the recovery has ended`
+        : `turn ${hosts} off at your provider, then type :recover --vm-is-off`,
     }),
-    warning('answers', !answers, `pgaf does not reach ${host} either`, '', {
-      fault: `${host} still answers to pgaf, which stops its containers`,
+    warning('answers', !answers, `pgaf does not reach ${hosts} either`, '', {
+      fault: `${hosts} still answers to pgaf, which stops its containers`,
       remedy: 'if you can start them or repair the network instead, nothing else is needed',
     }),
-    warning('fencing', !isOutdated, `${host} fences itself if it comes back`, '', {
-      fault: `the start script is outdated: if ${host} comes back, clients can hang on it, and older watchers keep looking for the monitor there`,
+    warning('fencing', !isOutdated, 'a lost VM fences itself when it boots', '', {
+      fault: `the start script is outdated: if a lost VM comes back, clients can hang on it, and older watchers keep looking for the monitor there`,
       remedy: 'replace-node ends both',
     }),
   ];
 }
 
 /** The takeover needs only Docker, but the new monitor needs the files of the cluster. */
-export async function accountChecks({cluster, configuration, adapters}: BootstrapWork): Promise<readonly Check[]> {
+export async function accountChecks(
+  {cluster, configuration, adapters}: BootstrapWork,
+  lost: readonly LostVm[],
+): Promise<readonly Check[]> {
   const host = configuration.hosts.find(
-    ({name, monitor}) => monitor === undefined && current(adapters.host(name)?.link()) !== undefined,
+    ({name}) => !lost.some(each => each.host === name) && current(adapters.host(name)?.link()) !== undefined,
   );
   const connection = host && adapters.host(host.name);
   const folder =

@@ -1,4 +1,6 @@
 import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
+import type {PostgresReading} from '../../cluster/snapshot.ts';
+import {duration} from '../../text/duration.ts';
 import type {Survivor} from './survivors.ts';
 
 /**
@@ -24,6 +26,18 @@ export function doubtAboutCommits(survivors: readonly Survivor[], lostNode: stri
     ({synchronousCommit}) => !['on', 'remote_apply', 'remote_write'].includes(synchronousCommit),
   );
   return weak && `synchronous_commit is ${weak.synchronousCommit}, so commits did not wait for a standby`;
+}
+
+/** What a survivor has after the loss of several VMs. Nothing proves then that it has every commit, because those VMs could continue without it. */
+export function whatSurvives({node, role, record}: Survivor, reading: PostgresReading | undefined): string {
+  const {container} = node;
+  const recorded = record?.members.find(({name}) => name === container)?.reportedState;
+  // A primary that has lost its monitor and its standbys stops by itself.
+  if (reading?.inRecovery === false || (role === 'demote_timeout' && recorded === 'primary'))
+    return `${container} was the primary, and lacks commits only if the lost VMs have promoted another node`;
+  const age = reading?.replayAgeSeconds;
+  const newest = age === undefined ? '' : `; its newest commit is ${duration(age)} old`;
+  return `${container} may lack the last commits, because they did not have to wait for it${newest}`;
 }
 
 export type EndOfWal = {timeline: number; lsn: Lsn};

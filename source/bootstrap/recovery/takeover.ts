@@ -11,6 +11,7 @@ import {fewNames} from '../../text/words.ts';
 import type {BootstrapWork} from '../apply/inspect-hosts.ts';
 import type {DesiredNode} from '../files/desired-cluster.ts';
 import {gateValues} from '../files/gate-script.ts';
+import type {LostVm} from './loss.ts';
 import {clearingSteps, dockerOf, hostStep, noteSteps, readingOf, together} from './recovery-steps.ts';
 import {onNodeFiles, type Survivor} from './survivors.ts';
 import {type EndOfWal, newestOf, parseEndOfWal} from './takeover-rules.ts';
@@ -24,8 +25,36 @@ export function runningPrimaries(seen: Hosts, survivors: readonly Survivor[]): r
   return survivors.filter(({node, role}) => primaryRoles.includes(role) && readingOf(seen, node)?.inRecovery === false);
 }
 
-/** The steps that leave one survivor as the primary, and choose the VM of the new monitor. `note` already has the lost VM. */
-export function takeoverSteps(work: BootstrapWork, survivors: readonly Survivor[], note: ClusterNote): readonly Step[] {
+/** The steps that give VMs up, leave one survivor as the primary, and choose the VM of the new monitor. `note` already has the lost VMs. */
+export function takeoverSteps(
+  work: BootstrapWork,
+  lost: readonly LostVm[],
+  survivors: readonly Survivor[],
+  note: ClusterNote,
+): readonly Step[] {
+  const seen = work.adapters.snapshot();
+  const nodes = survivors.map(({node}) => node);
+  return [
+    // From here on a lost VM fences itself if it comes back, and only a recovery may change the cluster.
+    ...noteSteps(
+      work,
+      nodes.filter(node => readingOf(seen, node) !== undefined),
+      `note the loss of ${lost.map(({host}) => host).join(' and ')}`,
+      note,
+    ),
+    ...lost.flatMap(({host}) => fencingSteps(work, seen, host)),
+    ...withoutMonitorSteps(work, survivors, chosen =>
+      monitorPlaceSteps(work, nodes, chosen, {...note, serial: note.serial + 1}),
+    ),
+  ];
+}
+
+/** The steps after which no survivor listens to the old monitor, and one of them is the primary. */
+export function withoutMonitorSteps(
+  work: BootstrapWork,
+  survivors: readonly Survivor[],
+  afterPromotion: (primary: DesiredNode) => readonly Step[],
+): readonly Step[] {
   const seen = work.adapters.snapshot();
   const nodes = survivors.map(({node}) => node);
   const [primary] = runningPrimaries(seen, survivors);
@@ -37,8 +66,6 @@ export function takeoverSteps(work: BootstrapWork, survivors: readonly Survivor[
   const staying = primary === undefined ? [] : [primary, ...followers];
   const detached = survivors.filter(each => !staying.includes(each));
   const ends = new Map<DesiredNode, EndOfWal>();
-  const afterPromotion = (chosen: DesiredNode) =>
-    monitorPlaceSteps(work, nodes, chosen, {...note, serial: note.serial + 1});
   const choice: Step = {
     ...hostStep(nodes[0]?.host ?? '', 'choose the node with the newest WAL', []),
     async work() {
@@ -55,15 +82,7 @@ export function takeoverSteps(work: BootstrapWork, survivors: readonly Survivor[
   };
   const leave = `set -e\n${programText('recovery/leave-monitor.sh')}! grep -qx pg_autoctl /proc/1/comm || pg_autoctl reload`;
   return [
-    // From here on the lost VM fences itself if it comes back, and only a recovery may change the cluster.
-    ...noteSteps(
-      work,
-      nodes.filter(node => readingOf(seen, node) !== undefined),
-      `note that ${work.cluster.monitor.host} is lost`,
-      note,
-    ),
-    ...fencingSteps(work, seen),
-    ...together(staying.map(({node}) => inNode(work, node, 'continue without the lost monitor', leave))),
+    ...together(staying.map(({node}) => inNode(work, node, 'continue without the old monitor', leave))),
     ...(primary === undefined || followers.length > 0
       ? []
       : [singleStep(work, primary.node, `let ${primary.node.container} commit without a standby`)]),
@@ -77,8 +96,7 @@ function inNode(work: BootstrapWork, {host, container}: DesiredNode, title: stri
 }
 
 /** In a network partition, pgaf may still reach the VM that the others have lost. */
-function fencingSteps(work: BootstrapWork, {hosts}: Hosts): readonly Step[] {
-  const {host} = work.cluster.monitor;
+function fencingSteps(work: BootstrapWork, {hosts}: Hosts, host: string): readonly Step[] {
   const lost = hosts.find(({name}) => name === host);
   const {containers, link, node, monitor} = lost ?? {};
   const names = ((current(link) && current(containers)) ?? [])
@@ -120,7 +138,7 @@ function detachSteps(
   });
   return [
     ...onEach(`stop ${names}`, (docker, {node}) => [...docker, 'stop', '-t', '15', node.container]),
-    ...onEach(`detach ${names} from the lost VM`, (docker, each) =>
+    ...onEach(`detach ${names} from the old monitor`, (docker, each) =>
       onNodeFiles(docker, each, programText('recovery/detach.sh', gateValues)),
     ),
     ...onEach(`start ${names}`, (docker, {node}) => [...docker, 'start', node.container]),
@@ -141,7 +159,7 @@ function singleStep(work: BootstrapWork, node: DesiredNode, title: string): Step
   };
 }
 
-/** Chooses a standby's VM for the monitor. It may have had the monitor once, whose data would now be wrong. */
+/** Chooses a standby's VM for the monitor. It may have the old monitor, or have had one, whose data would now be wrong. */
 function monitorPlaceSteps(
   work: BootstrapWork,
   nodes: readonly DesiredNode[],

@@ -1,5 +1,6 @@
+import {clusterNoteOf} from '../readings/cluster-note.ts';
 import {current, problemOf} from '../sample.ts';
-import type {HostSnapshot, Snapshot} from '../snapshot.ts';
+import type {HostSnapshot, PostgresReading, Snapshot} from '../snapshot.ts';
 import {unanswered} from './gone-machine.ts';
 import type {Group, GroupNode} from './group.ts';
 import {canBePromoted, isSoundStandby} from './tolerance.ts';
@@ -57,6 +58,10 @@ function acknowledges(node: GroupNode): boolean {
 /** An idle primary sends a message to its standbys every 15 s. */
 const heardSeconds = 20;
 
+export function hearsItsPrimary({receiverStatus, receiverSilentSeconds = 0}: PostgresReading): boolean {
+  return receiverStatus === 'streaming' && receiverSilentSeconds < heardSeconds;
+}
+
 /** Whether the monitor's VM is silent, and the nodes on all other VMs show that they have lost it too. This needs no earlier reading. */
 export function survivorsHaveLost({hosts, monitor}: Snapshot, host: HostSnapshot): boolean {
   const [link, problem] = [problemOf(host.link), problemOf(monitor)];
@@ -65,12 +70,29 @@ export function survivorsHaveLost({hosts, monitor}: Snapshot, host: HostSnapshot
   const others = hosts.filter(each => each !== host && each.node !== undefined);
   const readings = others.flatMap(({postgres}) => current(postgres) ?? []);
   if (host.node === undefined || readings.length === 0 || readings.length < others.length) return false;
-  const streaming = readings.filter(
-    ({receiverStatus, receiverSilentSeconds = 0}) =>
-      receiverStatus === 'streaming' && receiverSilentSeconds < heardSeconds,
-  ).length;
+  const streaming = readings.filter(hearsItsPrimary).length;
   const primary = readings.find(({inRecovery}) => !inRecovery);
   return primary === undefined
     ? streaming === 0
     : primary.replication.filter(({nodeId}) => nodeId !== undefined).length <= streaming;
+}
+
+/**
+ * Two or more VMs that are unreachable or empty, if the rest cannot continue without a person: the monitor is among them, or only its VM is left.
+ * Otherwise none. A VM that an earlier recovery has given up does not count.
+ */
+export function lostTogether(snapshot: Pick<Snapshot, 'hosts'>): readonly HostSnapshot[] {
+  const {lost, isRecovering} = clusterNoteOf(snapshot);
+  const members = snapshot.hosts.filter(({node, monitor}) =>
+    node === undefined ? monitor !== undefined : isRecovering || lost.every(each => each.node !== node.container),
+  );
+  const absent = members.filter(isUnreachableOrEmpty);
+  const [left, second] = members.filter(host => !absent.includes(host));
+  const isStuck = absent.some(({monitor}) => monitor !== undefined) || second === undefined;
+  return absent.length > 1 && left?.node !== undefined && isStuck ? absent : [];
+}
+
+function isUnreachableOrEmpty({link, containers, node, monitor}: HostSnapshot): boolean {
+  const servers = [node?.container, monitor?.container];
+  return problemOf(link) !== undefined || current(containers)?.some(({name}) => servers.includes(name)) === false;
 }

@@ -1,3 +1,4 @@
+import {lostTogether} from '../analysis/machine-loss.ts';
 import type {MonitorReachability} from '../analysis/monitor-reachability.ts';
 import {isCreatedByPgaf} from '../readings/own-container.ts';
 import {current} from '../sample.ts';
@@ -30,13 +31,21 @@ export function startMonitor({host, isGone, isAllStopped}: MonitorReachability):
   return startRemedy(container, host, name);
 }
 
-/** What helps if the monitor's VM stays away. `pgaf recover` needs all other VMs, with containers that pgaf has created. */
-export function withoutMonitorMachine({hosts}: Snapshot): Remedy {
-  const isPossible = hosts.every(
-    ({node, monitor, containers}) =>
-      node === undefined ||
-      monitor !== undefined ||
-      isCreatedByPgaf(current(containers)?.find(({name}) => name === node.container)),
-  );
-  return isPossible ? inCase(actionMove('recover')) : ':explain R60';
+/** What helps if the monitor's VM stays away. `pgaf recover` needs containers that pgaf has created. */
+export function withoutMonitorMachine(snapshot: Snapshot): Remedy {
+  const isPossible = snapshot.hosts.every(host => host.monitor !== undefined || hasNoForeignNode(host));
+  return withoutLostMachines(snapshot) ?? (isPossible ? inCase(actionMove('recover')) : ':explain R60');
+}
+
+/** What helps if several VMs stay away. Undefined if `pgaf recover` is not the way. */
+export function withoutLostMachines(snapshot: Snapshot): Remedy | undefined {
+  const lost = lostTogether(snapshot);
+  if (lost.length === 0 || !snapshot.hosts.every(host => lost.includes(host) || hasNoForeignNode(host)))
+    return undefined;
+  const recover = inCase(actionMove('recover', undefined, {options: ['vm-is-off']}));
+  return advice`turn ${lost.map(({name}) => name).join(' and ')} off at your provider, then ${recover}`;
+}
+
+function hasNoForeignNode({node, containers}: HostSnapshot): boolean {
+  return node === undefined || isCreatedByPgaf(current(containers)?.find(({name}) => name === node.container));
 }

@@ -31,7 +31,7 @@ export type BootstrapOrder = BootstrapChoices & {
   database?: string | undefined;
   /** A node that the configuration has to describe. */
   addedNode?: string | undefined;
-  /** The cluster continues without the monitor's VM. `vmIsOff`: the user states that it is off. */
+  /** The cluster continues without its lost VMs. `vmIsOff`: the user states that they are off. */
   recover?: boolean;
   vmIsOff?: boolean;
   /** The name of the work in its dialog and in the lock. */

@@ -7,7 +7,7 @@ import {loadConfiguration, ownPlaces} from '../../config/load-configuration.ts';
 import {withMonitorMoved} from '../../config/moved-monitor.ts';
 import type {BootstrapOrder} from './bootstrap-work.ts';
 
-/** The action for an order that concerns a lost VM of the monitor; undefined for any other order. `config` is the file that the user has named. */
+/** The action for an order that concerns a lost VM; undefined for any other order. `config` is the file that the user has named. */
 export function recoveryAction(
   work: ChangingWork,
   {recover, vmIsOff = false, replace}: BootstrapOrder,

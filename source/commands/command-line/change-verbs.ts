@@ -80,8 +80,8 @@ export const changeVerbs = {
   ),
   recover: verb(
     'recover [--vm-is-off]',
-    "continue without the monitor's VM: promote a standby if needed, and create a new monitor",
-    {vmIsOff: toggle('you state that the VM is off, and accept that commits may be lost')},
+    "continue without the monitor's VM, or two VMs: promote a standby if needed, create a monitor",
+    {vmIsOff: toggle('you state that each lost VM is off, and accept that commits may be lost')},
     ['pgaf recover --dry-run', 'see whether a commit would be lost'],
     ['pgaf recover'],
   ),

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Prints facts about a surviving node, from its files and its network. Arguments: the configured address of the lost VM, then its ports.
+# Prints facts about a surviving node, from its files and its network. Four arguments for each lost server: `monitor` or `node`, its container,
+# its configured address and its port.
 configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"
 state_file="$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.state"
 members="$HOME/${MEMBERS_RECORD}"
@@ -19,10 +20,13 @@ if [ -f "$members" ]; then
   echo "contact-at $(od -An -tu8 -j48 -N8 "$state_file" | tr -d ' ')"
 fi
 
-address=$(sed -n 's/^monitor *=.*@\[\{0,1\}\([^]/]*\)\]\{0,1\}:[0-9]*\/.*/\1/p' "$configuration")
-echo "monitor-address ${address:=$1}"
-shift
-for port do
-  { pg_isready -q -t 3 -h "$address" -p "$port"; [ $? -gt 1 ] || echo "answers $port"; } &
+while [ $# -gt 0 ]; do
+  case $1 in
+  monitor) address=$(sed -n 's/^monitor *=.*@\[\{0,1\}\([^]/]*\)\]\{0,1\}:[0-9]*\/.*/\1/p' "$configuration") ;;
+  *) address=$(awk -F '|' -v "name=$2" '$1 == name {print $2}' "$members" 2>/dev/null) ;;
+  esac
+  echo "address $2 ${address:=$3}"
+  { pg_isready -q -t 3 -h "$address" -p "$4"; [ $? -gt 1 ] || echo "answers $2"; } &
+  shift 4
 done
 wait

@@ -1,15 +1,18 @@
 import {fewNames} from '../../../text/words.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
+import {hearsItsPrimary, lostTogether} from '../../analysis/machine-loss.ts';
 import {beganWords, outagesInForce} from '../../analysis/planned-outage.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
+import {staleReportSeconds} from '../../analysis/writable.ts';
 import type {Found} from '../../assessment.ts';
 import {clusterClock} from '../../cluster-clock.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {clusterNoteOf} from '../../readings/cluster-note.ts';
 import {actionMove, advice, inCase} from '../../remedies/remedy.ts';
+import {withoutLostMachines} from '../../remedies/start-remedy.ts';
 import {current} from '../../sample.ts';
 
-/** Reports the VMs that an operator has taken out or given up, and those that need a reboot. */
+/** Reports the VMs that an operator has taken out, has given up or may have to give up, and those that need a reboot. */
 export function absenceFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   const writesWork = situations.every(
     ({group, blocked}) => group.primary?.proof.writable === true && blocked === undefined && group.open.length < 2,
@@ -22,6 +25,7 @@ export function absenceFindings(evidence: Evidence, situations: readonly GroupSi
     ...recovery(evidence, writesWork).map(({kind = 'absent-on-purpose', ...found}) =>
       hasSplitBrain ? found : {...found, kind},
     ),
+    ...(writesWork ? [] : severalLost(evidence)),
     ...reboots(evidence),
   ];
 }
@@ -70,7 +74,7 @@ function recovery({snapshot, nodeOn}: Evidence, writesWork: boolean): readonly F
       severity: 'warning',
       node: nodeOn(host)?.name ?? null,
       hosts: [host.name],
-      title: `${host.name} was lost with the monitor, and is not a member again`,
+      title: `${host.name} was lost, and is not a member again`,
       evidence: ['until it is, the cluster has one standby fewer'],
       remedy:
         current(host.link) === undefined
@@ -78,6 +82,30 @@ function recovery({snapshot, nodeOn}: Evidence, writesWork: boolean): readonly F
           : advice`${host.name} answers. Let it join, which keeps its old data: ${replace}`,
     };
   });
+}
+
+/** That pgaf reaches none of these VMs is not enough: the nodes and the monitor must have lost them too. */
+function severalLost({snapshot, monitor, nodes}: Evidence): readonly Found[] {
+  const recover = withoutLostMachines(snapshot);
+  if (recover === undefined) return [];
+  const lost = lostTogether(snapshot);
+  const isHeard = nodes.some(({host, postgres, reportAge}) =>
+    lost.some(each => each === host)
+      ? monitor?.current === true && (reportAge ?? 0) < staleReportSeconds
+      : postgres !== undefined && hearsItsPrimary(postgres),
+  );
+  if (isHeard) return [];
+  const names = lost.map(({name}) => name).join(' and ');
+  return [
+    {
+      code: 'R60',
+      severity: 'warning',
+      node: null,
+      title: `${names} are unreachable or empty, and the rest does not continue without them`,
+      evidence: ['commits that only they have are lost if the cluster continues without them'],
+      remedy: advice`Bring them back if you can, which loses nothing. Only if they are lost for good: ${recover}. Then \`pgaf replace-node\` rebuilds each of their nodes`,
+    },
+  ];
 }
 
 function reboots({snapshot}: Evidence): readonly Found[] {
@@ -100,14 +128,15 @@ export const absenceCodes = [
     code: 'R60',
     topic: 'monitor',
     symptoms: ['monitorDown'],
-    name: "the monitor's VM is lost",
+    name: "the monitor's VM is lost, or two VMs are",
     meaning:
-      'Without the monitor no standby is promoted. `pgaf recover` promotes the survivor with the newest WAL if the primary was lost too, and creates a new monitor. The finding stays until the lost VM, or an empty one, is a member again.',
-    effect: 'After the recovery writes work, with one standby fewer.',
+      'No standby is promoted without the monitor, or as the last of three nodes. `pgaf recover` promotes the survivor with the newest WAL if the primary was lost too, and creates a new monitor. The finding stays until each lost VM, or an empty one, is a member again.',
+    effect: 'After the recovery writes work, with one standby fewer for each lost VM.',
     whatToDo: [
       'If pgaf has created the cluster: `pgaf recover`, and later `pgaf replace-node NODE`',
+      'If two VMs are lost for good: turn them off, then `pgaf recover --vm-is-off`. Commits that only they had are lost',
       'If only the data of the monitor is lost: `pgaf rebuild-monitor`',
-      'In another cluster, or if two VMs are lost: make sure that the lost VMs stay off, and take the node with the highest timeline and LSN. Commits that it lacks are lost',
+      'In another cluster: make sure that the lost VMs stay off, and take the node with the highest timeline and LSN. Commits that it lacks are lost',
       'In the container of that node: `pg_autoctl disable monitor --force`, then `PG_AUTOCTL_DEBUG=1 pg_autoctl do fsm assign single`',
       'pg_auto_failover 2.3 has `manual fsm` in place of `do fsm`. That was never tried, and `pgaf recover` refuses this version',
     ],

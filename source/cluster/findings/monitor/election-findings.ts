@@ -19,6 +19,7 @@ import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {bringAllBack, bringBack} from '../../remedies/bring-back.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
 import {actionMove, advice, asSentence, inCase, joinRemedies, onHost, type Remedy} from '../../remedies/remedy.ts';
+import {withoutLostMachines} from '../../remedies/start-remedy.ts';
 import {canTakeWrites} from '../../replication-state.ts';
 import {problemOf} from '../../sample.ts';
 import {nextStandbyLoss} from '../../verdict/fatal-loss.ts';
@@ -52,7 +53,7 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
           node: first?.name ?? null,
           title: `${noPrimary}the election waits for ${names}, which ${election.missing.length === 1 ? 'does' : 'do'} not report`,
           evidence: [...words, ...election.missing.flatMap(node => nodeFacts(evidence, node))],
-          remedy: advice`${asSentence(bringAllBack(evidence, election.missing))}. The election completes once ${election.missing.length === 1 ? 'it reports' : 'they report'}. Only if ${names} ${election.missing.length === 1 ? 'is' : 'are'} lost for good: ${joinRemedies(election.missing.map(forceDrop), ', ')}, which loses the commits that only ${names} had`,
+          remedy: advice`${asSentence(bringAllBack(evidence, election.missing))}. The election completes once ${election.missing.length === 1 ? 'it reports' : 'they report'}. Only if ${names} ${election.missing.length === 1 ? 'is' : 'are'} lost for good: ${withoutLostMachines(evidence.snapshot) ?? joinRemedies(election.missing.map(forceDrop), ', ')}, which loses the commits that only ${names} had`,
         },
       ];
     }
