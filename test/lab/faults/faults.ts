@@ -1,6 +1,15 @@
 import {setLoad} from '../clients/load.ts';
 import {userKey} from '../machines/keys.ts';
-import {bootMachine, cutPower, firstProcess, networkOf, replaceDisk, runInside} from '../machines/machine.ts';
+import {
+  bootMachine,
+  cutPower,
+  firstProcess,
+  networkOf,
+  replaceDisk,
+  restoreSnapshot,
+  runInside,
+  takeSnapshot,
+} from '../machines/machine.ts';
 import {portOf} from '../machines/network.ts';
 import {labDirectory} from '../places.ts';
 import {machinesOf, type Plan} from '../plan.ts';
@@ -22,6 +31,8 @@ export const faults: readonly Fault[] = [
   {name: 'poweroff', parameters: 'HOST', effect: 'cuts the power of a machine', inject: powerOff},
   {name: 'poweron', parameters: 'HOST', effect: 'boots it again', inject: powerOn},
   {name: 'wipe', parameters: 'HOST', effect: 'cuts its power and gives it an empty disk', inject: wipe},
+  {name: 'snapshot', parameters: 'HOST', effect: 'cuts its power and copies its disk', inject: snapshot},
+  {name: 'revert', parameters: 'HOST', effect: 'cuts its power and gives it that copy, once', inject: revert},
   {
     name: 'partition',
     parameters: 'HOST [HOST]',
@@ -94,6 +105,16 @@ async function powerOn(plan: Plan, host?: string): Promise<void> {
 async function wipe(plan: Plan, host?: string): Promise<void> {
   await powerOff(plan, host);
   await replaceDisk(plan, machineNamed(plan, host), await userKey(labDirectory(plan.name)));
+}
+
+async function snapshot(plan: Plan, host?: string): Promise<void> {
+  await powerOff(plan, host);
+  await takeSnapshot(plan, machineNamed(plan, host));
+}
+
+async function revert(plan: Plan, host?: string): Promise<void> {
+  await powerOff(plan, host);
+  await restoreSnapshot(plan, machineNamed(plan, host));
 }
 
 async function partition(plan: Plan, host?: string, other?: string): Promise<void> {

@@ -93,6 +93,23 @@ export async function replaceDisk(plan: Plan, index: number, authorizedKey: stri
   await prepareDisk(plan, index, authorizedKey);
 }
 
+/** Copies the disk of a powered-off machine. The copy replaces an earlier one. */
+export async function takeSnapshot(plan: Plan, index: number): Promise<void> {
+  const [disk, snapshot] = [diskDirectory(plan, index), snapshotDirectory(plan, index)];
+  await untilUnmounted(disk);
+  rmSync(snapshot, {recursive: true, force: true});
+  await must(['cp', '-a', '--one-file-system', '--reflink=auto', disk, snapshot], {timeout: 300_000});
+}
+
+/** Makes that copy the disk of a powered-off machine. */
+export async function restoreSnapshot(plan: Plan, index: number): Promise<void> {
+  const [disk, snapshot] = [diskDirectory(plan, index), snapshotDirectory(plan, index)];
+  if (!existsSync(snapshot)) throw new Error(`${hostName(plan, index)} has no snapshot`);
+  await untilUnmounted(disk);
+  rmSync(disk, {recursive: true, force: true});
+  renameSync(snapshot, disk);
+}
+
 /** The process number, as this machine sees it, of a running machine's first process. */
 export function firstProcess(lab: string, index: number): number | undefined {
   const outer = leader(lab, machineName(index));
@@ -258,6 +275,10 @@ function hostsFile(plan: Plan, own: number): string {
 
 export function diskDirectory(plan: Plan, index: number): string {
   return join(stateDirectory(plan.name), machineName(index));
+}
+
+function snapshotDirectory(plan: Plan, index: number): string {
+  return `${diskDirectory(plan, index)}.snapshot`;
 }
 
 function etcDirectory(plan: Plan, index: number): string {
