@@ -3,6 +3,7 @@ import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
 import {gateScript} from '../../source/bootstrap/files/gate-script.ts';
+import {emptyNote, nextNoteText} from '../../source/cluster/readings/cluster-note.ts';
 import {gatePath, gateRevision} from '../../source/cluster/readings/own-container.ts';
 import {gateRevisionLine, parseGateRevision, parseRepairs, repairsLine} from '../../source/docker/gate-facts.ts';
 import {EntryReader} from '../../source/logs/parsing/entry-reader.ts';
@@ -54,11 +55,12 @@ type Fault = {
 
 /** Only this node reports to its monitor, and commits wait on it. The other node gives this answer. */
 const alone =
-  (answer: string): Fault['stage'] =>
+  (answer: string, thirdHost?: string): Fault['stage'] =>
   ({monitorSays, program}) => {
     program('pg_ctl', '');
     const members = "echo 'pg_node1|vm1|1|secondary|secondary|1|f'; echo 'pg_node2|vm2|1|primary|primary|1|t'";
-    monitorSays({number_sync_standbys: members, isCleared: answer, SyncRep: 'echo 3'});
+    const third = thirdHost === undefined ? '' : `; echo 'pg_node3|${thirdHost}|1|secondary|secondary|1|f'`;
+    monitorSays({number_sync_standbys: members + third, isCleared: answer, SyncRep: 'echo 3'});
   };
 
 const faults: Readonly<Record<string, Fault>> = {
@@ -133,6 +135,18 @@ test('a node that a recovery has replaced stops once, also while the repairs are
   const container = stagedContainer();
   alone('echo t')(container);
   expect(container.check(2, {PGAF_REPAIRS: 'off'}).signals).toBe('-TERM 1\n');
+});
+
+test.each([
+  ['an old note, and this node has a newer one', 9, ['t|3', 'timeout expired'], ''],
+  ['an old note, and a third node has a newer one', 2, ['t|3', 'f|10'], ''],
+  ['the newest note', 9, ['t|10', 'f|3'], '-TERM 1\n'],
+  ['a note as new as that of this node', 3, ['t|3', 'f|'], '-TERM 1\n'],
+])('the highest serial decides about the fencing if a node is called lost by %s', (_, serial, answers, signals) => {
+  const container = stagedContainer();
+  alone(`case $* in *vm1*) echo '${answers[0]}';; *) echo '${answers[1]}';; esac`, 'vm3')(container);
+  container.write('data/postgresql.auto.conf', `pgaf.note = '${nextNoteText({...emptyNote, serial: serial - 1})}'\n`);
+  expect(container.check(1, {PGAF_REPAIRS: 'off'}).signals).toBe(signals);
 });
 
 test.each([0, 9, 32_793])('pg_autoctl is found by its semaphore %i among those that killed commands have left', own => {
@@ -226,7 +240,7 @@ test('the manual lists every repair', () => {
 test('a changed script has a new revision, or running clusters would not get it', () => {
   const commands = gateScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([3, 'ce1fd6307583']);
+  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([4, '32df31015967']);
 });
 
 test.each([

@@ -46,7 +46,8 @@ export function withLostVms(
     }));
   if (machines.length === 0) return note;
   return {
-    serial: note.serial,
+    // The note must outrank those that only the lost VMs have got, or they would not fence themselves.
+    serial: Math.max(note.serial, Math.floor(at / 1000)),
     outages: [],
     lost: [...note.lost, ...machines],
     isRecovering: true,

@@ -1,6 +1,6 @@
 import type {Check} from '../../actions/action.ts';
 import {check, warning} from '../../actions/checks/check.ts';
-import {isOutdatedGate} from '../../cluster/readings/own-container.ts';
+import {lacksFencing} from '../../cluster/readings/own-container.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
@@ -85,7 +85,7 @@ export function lossChecks(
     second === undefined ? ['has', 'is', 'it', 'it still runs'] : ['have', 'are', 'them', 'they still run'];
   const answers =
     second === undefined && current(seen.hosts.find(({name}) => name === only?.host)?.containers) !== undefined;
-  const isOutdated = seen.hosts.some(({nodeDisk}) => isOutdatedGate(current(nodeDisk)?.gateRevision));
+  const isOutdated = seen.hosts.some(({nodeDisk}) => lacksFencing(current(nodeDisk)?.gateRevision));
   return [
     isLost,
     (vmIsOff ? warning : check)('commits', doubt === undefined, 'no acknowledged commit is lost', doubt ?? proof, {

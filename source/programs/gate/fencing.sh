@@ -16,24 +16,28 @@ SQL
 
 no_other_node_reports() { awk -F '|' -v "me=$PGAF_NAME" '$1 != me && $7 == "t" {exit 1}' "$members"; }
 
-# Prints one line for each other node: t if it knows this node as lost, otherwise f or the error.
+# Prints one line for each other node: `t|SERIAL` if its note has this node as lost, otherwise `f|SERIAL` or the error.
 ask_other_nodes() {
   [ -f "$members" ] || return 0
   while IFS='|' read -r name host port _; do
     [ "$name" != "$PGAF_NAME" ] || continue
     PGCONNECT_TIMEOUT=2 timeout 10 psql -w -h "$host" -p "$port" -U pgautofailover_replicator -d postgres -X -A -t -q -v "me=$PGAF_NAME" 2>&1 <<'SQL' | head -n 1 &
-select (nullif(current_setting('${NOTE_PARAMETER}', true), '')::jsonb -> 'lost'
-  @> jsonb_build_array(jsonb_build_object('node', :'me', 'isCleared', false))) is true
+select (note -> 'lost' @> jsonb_build_array(jsonb_build_object('node', :'me', 'isCleared', false))) is true, note -> 'serial'
+  from (select nullif(current_setting('${NOTE_PARAMETER}', true), '')::jsonb as note) as own
 SQL
   done <"$members"
 }
 
+# The note with the highest serial counts, also if it is this node's own. A VM that was restored from a snapshot has an old one.
 is_replaced() {
   answers=$(ask_other_nodes)
-  echo "$answers" | grep -qx t
+  own_serial=$(sed -n 's/^${NOTE_PARAMETER} = .*"serial":\([0-9]*\).*/\1/p' "$PGDATA/postgresql.auto.conf" 2>/dev/null)
+  printf '%s\nf|%s\n' "$answers" "$own_serial" | grep -E '^[tf](\||$)' | sort -t '|' -k 2,2n -k 1,1 | tail -n 1 | grep -q '^t'
 }
 
 wait_while_fenced() {
+  # The mark is about the data, so a reclone ends it.
+  [ -e "$PGDATA/PG_VERSION" ] || rm -f "$fenced"
   [ -e "$fenced" ] || is_replaced || return 0
   touch "$fenced"
   say "ERROR: this node is fenced, because the cluster has continued without it: pgaf replace-node $PGAF_NAME"
