@@ -69,6 +69,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
       boot: {value: {id: '', at: 0, needsReboot: true}, at: 0, source: 'test'},
     })),
   },
+  'outdated-monitor': {steps: [], seen: withRow('pg_node1', {assignedState: 'secondary'})},
   R60: {steps: [], seen: withNote({isRecovering: true})},
   R20: {
     steps: ['5 kill-keeper pg_node1', '5 partition vm1 vm2', '5 partition vm1 vm3'],

@@ -1,3 +1,4 @@
+import {primaryUnknownToMonitor} from '../../cluster/analysis/outdated-monitor.ts';
 import {upgradeUnderWay} from '../../cluster/analysis/upgrade.ts';
 import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
 import type {Availability, Request, Situation} from '../action.ts';
@@ -30,6 +31,8 @@ export function isNotReadOnly(situation: Situation): Availability {
 
 export function monitorAnswers(situation: Situation): Availability {
   if (monitorHost(situation) === undefined) return unavailable('the configuration has no monitor');
+  if (primaryUnknownToMonitor(situation.snapshot) !== undefined)
+    return unavailable('the monitor is outdated, and does not know the primary: :rebuild-monitor replaces it');
   return monitorOf(situation) === undefined ? unavailable('the monitor is not reachable') : available;
 }
 

@@ -1,3 +1,4 @@
+import {primaryUnknownToMonitor} from '../../cluster/analysis/outdated-monitor.ts';
 import {beganWords, outagesInForce} from '../../cluster/analysis/planned-outage.ts';
 import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
@@ -6,7 +7,7 @@ import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {failedCheck, type HostCheck, warned} from './host-check.ts';
 
-/** A bootstrap would take a planned outage back, and would start what an unfinished recovery has given up. */
+/** A bootstrap would take a planned outage back, would start what an unfinished recovery has given up, and would believe an outdated monitor. */
 export function absenceChecks(
   {monitor, nodes}: DesiredCluster,
   snapshot: Pick<Snapshot, 'hosts' | 'monitor'>,
@@ -22,6 +23,17 @@ export function absenceChecks(
         'no recovery is in progress',
         'a recovery runs now, or was interrupted',
         '`pgaf recover` resumes it',
+      ),
+    ];
+  const overlooked = primaryUnknownToMonitor(snapshot);
+  if (overlooked !== undefined)
+    return [
+      failedCheck(
+        monitor.host,
+        'outdated-monitor',
+        'the monitor knows the primary',
+        `the monitor is outdated: it does not know that the primary is on ${overlooked.name}`,
+        '`pgaf rebuild-monitor` replaces it',
       ),
     ];
   // These two may be what ends an outage that has gone wrong.

@@ -182,11 +182,13 @@ export function serverSurveyOf(
 /** Whether the plan creates this server first. Other servers that do not answer wait for the next plan. New standbys copy the primary's settings. */
 export function isToCome(
   cluster: DesiredCluster,
-  {host, container}: DesiredContainer,
+  {container}: DesiredContainer,
   {surveys, monitor}: SurveyedServers,
 ): boolean {
   if (container === cluster.monitor.container) return monitor === undefined;
-  const isCreated = surveys.find(survey => survey.host === host)?.containers.has(container) === true;
+  const isCreated = cluster.nodes.some(node =>
+    surveys.some(({host, containers}) => host === node.host && containers.has(node.container)),
+  );
   return container === cluster.nodes[0]?.container && (monitor?.nodes.length ?? (isCreated ? 1 : 0)) === 0;
 }
 

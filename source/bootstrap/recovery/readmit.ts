@@ -7,9 +7,16 @@ import {good, problemLine} from '../../outcome/outcome.ts';
 import type {ChangingWork} from '../changes/asked-changes.ts';
 import {bootstrapAction} from '../changes/bootstrap-action.ts';
 import {stepwisePlan} from '../changes/plan-action.ts';
-import {home} from '../files/compose-file.ts';
 import {completeMembers, membersOnly} from './members-only.ts';
-import {clearingSteps, hostStep, keptFolder, noteSteps, recoveryKind, recoveryPart} from './recovery-steps.ts';
+import {
+  clearingSteps,
+  hostStep,
+  keptDataLine,
+  keptFolder,
+  noteSteps,
+  recoveryKind,
+  recoveryPart,
+} from './recovery-steps.ts';
 
 /** `pgaf replace-node` for a VM that a recovery has given up, whether it has its old data or is empty. Undefined for any other node. */
 export async function proposeReadmission(whole: ChangingWork, name: string | undefined): Promise<Action | undefined> {
@@ -23,7 +30,6 @@ export async function proposeReadmission(whole: ChangingWork, name: string | und
     ? good({steps: [], keepsData: false})
     : await clearingSteps(whole, host, node, machine.at);
   const {steps = [], keepsData = false} = clearing.ok ? clearing.value : {};
-  const kept = `${home}/${keptFolder(machine.at)}`;
   const members = () => membersOnly(whole).cluster.nodes;
   const others = () => presentNote().lost.filter(each => each.node !== name);
 
@@ -36,12 +42,7 @@ export async function proposeReadmission(whole: ChangingWork, name: string | und
     }
     const joined = await completeMembers(whole, {title, rebuildMonitor: false, asked: ['storing', 'watchers']}, parts);
     if (joined.kind !== 'done') return {kind: 'failed', message: joined.message};
-    const lines = [
-      joined.message,
-      ...(keepsData
-        ? [`When you no longer need the old data, type on ${host}: docker exec ${container} rm -r ${kept}`]
-        : []),
-    ];
+    const lines = [joined.message, ...(keepsData ? [keptDataLine(node, machine.at)] : [])];
     const end = noteSteps(whole, members(), `note that ${host} is a member`, {...presentNote(), lost: others()});
     return parts.perform(recoveryPart(title, end, () => lines.join('\n')));
   };

@@ -13,6 +13,7 @@ import {programText} from '../../programs/program-text.ts';
 import type {BootstrapWork} from '../apply/inspect-hosts.ts';
 import {bootstrapAction} from '../changes/bootstrap-action.ts';
 import {bootstrapKind, stepwisePlan} from '../changes/plan-action.ts';
+import {home} from '../files/compose-file.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {problemOn} from '../survey/host/facts.ts';
@@ -21,9 +22,14 @@ import {surveyHost} from '../survey/host/host.ts';
 export const recoveryKind = {...bootstrapKind, id: 'recover', usage: 'recover', title: 'Recovery', help: ''};
 
 /** A part of a recovery, with its own entry in the audit log. */
-export function recoveryPart(title: string, steps: readonly Step[], message: () => string): Action {
+export function recoveryPart(
+  title: string,
+  steps: readonly Step[],
+  message: () => string,
+  kind = recoveryKind,
+): Action {
   return bootstrapAction(
-    recoveryKind,
+    kind,
     {
       available: mayChange,
       preflight: () => [],
@@ -79,6 +85,10 @@ export function noteSteps(
 /** The folder in a volume that keeps the data from before a recovery. */
 export function keptFolder(at: number): string {
   return `before-recovery-${new Date(at).toISOString().slice(0, 19).replaceAll(':', '')}Z`;
+}
+
+export function keptDataLine({host, container}: DesiredNode, at: number): string {
+  return `When you no longer need the old data, type on ${host}: docker exec ${container} rm -r ${home}/${keptFolder(at)}`;
 }
 
 /** Looks at a host, and returns the steps that remove a former monitor there, and a former node. They keep all data. */

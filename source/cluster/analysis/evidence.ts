@@ -5,6 +5,7 @@ import {current, latest, problemOf, type Sample} from '../sample.ts';
 import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReading, Snapshot} from '../snapshot.ts';
 import {silenceOfMachine} from './gone-machine.ts';
 import {matchNodes, type NodeMatch, sameNodeName} from './match-nodes.ts';
+import {primaryUnknownToMonitor} from './outdated-monitor.ts';
 
 /** A reading that should come once a second and is older than this is not current any more. */
 const currentForSeconds = 5;
@@ -19,10 +20,12 @@ export type Evidence = {
   nodeOn(host: HostSnapshot): NodeEvidence | undefined;
 };
 
-/** The newest reading of the monitor. `current` is false when the last attempt failed or the reading is old. */
+/** The newest reading of the monitor. `current` is false when the last attempt failed, the reading is old, or the monitor's data is. */
 export type MonitorEvidence = {
   reading: MonitorReading;
   current: boolean;
+  /** The host of the primary, if the monitor's data is from before that node became the primary. */
+  overlooks?: HostSnapshot;
   ageSeconds: number;
   /** The current time by the monitor's clock, in milliseconds since 1970. */
   time: number;
@@ -120,9 +123,11 @@ function monitorEvidence(snapshot: Snapshot, now: number): MonitorEvidence | und
   const newest = latest(snapshot.monitor);
   if (newest === undefined) return undefined;
   const ageSeconds = Math.max(0, (now - newest.at) / 1000);
+  const overlooks = primaryUnknownToMonitor(snapshot);
   return {
     reading: newest.value,
-    current: current(snapshot.monitor) !== undefined && ageSeconds <= currentForSeconds,
+    current: current(snapshot.monitor) !== undefined && ageSeconds <= currentForSeconds && overlooks === undefined,
+    ...(overlooks && {overlooks}),
     ageSeconds,
     time: newest.value.serverTime + ageSeconds * 1000,
   };

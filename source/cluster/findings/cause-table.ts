@@ -50,6 +50,8 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   // An upgrade stops, removes and holds containers on purpose, so the usual remedies would fail or do harm.
   'upgrade-under-way': {replacesAll: 'group'},
   'recovery-under-way': {replacesAll: 'group'},
+  // The other findings would take the word of the monitor, or try to reach it.
+  'outdated-monitor': {replacesAll: 'group'},
   'left-by-upgrade': {replacesAll: 'host'},
   'absent-on-purpose': {replacesAll: 'host'},
   'no-reports': {givesWayTo: {host: late}},

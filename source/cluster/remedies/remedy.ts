@@ -59,7 +59,11 @@ export const actionForms = {
 } as const;
 
 /** The commands that look at the hosts before they have a plan. Only a person starts them. */
-export const changeForms = {recover: 'recover', 'replace-node': 'replace-node NAME'} as const;
+export const changeForms = {
+  'rebuild-monitor': 'rebuild-monitor',
+  recover: 'recover',
+  'replace-node': 'replace-node NAME',
+} as const;
 
 const forms = {...actionForms, ...changeForms};
 

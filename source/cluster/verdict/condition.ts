@@ -87,6 +87,7 @@ export function assessMonitor({snapshot, monitor, now, nodeOn}: Evidence): Monit
   const place = {host: host.name, container: host.monitor.container};
   const gone = nodeOn(host)?.gone ?? silenceOfMachine(snapshot, host, {nodeId: undefined, heard: undefined}, now);
   if (gone !== null) return {...place, condition: silentFor(gone)};
+  if (monitor?.overlooks !== undefined) return {...place, condition: bad('outdated')};
   if (monitor?.current === true) return {...place, condition: good};
   if (snapshot.monitor === undefined) return {...place, condition: connecting};
   const containers = current(host.containers);

@@ -13,6 +13,10 @@ export function verdictWithoutMonitor(evidence: Evidence, situation: GroupSituat
   const away = evidence.snapshot.monitor !== undefined;
   const problem = problemOf(evidence.snapshot.monitor);
   if (problem?.kind === 'formation-unknown') return {...nothingKnown, summary: problem.message};
+  if (evidence.monitor?.overlooks !== undefined) {
+    const outdated = 'the monitor is outdated: no failover';
+    return provenByNodes(situation, outdated) ?? {...nothingKnown, summary: outdated};
+  }
   const {state, problem: hidden, host} = monitorReachability(evidence.snapshot, evidence.nodeOn);
   const seen =
     state === 'down'

@@ -2,15 +2,16 @@ import type {Action} from '../../actions/action.ts';
 import type {ChangingWork} from '../../bootstrap/changes/asked-changes.ts';
 import {proposeReadmission} from '../../bootstrap/recovery/readmit.ts';
 import {proposeRecovery} from '../../bootstrap/recovery/recover.ts';
+import {proposeMonitorRenewal} from '../../bootstrap/recovery/renew-monitor.ts';
 import {editConfiguration} from '../../config/edit-configuration.ts';
 import {loadConfiguration, ownPlaces} from '../../config/load-configuration.ts';
 import {withMonitorMoved} from '../../config/moved-monitor.ts';
 import type {BootstrapOrder} from './bootstrap-work.ts';
 
-/** The action for an order that concerns a lost VM; undefined for any other order. `config` is the file that the user has named. */
+/** The action for an order that concerns a lost VM or an outdated monitor; undefined for any other order. `config` is the file that the user has named. */
 export function recoveryAction(
   work: ChangingWork,
-  {recover, vmIsOff = false, replace}: BootstrapOrder,
+  {recover, vmIsOff = false, replace, rebuildMonitor}: BootstrapOrder,
   config: string | undefined,
   signal: AbortSignal,
 ): Promise<Action | undefined> {
@@ -23,5 +24,6 @@ export function recoveryAction(
       ? `${file} has the monitor on ${host} now.`
       : `Still to do: give \`monitor\` to ${host} in ${file}.`;
   }
-  return recover ? proposeRecovery(work, {vmIsOff, configureMonitor}, signal) : proposeReadmission(work, replace);
+  if (recover) return proposeRecovery(work, {vmIsOff, configureMonitor}, signal);
+  return rebuildMonitor ? proposeMonitorRenewal(work, signal) : proposeReadmission(work, replace);
 }

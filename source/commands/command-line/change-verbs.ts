@@ -74,7 +74,7 @@ export const changeVerbs = {
   ),
   'rebuild-monitor': verb(
     'rebuild-monitor [--rolling]',
-    'create a lost monitor again; the nodes keep running',
+    'create a lost or outdated monitor again; the nodes keep running',
     {rolling},
     ['pgaf rebuild-monitor'],
   ),

@@ -5,20 +5,52 @@ import {isOfAnotherCluster} from '../../analysis/other-cluster.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {isCreatedByPgaf} from '../../readings/own-container.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
-import {actionMove, advice, onHost, type Remedy} from '../../remedies/remedy.ts';
+import {actionMove, advice, inCase, joinRemedies, onHost, type Remedy} from '../../remedies/remedy.ts';
+import {statesOf} from '../../replication-state.ts';
 import {skewFindings} from '../hosts/clock-findings.ts';
 import {monitorAwayFindings} from './monitor-away-findings.ts';
 
-/** Reports a monitor that is away or has just started, nodes that only the monitor or the configuration knows, and clocks that differ. */
+/** Reports a monitor that is away, is outdated or has just started, nodes that only the monitor or the configuration knows, and clocks that differ. */
 export function monitorFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly Found[] {
   return [
     ...monitorAwayFindings(evidence, situations),
+    ...outdated(evidence),
     ...empty(evidence),
     ...startup(evidence),
     ...strangers(evidence),
     ...unregistered(evidence),
     ...skewFindings(evidence),
+  ];
+}
+
+function outdated({monitor, nodes, nodeOn}: Evidence): readonly Found[] {
+  const primary = monitor?.overlooks && nodeOn(monitor.overlooks);
+  if (primary === undefined) return [];
+  const {name, postgres, container} = primary;
+  const rivals = nodes.filter(node => node !== primary && isOpen(node) && node.row?.group === primary.row?.group);
+  const stops = rivals.map(
+    node =>
+      advice`. Until then, keep clients away from the old primary ${node.name}, ${inCase(onHost(node.host?.name, `docker stop ${containerWord(node)}`))}`,
+  );
+  const rebuild = isCreatedByPgaf(container) ? actionMove('rebuild-monitor') : ':explain outdated-monitor';
+  return [
+    {
+      code: 'outdated-monitor',
+      severity: 'critical',
+      node: null,
+      title: `the monitor is outdated, and does not know that ${name} is the primary: no failover`,
+      evidence: [
+        `${name} itself: primary on timeline ${postgres?.timeline ?? '?'}, and no node has a newer one`,
+        ...nodes.flatMap(({row}) =>
+          row === undefined || row.reportedState === row.assignedState
+            ? []
+            : `monitor: ${row.name} is ${statesOf(row)}`,
+        ),
+      ],
+      remedy: advice`Do not stop ${name}. Replace the monitor: ${rebuild}${joinRemedies(stops, '')}`,
+    },
   ];
 }
 
@@ -141,6 +173,21 @@ export const monitorCodes = [
       'If the monitor has lost its data: `pgaf rebuild-monitor` registers the nodes again, the primary first',
     ],
     avoid: ['Do not register a standby first: the monitor would make it the primary'],
+  },
+  {
+    code: 'outdated-monitor',
+    topic: 'monitor',
+    symptoms: ['monitorDown'],
+    name: 'the monitor has outdated data',
+    meaning:
+      "The monitor's data is from before a change of primary, as after a snapshot of its VM was restored. It assigns states that the nodes cannot reach. pgaf believes the nodes: the primary is the one with the newest timeline.",
+    effect:
+      'Writes continue while a standby follows the primary. There is no failover, and no action that needs the monitor.',
+    whatToDo: [
+      'If pgaf has created the cluster: `pgaf rebuild-monitor`',
+      'In another cluster: stop the monitor first, and create an empty one. Then register the nodes again, the primary first, with `pg_autoctl disable monitor --force` and `pg_autoctl enable monitor`',
+    ],
+    avoid: ['Do not stop the primary, and do not restart or drop a node: the monitor would act on its old data'],
   },
   {
     code: 'monitor-startup',

@@ -10,6 +10,7 @@ import {type GroupNode, reports} from '../../analysis/group.ts';
 import {refusesHealthCheck, stoppedByDesign} from '../../analysis/health-check.ts';
 import {keeperLookOf, whyKeeperHangs} from '../../analysis/hung-keeper.ts';
 import {cutOffFrom, unheardBy} from '../../analysis/network-partition.ts';
+import {isPrimaryCalledStandby, isStandbyCalled} from '../../analysis/outdated-monitor.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {isConnected, isSoundStandby} from '../../analysis/tolerance.ts';
 import {refusesSessions} from '../../analysis/writable.ts';
@@ -71,6 +72,16 @@ const impossible: Rule = (node, evidence, {group}) => {
       severity: 'warning',
       title: `${node.name} has stepped down on its own, and cannot take part in the election`,
       remedy: `Leave ${node.name} as it is. It follows the winner automatically`,
+    };
+  // A rewind is not enough: an old copy of a primary writes other WAL on a timeline that the cluster has used already.
+  const isOldCopy = isPrimaryCalledStandby(row) || isStandbyCalled(row, 'demoted');
+  const {primary} = group;
+  if (isOldCopy && primary?.proof.writable === true && (primary.postgres?.timeline ?? 0) > (row.timeline ?? 0))
+    return {
+      code: 'R41',
+      severity: 'critical',
+      title: `${node.name} has data from before a change of primary, and cannot follow ${primary.name}`,
+      remedy: advice`A restored snapshot of its VM does this. Save its data if you need it, then copy that of ${primary.name}: ${actionMove('reclone', node.name)}`,
     };
   return {
     code: 'R41',
@@ -358,6 +369,7 @@ export const nodeCodes = [
       'From wait_primary to draining: wait for primary_demote_timeout (30 s by default), the monitor then assigns another state',
       'From demote_timeout to draining: wait, the monitor assigns another state when the election has a winner',
       `From demote_timeout to wait_primary, if no other node accepts writes: correct the assigned state on the host of the monitor (if the role does not exist, with \`-u postgres\` after \`exec\`): \`docker exec MONITOR psql -d pg_auto_failover -c "update pgautofailover.node set goalstate = 'primary' where nodeid = ID"\``,
+      'If the finding says that the node has data from before a change of primary: `:reclone NODE`',
       'In any other case read the log of the node first: press `l` on its row',
     ],
     avoid: ['Do not make it the primary while another node accepts writes'],

@@ -1,6 +1,7 @@
 import type {Evidence} from '../../analysis/evidence.ts';
 import {type GroupNode, reports} from '../../analysis/group.ts';
 import {cutOffFrom} from '../../analysis/network-partition.ts';
+import {hasStandbys} from '../../analysis/outdated-monitor.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {commitsWait, synchronousReplication} from '../../analysis/synchronous.ts';
 import {isBeingDemoted} from '../../analysis/writable.ts';
@@ -94,8 +95,16 @@ function strayFindings(
     node: node.name,
     title: `${node.name} still accepts writes, although it is not the primary`,
     evidence: nodeFacts(evidence, node),
-    remedy: advice`Its commits will be lost. Stop it: ${stopCommand(node)}`,
+    remedy: isTheOnlyPrimary(node, group)
+      ? 'Do not stop it: the standbys follow it, and no other node accepts writes. Compare the states that the monitor assigns: :explain R41'
+      : advice`Its commits will be lost. Stop it: ${stopCommand(node)}`,
   }));
+}
+
+/** Whether stopping this node would stop the cluster: a standby streams from it, and the monitor's primary is a standby too. */
+function isTheOnlyPrimary(node: GroupNode, {nodes, primary}: GroupSituation['group']): boolean {
+  const isAlone = nodes.every(each => each === node || each.postgres?.inRecovery !== false);
+  return isAlone && hasStandbys(node.postgres) && primary?.postgres?.inRecovery === true;
 }
 
 function stopCommand(node: GroupNode): Move {
