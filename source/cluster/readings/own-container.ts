@@ -25,6 +25,11 @@ export function disregardsLag({gateRevision: revision = 0, repairsAreOff}: Conta
   return revision >= 4 && repairsAreOff !== true;
 }
 
+/** Whether a start script may be older than the fencing of a lost VM. */
+export function lacksFencing(revision: number | undefined): boolean {
+  return revision !== undefined && revision < 3;
+}
+
 export function isCreatedByPgaf(container: Container | undefined): boolean {
   return container?.mounts?.includes(gatePath) === true;
 }

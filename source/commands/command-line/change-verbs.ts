@@ -74,14 +74,14 @@ export const changeVerbs = {
   ),
   'rebuild-monitor': verb(
     'rebuild-monitor [--rolling]',
-    'create a lost monitor again; the nodes keep running',
+    'create a lost or outdated monitor again; the nodes keep running',
     {rolling},
     ['pgaf rebuild-monitor'],
   ),
   recover: verb(
     'recover [--vm-is-off]',
-    "continue without the monitor's VM: promote a standby if needed, and create a new monitor",
-    {vmIsOff: toggle('you state that the VM is off, and accept that commits may be lost')},
+    "continue without the monitor's VM, or two VMs: promote a standby if needed, create a monitor",
+    {vmIsOff: toggle('you state that each lost VM is off, and accept that commits may be lost')},
     ['pgaf recover --dry-run', 'see whether a commit would be lost'],
     ['pgaf recover'],
   ),
