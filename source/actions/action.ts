@@ -135,7 +135,7 @@ export type Plan = {
   confirmation: string;
   /** Old and new value of a setting. */
   change?: {what: string; from: string; to: string};
-  /** The usual duration of the action, and the time after which its outcome is reported as unknown. */
+  /** The usual duration of the action, and the time without progress of a node after which its outcome is reported as unknown. */
   usualSeconds: number;
   budgetSeconds: number;
   /** Set for a long plan whose steps have titles and their own deadlines. Its progress names the steps, not their commands. */
@@ -181,7 +181,7 @@ export type Step = {
   endsConnection?: true;
   /** The command does no harm if it runs twice. A single command of pg_autoctl or psql need not say so. */
   isRepeatable?: true;
-  /** How long the command may run, and how long `until` may wait while nothing is transferred. Without it, only the plan's budget counts. */
+  /** How long the command may run, and how long `until` may wait while no node makes progress. Without it, only the plan's budget counts. */
   deadlineSeconds?: number;
   /**
    * Does the step where one command is not enough, such as a copy between two hosts. It may return further steps, which run next. `command` is `argv`
@@ -217,7 +217,7 @@ export type StepResult = {
 };
 
 export type Progress =
-  | {state: 'pending'; waitingFor: string; transfer?: Transfer | undefined}
+  | {state: 'pending'; waitingFor: string}
   /** `endsWrites`: the action stops writes on purpose, so it does not wait for them to come back. */
   | {state: 'done'; message: string; endsWrites?: true}
   /** `listedAt`: when the list of containers was read that shows it. An older list than the command proves nothing. */

@@ -122,6 +122,7 @@ function assessNode(situation: GroupSituation | undefined, evidence: NodeEvidenc
     clients: (node.answersNow ? postgres?.activity?.connections : undefined) ?? null,
     work: (node.answersNow ? postgres?.work?.rates : undefined) ?? null,
     ...(load && {load}),
+    ...(node.progress && {progress: node.progress}),
     containerState: node.container?.state ?? null,
     containerStartedAt: node.container?.startedAt ?? null,
     containerRestarts: node.container?.restarts ?? null,

@@ -3,6 +3,7 @@ import type {FindingCode} from './codes/finding-code.ts';
 import type {FindingKind} from './codes/finding-kind.ts';
 import type {NodeLoad} from './load/node-load.ts';
 import type {Lsn} from './lsn.ts';
+import type {LookedWork} from './readings/keeper-look.ts';
 import type {RouterAssessment} from './readings/router-reading.ts';
 import type {WorkRates} from './readings/server-readings.ts';
 import type {Resource} from './readings/takers.ts';
@@ -171,9 +172,21 @@ export type NodeAssessment = {
   work: WorkRates | null;
   /** Absent while the node does not answer, and in older recordings. */
   load?: NodeLoad | undefined;
+  progress?: NodeProgress;
   containerState: string | null;
   containerStartedAt: number | null;
   containerRestarts: number | null;
   /** Worst problem between the console and this node: ssh, docker, container, psql. */
   error: Problem | null;
+};
+
+/** Long work of a node that advances. A figure is absent if its phase does not give it. */
+export type NodeProgress = {
+  phase: LookedWork['phase'] | 'catch-up';
+  doneBytes?: number;
+  totalBytes?: number;
+  bytesPerSecond?: number;
+  secondsLeft?: number;
+  /** Since it has last advanced. */
+  stillSeconds: number;
 };

@@ -10,6 +10,7 @@ import type {Delay} from './readings/delays.ts';
 import type {KeeperLook} from './readings/keeper-look.ts';
 import type {MachineReading} from './readings/machine-reading.ts';
 import type {ObjectLook} from './readings/object-look.ts';
+import type {Pace} from './readings/pace.ts';
 import type {RouterReading, RouterRefusal, RouterTraffic} from './readings/router-reading.ts';
 import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
 import type {Taker} from './readings/takers.ts';
@@ -314,6 +315,8 @@ export type PostgresReading = {
   /** Standby: seconds since the last replayed transaction's commit; grows when the primary is idle. */
   replayAgeSeconds: number | undefined;
   replayPaused: boolean;
+  /** Standby: how its replay has advanced. replay-pace.ts calculates this from consecutive readings. Absent until pgaf has seen it advance. */
+  replayPace?: Pace;
   /** On a standby: the status of the WAL receiver, and the host that it streams from. */
   receiverStatus: string | undefined;
   receiverHost: string | undefined;

@@ -2,6 +2,7 @@ import type {NewSession} from '../cluster/application/attempts.ts';
 import {withCommitStall} from '../cluster/readings/commit-stall.ts';
 import type {MachineReading} from '../cluster/readings/machine-reading.ts';
 import {withPollInterval} from '../cluster/readings/poll-interval.ts';
+import {withReplayPace} from '../cluster/readings/replay-pace.ts';
 import type {SeldomReading} from '../cluster/readings/server-readings.ts';
 import {withSlotTrends} from '../cluster/readings/slot-trend.ts';
 import {withWork} from '../cluster/readings/work-rates.ts';
@@ -127,7 +128,8 @@ export function watchPostgres(
   let closed = false;
 
   const deliver = (next: Sample<PostgresReading>) => {
-    sample = withSlotTrends(sample, withPollInterval(sample, withCommitStall(sample, withWork(sample, next))));
+    const measured = withCommitStall(sample, withWork(sample, withReplayPace(sample, next)));
+    sample = withSlotTrends(sample, withPollInterval(sample, measured));
     firstSample.resolve();
     if ('error' in next) for (const answer of questions.splice(0)) answer({ok: false, problem: next.error});
     if (!closed) listener(sample);

@@ -1,23 +1,28 @@
-import {keeperLookMark, parseKeeperLook} from '../cluster/readings/keeper-look.ts';
+import {type KeeperLook, keeperLookMark, parseKeeperLook, withEarlierLook} from '../cluster/readings/keeper-look.ts';
 import {logErrorsIn} from '../cluster/readings/log-errors.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, PostgresReading} from '../cluster/snapshot.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {dataScript} from '../docker/data-directory.ts';
-import {findStallFunction} from '../docker/keeper-stall.ts';
+import {findStallFunction, measureWorkFunction} from '../docker/keeper-stall.ts';
 import {copyMarks} from '../logs/scripts/postgres-files.ts';
 import type {AdapterClock} from '../scheduling/back-off.ts';
 import {poll} from '../scheduling/poller.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 
-/** Prints a line for `parseKeeperLook`. The password in the monitor's URI stays out of the arguments of pg_isready. */
+/**
+ * Prints a line for `parseKeeperLook`. The password in the monitor's URI stays out of the arguments of pg_isready. Between two phases of its work,
+ * pg_autoctl seems idle for a moment.
+ */
 const keeperLookLines = `
 ${findStallFunction}
-find_stall
+${measureWorkFunction}
 place=$(sed -n 's,^monitor *= *[a-z]*://\\([^/]*@\\)\\{0\\,1\\}\\([^/?]*\\).*,\\2,p' "\${XDG_CONFIG_HOME:-\${HOME:-}/.config}/pg_autoctl$data/pg_autoctl.cfg" 2>/dev/null)
 reach=-
 [ -z "$place" ] || { pg_isready -q -t 2 -d "postgresql://autoctl_node@$place/pg_auto_failover"; reach=$?; }
-echo "${keeperLookMark} \${stall:--} $idle $reach"`.trim();
+find_stall
+[ "$stall $reach" != 'idle 0' ] || { sleep 1; find_stall; }
+echo "${keeperLookMark} \${stall:--} $idle $reach $([ "\${stall:--}" != "$work" ] || measure_work 2>/dev/null)"`.trim();
 
 /**
  * Looks at pg_autoctl. Then it prints the end of startup.log and of PostgreSQL's newest log file, if they changed in the last minutes. It skips the newest log after a start that
@@ -38,7 +43,9 @@ true`.trim();
 
 /** Milliseconds to wait before reading the log. A server that is just starting, or a standby that reconnects, has logged no reason yet. */
 const patienceMs = 5000;
-const restMs = 30_000;
+/** The pause after a look that has found long work, after one at a server that went down in the last minute, and after any other. */
+const restMs = {atWork: 5000, justDown: 10_000, usual: 30_000};
+const justDownMs = 60_000;
 const deadlineMs = 6000;
 
 type LogPlace = {
@@ -74,8 +81,8 @@ export async function readServerErrors(
 }
 
 /**
- * Watches the log errors of a server that is down, or of a standby that does not stream, because only the log gives the reason. The log is read every
- * 30 s while the fault lasts. The listener gets no samples when the fault is over.
+ * Watches the log errors of a server that is down, or of a standby that does not stream, because only the log gives the reason. The log is read again
+ * and again while the fault lasts. The listener gets no samples when the fault is over.
  */
 export function watchServerErrors(
   place: LogPlace,
@@ -84,11 +91,22 @@ export function watchServerErrors(
   const {now} = place.clock;
   let since: number | undefined;
   let isKnown = false;
+  let isDown = false;
+  let look: Sample<KeeperLook> | undefined;
   const poller = poll({
     now,
     isWanted: () => since !== undefined && now() - since >= patienceMs,
-    read: signal => readServerErrors(place, signal),
-    restMs: () => restMs,
+    async read(signal) {
+      const errors = await readServerErrors(place, signal);
+      if (errors === undefined) return undefined;
+      look = errors.keeperLook && withEarlierLook(look, errors.keeperLook);
+      return {...errors, keeperLook: look};
+    },
+    restMs() {
+      const {stall, work} = current(look) ?? {};
+      if (stall === 'work' || work !== undefined) return restMs.atWork;
+      return isDown && now() - (since ?? 0) < justDownMs ? restMs.justDown : restMs.usual;
+    },
     deliver(errors) {
       // The fault may have been repaired in the meantime.
       if (errors === undefined || since === undefined) return;
@@ -99,11 +117,16 @@ export function watchServerErrors(
   return {
     see(sample) {
       since = isInTrouble(sample) ? (since ?? now()) : undefined;
+      isDown = current(sample) === undefined;
+      if (since === undefined) look = undefined;
       if (since === undefined && isKnown) listener(noTrouble);
       isKnown &&= since !== undefined;
       poller.see();
     },
-    refresh: () => poller.readWithin(0),
+    refresh() {
+      look = undefined;
+      poller.readWithin(0);
+    },
     close: poller.close,
   };
 }

@@ -169,12 +169,35 @@ describe('a container whose pg_autoctl is silent', () => {
     ['the monitor does not answer', ({monitorSays}) => monitorSays({select: 'exit 2'})],
     ['it is being promoted', ({keeperSays}) => keeperSays('prepare_promotion')],
     ['it copies data', ({addProcess}) => addProcess(60, 'pg_basebackup')],
+    [
+      'it recovers from the crash of a backend',
+      ({addProcess, program}) => {
+        addProcess(60, 'postgres', {state: 'R', title: 'postgres: startup recovering 000000010000000000000003'});
+        program('pg_isready', 'exit 1');
+      },
+    ],
     ['its disk is full', ({program}) => program('head', 'exit 1')],
   ])('keeps running if %s', (_, change) => {
     const container = stagedContainer();
     silentStandby(container);
     change(container);
     expect(container.check(5)).toEqual(nothing);
+  });
+
+  test.each<[string, Fault['stage']]>([
+    ['its copy is stopped', ({addProcess}) => addProcess(60, 'pg_basebackup', {state: 'T'})],
+    [
+      'it replays WAL and serves reads',
+      ({addProcess, program}) => {
+        addProcess(60, 'postgres', {state: 'R', title: 'postgres: startup recovering 000000010000000000000003'});
+        program('pg_isready', 'exit 0');
+      },
+    ],
+  ])('restarts although %s', (_, change) => {
+    const container = stagedContainer();
+    silentStandby(container);
+    change(container);
+    expect(container.check(5).signals).toBe(restart);
   });
 
   test('gets five checks again after a stall of the monitor', () => {
@@ -226,7 +249,7 @@ test('the manual lists every repair', () => {
 test('a changed script has a new revision, or running clusters would not get it', () => {
   const commands = gateScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([3, 'ce1fd6307583']);
+  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([4, '70efd8ea72b6']);
 });
 
 test.each([

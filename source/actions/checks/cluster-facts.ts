@@ -1,4 +1,5 @@
 import {containerAt, findContainerAt} from '../../cluster/analysis/evidence.ts';
+import type {NodeProgress} from '../../cluster/assessment.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {current, latest, problemOf} from '../../cluster/sample.ts';
 import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
@@ -219,4 +220,9 @@ function place(role: ServerLocation['role'], host: HostSnapshot, {container, por
 /** The timeouts of the monitor as they were last read, or else its defaults. */
 export function settingsOf({snapshot}: Situation): MonitorSettings {
   return latest(snapshot.monitor)?.value.settings ?? defaultMonitorSettings;
+}
+
+/** The copy, rewind or recovery of a node, while that advances. */
+export function progressOfNode({assessment}: Situation, name: string): NodeProgress | undefined {
+  return assessment.nodes.find(node => node.name === name)?.progress;
 }

@@ -14,6 +14,7 @@ import {
   nodePlaces,
   postgresOf,
   primaryOf,
+  progressOfNode,
   type ServerLocation,
 } from '../checks/cluster-facts.ts';
 import {describe} from '../checks/guards.ts';
@@ -21,7 +22,7 @@ import {lastReport} from '../checks/node-fault.ts';
 import {docker, ownerIn} from '../commands.ts';
 import {containerOfPlace, isSilent, isStopped, silentSeconds} from './leaving.ts';
 
-/** A standby that stays in one state for this many seconds without streaming is stuck, and needs help. */
+/** A standby that stays in one state for this many seconds without streaming or other progress is stuck, and needs help. */
 const stuckSeconds = 30;
 
 /**
@@ -113,8 +114,6 @@ export function joinProgress(now: Situation, place: ServerLocation): Progress {
   const primary = primaryOf(reading, node.group);
   if (isSecondary(node) && node.timeline === primary?.timeline)
     return {state: 'done', message: `${node.name} is secondary on timeline ${node.timeline}, behind ${primary.name}`};
-  if (primary !== undefined && isCopying(now, primary))
-    return {state: 'pending', waitingFor: `the base backup from ${primary.name}`};
   if (doesNotFollow(now, node))
     return {state: 'unchanged', message: whyNotFollowing(now, node, primary?.name ?? 'any node')};
   return {state: 'pending', waitingFor: `${node.name}: ${node.reportedState} -> ${node.assignedState}`};
@@ -132,12 +131,9 @@ function whyNotFollowing({assessment}: Situation, {name, reportedState}: Monitor
     : `${name} does not follow ${primary}. ${seen}. If its data has diverged (R28), copy it again: :reclone ${typedWord(name)}`;
 }
 
-function isCopying(situation: Situation, primary: MonitorNode): boolean {
-  return (postgresOf(situation, primary.name)?.activity?.baseBackups ?? 0) > 0;
-}
-
 function doesNotFollow(situation: Situation, node: MonitorNode): boolean {
   if (node.stateAgeSeconds < stuckSeconds || isSecondary(node)) return false;
+  if (progressOfNode(situation, node.name) !== undefined) return false;
   return postgresOf(situation, node.name)?.receiverStatus !== 'streaming';
 }
 

@@ -31,6 +31,8 @@ export type ActionRun = {
   /** The state changes of all nodes since the start of the run, oldest first. */
   transitions: readonly Transition[];
   waitingFor: string | undefined;
+  /** The copy, rewind or recovery of a node that the run waits for, while that advances. */
+  nodeWork?: StepRun['note'];
   /** The seconds of the outages during the run, each from its last commit. null if writes never stopped. */
   withoutWritesSeconds: number | null;
   withoutWritesBound?: Bound;

@@ -13,6 +13,7 @@ import {type ActionRun, checksOf, concernsWrites, refusalReason, type StepRun} f
 import {durableOutcome} from './durable-outcome.ts';
 import {isHeard, isListed, settleMs} from './late-readings.ts';
 import {lostMessage, watchHosts} from './lost-host.ts';
+import {nodeWorkOf} from './node-work.ts';
 import {outageWords, watchDeadlock} from './outage-words.ts';
 import {outwait, reasonToWait} from './outwait.ts';
 import {runParts} from './run-parts.ts';
@@ -62,7 +63,7 @@ export async function runAction(
   };
   const end = (outcome: ActionOutcome) => {
     const endedAt = clusterClock(adapters.situation().snapshot, adapters.now());
-    change({phase: 'ended', outcome, endedAt, waitingFor: undefined});
+    change({phase: 'ended', outcome, endedAt, waitingFor: undefined, nodeWork: undefined});
     return run;
   };
 
@@ -136,6 +137,7 @@ export async function runAction(
       ...(concernsWrites(run) && writes(situation)),
       lacksWrites: situation.assessment.verdict.writable !== true,
       waitingFor: progress.state === 'pending' ? progress.waitingFor : undefined,
+      nodeWork: progress.state === 'pending' ? nodeWorkOf(run, before, situation) : undefined,
     });
     callWaiters();
     const settled =
@@ -163,7 +165,7 @@ export async function runAction(
       finished.resolve({state: 'unchanged', message: endMessage(run, progress)});
     // A copy notices the loss of its own hosts, and needs no others. The later steps of a long plan may be what ends a deadlock.
     const isCopying = run.steps.some(({state}, index) => state === 'running' && run.plan.steps[index]?.work);
-    if (isPreparing(run)) budgetFrom = clockOf(situation);
+    if (isPreparing(run) || run.nodeWork !== undefined) budgetFrom = clockOf(situation);
     const overdue = clockOf(situation) - budgetFrom > run.plan.budgetSeconds * 1000;
     const hosts =
       isCopying || run.plan.steps.some(step => step.endsConnection) ? [] : lostHosts(run, situation, overdue);

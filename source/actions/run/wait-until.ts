@@ -1,9 +1,8 @@
 import {duration} from '../../text/duration.ts';
 import type {Progress, Situation, Step} from '../action.ts';
 import type {ActionAdapters} from './action-adapters.ts';
-import type {StepRun} from './action-run.ts';
+import type {ActionRun, StepRun} from './action-run.ts';
 import {isHeard, isListed} from './late-readings.ts';
-import {followTransfer} from './transfer.ts';
 import {waitOpenings} from './why-ended.ts';
 
 /** What a wait needs of its run. The run calls each of the `waiters` whenever the situation or the time has changed. */
@@ -58,12 +57,11 @@ export async function waitForRecovery(
 export function waitForStep(
   {until, deadlineSeconds, diagnose}: Step & {until: Until},
   start: Situation,
-  waiting: Waiting,
+  waiting: Waiting & {run(): ActionRun},
   setNote: (note: StepRun['note']) => void,
 ): Promise<Progress> {
   if (deadlineSeconds === undefined) return waitUntil(until, start, waiting);
   const {now: clock} = waiting.adapters;
-  const transferNote = followTransfer(clock);
   let movedAt = clock();
   let diagnosedAt = movedAt;
   let diagnosis: Awaited<ReturnType<NonNullable<Step['diagnose']>>>;
@@ -80,14 +78,12 @@ export function waitForStep(
     if (progress.state !== 'pending') return progress;
     if (diagnosis?.isFinal === true) return {state: 'lost', message: diagnosis.words};
     if (clock() - diagnosedAt >= diagnoseEveryMs) void diagnoseAgain(now);
-    const {transfer, waitingFor} = progress;
-    const text = [`${waitOpenings.state} ${waitingFor}`, diagnosis?.words].filter(Boolean).join('; ');
-    if (transfer !== undefined) movedAt = clock();
+    const text = [`${waitOpenings.state} ${progress.waitingFor}`, diagnosis?.words].filter(Boolean).join('; ');
+    if (waiting.run().nodeWork !== undefined) movedAt = clock();
     if (clock() - movedAt > deadlineSeconds * 1000)
       return {state: 'lost', message: `gave up after ${duration(deadlineSeconds)} of ${text}`};
-    const note = transfer === undefined || transfer.bytes === 0 ? {text} : transferNote(transfer);
-    if (note !== undefined && note.text !== noted) setNote(note);
-    noted = note?.text ?? noted;
+    if (text !== noted) setNote({text});
+    noted = text;
     return progress;
   };
   return waitUntil(limited, start, waiting);

@@ -1,12 +1,11 @@
-import type {Situation, Step, Transfer} from '../../actions/action.ts';
+import type {Situation, Step} from '../../actions/action.ts';
 import {monitorOf} from '../../actions/checks/cluster-facts.ts';
 import {refusedNodes} from '../../cluster/analysis/health-check.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
-import {current, problemOf} from '../../cluster/sample.ts';
+import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/snapshot.ts';
 import {good} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
-import {fewNames} from '../../text/words.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {nodeOf, notServing, serves} from '../survey/membership.ts';
 import type {TroubleOf} from './container-trouble.ts';
@@ -54,13 +53,10 @@ function waitStep({cluster, troubles, refresh}: Waits, goal: string, deadlineSec
       const reading = monitorOf(now);
       const containers = missing(reading);
       if (containers.length === 0) return {state: 'done', message: goal};
-      const copy = baseBackupOf(now, containers);
       const states =
         reading === undefined ? 'the monitor to answer' : containers.map(each => stateOf(reading, each)).join(', ');
       const lost = lostHosts(now, [...containers, cluster.monitor]);
-      const checkpoint =
-        copy?.bytes === 0 ? ['the copy starts after a checkpoint, which takes at most checkpoint_timeout'] : [];
-      return {state: 'pending', waitingFor: [states, ...checkpoint, ...lost].join('; '), transfer: copy};
+      return {state: 'pending', waitingFor: [states, ...lost].join('; ')};
     },
     async diagnose(now) {
       const reading = monitorOf(now);
@@ -88,19 +84,4 @@ function lostHosts({snapshot}: Situation, containers: readonly DesiredContainer[
     const problem = containers.some(({host}) => host === name) ? problemOf(link) : undefined;
     return problem === undefined ? [] : [`${name}: ${problem.message}`];
   });
-}
-
-/** The base backups that the primary sends to nodes that are being created, as one copy. */
-function baseBackupOf(now: Situation, missing: readonly DesiredContainer[]): Transfer | undefined {
-  const copied = missing.filter(({container}) => {
-    const node = nodeOf(monitorOf(now), container);
-    return (
-      node?.reportedState === 'init' || node?.reportedState === 'wait_standby' || node?.assignedState === 'catchingup'
-    );
-  });
-  const {activity} =
-    now.snapshot.hosts.map(({postgres}) => current(postgres)).find(each => each?.inRecovery === false) ?? {};
-  if (copied.length === 0 || (activity?.baseBackups ?? 0) === 0) return undefined;
-  const what = `the copy for ${fewNames(copied.map(({container}) => container))}`;
-  return {what, bytes: activity?.copied?.sentBytes ?? 0, totalBytes: activity?.copied?.totalBytes};
 }

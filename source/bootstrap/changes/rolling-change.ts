@@ -1,7 +1,16 @@
 import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
 import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
 import {worstChecksFirst} from '../../actions/checks/check.ts';
-import {monitorOf, nodeNamed, placeOf, primaryOf, reportsNow, settingsOf} from '../../actions/checks/cluster-facts.ts';
+import {
+  monitorOf,
+  nodeNamed,
+  placeOf,
+  postgresOf,
+  primaryOf,
+  progressOfNode,
+  reportsNow,
+  settingsOf,
+} from '../../actions/checks/cluster-facts.ts';
 import {containerProof} from '../../actions/checks/container-proof.ts';
 import {withMonitor} from '../../actions/checks/guards.ts';
 import {formationIdentity} from '../../actions/checks/identity.ts';
@@ -146,7 +155,7 @@ function plan(situation: Situation, {monitor, nodes, isForImage}: Parts): Plan {
 
 const startMs = 90_000;
 
-/** The step fails if a standby has not started in its new container in time. One that runs may take as long as it needs to catch up. */
+/** The step fails if a standby has not started in its new container in time. One that recovers or runs may take as long as it needs. */
 function givingUp(step: Step, {name, isRestarted}: Restart): Step {
   const {until} = step;
   if (until === undefined) return step;
@@ -156,7 +165,8 @@ function givingUp(step: Step, {name, isRestarted}: Restart): Step {
       const progress = until(before, now);
       const node = nodeNamed(now, name);
       const isDown = node !== undefined && !(node.postgresRunning && reportsNow(now, node));
-      const isLate = progress.state === 'pending' && isDown && now.now - before.now > startMs;
+      const isComing = progressOfNode(now, name) !== undefined || postgresOf(now, name)?.receiverStatus === 'streaming';
+      const isLate = progress.state === 'pending' && isDown && !isComing && now.now - before.now > startMs;
       const what = isRestarted(now) ? `PostgreSQL of ${name}` : `the container of ${name}`;
       return isLate ? {state: 'lost', message: `${what} has not started in ${startMs / 1000} s`} : progress;
     },

@@ -165,7 +165,8 @@ function stuckRule(
   if (candidate !== undefined) {
     // The monitor does not choose another candidate when the machine of the chosen one is gone.
     if (candidate.gone !== null) return 'R10';
-    const age = candidate.stateAge ?? 0;
+    // It may have much WAL to fetch or to replay.
+    const age = candidate.progress === undefined ? (candidate.stateAge ?? 0) : 0;
     const row = candidate.row;
     if (row?.assignedState === 'fast_forward' && (age > 60 || fetchesFromItself(row, rowsOf(group)))) return 'R09';
     const limit = row?.assignedState === 'stop_replication' ? group.settings.primaryDemoteTimeout / 1000 + 10 : 60;

@@ -1,10 +1,12 @@
 import type {Problem} from '../../outcome/outcome.ts';
+import type {NodeProgress} from '../assessment.ts';
 import {lateAfterSeconds} from '../readings/poll-interval.ts';
 import {type SilentPart, silentPart} from '../readings/silent-part.ts';
 import {current, latest, problemOf, type Sample} from '../sample.ts';
 import type {Container, HostSnapshot, MonitorNode, MonitorReading, PostgresReading, Snapshot} from '../snapshot.ts';
 import {silenceOfMachine} from './gone-machine.ts';
 import {matchNodes, type NodeMatch, sameNodeName} from './match-nodes.ts';
+import {progressOf} from './progress.ts';
 
 /** A reading that should come once a second and is older than this is not current any more. */
 const currentForSeconds = 5;
@@ -62,13 +64,19 @@ export type NodeEvidence = {
   pending: boolean;
   /** The worst problem between the console and this node: link, then docker, then container, then psql. */
   problem: Problem | undefined;
+  /** Its copy, rewind or recovery, while that advances. */
+  progress?: NodeProgress;
 };
 
 export function gatherEvidence(snapshot: Snapshot, now: number): Evidence {
   const monitor = monitorEvidence(snapshot, now);
   const matches = matchNodes(monitor?.reading.nodes ?? [], snapshot.hosts);
   const names = uniqueNames(matches, snapshot.hosts);
-  const nodes = matches.map((match, index) => nodeEvidence(match, names[index] ?? '?', monitor, {snapshot, now}));
+  const seen = matches.map((match, index) => nodeEvidence(match, names[index] ?? '?', monitor, {snapshot, now}));
+  const nodes = seen.map(node => {
+    const progress = progressOf(node, seen, now);
+    return progress === undefined ? node : {...node, progress};
+  });
   const configured = new Map(nodes.flatMap(node => (node.configured ? [[node.host, node]] : [])));
   return {snapshot, now, monitor, nodes, nodeOn: host => configured.get(host)};
 }

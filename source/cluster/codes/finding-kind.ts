@@ -11,6 +11,7 @@ export type FindingKind =
   | 'hung-keeper'
   | 'left-by-upgrade'
   | 'lone-primary'
+  | 'long-work'
   | 'monitor-container'
   | 'past-loop'
   | 'recovery-under-way'

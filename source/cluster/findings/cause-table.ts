@@ -69,7 +69,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   asynchronous: {},
   single: {follows: {group: ['not-registered', ...ofLog]}},
   R28: onNode('start-failure'),
-  R24: {givesWayTo: {node: ['gone-machine', ...ofLog], group: ['commits-wait']}},
+  R24: {givesWayTo: {node: ['gone-machine', 'long-work', 'R25', ...ofLog], group: ['commits-wait']}},
   // PostgreSQL has paused itself, and would stop if somebody resumed the replay.
   'replay-paused': onNode('low-parameter'),
   'primary-in-recovery': {},
@@ -187,7 +187,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R12: onNode('gone-machine', 'R31', 'R40', ...ofLog),
   'past-loop': onNode('R31', 'R40'),
   R37: onNode('gone-machine', 'R38', ...ofLog),
-  'postgres-down': onNode('gone-machine', 'full-disk', 'cut-off', 'hung-keeper', 'R47', ...ofLog),
+  'postgres-down': onNode('gone-machine', 'full-disk', 'cut-off', 'hung-keeper', 'long-work', 'R47', ...ofLog),
   'psql-failed': onNode('gone-machine', 'connections', ...late, ...ofLog, ...serverErrors),
   R31: {},
   R40: {},
@@ -196,7 +196,8 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   // What the monitor knows of a node
   R38: {},
   R41: onNode('R38'),
-  R11: {givesWayTo: {node: ['wrong-owner', 'R38', 'R41', ...late], group: deafMonitor}},
+  'long-work': onNode('R38'),
+  R11: {givesWayTo: {node: ['wrong-owner', 'R38', 'R41', 'long-work', ...late], group: deafMonitor}},
   'cut-off': {givesWayTo: {node: ['R38', 'R41'], group: deafMonitor}},
   'hung-keeper': onNode('wrong-owner', 'R38'),
   'node-silent': {
@@ -205,20 +206,20 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
         ...stopped,
         ...dockerFailures,
         ...(['R11', 'R38', 'R41', 'cut-off', 'host-unreachable', 'container-missing', 'configuration'] as const),
-        ...(['postgres-down', 'psql-failed', 'hung-keeper'] as const),
+        ...(['postgres-down', 'psql-failed', 'hung-keeper', 'long-work'] as const),
       ],
       host: ['jump-host-unreachable', ...late],
       group: deafMonitor,
     },
   },
   R47: {},
-  R23: onNode('R28', ...ofLog),
+  R23: onNode('long-work', 'R25', 'R28', ...ofLog),
   R39: {},
-  R26: onNode('R23', 'R41'),
+  R26: onNode('long-work', 'R23', 'R41'),
   R46: {},
-  'not-streaming': onNode('R11', 'cut-off', 'R26', 'R28', 'R46', ...ofLog),
-  R34: onNode('hung-keeper', 'R12', 'R23', 'R41', ...ofLog),
-  'stuck-transition': onNode('hung-keeper', 'R12', 'R23', 'R26', 'R41', ...ofLog),
+  'not-streaming': onNode('R11', 'cut-off', 'R25', 'R26', 'R28', 'R46', ...ofLog),
+  R34: onNode('hung-keeper', 'long-work', 'R12', 'R23', 'R41', ...ofLog),
+  'stuck-transition': onNode('hung-keeper', 'long-work', 'R12', 'R23', 'R26', 'R41', ...ofLog),
 
   // Routers
   'no-router': {},
@@ -286,7 +287,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'no-alerts': {},
 
   // These say what follows from a fault, and not what to repair.
-  lagging: {givesWayTo: {node: ['gone-machine', ...ofLog], group: ['commits-wait']}},
+  lagging: {givesWayTo: {node: ['gone-machine', 'long-work', ...ofLog], group: ['commits-wait']}},
   'next-failover-blocks': {givesWayTo: {host: late, group: deafMonitor}},
   wait: {},
   'no-cause': {},

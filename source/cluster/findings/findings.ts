@@ -20,6 +20,7 @@ import {placementFindings} from './monitor/placement-findings.ts';
 import {identityFindings, wrongClusterFindings} from './nodes/identity-findings.ts';
 import {nodeFindings} from './nodes/node-findings.ts';
 import {ownerFindings} from './nodes/owner-findings.ts';
+import {progressFindings} from './nodes/progress-findings.ts';
 import {reasonFindings} from './nodes/reason-findings.ts';
 import {serverFindings} from './nodes/server-findings.ts';
 import {pastFindings} from './past-findings.ts';
@@ -60,6 +61,7 @@ const rules: readonly Rule[] = [
   ofNodes(lateFindings),
   ofNodes(machineFindings),
   ofNodes(ownerFindings),
+  ofNodes(progressFindings),
   ofNodes(reachFindings),
   ofNodes(reasonFindings),
   ofNodes(serverFindings),

@@ -5,6 +5,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {GroupNode} from '../analysis/group.ts';
 import {whyKeeperHangs} from '../analysis/hung-keeper.ts';
 import {cutOffFrom} from '../analysis/network-partition.ts';
+import {progressWords} from '../analysis/progress.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {problemOf} from '../sample.ts';
 import {containerWord} from './exec-command.ts';
@@ -14,6 +15,7 @@ import {startRemedy} from './start-remedy.ts';
 /** The remedy that brings a node back. It depends on the state of the node's machine and container. */
 export function bringBack(node: NodeEvidence): Remedy {
   const {host, container, name} = node;
+  if (node.progress !== undefined) return `wait while ${progressWords(name, node.progress)}`;
   if (host === undefined) return `start ${name}`;
   if (problemOf(host.link) !== undefined || node.gone !== null) return `bring the machine ${host.name} back`;
   // Docker has not answered yet, so the container may exist although pgaf does not know it.

@@ -3,8 +3,9 @@ import type {Evidence} from '../analysis/evidence.ts';
 import {silenceOfMachine} from '../analysis/gone-machine.ts';
 import {type GroupNode, reports} from '../analysis/group.ts';
 import {monitorReachability} from '../analysis/monitor-reachability.ts';
+import {percentOf} from '../analysis/progress.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
-import type {Condition, Finding, MonitorAssessment, NodeAssessment, Verdict} from '../assessment.ts';
+import type {Condition, Finding, MonitorAssessment, NodeAssessment, NodeProgress, Verdict} from '../assessment.ts';
 import {current, problemOf} from '../sample.ts';
 
 const good: Condition = {level: 'good', words: 'good'};
@@ -33,6 +34,7 @@ export function conditionOf(node: GroupNode, situation: GroupSituation | undefin
     return row?.assignedState === 'maintenance'
       ? {level: 'unknown', words: 'stopped'}
       : {level: 'unknown', words: 'restarting', isRestarting: true};
+  if (node.progress !== undefined && seemsDown) return doubtful(shortProgress(node.progress));
   const proof = problem && proofs[problem.kind];
   if (proof !== undefined) return proof;
   if (failsCheck) return bad('unhealthy');
@@ -49,6 +51,11 @@ export function conditionOf(node: GroupNode, situation: GroupSituation | undefin
   return node.postgres !== undefined || (node.rowCurrent && row?.health === 'good')
     ? good
     : {level: 'unknown', words: 'not known'};
+}
+
+function shortProgress(progress: NodeProgress): string {
+  const percent = percentOf(progress);
+  return percent === undefined ? progress.phase : `${progress.phase} ${percent} %`;
 }
 
 /** The monitor checks the health of a node every 5 s, so for this long it may not know that a standby is back. */

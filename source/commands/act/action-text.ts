@@ -87,7 +87,7 @@ export function progressLine({seconds, text}: ProgressEntry): string {
  */
 export function progressEntries(now: () => number): (before: ActionRun, after: ActionRun) => readonly ProgressEntry[] {
   let waiting: {for: string; since: number; isPrinted: boolean} | undefined;
-  const noteEntries = followNotes(now);
+  const [noteEntries, workEntries] = [followNotes(now), followNotes(now)];
   const isNews = fewWaits(now);
   return (previous, after) => {
     if (after.startedAt === undefined || after.phase !== 'running') return [];
@@ -114,9 +114,10 @@ export function progressEntries(now: () => number): (before: ActionRun, after: A
       ...(late ? [`${isStepwise ? '  ' : ''}${waitOpenings.state} ${waiting?.for ?? ''}`] : []),
     ];
     const notes = after.steps.flatMap((step, index) =>
-      step.state === 'running' || step.state === 'watching' ? noteEntries(before.steps[index], step) : [],
+      step.state === 'running' || step.state === 'watching' ? noteEntries(before.steps[index]?.note, step.note) : [],
     );
-    return [...texts.map(text => ({text})), ...notes].filter(isNews).map(entry => ({...entry, seconds}));
+    const work = workEntries(before.nodeWork, after.nodeWork);
+    return [...texts.map(text => ({text})), ...notes, ...work].filter(isNews).map(entry => ({...entry, seconds}));
   };
 }
 
@@ -143,11 +144,11 @@ function titleLines(before: StepRun | undefined, step: StepRun): readonly string
 /** Prints each new note of a step. A copy gets a line every 5 s at first, and later every 30 s. */
 function followNotes(
   now: () => number,
-): (before: StepRun | undefined, step: StepRun) => readonly Omit<ProgressEntry, 'seconds'>[] {
+): (before: StepRun['note'], note: StepRun['note']) => readonly Omit<ProgressEntry, 'seconds'>[] {
   let copy: {what: string; since: number; printedAt: number} | undefined;
-  return (before, {note}) => {
+  return (before, note) => {
     if (note === undefined) return [];
-    const isNew = note.text !== before?.note?.text;
+    const isNew = note.text !== before?.text;
     const {text, transfer} = note;
     if (transfer === undefined) return isNew ? [{text: `  ${text}`}] : [];
     if (copy?.what !== transfer.what) copy = {what: transfer.what, since: now(), printedAt: now() - 4000};

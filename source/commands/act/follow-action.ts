@@ -57,7 +57,7 @@ export async function followAction(
     change(last);
     // A script must not wait forever: stop watching when the action is overdue and its outcome is still unknown.
     const overdue = last.startedAt !== undefined && Date.now() - last.startedAt > last.plan.budgetSeconds * 1000;
-    if (overdue && last.outcome?.kind === 'unknown') giveUp();
+    if (overdue && last.outcome?.kind === 'unknown' && last.nodeWork === undefined) giveUp();
   }, tickMs);
   try {
     return await runAction(

@@ -95,9 +95,9 @@ function Title({run, now}: {run: ActionRun; now: number}): ReactNode {
 }
 
 /** Shows the outcome of an action, or what it waits for. The monitor's countdown explains the wait. */
-function Situation({run: {outcome, waitingFor, phase, plan}}: {run: ActionRun}): ReactNode {
+function Situation({run: {outcome, waitingFor, nodeWork, phase, plan}}: {run: ActionRun}): ReactNode {
   const countdown = useConsole(state => state.assessment.verdict.countdown?.text);
-  const waiting = [waitingFor && `waiting for ${waitingFor}`, phase !== 'ended' && countdown]
+  const waiting = [nodeWork?.text ?? (waitingFor && `waiting for ${waitingFor}`), phase !== 'ended' && countdown]
     .filter(Boolean)
     .join('; ');
   const words = outcome?.message ?? waiting;

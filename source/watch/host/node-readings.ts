@@ -1,4 +1,5 @@
 import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
+import {withReplayPace} from '../../cluster/readings/replay-pace.ts';
 import {withWork} from '../../cluster/readings/work-rates.ts';
 import {current, failed, problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot, NodeIdentity} from '../../cluster/snapshot.ts';
@@ -70,7 +71,8 @@ export const nodeOnce = ofNode(
       readings.push(
         readNodeOnce(node, {
           identity: found => heardIdentity(place, found),
-          postgres: sample => place.report({postgres: withCommitStall(before, withWork(before, sample))}),
+          postgres: sample =>
+            place.report({postgres: withCommitStall(before, withWork(before, withReplayPace(before, sample)))}),
           seldom: seldom => place.report({seldom}),
           setup: sample => place.report({nodeSetup: sample}),
           // The log is read only in the first look. In a network partition that needs seconds, and the other answers would become stale.

@@ -1,6 +1,6 @@
 import {spawnSync} from 'node:child_process';
 import {expect, test} from 'vitest';
-import type {Progress, Step, StepTools} from '../../../source/actions/action.ts';
+import type {Step, StepTools} from '../../../source/actions/action.ts';
 import {progressEntries} from '../../../source/commands/act/action-text.ts';
 import {bad, good} from '../../../source/outcome/outcome.ts';
 import {at} from '../../snapshots/snapshot.ts';
@@ -134,21 +134,6 @@ test('a run that is left ends only when its work has cleaned up', async () => {
     {kind: 'failed', message: 'it was interrupted'},
     ['taken', 'released'],
   ]);
-});
-
-test('a wait gives up at its deadline, which counts from the end of a copy', async () => {
-  let progress: Progress = {
-    state: 'pending',
-    waitingFor: 'pg_node2',
-    transfer: {what: 'copy', bytes: 1, totalBytes: 2},
-  };
-  const {after, ended, shown} = steered(stepwise([command('start', {deadlineSeconds: 300, until: () => progress})]));
-  await after(3600);
-  progress = {state: 'pending', waitingFor: 'pg_node2'};
-  await after(299);
-  expect(shown.at(-1)?.phase).toBe('running');
-  await after(2);
-  expect((await ended).outcome).toEqual({kind: 'failed', message: 'gave up after 5 min of waiting for pg_node2'});
 });
 
 test('a wait shows what the hosts say about it, and ends when waiting does not help', async () => {

@@ -4,8 +4,6 @@ import {auditLine} from '../../../source/audit/audit-line.ts';
 import {actionSteps} from '../../../source/bootstrap/apply/action-steps.ts';
 import type {BootstrapStep} from '../../../source/bootstrap/plan/step.ts';
 import {unseenSteps} from '../../../source/bootstrap/plan/unseen-steps.ts';
-import {current} from '../../../source/cluster/sample.ts';
-import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {situationAt, stepwise} from '../../actions/run/stepwise.ts';
 import {at, monitorNode, snapshot, withNodes} from '../../snapshots/snapshot.ts';
 import {clusterOf, orders} from '../fixtures.ts';
@@ -63,37 +61,13 @@ test('the audit log has the command of each step, none of its secrets, and no st
   expect(steps.map(({input}) => input).join()).toContain(secrets.replicationPassword);
 });
 
-/** The second node is being created, and the primary reports this about its base backups. */
-function copying(activity: {baseBackups: number; copied?: {sentBytes: number; totalBytes: number}}): Snapshot {
-  const seen = withNodes([
-    monitorNode(1),
-    monitorNode(2, {reportedState: 'wait_standby', assignedState: 'catchingup'}),
-    monitorNode(3),
-  ]);
-  const hosts = seen.hosts.map(host => {
-    const value = current(host.postgres);
-    if (value?.inRecovery !== false) return host;
-    return {
-      ...host,
-      postgres: {at, source: 'psql', value: {...value, activity: {oldestTransactionSeconds: undefined, ...activity}}},
-    };
+test('the last wait names the nodes that do not serve yet', () => {
+  const joining = monitorNode(2, {reportedState: 'wait_standby', assignedState: 'catchingup'});
+  const now = situationAt(at, withNodes([monitorNode(1), joining, monitorNode(3)]));
+  expect(stepsOf().at(-1)?.until?.(now, now)).toEqual({
+    state: 'pending',
+    waitingFor: 'pg_node2 (wait_standby -> catchingup)',
   });
-  return {...seen, hosts};
-}
-
-test.each([
-  [
-    {baseBackups: 0},
-    {waitingFor: expect.stringMatching(/^pg_node2 \(wait_standby -> catchingup\)$/), transfer: undefined},
-  ],
-  [{baseBackups: 1}, {waitingFor: expect.stringContaining('starts after a checkpoint'), transfer: {bytes: 0}}],
-  [
-    {baseBackups: 1, copied: {sentBytes: 10, totalBytes: 100}},
-    {transfer: {what: 'the copy for pg_node2', bytes: 10, totalBytes: 100}},
-  ],
-])('the last wait follows the base backups that the primary reports: %j', (activity, expected) => {
-  const now = situationAt(at, copying(activity));
-  expect(stepsOf().at(-1)?.until?.(now, now)).toMatchObject({state: 'pending', ...expected});
 });
 
 test('steps that the plan did not show need a new confirmation, except for containers that it started', () => {

@@ -40,7 +40,7 @@ test.each<[KeeperLook, string | undefined]>([
   [{stall: 'idle', idleSeconds: 40, reachesMonitor: true}, 'pg_autoctl does nothing'],
   [{stall: 'idle', idleSeconds: 40, reachesMonitor: false}, undefined],
   [{stall: 'idle', idleSeconds: 20, reachesMonitor: true}, undefined],
-  [{stall: 'copy', idleSeconds: 400, reachesMonitor: true}, undefined],
+  [{stall: 'work', idleSeconds: 400, reachesMonitor: true}, undefined],
 ])('pgaf advises a restart of the container only if it has seen pg_autoctl hang: %j', (look, evidence) => {
   const second = host(2, {postgres: failedSample('postgres-down', 'no server running'), keeperLook: sample(look)});
   const nodes = [monitorNode(1), dead(2), monitorNode(3)];

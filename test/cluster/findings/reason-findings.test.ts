@@ -184,17 +184,6 @@ test('what the monitor is answered tells what to repair', () => {
   expect(refused('timeout expired', {host: '10.9.9.9'})?.code).toBe('R46');
 });
 
-test('a standby that copies data says how far it is', () => {
-  const activity = {oldestTransactionSeconds: undefined, baseBackups: 1, copied: {sentBytes: 25e9, totalBytes: 1e11}};
-  const snapshot = cluster({
-    nodes: [monitorNode(1), monitorNode(2, both('catchingup', {stateAgeSeconds: 600})), monitorNode(3)],
-    hosts: [host(1, {postgres: sample(primaryReading({activity}))}), host(2), host(3)],
-  });
-  const finding = assess(snapshot, now).findings.find(({code}) => code === 'R23');
-  expect(finding?.title).toBe('pg_node2 has been catching up for 10 min (25 % copied, about 30 min left)');
-  expect(finding?.remedy).toMatch(/^Wait/);
-});
-
 test('errors are taken from both kinds of log, each once, without passwords', () => {
   const log = [
     '08:00:01 1 INFO  Started',

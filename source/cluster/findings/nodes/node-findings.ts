@@ -1,6 +1,5 @@
 import {duration} from '../../../text/duration.ts';
 import {singleQuoteWord} from '../../../text/quoting.ts';
-import {size} from '../../../text/size.ts';
 import {stateWords} from '../../analysis/change.ts';
 import {onlyKeeperIsSilent, silentAfterSeconds} from '../../analysis/countdown.ts';
 import {inMaintenance} from '../../analysis/election.ts';
@@ -8,7 +7,7 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import {isPossible, knowsEdgesOf} from '../../analysis/fsm-edges.ts';
 import {type GroupNode, reports} from '../../analysis/group.ts';
 import {refusesHealthCheck, stoppedByDesign} from '../../analysis/health-check.ts';
-import {keeperLookOf, whyKeeperHangs} from '../../analysis/hung-keeper.ts';
+import {whyKeeperHangs} from '../../analysis/hung-keeper.ts';
 import {cutOffFrom, unheardBy} from '../../analysis/network-partition.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {isConnected, isSoundStandby} from '../../analysis/tolerance.ts';
@@ -162,35 +161,19 @@ const maintenance: Rule = node => {
   };
 };
 
-const catchingUp: Rule = (node, evidence, {group}) => {
+const catchingUp: Rule = (node, evidence) => {
   const {row} = node;
   if (row?.assignedState !== 'catchingup' || (node.stateAge ?? 0) <= 60) return undefined;
   // A node that does not report is not catching up.
   if (!reports(node)) return undefined;
-  const copy = copyProgress(group.primary, node.stateAge ?? 0);
   return {
     code: 'R23',
     severity: 'warning',
-    title: `${node.name} has been catching up for ${duration(node.stateAge ?? 0)} (${copy?.title ?? stateWords(node)})`,
-    evidence: copy === undefined ? lastErrorLine(evidence, node) : [copy.evidence],
-    remedy:
-      copy === undefined && keeperLookOf(node)?.stall !== 'copy'
-        ? advice`Read its log: ${readLogRemedy(node)}`
-        : 'Wait: it copies the data of the primary',
+    title: `${node.name} has been catching up for ${duration(node.stateAge ?? 0)} (${stateWords(node)})`,
+    evidence: lastErrorLine(evidence, node),
+    remedy: advice`Read its log: ${readLogRemedy(node)}`,
   };
 };
-
-/** The progress of the base backup that the primary sends. With several base backups, pgaf cannot tell which belongs to this node. */
-function copyProgress(primary: GroupNode | undefined, seconds: number): {title: string; evidence: string} | undefined {
-  const {baseBackups, copied} = primary?.postgres?.activity ?? {};
-  if (primary === undefined || baseBackups !== 1 || copied === undefined || copied.totalBytes <= 0) return undefined;
-  const part = Math.min(1, copied.sentBytes / copied.totalBytes);
-  const left = part < 0.02 ? '' : `, about ${duration(seconds / part - seconds)} left`;
-  return {
-    title: `${Math.floor(part * 100)} % copied${left}`,
-    evidence: `${primary.name} itself: ${size(copied.sentBytes)} of ${size(copied.totalBytes)} sent by pg_basebackup`,
-  };
-}
 
 const neverJoins: Rule = node => {
   const waits = node.row?.assignedState === 'wait_standby' && node.row.reportedState === 'wait_standby';
@@ -304,10 +287,10 @@ export const nodeCodes = [
     symptoms: ['standbyBehind'],
     name: 'a standby has been catching up for a long time',
     meaning:
-      'The standby copies or replays data. It cannot be promoted before it has caught up. A copy of a large database takes hours.',
+      'The standby copies, rewinds or replays data, and pg_autoctl is silent during most of that. It cannot be promoted before it has caught up. A copy of a large database takes hours.',
     effect: 'Writes work. There is one standby fewer until it has caught up.',
     whatToDo: [
-      'If it copies data: wait',
+      'If the finding shows progress: wait',
       'Otherwise its log says what it waits for: press `l` on its row, or `docker logs --tail 100 CONTAINER`',
     ],
     avoid: ['Do not restart a node that copies data: it would begin again'],

@@ -146,9 +146,11 @@ export const silentPostgresCodes = [
     symptoms: ['nodeUnhealthy'],
     name: 'PostgreSQL of a node does not accept connections',
     meaning:
-      'While a node changes its role, pg_autoctl stops and starts PostgreSQL, and this is normal for up to a minute. After that PostgreSQL has a fault.',
+      'While a node changes its role, pg_autoctl stops and starts PostgreSQL, and this is normal for up to a minute. A crash recovery can take much longer, and the finding then shows its progress. Otherwise PostgreSQL has a fault.',
     effect: 'If this is the primary, nobody can write until PostgreSQL is back or another node takes over.',
-    whatToDo: ['If it lasts: read the log, press `l` on its row, or `docker logs --tail 100 CONTAINER`'],
+    whatToDo: [
+      'If it lasts without progress: read the log, press `l` on its row, or `docker logs --tail 100 CONTAINER`',
+    ],
   },
   {
     code: 'psql-failed',

@@ -46,7 +46,10 @@ record_timeline() {
   report 'Postgres replays its WAL first, so that pg_autoctl reports no old timeline'
   start_postgres -h '' -c primary_conninfo= -c restore_command=
   limit=$(($(seconds) + 60))
-  until replay_has_ended || [ "$(seconds)" -ge $limit ]; do pause; done
+  until replay_has_ended || [ "$(seconds)" -ge $limit ]; do
+    pause
+    if find_recovery && worker_is_awake; then limit=$(($(seconds) + 60)); fi
+  done
   kill -0 $postgres 2>/dev/null
   set -- $?
   stop_postgres

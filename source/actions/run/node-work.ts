@@ -1,0 +1,24 @@
+import {progressWords} from '../../cluster/analysis/progress.ts';
+import type {Situation} from '../action.ts';
+import {placeOf} from '../checks/cluster-facts.ts';
+import type {ActionRun} from './action-run.ts';
+
+/**
+ * The long work of nodes that a run waits for. No deadline and no budget counts while there is some. Work that was under way before the run counts only
+ * on its target, or in a long plan, which resumes an earlier one.
+ */
+export function nodeWorkOf({action, plan}: ActionRun, before: Situation, now: Situation): ActionRun['nodeWork'] {
+  const target = placeOf(before, action.request.node);
+  const working = now.assessment.nodes.flatMap(({name, host, progress}) => {
+    const wasAtWork = before.assessment.nodes.some(each => each.name === name && each.progress !== undefined);
+    const isAwaited = !wasAtWork || plan.isStepwise === true || host === target?.host.name;
+    return progress !== undefined && isAwaited ? [{name, progress}] : [];
+  });
+  const [first] = working;
+  if (first === undefined) return undefined;
+  const {phase, doneBytes = 0, totalBytes, bytesPerSecond} = first.progress;
+  return {
+    text: working.map(({name, progress}) => progressWords(name, progress)).join('; '),
+    transfer: {what: `the ${phase} for ${first.name}`, bytes: doneBytes, totalBytes, bytesPerSecond},
+  };
+}

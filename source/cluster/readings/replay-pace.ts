@@ -1,0 +1,24 @@
+import {current, type Sample} from '../sample.ts';
+import type {PostgresReading} from '../snapshot.ts';
+import {paceAfter} from './pace.ts';
+
+/** Adds the pace of its replay to the sample of a standby. It begins anew when the server has restarted, or streams again. */
+export function withReplayPace(
+  before: Sample<PostgresReading> | undefined,
+  after: Sample<PostgresReading>,
+): Sample<PostgresReading> {
+  const [old, now] = [current(before), current(after)];
+  if (before === undefined || old?.replayLsn === undefined || now?.replayLsn === undefined) return after;
+  const seconds = (after.at - before.at) / 1000;
+  if (!('value' in after) || seconds <= 0 || old.startedAt !== now.startedAt) return after;
+  const [from, position] = [Number(old.replayLsn), Number(now.replayLsn)];
+  const isAnew =
+    old.replayPace === undefined || (now.receiverStatus === 'streaming' && old.receiverStatus === undefined);
+  if (position > from && isAnew) {
+    const replayPace = {from, position, bytesPerSecond: (position - from) / seconds, stillSeconds: 0};
+    return {...after, value: {...now, replayPace}};
+  }
+  return old.replayPace === undefined
+    ? after
+    : {...after, value: {...now, replayPace: paceAfter(old.replayPace, position, seconds)}};
+}
