@@ -24,7 +24,7 @@ export function usableBytes({usedBytes, freeBytes}: Disk): number {
   return usedBytes + freeBytes;
 }
 
-/** The sizes for a new cluster, in MB. With an archive, each minute uses up a WAL file, and the disk has no backups. */
+/** The sizes for a disk, in MB. With an archive, each minute uses up a WAL file, and the disk has no backups. */
 export function walSizesFor(diskBytes: number, hasArchive = false): typeof usualWalSizes {
   const part = (divisor: number, most: number) =>
     Math.min(most, Math.max(128, 64 * Math.round(diskBytes / divisor / 64 / mebibyte)));
@@ -32,6 +32,14 @@ export function walSizesFor(diskBytes: number, hasArchive = false): typeof usual
     wal_keep_size: part(hasArchive ? 8 : 16, usualWalSizes.wal_keep_size),
     max_wal_size: part(40, usualWalSizes.max_wal_size),
   };
+}
+
+/**
+ * The most WAL that replication slots may hold, in MB. It fits into the part of the disk that backups leave free. It is also the size of the largest
+ * database for that disk, so a clone has room for as much WAL as data, and a standby that lacks more is sooner copied again.
+ */
+export function slotLimitFor(diskBytes: number): number {
+  return Math.max(256, 64 * Math.round(diskBytes / 6 / 64 / mebibyte));
 }
 
 /** The copies of an undo share the WAL since their backup. */

@@ -6,6 +6,7 @@ export const playedRepairs: readonly FindingCode[] = [
   'differs-from-primary',
   'logins-refused',
   'loopback-trust',
+  'lost-slot',
   'near-limit',
   'next-failover-blocks',
   'no-candidate',

@@ -154,6 +154,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   'no-reports': {steps: ['5 kill-keeper pg_node1', '5 kill-keeper pg_node2', '5 kill-keeper pg_node3']},
   'node-silent': {steps: ['5 partition vm2 vm3']},
   'slot-keeps-wal': {steps: ['1 load 50000', '2 slot pg_node1 barman', '2 disk vm1 85'], holds: /nothing needs it/},
+  'lost-slot': {steps: ['2 slot pg_node1 barman'], seen: withLostReader},
   single: {steps: [], world: {nodesPerGroup: 1}},
   'no-alerts': {
     steps: [],
@@ -420,6 +421,16 @@ function withLostSlot(snapshot: Snapshot): Snapshot {
     value: {
       ...reading,
       slots: reading.slots.map(slot => (slot.nodeId === 2 ? {...slot, active: false, walStatus: 'lost'} : slot)),
+    },
+  }))(snapshot);
+}
+
+/** The primary has removed the WAL of a slot that belongs to no node. */
+function withLostReader(snapshot: Snapshot): Snapshot {
+  return withPostgres('pg_node1', reading => ({
+    value: {
+      ...reading,
+      slots: reading.slots.map(slot => (slot.nodeId === undefined ? {...slot, walStatus: 'lost'} : slot)),
     },
   }))(snapshot);
 }

@@ -23,6 +23,13 @@ function disksOf({nodes}: DesiredCluster, surveys: readonly HostSurvey[]): reado
   });
 }
 
+/** The smallest share of a node in a disk. Undefined unless all are known, because every node gets the same limits. */
+export function smallestDiskBytes(cluster: DesiredCluster, surveys: readonly HostSurvey[]): number | undefined {
+  const disks = disksOf(cluster, surveys);
+  const hosts = new Set(cluster.nodes.map(({host}) => host));
+  return disks.length === 0 || disks.length < hosts.size ? undefined : Math.min(...disks.map(usableBytes));
+}
+
 /** The sizes that a new cluster needs for its smallest disk, where the usual ones are too large. */
 export function firstWalParameters(
   cluster: DesiredCluster,

@@ -9,6 +9,7 @@ import {nodeOf} from '../survey/membership.ts';
 import {neverStarted} from '../survey/never-started.ts';
 import {abandonedParameters} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
+import {waitingSlotLimit} from './wal-budget.ts';
 
 /** Lists the differences from the configuration that a bootstrap does not change. Each line names a difference and its fix. */
 export function driftOf(
@@ -24,6 +25,7 @@ export function driftOf(
       ({name, from, to}) =>
         `${name} is ${from}, the configuration says ${to}: a standby does not start with less than its primary has, so the primary gets it first: \`pgaf apply --rolling\``,
     ),
+    ...waitingSlotLimit(cluster, surveys),
     ...keptAccess(cluster, surveys),
     ...otherLocales(cluster, surveys),
     ...foreignContainers(cluster, surveys),

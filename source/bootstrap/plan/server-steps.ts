@@ -13,6 +13,7 @@ import {parameterLines} from '../survey/try-parameters.ts';
 import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
 import {serverParts} from './step-words.ts';
+import {budgetChanges, firstBudgetStatements} from './wal-budget.ts';
 
 /** A part of a plan: what exists already, and the steps for the rest. */
 export type Part = {exists: readonly string[]; steps: readonly BootstrapStep[]};
@@ -103,19 +104,19 @@ export function parameterSteps(
   const abandoned = abandonedParameters(parameters, server, alone);
   const reset = abandoned.filter(({stays}) => !stays);
   const kept = [...Object.keys(parameters), ...abandoned.map(({name}) => name), ...(server?.waiting ?? [])];
-  const {before, after} = notesFor(
-    server?.noted ?? new Map(),
-    changed,
-    reset.map(({name}) => name),
-    name => kept.includes(name),
-  );
-  const names = [...Object.keys(parameters), ...reset.map(({name}) => name)];
+  const resetNames = reset.map(({name}) => name);
+  const {before, after} = notesFor(server?.noted ?? new Map(), changed, resetNames, name => kept.includes(name));
+  const names = [...Object.keys(parameters), ...resetNames];
   // The standbys copy them from the first node. They are not noted, so that no later bootstrap resets them.
   const first =
     server === undefined && alone
-      ? firstParameterStatements(parameters, firstWalParameters(cluster, found.surveys))
+      ? [
+          ...firstParameterStatements(parameters, firstWalParameters(cluster, found.surveys)),
+          ...firstBudgetStatements(cluster, found.surveys),
+        ]
       : [];
-  const isSet = changed.length === 0 && reset.length === 0 && first.length === 0;
+  const {sentences = [], statements = []} = server ? budgetChanges(cluster, found.surveys, server, resetNames) : {};
+  const isSet = [changed, reset, first, statements].every(({length}) => length === 0);
   const what = `${serverParts.parameters} ${node.container}`;
   const was = [
     ...changed.flatMap(({name, from}) => (from === undefined ? [] : [`${name} was ${from}`])),
@@ -128,6 +129,7 @@ export function parameterSteps(
     losses: [
       ...changed.flatMap(({name, from, to}) => (from === undefined ? [] : [`change ${name} to ${to} (was ${from})`])),
       ...reset.map(({name, from}) => `reset ${name} (was ${from})`),
+      ...sentences,
     ],
     argv: fedIn(found, node, [
       'sh',
@@ -138,16 +140,19 @@ export function parameterSteps(
       notedText(before),
       notedText(after),
       parameterLines(changed),
-      ...reset.map(({name}) => name),
+      ...resetNames,
     ]),
     input: [
       ...first,
       ...changed.map(({name, to}) => alterSystem(name, to)),
       ...reset.map(({name}) => `alter system reset ${name};\n`),
+      ...statements,
       'select pg_reload_conf();\n',
     ].join(''),
   };
-  const waits = !isSet || (server?.waiting ?? []).some(name => names.includes(name));
+  const waits =
+    [changed, reset, first].some(({length}) => length > 0) ||
+    (server?.waiting ?? []).some(name => names.includes(name));
   const restart: BootstrapStep = {
     kind: 'server',
     host: node.host,

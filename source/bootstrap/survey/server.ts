@@ -33,6 +33,8 @@ export type ServerSurvey = {
   bytes: number;
   /** The size of the WAL on disk. */
   walBytes?: number | undefined;
+  /** Whether anything sets max_slot_wal_keep_size, and the most WAL that a replication slot holds. */
+  slots?: {isLimitSet: boolean; retainedBytes: number};
   /** The value of wal_sender_timeout that is in effect. */
   walSenderSeconds?: number | undefined;
   /** The host in a standby's primary_conninfo. */
@@ -65,6 +67,8 @@ export const serverSurveyQuery = `select json_build_object(
   'follows', case when pg_is_in_recovery() then substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)') end,
   'walSender', (select setting::int from pg_settings where name = 'wal_sender_timeout'),
   'roles', (select json_agg(rolname) from pg_authid where rolcanlogin),
+  'isSlotLimitSet', (select source <> 'default' from pg_settings where name = 'max_slot_wal_keep_size'),
+  'slotBytes', (select max(case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - restart_lsn) from pg_replication_slots),
   'walBytes', (select sum(size) from pg_ls_waldir()),
   'bytes', (select sum(pg_database_size(oid)) from pg_database))`;
 
@@ -73,6 +77,7 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
   const value = parseJson(output);
   if (!isJsonObject(value) || typeof value.hba !== 'string') return undefined;
   const {hba, parameters, noted, required, waiting, databases, roles, follows, bytes, walSender} = value;
+  const {isSlotLimitSet, slotBytes} = value;
   const owners = Object.entries(isJsonObject(databases) ? databases : {}).map(([name, of]) => {
     const [owner, isSuperuser, locale] = Array.isArray(of) ? of : [];
     return [
@@ -97,6 +102,9 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
     roles: texts(roles),
     bytes: typeof bytes === 'number' ? bytes : 0,
     walBytes: typeof value.walBytes === 'number' ? value.walBytes : undefined,
+    ...(typeof isSlotLimitSet === 'boolean' && {
+      slots: {isLimitSet: isSlotLimitSet, retainedBytes: typeof slotBytes === 'number' ? slotBytes : 0},
+    }),
     walSenderSeconds: typeof walSender === 'number' ? walSender / 1000 : undefined,
     follows: typeof follows === 'string' ? follows : undefined,
   };

@@ -164,8 +164,9 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   crashed: {},
   'out-of-memory': {},
   'near-limit': {},
-  R25: {},
+  R25: {follows: {node: ['gone-machine'], host: ['host-unreachable']}},
   'slot-keeps-wal': {},
+  'lost-slot': {},
   'archiving-fails': {},
   'long-transaction': {},
 

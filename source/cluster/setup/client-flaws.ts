@@ -1,4 +1,3 @@
-import {noteParameter} from '../readings/cluster-note.ts';
 import {actionMove, advice, inCase, type Remedy} from '../remedies/remedy.ts';
 import {clientParameters, libraryParameters} from './compared-parameters.ts';
 import {disableLine, type Flaw, linePlaceWords, type ServerWithSetup, setParameters} from './flaw.ts';
@@ -78,7 +77,7 @@ function differentParameters(standby: ServerWithSetup, primary: ServerWithSetup)
     .flatMap(each => [each, each.replace(/^pg_/, '')]);
   const isOfLibrary = (name: string) => prefixes.some(prefix => name.startsWith(`${prefix}.`));
   const custom = Object.keys(serving).filter(
-    name => serving[name]?.isCustom === true && !isOfLibrary(name) && name !== noteParameter,
+    name => serving[name]?.isCustom === true && !isOfLibrary(name) && !name.startsWith('pgaf.'),
   );
   const tests: readonly (readonly [names: readonly string[], differs: (own: string, of: Parameter) => boolean])[] = [
     [[...clientParameters, ...custom], (value, {next}) => value.toLowerCase() !== next.toLowerCase()],

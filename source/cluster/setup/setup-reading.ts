@@ -88,6 +88,8 @@ export type ServerSetup = {
   software?: {version: number; installedAt?: number};
   /** Where the oldest WAL file begins, in bytes, and the value of wal_keep_size. */
   wal?: {oldestPosition: number; keptBytes: number};
+  /** The value of max_slot_wal_keep_size, unless it has no limit. */
+  slotLimitBytes?: number;
   /** The shapes of the errors that the server logged more than an hour ago, each with its highest count in a minute. */
   usualErrors?: Readonly<Record<string, number>>;
   /** The encoding that a new database gets. */

@@ -24,6 +24,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     [comparedParameters, targetParameters, wanted].some(list => list.includes(name));
   const walSenderMs = number(row.wal_sender_timeout);
   const [oldestPosition, keptBytes = 0] = [number(row.wal_oldest), number(row.wal_kept)];
+  const slotLimitBytes = number(row.slot_limit) ?? -1;
   const [version, installedAt] = [number(row.version), number(row.installed_at)];
   const usualErrors = Object.entries(record(row.usual_errors)).map(
     ([shape, count]) => [shape, number(count) ?? 0] as const,
@@ -36,6 +37,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     ...(walSenderMs !== undefined && {walSenderSeconds: walSenderMs / 1000}),
     ...(version !== undefined && {software: {version, ...(installedAt !== undefined && {installedAt})}}),
     ...(oldestPosition !== undefined && {wal: {oldestPosition, keptBytes}}),
+    ...(slotLimitBytes >= 0 && {slotLimitBytes}),
     owner: text(row.owner) ?? '',
     parameters: Object.fromEntries([...all].filter(isKept)),
     // PostgreSQL also reports a correct value that needs a restart as an error.

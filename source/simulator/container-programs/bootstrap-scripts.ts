@@ -26,7 +26,8 @@ export async function runBootstrapScript(
   }
   if (script === setParametersScript) {
     // A simulated server has no parameters of its own, and its log keeps the default prefix.
-    return (await readAll(process.stdin)).replace(firstParameterStatements({}).join(''), '').includes('alter system ')
+    const input = (await readAll(process.stdin)).replace(firstParameterStatements({}).join(''), '');
+    return input.replace(/^.*(?:max_slot_wal_keep_size|pgaf\.wal_budget).*$/gm, '').includes('alter system ')
       ? undefined
       : 0;
   }

@@ -1,7 +1,18 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
+import {lsnAt} from '../../../source/cluster/lsn.ts';
 import type {DiskReading, HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
-import {cluster, failedSample, host, now, primaryReading, sample} from '../example-cluster.ts';
+import {
+  cluster,
+  deadHost,
+  failedSample,
+  host,
+  monitorNode,
+  now,
+  primaryReading,
+  sample,
+  standbyReading,
+} from '../example-cluster.ts';
 
 const gigabyte = 1024 ** 3;
 const disk: DiskReading = {
@@ -33,4 +44,35 @@ test('the slot of a node that has left the cluster can be dropped', () => {
   expect(remedyFor(7)).toMatch(
     /^Node 7, which needed the slot, has left the cluster\. Drop the slot, on .*drop_replic/,
   );
+});
+
+const lost = {name: 'pgautofailover_standby_2', nodeId: 2, active: false, retainedBytes: undefined, walStatus: 'lost'};
+const third = host(3, {postgres: sample(standbyReading({slots: [lost]}))});
+
+test('a standby whose WAL is lost is copied again, once its VM is back', () => {
+  const first = host(1, {postgres: sample(primaryReading({slots: [lost]}))});
+  const remedyWith = (second: HostSnapshot) =>
+    assess(cluster({hosts: [first, second, host(3)]}), now).findings.find(({code}) => code === 'R25')?.remedy;
+  expect(remedyWith(host(2))).toBe('Copy the data of pg_node1 again: :reclone pg_node2');
+  expect(remedyWith(deadHost(2))).toMatch(/^Once \S+ is back, copy the data/);
+});
+
+test('a standby drops its lost slot for a node that follows the primary, which needs no new copy', () => {
+  const {findings} = assess(cluster({hosts: [host(1), host(2), third]}), now);
+  expect(findings.filter(({severity}) => severity !== 'info')).toMatchObject([
+    {code: 'lost-slot', node: 'pg_node3', remedy: expect.stringContaining('pg_drop_replication_slot')},
+  ]);
+});
+
+test('an election whose winner needs lost WAL goes on without it', () => {
+  const nodes = [
+    monitorNode(1, {assignedState: 'draining', health: 'bad', reportAgeSeconds: 100}),
+    monitorNode(2, {reportedState: 'report_lsn', assignedState: 'fast_forward', stateAgeSeconds: 70, lsn: lsnAt(1n)}),
+    monitorNode(3, {reportedState: 'report_lsn', assignedState: 'report_lsn'}),
+  ];
+  const {findings} = assess(cluster({nodes, hosts: [deadHost(1), host(2), third]}), now);
+  expect(findings.find(({code}) => code === 'R09')).toMatchObject({
+    title: expect.stringContaining('needs WAL that was removed'),
+    moves: [{action: 'drop', node: 'pg_node2'}],
+  });
 });

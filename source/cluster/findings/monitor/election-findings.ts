@@ -24,6 +24,7 @@ import {problemOf} from '../../sample.ts';
 import {nextStandbyLoss} from '../../verdict/fatal-loss.ts';
 import {nodeFacts} from '../../verdict/node-facts.ts';
 import {noPrimary} from '../../writes/words.ts';
+import {hasLostItsWal} from '../replication/slot-findings.ts';
 
 /** Reports elections that cannot complete, and those that could not complete if the primary were lost now. */
 export function electionFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
@@ -39,6 +40,8 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
     return isLeftBehind(candidateSetup(candidate.host?.nodeSetup, candidate.row, evidence.now), rowsOf(group))
       ? [wrongWinner(evidence, candidate, rightfulWinners(candidate.row, rowsOf(group))[0]?.name)]
       : [waitsForItself(evidence, candidate)];
+  if (election.stuck === 'R09' && candidate !== undefined && hasLostItsWal(evidence, candidate))
+    return [cannotFetch(evidence, candidate)];
   const words = election.message === undefined ? [] : [`monitor: ${election.message}`];
   const critical = {severity: 'critical' as const};
   switch (election.stuck) {
@@ -172,6 +175,19 @@ function wrongWinner(evidence: Evidence, candidate: GroupNode, rightful: string 
       rightful === undefined
         ? advice`Do not promote it. Let the election choose another node: ${forceDrop(candidate)}`
         : advice`Promote ${rightful}, which has these commits: ${actionMove('finish-election', rightful)}`,
+  };
+}
+
+/** Reports a winner that is so far behind that no node has the WAL for it. The monitor chooses by priority first. */
+function cannotFetch(evidence: Evidence, candidate: GroupNode): Found {
+  const {name} = candidate;
+  return {
+    code: 'R09',
+    severity: 'critical',
+    node: name,
+    title: `${noPrimary}${name} has won the election, but needs WAL that was removed`,
+    evidence: [`the replication slot for ${name} has lost its WAL`, ...nodeFacts(evidence, candidate)],
+    remedy: advice`Do not promote it. Let the election choose another node: ${forceDrop(candidate)}`,
   };
 }
 

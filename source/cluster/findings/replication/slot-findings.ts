@@ -9,7 +9,7 @@ import {slotGrowth} from '../../readings/slot-trend.ts';
 import {bringBack} from '../../remedies/bring-back.ts';
 import {psqlCommand} from '../../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
-import {current, latest} from '../../sample.ts';
+import {current, latest, problemOf} from '../../sample.ts';
 import type {Filesystem, ReplicationSlot} from '../../snapshot.ts';
 
 /** A slot that retains less WAL than both of these limits is ignored. Every restart of a standby retains that much for a while. */
@@ -20,30 +20,77 @@ const soon = {warning: 86_400, critical: 3600};
 
 /** Reports inactive replication slots before they fill the disk, judged by the size and the growth of the WAL that they retain. */
 export function slotFindings(evidence: Evidence): readonly Found[] {
-  return evidence.nodes.flatMap(node =>
-    unreadSlots(node).flatMap(slot => {
-      if (slot.walStatus === 'lost') return lostWal(evidence, node, slot);
+  return evidence.nodes.flatMap(node => [
+    ...(node.postgres?.slots ?? []).flatMap(slot => (isLost(slot) ? lostWal(evidence, node, slot) : [])),
+    ...unreadSlots(node).flatMap(slot => {
       const disk = diskOf(node);
-      const severity = severityOf(slot, disk);
-      return severity === undefined ? [] : [finding(evidence, node, slot, severity, disk)];
+      const limit = limitBefore(node, slot, disk);
+      const severity = isLost(slot) ? undefined : severityOf(slot, disk, limit);
+      return severity === undefined ? [] : [finding(evidence, node, slot, severity, disk, limit)];
     }),
-  );
+  ]);
 }
 
-/** R25: because of max_slot_wal_keep_size, PostgreSQL has removed WAL that the standby of this slot still needs. */
+/** Because of max_slot_wal_keep_size, PostgreSQL has removed WAL that the reader of this slot had not confirmed. */
+function isLost({active, walStatus}: ReplicationSlot): boolean {
+  return !active && walStatus === 'lost';
+}
+
 function lostWal(evidence: Evidence, node: NodeEvidence, slot: ReplicationSlot): readonly Found[] {
   const standby = evidence.nodes.find(each => slot.nodeId !== undefined && numberOf(each) === slot.nodeId);
+  const lost = `${node.name} itself: the WAL for replication slot ${slot.name} is lost`;
+  const unusable = {code: 'lost-slot', severity: 'warning', node: node.name, evidence: [lost]} as const;
+  if (slot.nodeId === undefined)
+    return [
+      {
+        ...unusable,
+        title: `replication slot ${slot.name} on ${node.name} has lost its WAL`,
+        remedy: advice`Its reader, ${readerOf(slot)}, cannot continue. Drop the slot, ${dropCommand(node, slot)}. Then set up the reader again`,
+      },
+    ];
   if (standby === undefined) return [];
-  return [
-    {
-      code: 'R25',
-      severity: 'warning',
-      node: standby.name,
-      title: `${standby.name} needs WAL that ${node.name} no longer has`,
-      evidence: [`${node.name} itself: the WAL for replication slot ${slot.name} is lost`],
-      remedy: advice`Copy the data of ${node.name} again: ${actionMove('reclone', standby.name)}`,
-    },
-  ];
+  if (node.postgres?.inRecovery === false) return [needsLostWal(standby, node, lost)];
+  // pg_autoctl neither advances a lost slot on a standby, nor replaces it. That happens while a long clone reports no position.
+  return standby.postgres?.receiverStatus === 'streaming' || standby.postgres?.inRecovery === false
+    ? [
+        {
+          ...unusable,
+          title: `${node.name} keeps no WAL for ${standby.name}, which may need it after a failover`,
+          remedy: advice`Drop the slot, ${dropCommand(node, slot)}. pg_autoctl creates it again`,
+        },
+      ]
+    : [];
+}
+
+function needsLostWal(standby: NodeEvidence, primary: NodeEvidence, lost: string): Found {
+  const {name, host, gone, row} = standby;
+  const reclone = actionMove('reclone', name);
+  const mayWin = (row?.candidatePriority ?? 0) > 0;
+  return {
+    code: 'R25',
+    severity: 'warning',
+    node: name,
+    title: `${name} needs WAL that ${primary.name} no longer has`,
+    evidence: [lost, ...(mayWin ? [`a failover would not complete if the monitor chose ${name}`] : [])],
+    remedy:
+      gone !== null || problemOf(host?.link) !== undefined
+        ? advice`Once ${host?.name ?? name} is back, copy the data of ${primary.name} again: ${inCase(reclone)}`
+        : advice`Copy the data of ${primary.name} again: ${reclone}`,
+  };
+}
+
+/** Whether another node has removed the WAL that this one needs next. */
+export function hasLostItsWal({nodes}: Evidence, node: NodeEvidence): boolean {
+  const isItsSlot = ({nodeId}: ReplicationSlot) => nodeId !== undefined && nodeId === numberOf(node);
+  return nodes.some(({postgres}) => postgres?.slots.some(slot => isLost(slot) && isItsSlot(slot)));
+}
+
+/** The size at which max_slot_wal_keep_size takes the WAL of a slot away, if that comes before the disk is full. */
+function limitBefore(node: NodeEvidence, slot: ReplicationSlot, disk: Filesystem | undefined): number | undefined {
+  const {slotLimitBytes, wal} = latest(node.host?.nodeSetup)?.value.server ?? {};
+  if (slotLimitBytes === undefined || disk === undefined) return undefined;
+  const limit = Math.max(slotLimitBytes, wal?.keptBytes ?? 0);
+  return limit - (slot.retainedBytes ?? 0) < disk.freeBytes ? limit : undefined;
 }
 
 /** The inactive replication slots of a node. Slots for other nodes count only on the primary, because pg_autoctl advances them on a standby. */
@@ -59,19 +106,30 @@ function diskOf({host}: NodeEvidence): Filesystem | undefined {
   return disks.find(({holds}) => holds === 'WAL') ?? disks[0];
 }
 
-function severityOf(slot: ReplicationSlot, disk: Filesystem | undefined): Severity | undefined {
+function severityOf(
+  slot: ReplicationSlot,
+  disk: Filesystem | undefined,
+  limit: number | undefined,
+): Severity | undefined {
   const kept = slot.retainedBytes ?? 0;
   if (kept < Math.min(noteworthy.bytes, (disk?.totalBytes ?? Number.POSITIVE_INFINITY) * noteworthy.part))
     return undefined;
   const part = disk === undefined ? 0 : kept / (kept + disk.freeBytes);
-  const left = secondsLeft(slot, disk) ?? Number.POSITIVE_INFINITY;
+  const left = secondsLeft(slot, disk, limit) ?? Number.POSITIVE_INFINITY;
+  if (limit !== undefined)
+    return kept > limit / 2 || part > taken.warning || left < soon.warning ? 'warning' : undefined;
   if (part > taken.critical || left < soon.critical) return 'critical';
   return part > taken.warning || left < soon.warning ? 'warning' : undefined;
 }
 
-function secondsLeft(slot: ReplicationSlot, disk: Filesystem | undefined): number | undefined {
+function secondsLeft(
+  slot: ReplicationSlot,
+  disk: Filesystem | undefined,
+  limit: number | undefined,
+): number | undefined {
   const growth = slotGrowth(slot);
-  return growth === undefined || disk === undefined ? undefined : disk.freeBytes / growth;
+  const bytes = limit === undefined ? disk?.freeBytes : limit - (slot.retainedBytes ?? 0);
+  return growth === undefined || bytes === undefined ? undefined : bytes / growth;
 }
 
 function finding(
@@ -80,18 +138,22 @@ function finding(
   slot: ReplicationSlot,
   severity: Severity,
   disk: Filesystem | undefined,
+  limit: number | undefined,
 ): Found {
-  const left = secondsLeft(slot, disk);
+  const left = secondsLeft(slot, disk, limit);
+  const end = limit === undefined ? 'the disk is full' : 'it reaches its limit';
   const growth = slotGrowth(slot);
   return {
     code: 'slot-keeps-wal',
     severity,
     node: node.name,
-    title: `replication slot ${slot.name} keeps ${size(slot.retainedBytes ?? 0)} of WAL on ${node.name}${left === undefined ? '' : `: the disk is full in about ${duration(left)}`}`,
+    title: `replication slot ${slot.name} keeps ${size(slot.retainedBytes ?? 0)} of WAL on ${node.name}${left === undefined ? '' : `: ${end} in about ${duration(left)}`}`,
     evidence: [
       `nothing reads from this slot${growth === undefined ? '' : `, and its WAL grows by ${size(growth)} a second`}`,
       ...(disk === undefined ? [] : [`${size(disk.freeBytes)} is free on ${disk.mount}`]),
-      'PostgreSQL stops when this disk is full',
+      limit === undefined
+        ? 'PostgreSQL stops when this disk is full'
+        : `beyond ${size(limit)} (max_slot_wal_keep_size) the slot loses its WAL, and its reader needs a new copy`,
     ],
     remedy: slotRemedy(evidence, node, slot),
   };
@@ -108,12 +170,16 @@ export function slotRemedy(evidence: Evidence, node: NodeEvidence, slot: Replica
   // The monitor's reading is old, so the slot may belong to a node that has joined since.
   if (slot.nodeId !== undefined && evidence.monitor?.current !== true)
     return `The slot is for node ${slot.nodeId} of pg_auto_failover, and the monitor does not say which one that is. Do not drop the slot: the node needs it to catch up`;
-  // A logical slot can be dropped only from its own database.
-  const statement = `select pg_drop_replication_slot('${slot.name.replaceAll("'", "''")}')`;
-  const drop = onHost(node.host?.name, psqlCommand(node, statement, slot.database));
+  const drop = dropCommand(node, slot);
   if (slot.nodeId !== undefined)
     return advice`Node ${slot.nodeId}, which needed the slot, has left the cluster. Drop the slot, ${drop}`;
   return advice`Start the reader of ${slot.name}, ${readerOf(slot)}. If nothing needs it any more: ${inCase(drop)}. ${lossOf(slot)}`;
+}
+
+/** A logical slot can be dropped only from its own database. */
+function dropCommand(node: NodeEvidence, {name, database}: ReplicationSlot): ReturnType<typeof onHost> {
+  const statement = `select pg_drop_replication_slot('${name.replaceAll("'", "''")}')`;
+  return onHost(node.host?.name, psqlCommand(node, statement, database));
 }
 
 /** The id of a node, from the monitor's row or else from the state file in its container. */
@@ -143,8 +209,10 @@ export const slotCodes = [
     topic: 'nodes',
     symptoms: ['standbyBehind'],
     name: 'the primary no longer has the WAL that a standby needs',
-    meaning: 'The standby was away for too long, or lost its replication slot. It cannot catch up from where it is.',
-    effect: 'Writes work. There is one standby fewer until it has a new copy.',
+    meaning:
+      'The standby was away for more WAL than max_slot_wal_keep_size, or lost its replication slot. It cannot catch up from where it is.',
+    effect:
+      'Writes work. There is one standby fewer until it has a new copy, and a failover that chooses it gets stuck.',
     whatToDo: ['Copy the data of the primary again: `:reclone NODE`'],
   },
   {
@@ -153,14 +221,27 @@ export const slotCodes = [
     symptoms: ['diskFills'],
     name: 'a replication slot fills the disk',
     meaning:
-      'The primary keeps all WAL since the last read from this slot, without a limit. Nothing reads from it now.',
-    effect: 'Writes work until the disk is full. Then PostgreSQL stops.',
+      'The primary keeps all WAL since the last read from this slot, up to max_slot_wal_keep_size. Nothing reads from it now.',
+    effect: 'At the limit, the slot loses its WAL. If the disk is full before that, PostgreSQL stops.',
     whatToDo: [
       'If the slot is for a standby: bring it back, `:container start NODE`, or remove it for good, `:drop NODE --lost`',
       'If it is for another program: start that program',
       'If nobody needs the slot: `docker exec CONTAINER psql -c "select pg_drop_replication_slot(\'SLOT\')"`',
     ],
     avoid: ['Do not drop the slot of a standby that should come back: it could not catch up'],
+  },
+  {
+    code: 'lost-slot',
+    topic: 'hosts',
+    symptoms: ['diskFills'],
+    name: 'a replication slot has lost its WAL',
+    meaning:
+      'The slot fell further behind than max_slot_wal_keep_size, so PostgreSQL has removed its WAL to protect the disk. The slot keeps no WAL any more.',
+    effect: 'Writes work. A program that reads from the slot has missed changes.',
+    whatToDo: [
+      'Drop the slot: `docker exec CONTAINER psql -c "select pg_drop_replication_slot(\'SLOT\')"`',
+      'pg_autoctl creates the slot for a node again. Set up any other reader again, with a new copy of the data',
+    ],
   },
 ] as const satisfies readonly ExplainedCode[];
 
