@@ -3,8 +3,8 @@ import {waitUntil} from '../lab/wait.ts';
 import {expectAccounts, untilAlert} from './cast/accounts.ts';
 import {longestGap, nextCommit} from './cast/application.ts';
 import {chapter} from './cast/chapter.ts';
-import {attempt, lab, minutes, output, pgaf, status, theConsole, typed} from './cast/person.ts';
-import {ask, power, untilSettled} from './cast/servers.ts';
+import {attempt, lab, minutes, output, pgaf, status, theConsole} from './cast/person.ts';
+import {ask, power, untilFenced, untilSettled} from './cast/servers.ts';
 
 /** The proof that no commit is lost needs each node's record of the members, from after the last change. */
 async function untilRecorded(): Promise<void> {
@@ -44,9 +44,7 @@ chapter(
     await power('off', behind, newest);
     await power('on', behind, newest, lost);
     expect(await nextCommit()).toMatchObject({node: newest.name});
-    const isFenced = async () =>
-      (await typed(`docker logs --tail 1 ${lost.container} 2>&1 | grep -q 'is fenced'`, lost.host)).exitCode === 0;
-    await waitUntil('the old primary is fenced', 3 * minutes, isFenced, 1000);
+    await untilFenced(lost);
     expect(await ask(lost, 'select 1')).not.toBe('1');
     await expectAccounts(gap, result);
 

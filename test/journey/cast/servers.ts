@@ -71,3 +71,10 @@ export function untilOneWatcherLeads(): Promise<LabServer> {
   };
   return waitUntil('three watchers run, and one of them leads', 2 * minutes, leader, 1000);
 }
+
+/** Waits until the start script holds a node back. A power cut may have damaged the container's log, so this does not read it. */
+export async function untilFenced({host, container}: LabServer): Promise<void> {
+  const script = 'test -e ~/fenced && ! grep -qx pg_autoctl /proc/1/comm';
+  const isFenced = async () => (await lab.dockerExec(host, container, ['sh', '-c', script])).exitCode === 0;
+  await waitUntil(`${container} is fenced`, 3 * minutes, isFenced, 1000);
+}

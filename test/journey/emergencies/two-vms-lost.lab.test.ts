@@ -3,8 +3,8 @@ import type {LabServer} from '../../lab/lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {nextCommit} from '../cast/application.ts';
 import {chapter} from '../cast/chapter.ts';
-import {attempt, minutes, pgaf, status, typed} from '../cast/person.ts';
-import {power, untilSettled} from '../cast/servers.ts';
+import {attempt, minutes, pgaf, status} from '../cast/person.ts';
+import {power, untilFenced, untilSettled} from '../cast/servers.ts';
 
 const oneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
 
@@ -21,11 +21,7 @@ async function continueWith(survivor: LabServer, lost: readonly LabServer[], los
   expect(await nextCommit()).toMatchObject({node: survivor.name});
 
   await power('on', ...lost);
-  for (const {host, container} of lost) {
-    const isFenced = async () =>
-      (await typed(`docker logs --tail 1 ${container} 2>&1 | grep -q 'is fenced'`, host)).exitCode === 0;
-    await waitUntil(`${container} is fenced`, 3 * minutes, isFenced, 1000);
-  }
+  for (const node of lost) await untilFenced(node);
   for (const {name} of lost)
     console.log(`  ${/done after.{0,80}/.exec(oneLine(await pgaf(`replace-node ${name} --yes`)))?.[0]}`);
   expect(await untilSettled()).toMatchObject({primary: survivor, besideMonitor: survivor});
