@@ -16,8 +16,9 @@ type Row = readonly [files: string, project: Exclude<Project, 'own-lab'>, comman
  * start in the order of the rows. A file without a command needs a place in parts.ts.
  */
 const rows: readonly Row[] = [
-  ['journey/*.lab', 'journey', 'test:lab'],
-  ['journey/emergencies/*.lab', 'journey'],
+  // On two slow cores, all chapters would take CI past its 90 minutes.
+  ['journey/{00,01,02,04,05,06,08,09}-*.lab', 'journey', 'test:lab'],
+  ['journey/**/*.lab', 'journey'],
   ['upgrade/lifecycle.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
   ['{serve/night-embedded,install/documented-commands}', 'programs'],
