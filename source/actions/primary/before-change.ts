@@ -4,6 +4,7 @@ import {psqlArgv} from '../../postgres/psql-command.ts';
 import {announcement} from '../../postgres/router-signals.ts';
 import type {Action, Situation, Step} from '../action.ts';
 import {isInMaintenance, monitorOf, placeOf, type ServerLocation, standbysOf} from '../checks/cluster-facts.ts';
+import {containerProof} from '../checks/container-proof.ts';
 import {inContainer} from '../commands.ts';
 import {withoutSetup} from '../setup/setup-guards.ts';
 
@@ -32,12 +33,15 @@ export function preparedChange(
   return [
     // A standby can write a checkpoint only after it has replayed one of the primary. On a disk that fails some writes, one could stop the server.
     ...(writable === true ? [place, ...standbys] : []).map(each => ({
-      ...psqlStep(situation, each, [`set statement_timeout = '${checkpointSeconds}s'`, 'checkpoint']),
+      ...psqlStep(situation, each, each === place ? 'primary' : 'standby', [
+        `set statement_timeout = '${checkpointSeconds}s'`,
+        'checkpoint',
+      ]),
       title: `write a checkpoint on ${each.container}, so that it stops quickly`,
       tolerates: [1, unreachable, 3],
     })),
     {
-      ...psqlStep(situation, place, [announcement(action.request.options?.includes('anyway') === true)]),
+      ...psqlStep(situation, place, 'primary', [announcement(action.request.options?.includes('anyway') === true)]),
       title: 'let the routers hold their clients, if there are any',
       // A pool that has not paused stops the action.
       tolerates: [unreachable],
@@ -53,9 +57,20 @@ function answeringPlace(situation: Situation, node: MonitorNode | undefined): Se
   return place?.identified === true && current(place.host.postgres) !== undefined ? place : undefined;
 }
 
-function psqlStep(situation: Situation, place: ServerLocation, statements: readonly string[]): Step {
+/** The host checks the role that the monitor has given. Right after a change of primary, psql's last answer may still have the old one. */
+function psqlStep(
+  situation: Situation,
+  place: ServerLocation,
+  role: 'primary' | 'standby',
+  statements: readonly string[],
+): Step {
   const psql = psqlArgv({database: 'postgres', port: place.port, statements});
   // The container's environment may name an application's role, which may not do this.
   const step = inContainer(situation, place, psql, {PGUSER: '', PGCONNECT_TIMEOUT: '5'});
-  return {...step, prepares: true, deadlineSeconds: checkpointSeconds + 20};
+  return {
+    ...step,
+    proof: now => containerProof(situation, now, place, role),
+    prepares: true,
+    deadlineSeconds: checkpointSeconds + 20,
+  };
 }
