@@ -32,7 +32,7 @@ export function doubtAboutCommits(survivors: readonly Survivor[], lostNode: stri
 export function whatSurvives({node, role, record}: Survivor, reading: PostgresReading | undefined): string {
   const {container} = node;
   const recorded = record?.members.find(({name}) => name === container)?.reportedState;
-  // A primary that has lost its monitor and its standbys stops by itself.
+  // A primary that has lost its monitor and its standbys stops automatically.
   if (reading?.inRecovery === false || (role === 'demote_timeout' && recorded === 'primary'))
     return `${container} was the primary, and lacks commits only if the lost VMs have promoted another node`;
   const age = reading?.replayAgeSeconds;

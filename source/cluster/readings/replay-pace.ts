@@ -2,7 +2,7 @@ import {current, type Sample} from '../sample.ts';
 import type {PostgresReading} from '../snapshot.ts';
 import {paceAfter} from './pace.ts';
 
-/** Adds the pace of its replay to the sample of a standby. It begins anew when the server has restarted, or streams again. */
+/** Adds the replay rate to a standby's sample. The measurement restarts when the server restarts or resumes streaming. */
 export function withReplayPace(
   before: Sample<PostgresReading> | undefined,
   after: Sample<PostgresReading>,

@@ -1,4 +1,3 @@
-import {size} from '../../../text/size.ts';
 import {furthest, isBlockedByPriority} from '../../analysis/blocked-failover.ts';
 import {lastingLagBarrier, onlyKeeperIsSilent} from '../../analysis/countdown.ts';
 import {
@@ -13,7 +12,6 @@ import {
 } from '../../analysis/election.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import {type GroupNode, reports} from '../../analysis/group.ts';
-import {distanceWords, type LagBarrier, lossWords} from '../../analysis/lag-barrier.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {staleReportSeconds} from '../../analysis/writable.ts';
 import type {Found} from '../../assessment.ts';
@@ -28,6 +26,7 @@ import {nextStandbyLoss} from '../../verdict/fatal-loss.ts';
 import {nodeFacts} from '../../verdict/node-facts.ts';
 import {noPrimary} from '../../writes/words.ts';
 import {hasLostItsWal} from '../replication/slot-findings.ts';
+import {tooFarBehind} from './lag-barrier-finding.ts';
 
 /** Reports elections that cannot complete, and those that could not complete if the primary were lost now. */
 export function electionFindings(evidence: Evidence, situation: GroupSituation): readonly Found[] {
@@ -35,28 +34,6 @@ export function electionFindings(evidence: Evidence, situation: GroupSituation):
   if (barrier !== undefined) return [tooFarBehind(evidence, situation, barrier)];
   if (situation.election !== undefined) return stuckElection(evidence, situation);
   return [...noFailover(evidence, situation), ...nextFailover(evidence, situation)];
-}
-
-/** Reports a failover that only the monitor's limit on lag prevents. The standbys are healthy, so nothing on them needs a repair. */
-function tooFarBehind(evidence: Evidence, {group}: GroupSituation, barrier: LagBarrier): Found {
-  const lost = group.nodes.find(({row}) => row?.id === barrier.lost.id);
-  const promote = actionMove('finish-election', barrier.successors[0]?.name);
-  const back = lost === undefined ? 'bring it back' : bringBack(lost);
-  return {
-    code: 'R08',
-    severity: 'critical',
-    node: null,
-    title: `${noPrimary}${distanceWords(barrier)}, too far for a failover`,
-    evidence: [
-      `the monitor's limit is ${size(group.settings.promoteWalLogThreshold)} (promote_wal_log_threshold)`,
-      `in a failover, ${lossWords(barrier)}`,
-      ...(lost === undefined ? [] : nodeFacts(evidence, lost)),
-    ],
-    remedy:
-      barrier.risk === undefined
-        ? advice`Fail over anyway: ${promote}. Or ${back}`
-        : advice`${asSentence(back)}, which loses nothing. Or fail over, which can lose acknowledged commits: ${promote}`,
-  };
 }
 
 function stuckElection(evidence: Evidence, situation: GroupSituation): readonly Found[] {
