@@ -81,7 +81,9 @@ export function joinedSteps(steps: readonly StepRun[]): readonly StepRun[] {
     const all = steps.slice(index, endOfStep(steps, index));
     if (all.length === 1) return step;
     const state = leadingStates.find(each => all.some(command => command.state === each)) ?? 'waiting';
-    return {...step, state, output: all.flatMap(command => (command.state === state ? command.output : []))};
+    const deciding = all.filter(command => command.state === state);
+    const {note} = deciding.find(command => command.note !== undefined) ?? {};
+    return {...step, state, note, output: deciding.flatMap(({output}) => output)};
   });
 }
 

@@ -1,6 +1,7 @@
 import type {Action, Situation, Step} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import {together} from '../../actions/run/together.ts';
 import type {ClusterNote} from '../../cluster/readings/cluster-note.ts';
 import {current} from '../../cluster/sample.ts';
 import type {PostgresReading} from '../../cluster/snapshot.ts';
@@ -50,11 +51,6 @@ export function dockerOf({configuration}: BootstrapWork, host: string): readonly
 
 export function hostStep(host: string, title: string, argv: readonly string[]): Step {
   return {host, title, argv, isRepeatable: true, deadlineSeconds: 300};
-}
-
-/** Lets steps on several hosts run at the same time. */
-export function together(steps: readonly Step[]): readonly Step[] {
-  return steps.map((step, index) => (index === 0 ? step : {...step, isWithPrevious: true}));
 }
 
 export function readingOf(

@@ -1,4 +1,5 @@
 import type {Situation, Step} from '../../actions/action.ts';
+import {together} from '../../actions/run/together.ts';
 import {containerOfRouter} from '../../cluster/analysis/routers.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import type {ClusterNote} from '../../cluster/readings/cluster-note.ts';
@@ -12,7 +13,7 @@ import type {BootstrapWork} from '../apply/inspect-hosts.ts';
 import type {DesiredNode} from '../files/desired-cluster.ts';
 import {gateValues} from '../files/gate-script.ts';
 import type {LostVm} from './loss.ts';
-import {clearingSteps, dockerOf, hostStep, noteSteps, readingOf, together} from './recovery-steps.ts';
+import {clearingSteps, dockerOf, hostStep, noteSteps, readingOf} from './recovery-steps.ts';
 import {onNodeFiles, type Survivor} from './survivors.ts';
 import {type EndOfWal, newestOf, parseEndOfWal} from './takeover-rules.ts';
 

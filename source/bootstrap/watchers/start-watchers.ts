@@ -1,4 +1,5 @@
 import type {Progress, Situation, Step, StepTools} from '../../actions/action.ts';
+import {together} from '../../actions/run/together.ts';
 import {inOrderOfLead, watcherName, workingWatchers} from '../../cluster/readings/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {testedReceiversVariable} from '../../config/receivers.ts';
@@ -107,23 +108,39 @@ export function startSteps(
     const callsHeartbeat = kind === 'start' && hashes.length > 0 && configuration.heartbeat !== undefined;
     return callsHeartbeat ? [trial(host, {...messageTrial, title: 'call the heartbeat'}, skipped)] : [];
   };
+  const onAll = (title: string, stepOn: (host: string) => Step) =>
+    together(
+      surveys.map(({host}) => stepOn(host)),
+      title,
+    );
   return [
-    ...surveys.flatMap(({host}) => [
-      {
-        ...step(host, 'copy pgaf', []),
-        ...onHost(host, (on, tools) => copyProgram(behind(on, inVolume(host)), supplies, tools)),
-      },
-      {...step(host, "write the watcher's configuration, key and secrets", [...inVolume(host), 'sh', '-s']), input},
+    ...onAll('copy pgaf to the VMs', host => ({
+      ...step(host, 'copy pgaf', []),
+      ...onHost(host, (on, tools) => copyProgram(behind(on, inVolume(host)), supplies, tools)),
+    })),
+    ...onAll("write the watchers' configuration, key and secrets", host => ({
+      ...step(host, "write the watcher's configuration, key and secrets", [...inVolume(host), 'sh', '-s']),
+      input,
+    })),
+    ...onAll('write the key of the consoles on the VMs', host =>
       consoleKeyStep(host, cluster.name, key, knownHosts(cluster, surveys), tested),
-      ...(storing?.kind === 'current' ? [consoleConfigurationStep(host, storing.stored, configuration, surveys)] : []),
-    ]),
+    ),
+    ...(storing?.kind === 'current'
+      ? onAll('write their configuration', host =>
+          consoleConfigurationStep(host, storing.stored, configuration, surveys),
+        )
+      : []),
     ...surveys.flatMap(survey => [
       ...(hosts.includes(survey.host) || survey.container === undefined
         ? []
         : [step(survey.host, 'remove the watcher', [...docker(survey.host), 'rm', '--force', name])]),
       step(survey.host, "admit the watchers' key", [...authorize, authorizedLine(cluster, key.public, addresses)]),
     ]),
-    ...hosts.map(host => trial(host, connectionTrial)),
+    ...together(
+      hosts.map(host => trial(host, connectionTrial)),
+      'try the connections of the watchers',
+    ),
+    // One after the other, so that the others go on watching.
     ...hosts.flatMap(host => [
       ...(surveys.some(each => each.host === host && each.container !== undefined)
         ? [step(host, 'remove the old watcher', [...docker(host), 'rm', '--force', name])]
@@ -131,7 +148,7 @@ export function startSteps(
       {host, title: `${host}: start the watcher`, argv: run(host), deadlineSeconds: 120},
     ]),
     // The watchers work without a console, so a failure here is only reported.
-    ...surveys.map(({host}) => ({
+    ...onAll('install the command pgaf on the VMs', host => ({
       ...step(host, 'install the command pgaf', []),
       ...onHost(host, async (on, {signal}) => {
         const why = await installConsole(on, cluster.name, inVolume(host), signal);
@@ -168,7 +185,8 @@ async function copyProgram(
   const archive = await program(target.value.machine);
   if (!archive.ok) return archive;
   if (target.value.installed?.name === archiveName(archive.value)) return good(undefined);
-  const progress = (bytes: number) => transferred({what: 'pgaf', bytes, totalBytes: archive.value.length});
+  const progress = (bytes: number) =>
+    transferred({what: `pgaf to ${host.name}`, bytes, totalBytes: archive.value.length});
   const installed = await installArchive(host, target.value, archive.value, progress, signal);
   return installed.ok ? good(undefined) : installed;
 }

@@ -2,6 +2,7 @@ import type {Step} from '../../actions/action.ts';
 import {placeOf} from '../../actions/checks/cluster-facts.ts';
 import {containerProof} from '../../actions/checks/container-proof.ts';
 import {executeStep} from '../../actions/run/execute-step.ts';
+import {together} from '../../actions/run/together.ts';
 import {home} from '../../bootstrap/files/compose-file.ts';
 import {configurationLabel} from '../../bootstrap/files/compose-project.ts';
 import {type DesiredContainer, folderOn} from '../../bootstrap/files/desired-cluster.ts';
@@ -113,10 +114,10 @@ function commandOf(site: Site, {server, lines, role, ...more}: HostScript): Step
 
 /** One step, whose scripts run at the same time. Empty without a script. */
 export function scriptStep(site: Site, title: string, scripts: readonly HostScript[]): readonly Step[] {
-  return scripts.map((script, index) => ({
-    ...commandOf(site, script),
-    ...(index === 0 ? {title} : {isWithPrevious: true}),
-  }));
+  return together(
+    scripts.map(script => commandOf(site, script)),
+    title,
+  );
 }
 
 /** Runs scripts that change no data outside of a plan, such as those that find out what to plan. */
