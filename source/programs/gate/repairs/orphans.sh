@@ -1,8 +1,8 @@
-# Sets `orphans` to the children of process 1 with this program and this argument.
+# Sets `orphans` to the children of process 1 with this program and this argument. The parent is tested first, because a server may have many sessions.
 find_orphans() {
   orphans=$(
-    grep -lsxzE "$2" /proc/[0-9]*/cmdline | while read -r file; do
-      grep -sE "^[0-9]* .$1. . 1 " "${file%/*}/stat" | cut -d' ' -f1
+    grep -hsE "^[0-9]* .$1. . 1 " /proc/[0-9]*/stat | while read -r child _; do
+      ! grep -qsxzE "$2" "/proc/$child/cmdline" || echo "$child"
     done
   )
   [ -n "$orphans" ]
