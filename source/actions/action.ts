@@ -182,7 +182,7 @@ export type Step = {
   /** The command does no harm if it runs twice. A single command of pg_autoctl or psql need not say so. */
   isRepeatable?: true;
   /** How long the command may run, and how long `until` may wait while no node makes progress. Without it, only the plan's budget counts. */
-  deadlineSeconds?: number;
+  deadlineSeconds?: number | undefined;
   /**
    * Does the step where one command is not enough, such as a copy between two hosts. It may return further steps, which run next. `command` is `argv`
    * behind its proof, for work that has to talk to that command.

@@ -131,7 +131,8 @@ function detachSteps(
     together(survivors.map(each => hostStep(each.node.host, title, argv(dockerOf(work, each.node.host), each))));
   const replay = ({node}: Survivor): Step => ({
     ...inNode(work, node, 'wait until all received WAL is replayed', programText('recovery/end-of-wal.sh')),
-    deadlineSeconds: 3600,
+    // The script ends when the replay makes no progress.
+    deadlineSeconds: undefined,
     read(line) {
       const end = parseEndOfWal(line);
       if (end !== undefined) ends.set(node, end);
