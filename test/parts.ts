@@ -129,6 +129,7 @@ export const parts: readonly Part[] = [
   {command: 'bench', name: 'slowdowns', minutes: 70, files: ['load/{invented,no-alarm}.lab']},
   {command: 'bench', name: 'watchers', minutes: 55, files: ['bootstrap/watchers/first-cluster.lab']},
   {command: 'bench', name: 'small-disk', minutes: 40, files: ['backup/watchers/small-disk.lab']},
+  {command: 'bench', name: 'idle-cpu', minutes: 10, files: ['journey/benchmarks/idle-cpu.lab']},
 ];
 
 /** Each night has all of `test:all`, and a seventh of the other parts. Sunday is 0. */
