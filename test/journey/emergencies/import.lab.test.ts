@@ -1,4 +1,5 @@
 import {expect} from 'vitest';
+import {median} from '../../bench/statistics.ts';
 import {startBulkWrite} from '../../lab/faults/bulk-write.ts';
 import type {LabServer} from '../../lab/lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
@@ -16,15 +17,19 @@ async function fallBehind(primary: LabServer, monitor: LabServer): Promise<void>
   await waitUntil('the standbys are 100 MB behind', minutes, async () => Number(await ask(monitor, lag)) > 100e6, 500);
 }
 
-chapter(
-  "the primary's VM loses power during an import, and the failover needs no person",
-  async ({primary, besideMonitor}) => {
-    await fallBehind(primary, {...lab.monitor, host: besideMonitor.host});
-    const offAt = Date.now();
-    await power('off', primary);
-    const {at, node} = await nextCommit();
-    console.log(`  writes again ${(at - offAt) / 1000} s after the power cut, on ${node}`);
-    expect(node).not.toBe(primary.name);
-    expect((at - offAt) / 1000).toBeLessThan(failoverSeconds + 5);
-  },
-);
+const outages: number[] = [];
+
+for (const round of [1, 2, 3, 4, 5])
+  chapter(
+    `the primary's VM loses power during an import, and the failover needs no person: round ${round}`,
+    async ({primary, besideMonitor}) => {
+      await fallBehind(primary, {...lab.monitor, host: besideMonitor.host});
+      const offAt = Date.now();
+      await power('off', primary);
+      const {at, node} = await nextCommit();
+      outages.push((at - offAt) / 1000);
+      console.log(`  writes again ${outages.at(-1)} s after the power cut, on ${node}; median ${median(outages)} s`);
+      expect(node).not.toBe(primary.name);
+      expect(outages.at(-1)).toBeLessThan(failoverSeconds + 5);
+    },
+  );
