@@ -1,6 +1,5 @@
-import {execFile} from 'node:child_process';
-import {promisify} from 'node:util';
 import type {Lab} from '../lab/lab.ts';
+import {loadImage} from '../lab/load-image.ts';
 import {prepareRouterImage} from '../lab/machines/image.ts';
 import {waitUntil} from '../lab/wait.ts';
 import {startWriters, writesTable} from './plain-writers.ts';
@@ -11,9 +10,7 @@ export const poolPort = 5002;
 
 /** Gives VMs the router's image, which none of them could build. */
 export async function loadRouterImage(lab: Lab, hosts = poolHosts): Promise<void> {
-  const image = await prepareRouterImage(() => undefined);
-  const load = (host: string) => lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
-  await Promise.all(hosts.map(host => promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load(host)])));
+  await loadImage(lab, await prepareRouterImage(() => undefined), hosts);
 }
 
 /** A lab whose routers have pools. */

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
-import {execFile} from 'node:child_process';
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {setTimeout} from 'node:timers/promises';
-import {promisify} from 'node:util';
 import pg from 'pg';
 import {parseDocument} from 'yaml';
 import {bareLab, killed, says} from '../bootstrap/bare-lab.ts';
 import {ended, spawnPgaf} from '../commands/run-pgaf.ts';
 import {must, plainEnvironment} from '../lab/command.ts';
 import type {Lab} from '../lab/lab.ts';
+import {loadImage} from '../lab/load-image.ts';
 import {prepareImage, savedImage} from '../lab/machines/image.ts';
 import {released} from '../lab/program/released.ts';
 import {waitUntil} from '../lab/wait.ts';
@@ -29,8 +28,7 @@ const settings = {
 /** Gives one host the image of 17, because no lab machine could build it. */
 export async function loadNewImage(lab: Lab, host: string): Promise<void> {
   const image = await savedImage(await prepareImage('trixie', () => undefined), 'pgaf-postgres:17');
-  const load = lab.argvInside(host, ['docker', 'load', '--quiet']) ?? [];
-  await promisify(execFile)('sh', ['-c', 'exec "$@" <"$0"', image, ...load]);
+  await loadImage(lab, image, [host]);
 }
 
 /** A cluster of PostgreSQL 15 with routers and an application. */
