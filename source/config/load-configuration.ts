@@ -222,7 +222,9 @@ const mostWatchers = 3;
 function withKeyPaths(backup: NonNullable<ClusterEntry['backup']>, folders: Folders): typeof backup {
   const s3 = backup.archive?.s3;
   if (s3 === undefined) return backup;
-  return {...backup, archive: {s3: {...s3, key: secretOf(s3.key, folders), secret: secretOf(s3.secret, folders)}}};
+  const cipher = s3.passphrase && {passphrase: secretOf(s3.passphrase, folders)};
+  const keys = {key: secretOf(s3.key, folders), secret: secretOf(s3.secret, folders), ...cipher};
+  return {...backup, archive: {s3: {...s3, ...keys}}};
 }
 
 function clusterOf(entry: ClusterEntry): ClusterConfiguration {

@@ -15,7 +15,7 @@ const lookMs = 3_600_000;
 /** After this many looks in vain, a minute apart, the schedule tries a backup. Its failure then says what is wrong with the archive. */
 const patientLooks = 15;
 
-/** The backups of a schedule, in an archive. pgBackRest checks each file while it copies it, and deletes the old backups itself. */
+/** The backups of a schedule, in an archive. pgBackRest checks each file while it copies it, and the old backups go with each new one. */
 export function archiveStore(
   cluster: ClusterConfiguration,
   connected: Connected,
@@ -50,7 +50,7 @@ export function archiveStore(
     },
     take: () =>
       connected(async work => {
-        const label = await storeInArchive(work);
+        const label = await storeInArchive(work, true);
         if (!label.ok) return label;
         log(`Stored ${label.value} in the archive`);
         const backup = backupOf(label.value, now());

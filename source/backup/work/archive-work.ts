@@ -1,5 +1,6 @@
 import {join} from 'node:path';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {usualKeep} from '../../config/schema/archive-schema.ts';
 import type {ServingNode} from '../../exec/node-session.ts';
 import {type NodePlace, nodePlaceOf} from '../../exec/node-session.ts';
 import {bad, type Outcome} from '../../outcome/outcome.ts';
@@ -21,7 +22,7 @@ async function on<T>(work: BackupWork, node: ServingNode, use: (place: NodePlace
 }
 
 /** Returns the label of the new backup. */
-export async function storeInArchive(work: BackupWork): Promise<Outcome<string>> {
+export async function storeInArchive(work: BackupWork, isScheduled = false): Promise<Outcome<string>> {
   const source = sourceOf(work);
   if (!source.ok) return source;
   const {primary} = source.value;
@@ -30,7 +31,9 @@ export async function storeInArchive(work: BackupWork): Promise<Outcome<string>>
       remedy: '`pgaf status` shows what is wrong',
     });
   work.note(`Backup of ${work.cluster.name} from ${primary.node} into the archive`);
-  return on(work, primary, place => backUpToArchive(place, work));
+  const {archive, keep = usualKeep} = work.cluster.backup ?? {};
+  const rotation = archive && {keep, isScheduled, now: Date.now()};
+  return on(work, primary, place => backUpToArchive(place, work, rotation));
 }
 
 export async function readArchive(work: BackupWork): Promise<Outcome<Window>> {

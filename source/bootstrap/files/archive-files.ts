@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import type {BootstrapSettings, ClusterConfiguration} from '../../config/configuration.ts';
 import {readSecret, type Variables} from '../../config/receivers.ts';
-import type {ArchivePlace} from '../../config/schema/archive-schema.ts';
+import {type ArchivePlace, usualKeep} from '../../config/schema/archive-schema.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import {archivePushScript} from './archive-push-script.ts';
 import {projectName, signature} from './compose-project.ts';
@@ -23,14 +23,21 @@ export async function desiredArchive(
   variables: Variables,
 ): Promise<DesiredArchive | undefined> {
   if (backup?.archive === undefined) return undefined;
-  const {archive: place, keep = 7} = backup;
+  const {archive: place, keep = usualKeep} = backup;
   if (place.s3 === undefined) return {place, keep, keys: good('')};
   const [key, secret] = await Promise.all([
     readSecret(place.s3.key, variables),
     readSecret(place.s3.secret, variables),
   ]);
   if (!key.ok || !secret.ok) return {place, keep, keys: key.ok ? secret : key};
-  return {place, keep, keys: good(`[global]\nrepo1-s3-key=${key.value}\nrepo1-s3-key-secret=${secret.value}\n`)};
+  const passphrase = place.s3.passphrase && (await readSecret(place.s3.passphrase, variables));
+  if (passphrase?.ok === false) return {place, keep, keys: passphrase};
+  const cipher = passphrase === undefined ? '' : `repo1-cipher-pass=${passphrase.value}\n`;
+  return {
+    place,
+    keep,
+    keys: good(`[global]\nrepo1-s3-key=${key.value}\nrepo1-s3-key-secret=${secret.value}\n${cipher}`),
+  };
 }
 
 /** Adds the mounts of an archive to the settings of the containers. */
@@ -44,11 +51,16 @@ export function placeWords({s3, folder}: ArchivePlace): string {
   return folder ?? `the bucket ${s3?.bucket}`;
 }
 
+export const cipherLine = 'repo1-cipher-type=aes-256-cbc';
+
 function repositoryLines({s3, folder}: ArchivePlace): readonly string[] {
   if (s3 === undefined) return [`repo1-path=${folder}`];
   const {hostname, port} = new URL(s3.endpoint.replace(/^(https:\/\/)?/, 'https://'));
+  // pgBackRest cannot list a repository in which only some stanzas are encrypted.
+  const path =
+    s3.passphrase === undefined ? ['repo1-path=/pgbackrest'] : ['repo1-path=/pgbackrest-encrypted', cipherLine];
   return [
-    ...['repo1-type=s3', 'repo1-path=/pgbackrest', `repo1-s3-bucket=${s3.bucket}`, `repo1-s3-region=${s3.region}`],
+    ...['repo1-type=s3', ...path, `repo1-s3-bucket=${s3.bucket}`, `repo1-s3-region=${s3.region}`],
     ...[`repo1-s3-endpoint=${hostname}`, `repo1-storage-port=${port || 443}`],
     `repo1-s3-uri-style=${s3.uriStyle ?? 'path'}`,
     ...(s3.authority === undefined ? [] : [`repo1-storage-ca-file=${s3.authority}`]),

@@ -8,6 +8,7 @@ import {
   archiveParameters,
   archiveSettings,
   archiveSettingsName,
+  cipherLine,
   type DesiredArchive,
   keysHashIn,
   newStanza,
@@ -80,10 +81,14 @@ export const tryScript = `${readSettingsLines}
 fail() { echo "$1: $(grep -m 1 . /tmp/errors)" >&2; exit 1; }
 backrest() { pgbackrest --io-timeout=10 --log-level-console=off "$@" 2>/tmp/errors; }
 command -v pgbackrest >/dev/null || { echo 'the image lacks pgbackrest' >&2; exit 1; }
-[ "$2" != first ] && [ "$2" != only ] || echo tried | backrest repo-put "$1" || fail "the user $(id -u) of the image cannot write to the archive"
-[ "$(backrest repo-get "$1")" = tried ] || fail 'this host does not see the file that the first one has written to the archive'
+[ "$2" != first ] && [ "$2" != only ] || echo tried | backrest --raw repo-put "$1" || fail "the user $(id -u) of the image cannot write to the archive"
+[ "$(backrest --raw repo-get "$1")" = tried ] || fail 'this host does not see the file that the first one has written to the archive'
 [ "$(backrest --filter="^$1$" repo-ls)" = "$1" ] || fail 'the archive does not let pgBackRest list its files (in S3, the key needs s3:ListBucket)'
-[ "$2" != last ] && [ "$2" != only ] || backrest repo-rm "$1" || fail 'the archive does not let pgBackRest delete a file'`;
+[ "$2" != last ] && [ "$2" != only ] || backrest repo-rm "$1" || fail 'the archive does not let pgBackRest delete a file'
+if grep -qx '${cipherLine}' "$PGBACKREST_CONFIG" && backrest --output=json info | grep -q -E 'CryptoError|FormatError'; then
+  echo 'the archive was encrypted with another passphrase' >&2
+  exit 1
+fi`;
 
 /** Gives an empty folder to the image's user. A server that does not let root do that fails in the next step. */
 const ownScript = '[ -n "$(ls -A "$1")" ] || chown "$(stat -c %u:%g "$2")" "$1" || :';

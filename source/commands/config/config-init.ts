@@ -4,7 +4,6 @@ import {withPackages} from '../../bootstrap/files/own-image.ts';
 import {configurationText} from '../../config/configuration-text.ts';
 import {type LoadOptions, loadConfiguration} from '../../config/load-configuration.ts';
 import {stateFolder} from '../../config/own-files.ts';
-import {archiveVariables} from '../../config/schema/archive-schema.ts';
 import {localText, secretsBeside} from '../../config/shared/local-file.ts';
 import type {ReadableConfiguration} from '../../config/shared/stored-configuration.ts';
 import {askForHosts, type HostDiscovery, hostDrafts} from '../../init/ask-hosts.ts';
@@ -14,7 +13,7 @@ import {ownLogins} from '../../init/fetch-configuration.ts';
 import type {FoundHost} from '../../init/found-host.ts';
 import {type Answers, keepAnswers, readAnswers, writeAnswers} from '../../init/kept-answers.ts';
 import {keptConnections} from '../../init/kept-connections.ts';
-import {askForArchive} from '../../init/new-cluster/archive.ts';
+import {archiveAdvice, askForArchive} from '../../init/new-cluster/archive.ts';
 import {type Choices, clusterOf, usualChoices} from '../../init/new-cluster/choices.ts';
 import {askForReceiver, type SendTest} from '../../init/new-cluster/receiver.ts';
 import {review} from '../../init/new-cluster/review.ts';
@@ -167,9 +166,7 @@ async function writeNewCluster(ask: Questions, choices: Choices, load: LoadOptio
   const served = [...(receiver === undefined ? [] : ['the alerts']), ...(backup === undefined ? [] : ['the backups'])];
   const next = [
     '`pgaf bootstrap --plan` shows what it would create',
-    ...(archive === undefined
-      ? []
-      : [`Before that, put the access key into ${Object.values(archiveVariables).join(' and ')}.`]),
+    ...(archive === undefined ? [] : archiveAdvice(archive)),
     ...(served.length === 0 || bootstrap.watch
       ? []
       : [`After the bootstrap, \`pgaf serve --install\` starts ${served.join(' and ')}.`]),

@@ -26,6 +26,9 @@ function bucket() {
     bucket: word('orders-archive').describe('The name of the bucket. It has to exist.'),
     key: secret().describe('The ID of the access key.'),
     secret: secret().describe('The secret of the access key.'),
+    passphrase: secret()
+      .optional()
+      .describe('Encrypts the backups and the WAL. Without it nobody can restore them, and it cannot be changed.'),
     uriStyle: z
       .enum(['path', 'host'])
       .optional()
@@ -38,6 +41,12 @@ function bucket() {
 
 /** Where the archive of a cluster is. */
 export type ArchivePlace = z.output<ReturnType<typeof archiveSchema>>;
+
+/** How many backups stay in an archive, unless `backup.keep` says it. */
+export const usualKeep = 7;
+
+/** The variable that holds the passphrase of a bucket, unless the user names another. */
+export const passphraseVariable = 'PGAF_S3_PASSPHRASE';
 
 /** The variables that hold the keys of a bucket, unless the user names others. */
 export const archiveVariables = {key: 'PGAF_S3_KEY', secret: 'PGAF_S3_SECRET'} as const;

@@ -3,7 +3,7 @@ import {record} from '../../text/json.ts';
 import type {ClusterConfiguration} from '../configuration.ts';
 import {portableReceivers} from '../portable-receivers.ts';
 import {type Address, receiversOf, type Secret} from '../receivers.ts';
-import {archiveVariables} from '../schema/archive-schema.ts';
+import {archiveVariables, passphraseVariable} from '../schema/archive-schema.ts';
 import {type ClusterEntry, configurationSchema, type HostEntry} from '../schema/configuration-schema.ts';
 
 /** The part of a configuration that is the same for every operator of a cluster. It has no command, path or variable of any operator's machine. */
@@ -56,7 +56,8 @@ type Backup = NonNullable<ClusterEntry['backup']>;
 export function sharedBackup({folder: _folder, ...backup}: Backup): Backup {
   const s3 = backup.archive?.s3;
   const keys = {key: {environment: archiveVariables.key}, secret: {environment: archiveVariables.secret}};
-  return s3 === undefined ? backup : {...backup, archive: {s3: {...s3, ...keys}}};
+  const cipher = s3?.passphrase && {passphrase: {environment: passphraseVariable}};
+  return s3 === undefined ? backup : {...backup, archive: {s3: {...s3, ...keys, ...cipher}}};
 }
 
 function sharedHost({name, clusterAddress, docker, node, nodes, monitor, certificates}: HostEntry): HostEntry {

@@ -1,9 +1,7 @@
 import {serviceMistake} from '../../config/address.ts';
 import type {ArchivePlace} from '../../config/schema/archive-schema.ts';
-import {archiveVariables} from '../../config/schema/archive-schema.ts';
+import {archiveVariables, passphraseVariable} from '../../config/schema/archive-schema.ts';
 import type {Questions} from '../questions.ts';
-
-/** The variables in which a bootstrap finds the access key of the bucket. */
 
 export async function askForArchive(ask: Questions, before?: ArchivePlace): Promise<ArchivePlace | undefined> {
   ask.say(
@@ -17,5 +15,17 @@ export async function askForArchive(ask: Questions, before?: ArchivePlace): Prom
   const usual = before?.s3?.endpoint ?? `https://s3.${region}.amazonaws.com`;
   const endpoint = await ask.text('  URL of the service', usual, serviceMistake);
   const {key, secret} = archiveVariables;
-  return {s3: {endpoint, region, bucket, key: {environment: key}, secret: {environment: secret}}};
+  const isEncrypted = await ask.yes('  Encrypt it with a passphrase?', before?.s3?.passphrase !== undefined);
+  const cipher = isEncrypted && {passphrase: {environment: passphraseVariable}};
+  return {s3: {endpoint, region, bucket, key: {environment: key}, secret: {environment: secret}, ...cipher}};
+}
+
+/** What the user has to do for a bucket before the bootstrap, and what a restore on a new machine needs. */
+export function archiveAdvice({s3}: ArchivePlace): readonly string[] {
+  const isEncrypted = s3?.passphrase !== undefined;
+  return [
+    `Before that, put the access key into ${Object.values(archiveVariables).join(' and ')}.`,
+    ...(isEncrypted ? [`Put a passphrase into ${passphraseVariable}, such as one from \`openssl rand -hex 32\`.`] : []),
+    `Store ${isEncrypted ? 'the key, the passphrase' : 'the key'} and this file in a password manager: they alone restore the cluster.`,
+  ];
 }

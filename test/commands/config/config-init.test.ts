@@ -197,12 +197,14 @@ describe('a cluster that does not exist yet', () => {
 
   test('a person can decline the watchers, and can have an archive', async () => {
     const answers = {'Enter writes': ['15'], 'Let the VMs': 'n', 'Keep an archive': 'y', 'Name of a bucket': 'old-wal'};
-    const {said} = await init(bare, answers);
+    const {said} = await init(bare, {...answers, 'Encrypt it': 'y'});
     expect(written().cluster?.bootstrap).not.toHaveProperty('watch');
     expect(written().cluster?.backup?.archive?.s3).toMatchObject({
       bucket: 'old-wal',
       key: {environment: 'PGAF_S3_KEY'},
+      passphrase: {environment: 'PGAF_S3_PASSPHRASE'},
     });
+    expect(said).toContain('the passphrase and this file in a password manager');
     expect(said).toContain('`pgaf serve --install` starts the backups');
   });
 
