@@ -46,6 +46,8 @@ const schema = z.object({
   isExtra: z.boolean().optional(),
   /** A bootstrap took it of a cluster that was still empty. It is the start of an undo, and no copy of anybody's data. */
   isFirst: z.boolean().optional(),
+  /** The nodes that it was not taken from, because their files are damaged. `at` is in milliseconds since 1970. */
+  damagedNodes: z.array(z.object({node: z.string(), at: z.number(), reason: z.string()})).optional(),
 });
 
 /** The content of `backup.json`. Times are UTC. */

@@ -5,9 +5,11 @@ import {constants, createGzip} from 'node:zlib';
 import {lastWords} from '../exec/node-session.ts';
 import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {HostConnection, ProcessEnd} from '../ssh/host-connection.ts';
+import {LineSplitter} from '../ssh/line-splitter.ts';
 import {checkedPipe} from '../text/checked-pipe.ts';
 import {bytesOf, type StoredFile} from './description.ts';
 import type {StoredBackup} from './stored-backup.ts';
+import {bytesRead, nearTo, pipeArgv} from './watchers/pipe-backup.ts';
 import type {HostOf} from './watchers/watcher-backups.ts';
 import {readStoredFile} from './watchers/watcher-backups.ts';
 
@@ -25,7 +27,7 @@ type SendOptions = {
 /** The command that receives a backup, its host, and the command that cleans up if the connection is lost. */
 type Receiver = {host: HostConnection; argv: readonly string[]; afterLoss: readonly string[]};
 
-export type SentBackup = Pick<StoredBackup, 'folder' | 'description' | 'watcher'> & {name?: string};
+export type SentBackup = Pick<StoredBackup, 'folder' | 'description' | 'watcher' | 'copies'> & {name?: string};
 
 type Received = {exitCode: number | null; stderr: string};
 
@@ -46,12 +48,59 @@ export const unpackFunction = `unpack() { mkdir -p "$1" && chmod 700 "$1" && ${c
   '{ head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && tar -xf - -C "$1/pg_wal" && cat >/dev/null; }',
 )} && for file in "$1"/pg_wal/????????????????????????; do ! cmp -s -n 8192 "$file" /dev/zero || rm "$file"; done; }`;
 
-/** Streams a backup into a command. `isDamaged` means that a file on this machine cannot be read, or that a file has changed since the backup was taken. */
-export async function sendBackup(
+/** `isDamaged` means that a file on this machine cannot be read, or that a file has changed since the backup was taken. */
+type Sent = Outcome<Received> & {isDamaged?: true};
+
+/** Streams a backup into a command. If the host of that command has a copy, no byte leaves it, unless this machine has to limit the rate. */
+export function sendBackup(backup: SentBackup, receiver: Receiver, options: SendOptions): Promise<Sent> {
+  const {name, watcher, description} = nearTo(backup, receiver.host.name);
+  const isThere = name !== undefined && watcher?.host === receiver.host.name && description.format > 1;
+  return isThere && options.bytesPerSecond === undefined
+    ? pipeOnHost({name, prefix: watcher.prefix, files: description.files}, receiver, options)
+    : sendFromHere(backup, receiver, options);
+}
+
+async function pipeOnHost(
+  backup: Parameters<typeof pipeArgv>[0],
+  {host, argv, afterLoss}: Receiver,
+  {progress, signal, before = ''}: SendOptions,
+): Promise<Sent> {
+  const opened = await host.session(pipeArgv(backup, argv), {deadlineMs: startDeadlineMs, signal, afterLoss});
+  if (!opened.ok) return opened;
+  const session = opened.value;
+  const words = lastWords(session.stderr);
+  const totalBytes = bytesOf(backup);
+  const complaints: string[] = [];
+  const lines = new LineSplitter(all => {
+    for (const line of all) {
+      const bytes = bytesRead(line, backup.files);
+      if (bytes === undefined) complaints.push(line);
+      else progress(bytes, totalBytes);
+    }
+  });
+  session.stdout.on('data', (chunk: Buffer) => lines.push(chunk));
+  // The end of the session says why it has not taken its input.
+  session.stdin.on('error', () => undefined).end(before);
+  const {exitCode, problem} = await session.ended;
+  if (signal.aborted) return bad('cancelled', 'it was interrupted');
+  if (problem !== undefined) return {ok: false, problem};
+  const place = `${backup.name} on ${host.name}`;
+  const changed = backup.files.find(({name}) => complaints.includes(`changed ${name}`));
+  if (changed !== undefined) return {...changedProblem(place, new Damaged(changed)), isDamaged: true};
+  if (complaints.includes('failed')) return bad('internal', `${place} cannot be read: ${complaints[0]}`);
+  progress(totalBytes, totalBytes);
+  return good({exitCode, stderr: words()});
+}
+
+function changedProblem(place: string, {message}: Damaged): {ok: false; problem: Problem} {
+  return bad('internal', `${place}: ${message}`, {remedy: 'use another copy of the backup'});
+}
+
+async function sendFromHere(
   backup: SentBackup,
   {host, argv, afterLoss}: Receiver,
   {progress, signal, bytesPerSecond, before = '', hostOf}: SendOptions,
-): Promise<Outcome<Received> & {isDamaged?: true}> {
+): Promise<Sent> {
   const {folder, description} = backup;
   const opened = await host.session(argv, {deadlineMs: startDeadlineMs, signal, afterLoss});
   if (!opened.ok) return opened;
@@ -97,7 +146,7 @@ export async function sendBackup(
     isDamaged = error instanceof Damaged || backup.watcher === undefined;
     damage =
       error instanceof Damaged
-        ? bad('internal', `${folder}: ${error.message}`, {remedy: 'use another copy of the backup'})
+        ? changedProblem(folder, error)
         : bad('internal', `${folder} cannot be read: ${errorText(error)}`);
   }
   const {exitCode, problem} = await session.ended;

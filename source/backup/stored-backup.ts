@@ -13,11 +13,13 @@ export type StoredBackup = {
   unreadTrial?: string;
   /** Set if a watcher has the backup. `folder` is then only for people, and `prefix` runs a program that sees the watcher's volume. */
   watcher?: {host: string; prefix: readonly string[]};
+  /** Every watcher that has a copy of it. */
+  copies?: readonly NonNullable<StoredBackup['watcher']>[];
 };
 
 /** What a schedule needs to know of a backup, wherever it is stored. */
 export type Scheduled = Omit<StoredBackup, 'folder' | 'description'> & {
-  description: Pick<BackupDescription, 'startedAt' | 'endedAt' | 'verifiedAt'>;
+  description: Pick<BackupDescription, 'startedAt' | 'endedAt' | 'verifiedAt' | 'damagedNodes'>;
 };
 
 /** Reads the backup in a folder. Returns undefined if the folder does not exist or has no `backup.json`. */

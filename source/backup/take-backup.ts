@@ -6,11 +6,14 @@ import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openConnected} fr
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
+import {LineSplitter} from '../ssh/line-splitter.ts';
+import {checkedPipe} from '../text/checked-pipe.ts';
 import {lastComplaint} from '../text/last-complaint.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupSource} from './choose-source.ts';
 import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
+import type {Copied} from './sound-source.ts';
 import {segmentCount, type WalRange, walRangeIn} from './wal-range.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
@@ -44,7 +47,7 @@ const receiveSeconds = 30;
  * Copies PGDATA with its WAL into a folder of this machine: first a base backup by pg_basebackup, then the WAL that was written until its end. So the
  * backup has every commit that was acknowledged until then. Nothing is written or left on the host.
  */
-export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): Promise<Outcome<BackupDescription>> {
+export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): Promise<Copied<BackupDescription>> {
   const startedAt = adapters.now();
   const {from, primary} = order.source;
   const place = await nodePlaceOf(from, adapters);
@@ -106,29 +109,49 @@ async function copyBase(
   {folder, rate, progress}: BackupOrder,
   total: BackupTotal,
   {mark, signal}: BackupAdapters,
-): Promise<Outcome<WrittenFile>> {
+): Promise<Copied<WrittenFile>> {
   // An immediate checkpoint costs a standby only some writes. On a primary the checkpoint is spread out like its regular ones.
   const checkpoint = place.node.role === 'standby' ? 'fast' : 'spread';
   const argv = [
     ...['pg_basebackup', '--pgdata=-', '--format=tar', '--wal-method=fetch', `--checkpoint=${checkpoint}`],
-    ...['--manifest-checksums=SHA256', '--progress', '--verbose', '--no-password', '--label=pgaf backup'],
+    // A higher level is much slower, and the node shares its CPU with the backup.
+    ...[
+      '--compress=1',
+      '--manifest-checksums=CRC32C',
+      '--progress',
+      '--verbose',
+      '--no-password',
+      '--label=pgaf backup',
+    ],
     ...(rate === undefined ? [] : [`--max-rate=${rate}`]),
   ];
-  return copy(
+  let page: string | undefined;
+  const lines = new LineSplitter(all => {
+    for (const line of all) page ??= /checksum verification failed in file .*/.exec(line)?.[0];
+  });
+  const hear = (chunk: Buffer) => {
+    total.hear(chunk);
+    lines.push(chunk);
+  };
+  const copied = await copy(
     place,
     argv,
     `base${mark}`,
     join(folder, dataFile),
     signal,
     bytes => progress(bytes, total.bytes()),
-    total.hear,
+    hear,
   );
+  // The server may write its warning in another language, or not at all.
+  const isDamaged = !copied.ok && copied.problem.detail?.includes('checksum error occurred') === true;
+  return isDamaged ? {...copied, damage: page ?? 'pg_basebackup has read a page with a wrong checksum'} : copied;
 }
 
 /** Exit status 1 of tar is accepted: it means that a file changed while it was read, as the newest WAL file does. */
 const walScript =
   'cd "$PGDATA/pg_wal" && set -- $(ls | awk -v from="$1" -v to="$2" \'/\\.history$/ || ' +
-  '(length($0) == 24 && substr($0, 9) >= from && substr($0, 9) <= to)\') && { tar -cf - "$@" || [ $? = 1 ]; }';
+  "(length($0) == 24 && substr($0, 9) >= from && substr($0, 9) <= to)') && " +
+  checkedPipe('{ tar -cf - "$@" || [ $? = 1 ]; }', 'gzip -1');
 
 /**
  * Copies the WAL from the end of the base backup to the last commit. The base backup contains the earlier files. It may end exactly at the end of a
@@ -168,7 +191,10 @@ async function copy(
   if (signal.aborted) return bad('cancelled', 'the backup was interrupted');
   if (!written.ok) return written;
   if (problem !== undefined) return {ok: false, problem};
-  if (exitCode === 0) return written;
+  if (exitCode === 0)
+    return written.value.fault === undefined
+      ? written
+      : bad('command-failed', `the data from ${place.node.node} did not arrive whole: ${written.value.fault}`);
   const last = lastComplaint(words());
   return bad('command-failed', `${argv[0]} in ${place.node.container} on ${place.host.name} failed: ${last}`, {
     remedy: 'run `pgaf backup` again; `pgaf status` shows whether the node is healthy',

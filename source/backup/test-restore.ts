@@ -16,8 +16,16 @@ const schema = z.discriminatedUnion('result', [
     seconds: z.number(),
     databases: z.number(),
     tables: z.number(),
+    /** Why pg_amcheck has not read all tables and indexes. */
+    unread: z.string().optional(),
   }),
-  z.object({result: z.literal('failed'), triedAt: z.iso.datetime(), reason: z.string()}),
+  z.object({
+    result: z.literal('failed'),
+    triedAt: z.iso.datetime(),
+    reason: z.string(),
+    /** The backup is a true copy of damaged files. */
+    isOfSource: z.boolean().optional(),
+  }),
 ]);
 
 export type TestRestore = z.infer<typeof schema>;

@@ -9,6 +9,8 @@ import {outcomeLines, trialLine} from '../backup/work/backup-text.ts';
 import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from '../backup/work/backup-work.ts';
 import {folderOf} from '../backup/work/newest-backup.ts';
 import {assess} from '../cluster/assess.ts';
+import {dataSince} from '../cluster/readings/data-since.ts';
+import {undoReach} from '../cluster/readings/undo-reach.ts';
 import {cronTimes} from '../config/cron.ts';
 import {parseRate} from '../config/rate.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
@@ -65,12 +67,23 @@ export function scheduleBackups(
     return watcher === undefined || signal.aborted ? connected(signal) : watcher.take(connected);
   }
 
-  const local: Pick<ScheduleWork, 'list' | 'isUndoEnding' | 'take' | 'tryOut' | 'deleteOld'> = {
+  const local: Pick<
+    ScheduleWork,
+    'list' | 'isUndoEnding' | 'lacksUndo' | 'dataSince' | 'take' | 'tryOut' | 'deleteOld'
+  > = {
     list: async () =>
       (await listBackups(folder)).backups.filter(
         ({description}) => description.cluster === cluster.name && description.formation === cluster.formation,
       ),
     isUndoEnding: () => present()?.assessment.findings.some(({code}) => code === 'undo-ends') === true,
+    lacksUndo() {
+      const snapshot = present()?.snapshot;
+      return schedule !== undefined && snapshot !== undefined && undoReach(snapshot)?.since === null;
+    },
+    dataSince() {
+      const snapshot = present()?.snapshot;
+      return snapshot && dataSince(snapshot);
+    },
     take: isExtra =>
       attempt(async work => {
         const room = watcher && {

@@ -3,6 +3,7 @@ import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 /** The codes for which the key `!` starts a remedy in a situation of advice.test.ts, which checks this list. */
 export const playedRepairs: readonly FindingCode[] = [
   'asynchronous',
+  'damaged-node',
   'differs-from-primary',
   'logins-refused',
   'loopback-trust',

@@ -190,6 +190,26 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
       localBackups: {failed: {name: '2026-01-15T031247Z', reason: 'base.tar has changed since the backup was taken'}},
     }),
   },
+  'damaged-node': {
+    steps: [],
+    seen: snapshot => ({
+      ...withSetup('vm2', {server: {dataSince: 1}})(snapshot),
+      localBackups: {damaged: [{node: 'pg_node2', at: 2, reason: 'checksum verification failed'}]},
+    }),
+  },
+  'no-checksums': {steps: [], seen: withSetup('vm1', {server: {hasChecksums: false}})},
+  'no-outside-copy': {
+    steps: [],
+    seen(snapshot) {
+      const old = snapshot.hosts.reduce((each, {name}) => withSetup(name, {server: {dataSince: 1}})(each), snapshot);
+      const value = {ageSeconds: 0, backup: {at: 0, stamp: '', local: {}}};
+      const hosts = old.hosts.map(host => ({
+        ...host,
+        watching: {value, at: host.postgres?.at ?? 0, source: 'the test'},
+      }));
+      return {...old, hosts, newestBackup: 0};
+    },
+  },
   'undo-ends': {
     steps: [],
     seen: snapshot => {

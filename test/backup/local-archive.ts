@@ -100,8 +100,8 @@ export function localArchive(programs: string) {
     ...place,
     ask,
     start,
-    async primary() {
-      await must(['initdb', '-D', 'first', '--no-sync', '--auth=trust', '--wal-segsize=1']);
+    async primary(...options: readonly string[]) {
+      await must(['initdb', '-D', 'first', '--no-sync', '--auth=trust', '--wal-segsize=1', ...options]);
       const command = `sh ${folder}/archive-push.sh --stanza=orders %p`;
       const lines = ['archive_mode = on', `archive_command = '${command}'`, 'wal_keep_size = 1GB', 'autovacuum = off'];
       writeFileSync(join(folder, 'first', 'postgresql.conf'), `${lines.join('\n')}\n`, {flag: 'a'});

@@ -208,3 +208,29 @@ test.each([
 test('a time zone has to exist', () => {
   expect(['UTC', 'Asia/Kolkata', 'Europe/Bonn'].map(isTimeZone)).toEqual([true, true, false]);
 });
+
+test('a backup from before a restore is followed by a new one at once', async () => {
+  const restoredAt = Date.now() - minute;
+  const {done, told} = start([lastNight()], () => ({dataSince: () => restoredAt}));
+  await vi.advanceTimersByTimeAsync(hour);
+  expect([done, told]).toEqual([['15T12:00 take', 'delete'], []]);
+});
+
+test.each([
+  ['is followed by one from another node', {}, ['15T12:00 take', '15T12:00 try', 'delete']],
+  ['is not repeated if it was the second node', {damagedNodes: [{node: 'pg_node3', at: 0, reason: ''}]}, []],
+])('a copy of damaged data is reported, and %s', async (_what, more, expected) => {
+  const last = lastNight();
+  const trial = {result: 'failed', triedAt: last.description.endedAt, reason: 'damage', isOfSource: true} as const;
+  const {done, told} = start([{...last, description: {...last.description, ...more}, trial}]);
+  await vi.advanceTimersByTimeAsync(hour);
+  expect([done, told[0]]).toEqual([expected, expect.stringContaining('has failed its test restore: damage')]);
+});
+
+test('an undo without WAL is reported once on a busy day, and not for a moment', async () => {
+  const began = Date.now();
+  const isLost = (minutes: number) => minutes < 2 || (minutes > 30 && minutes < 180 && minutes % 60 > 30);
+  const {told} = start([lastNight()], () => ({lacksUndo: () => isLost((Date.now() - began) / minute)}));
+  await vi.advanceTimersByTimeAsync(6 * hour);
+  expect(told).toEqual([expect.stringMatching(/^15T12:36 undo has only the tables/), '15T17:00 undo works']);
+});

@@ -2,13 +2,16 @@ import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {gunzipSync} from 'node:zlib';
+import {gunzipSync, gzipSync} from 'node:zlib';
 import {describe, expect, onTestFinished, test, vi} from 'vitest';
 import {backupTotal} from '../../source/backup/backup-total.ts';
+import {foundByTrial} from '../../source/backup/check/read-data.ts';
 import {verifyBackup, verifyScript} from '../../source/backup/check/verify-backup.ts';
 import {bytesOf} from '../../source/backup/description.ts';
 import type {HeldWal} from '../../source/backup/held-wal.ts';
+import {fromSoundNode, knownDamage} from '../../source/backup/sound-source.ts';
 import {type BackupOrder, takeBackup} from '../../source/backup/take-backup.ts';
+import type {DamagedNode} from '../../source/cluster/readings/backup-readings.ts';
 import type {ServingNode} from '../../source/exec/node-session.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
@@ -32,8 +35,8 @@ const manifest = '"WAL-Ranges": [\n{ "Timeline": 3, "Start-LSN": "0/2000028", "E
 function healthyAnswer(command: string, statement = ''): Answer {
   if (command.includes('stat -c %u')) return {stdout: '999 999 /var/lib/postgres/pgaf\n'};
   if (command.includes('pg_current_wal_flush_lsn')) return {stdout: '0/5000000\n'};
-  if (command.includes('pg_basebackup')) return {stdout: `the data ${manifest}`};
-  if (command.includes('tar -cf')) return {stdout: 'the newest WAL'};
+  if (command.includes('pg_basebackup')) return {stdout: gzipSync(`the data ${manifest}`)};
+  if (command.includes('tar -cf')) return {stdout: gzipSync('the newest WAL')};
   if (statement.includes('pg_create_physical_replication_slot')) return {stdout: `${JSON.stringify(facts)}\n`};
   if (statement.includes('pg_last_wal_receive_lsn')) return {stdout: '0/5000100\n'};
   if (command.includes('inspect')) return {stdout: 'sha256:1\n'};
@@ -109,7 +112,7 @@ describe('taking a backup', () => {
   test('copies a WAL file also when the base backup ends where the next one begins, which is not there yet', async () => {
     const full = manifest.replace('0/3000060', '0/3000000');
     const {adapters, order, commandsOn} = stage((command, statement) =>
-      command.includes('pg_basebackup') ? {stdout: full} : healthyAnswer(command, statement),
+      command.includes('pg_basebackup') ? {stdout: gzipSync(full)} : healthyAnswer(command, statement),
     );
     await takeBackup(order, adapters);
     expect(commandsOn('vm2').find(each => each.includes('tar -cf'))).toMatch(/wal 0000000000000002 0000000000000005$/);
@@ -160,7 +163,8 @@ describe('taking a backup', () => {
       /pg_basebackup .*could not read/,
     ],
     ['a lost connection', {stdout: 'half', lost: {kind: 'closed', message: 'vm2 is gone'}}, /vm2 is gone/],
-    ['a change of the primary', {stdout: 'no range'}, /the primary changed/],
+    ['a change of the primary', {stdout: gzipSync('no range')}, /the primary changed/],
+    ['a stream that breaks off', {stdout: gzipSync(manifest).subarray(0, -9)}, /did not arrive whole/],
   ])('fails with %s', async (_what, answer, message) => {
     const {adapters, order, openSessions} = stage((command, statement) =>
       command.includes('pg_basebackup') ? answer : healthyAnswer(command, statement),
@@ -170,6 +174,47 @@ describe('taking a backup', () => {
       problem: {message: expect.stringMatching(message)},
     });
     expect(openSessions()).toBe(0);
+  });
+});
+
+describe('a node with a wrong checksum', () => {
+  const page = 'checksum verification failed in file "./base/5/16384", block 0: calculated D7EE but expected C11';
+  const stderr = `WARNING:  ${page}\npg_basebackup: error: checksum error occurred\n`;
+
+  async function taken(damaged: readonly string[], known: readonly DamagedNode[] = []) {
+    const read: string[] = [];
+    const copy = (from: ServingNode) => {
+      read.push(from.node);
+      const {adapters, order} = stage((command, statement) =>
+        command.includes('pg_basebackup') && damaged.includes(from.node)
+          ? {stdout: 'half', exitCode: 1, stderr}
+          : healthyAnswer(command, statement),
+      );
+      return takeBackup({...order, source: {...order.source, from}}, adapters);
+    };
+    const source = {from: standby, primary, others: []};
+    return {read, outcome: await fromSoundNode(source, known, copy, {note: () => undefined, now: () => 7})};
+  }
+
+  test('is named in a backup from the next node, and is not read again', async () => {
+    const damagedNodes = [{node: 'pg_node2', at: 7, reason: page}];
+    const outcome = {value: {takenFrom: {node: 'pg_node1'}, damagedNodes}};
+    expect(await taken(['pg_node2'])).toMatchObject({read: ['pg_node2', 'pg_node1'], outcome});
+    expect(await taken(['pg_node2'], damagedNodes)).toMatchObject({read: ['pg_node1'], outcome});
+  });
+
+  test('fails the backup if every node has one', async () => {
+    const {outcome} = await taken(['pg_node1', 'pg_node2']);
+    expect(outcome).toMatchObject({problem: {message: expect.stringMatching(/every node .*pg_node2: .*pg_node1: /)}});
+  });
+
+  test('is also one whose backup fails pg_amcheck, unless the next backup fails too', () => {
+    const reason = `${foundByTrial}: heap table`;
+    const trial = {result: 'failed', triedAt: description.endedAt, reason, isOfSource: true} as const;
+    const first = {name: '', folder: '', description, trial};
+    const damagedNodes = [...knownDamage(first, {hosts: []})];
+    expect(damagedNodes).toMatchObject([{node: 'pg_node2', reason}]);
+    expect(knownDamage({...first, description: {...description, damagedNodes}}, {hosts: []})).toEqual([]);
   });
 });
 
@@ -203,7 +248,7 @@ describe('checking a backup', () => {
     const {verification, hosts} = await verified((command, statement) => {
       if (command.includes('pg_verifybackup')) return {stdout: '', lost: {kind: 'internal', message: 'vm2 is gone'}};
       if (command.includes('pg_basebackup'))
-        return {stdout: Buffer.concat([Buffer.alloc(size), Buffer.from(manifest)])};
+        return {stdout: gzipSync(Buffer.concat([Buffer.alloc(size), Buffer.from(manifest)]), {level: 0})};
       return healthyAnswer(command, statement);
     });
     expect(verification).toMatchObject({kind: 'not run', problem: {message: 'vm2 is gone'}});

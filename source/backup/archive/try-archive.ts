@@ -3,6 +3,7 @@ import {holdContainer} from '../../exec/held-container.ts';
 import type {NodePlace} from '../../exec/node-session.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {askDatabasesFunction, copyVariables, startServerLines} from '../check/closed-server.ts';
+import {readDataFunction, trialResult} from '../check/read-data.ts';
 import type {TestRestore} from '../test-restore.ts';
 import {recoverInto} from './archive-copy.ts';
 import {requireArchive} from './node-archive.ts';
@@ -38,7 +39,8 @@ const queryScript = `
 ${copyVariables}
 ${startServerLines}
 ${askDatabasesFunction}
-ask_databases`;
+${readDataFunction}
+ask_databases && read_data /tmp/server.log`;
 
 /** Restores the newest backup beside a node, replays all archived WAL, and queries every database. A problem does not mean damage. */
 export async function tryArchive(place: NodePlace, tools: StepTools, now: () => Date): Promise<Outcome<TestRestore>> {
@@ -52,8 +54,8 @@ export async function tryArchive(place: NodePlace, tools: StepTools, now: () => 
   if (!held.ok) return held;
   // The WAL of the node must not stand in for a file that the archive lacks.
   const recovered = await recoverInto(held.value, archive.value, recovery, tools, 'archive only');
-  let answer = '';
-  const ended = recovered.ok ? await held.value.run(queryScript, [], line => (answer = line)) : recovered;
+  const lines: string[] = [];
+  const ended = recovered.ok ? await held.value.run(queryScript, [], line => lines.push(line)) : recovered;
   const triedAt = now();
   if (!ended.ok) {
     const {problem} = await held.value.giveUp(ended);
@@ -61,9 +63,12 @@ export async function tryArchive(place: NodePlace, tools: StepTools, now: () => 
     return good({result: 'failed', triedAt: triedAt.toISOString(), reason: problem.message.replace(/^[^:]*: /, '')});
   }
   await held.value.remove();
-  const [, databases = 0, tables = 0] = answer.split(' ').map(Number);
-  const seconds = (triedAt.getTime() - beganAt.getTime()) / 1000;
-  return good({result: 'passed', triedAt: triedAt.toISOString(), host: place.node.host, seconds, databases, tables});
+  const trial = trialResult(lines.join('\n'), place.node.host, beganAt, triedAt);
+  // An archive has no other node to copy from.
+  if (trial?.result === 'failed') return good({...trial, isOfSource: false});
+  return trial === undefined
+    ? bad('command-failed', `the test restore on ${place.node.host} gave no answer`)
+    : good(trial);
 }
 
 /** pgBackRest's errors 26, 29 and 55 are a wrong checksum, a wrong format and a missing file. Its others come from the way to the archive. */

@@ -19,6 +19,7 @@ const settings = [
   'min_wal_size = 2GB',
   'max_wal_size = 2GB',
   "statement_timeout = '5min'",
+  "log_line_prefix = '%e '",
 ];
 
 /** Shell lines that prepare the unpacked backup in the working directory for a recovery with these settings. */

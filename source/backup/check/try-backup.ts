@@ -10,11 +10,12 @@ import type {StoredBackup} from '../stored-backup.ts';
 import type {TestRestore} from '../test-restore.ts';
 import {type CheckAdapters, checkInContainer, faultStatus, type Preparation} from './check-in-container.ts';
 import {askDatabasesFunction, closeServerLines, invalidStatus} from './closed-server.ts';
+import {trialResult} from './read-data.ts';
 
 const deadlineMs = 30_000;
 
 /**
- * Checks the unpacked backup, replays its WAL, and queries every database. Arguments: the major version of PostgreSQL, the system identifier, and the
+ * Checks the unpacked backup, replays its WAL, and reads every database. Arguments: the major version of PostgreSQL, the system identifier, and the
  * role. The script exits with `faultStatus` only if the backup is damaged, not if memory or disk space runs out.
  */
 export const trialScript = programText('backup/test-restore.sh', {
@@ -56,20 +57,11 @@ export async function tryBackup(
   const end = await checkInContainer(backup, candidates, check, adapters);
   if (end.kind === 'not run') return {ok: false, problem: end.problem};
   const endedAt = adapters.now();
-  const triedAt = endedAt.toISOString();
-  if (end.kind === 'damaged') return good({result: 'failed', triedAt, reason: end.problem.message});
-  const [, databases, tables] = /^answered (\d+) (\d+)$/m.exec(end.stderr) ?? [];
-  if (databases === undefined)
-    return bad('command-failed', `the test restore on ${end.host} gave no answer`, {detail: end.stderr});
-  const seconds = (endedAt.getTime() - beganAt.getTime()) / 1000;
-  return good({
-    result: 'passed',
-    triedAt,
-    host: end.host,
-    seconds,
-    databases: Number(databases),
-    tables: Number(tables),
-  });
+  if (end.kind === 'damaged')
+    return good({result: 'failed', triedAt: endedAt.toISOString(), reason: end.problem.message});
+  const trial = trialResult(end.stderr, end.host, beganAt, endedAt);
+  if (trial !== undefined) return good(trial);
+  return bad('command-failed', `the test restore on ${end.host} gave no answer`, {detail: end.stderr});
 }
 
 function fault(stderr: string): Problem {

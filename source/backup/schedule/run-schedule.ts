@@ -21,11 +21,15 @@ export type ScheduleWork<Backup extends Scheduled = StoredBackup> = {
   take(isExtra: boolean): Promise<Attempt<Backup>>;
   /** Whether the WAL since the newest backup is about to go. */
   isUndoEnding?(): boolean;
+  /** Whether that WAL is gone. */
+  lacksUndo?(): boolean;
+  /** Since when the cluster has its present files. An older backup is from before a restore or an upgrade. */
+  dataSince?(): number | undefined;
   /** Tries a backup, and records the result beside it, whether it has passed or failed. */
   tryOut(backup: Backup): Promise<Attempt<unknown>>;
   deleteOld(taken: Backup): Promise<void>;
   /** Receives the present problem of a topic, or undefined if there is none. It is called repeatedly with the same value. */
-  alarm(topic: Topic, problem: Problem | undefined): void;
+  alarm(topic: Topic | 'undo', problem: Problem | undefined): void;
   log(line: string): void;
   now(): number;
   /** Resolves early when the signal is aborted. */
@@ -78,6 +82,8 @@ export async function runSchedule<Backup extends Scheduled>(work: ScheduleWork<B
     work.alarm(topic, problem);
   };
 
+  const watchUndo = undoAlarm(work);
+
   while (!signal.aborted) {
     await work.free?.(signal);
     const stored = await work.list();
@@ -86,7 +92,8 @@ export async function runSchedule<Backup extends Scheduled>(work: ScheduleWork<B
     // A backup with a future date was taken while a clock was wrong. It must not delay the next backup.
     const backups = stored.filter(backup => !isInFuture(backup, now));
     const [newest] = backups;
-    const scheduled = backupDueAt(newest, work.nextBackup);
+    const usual = backupDueAt(newest, work.nextBackup);
+    const scheduled = usual !== never && isSuperseded(newest, work, now) ? Math.min(usual, now) : usual;
     const isExtra = scheduled > now && needsExtra(newest, work, now);
     const backupDue = isExtra ? now : scheduled;
     const trialDue = trialDueAt(backups, work.nextTrial, now);
@@ -109,10 +116,38 @@ export async function runSchedule<Backup extends Scheduled>(work: ScheduleWork<B
       else if (newest?.name === fresh) await work.deleteOld(newest);
       fresh = undefined;
     } else {
+      watchUndo(now);
       // Sleep for a minute at most: the backup folder and the clock can change, and timers stop while the machine is suspended.
       await work.sleep(Math.min(backupAt, trialAt, now + minute) - now, signal);
     }
   }
+}
+
+/** Whether the newest backup is of former files, or is a copy of a node's damage. If the next node has that too, the schedule waits for its time. */
+function isSuperseded(newest: Scheduled | undefined, {dataSince}: ScheduleWork<Scheduled>, now: number): boolean {
+  if (newest === undefined) return false;
+  const {trial, description} = newest;
+  const isDamaged = trial?.result === 'failed' && trial.isOfSource === true && description.damagedNodes === undefined;
+  const since = dataSince?.() ?? 0;
+  return isDamaged || (since <= now && Date.parse(description.startedAt) < since);
+}
+
+/** The readings follow a new backup with a delay. The all-clear waits for the next extra backup, so that a busy day causes one message. */
+const undoDelaysMs = {lost: 5 * minute, back: 2 * longMs};
+
+/** Returns a function that reports it if undo has had no WAL for a while. */
+function undoAlarm({lacksUndo, alarm}: ScheduleWork<Scheduled>): (now: number) => void {
+  let state: {isLost: boolean; since: number} | undefined;
+  return now => {
+    if (lacksUndo === undefined) return;
+    const isLost = lacksUndo();
+    if (state?.isLost !== isLost) state = {isLost, since: now};
+    if (now - state.since < (isLost ? undoDelaysMs.lost : undoDelaysMs.back)) return;
+    const message = 'undo has only the tables of the backups: the cluster writes more WAL than its nodes keep';
+    const remedy =
+      'pgaf takes another backup within the hour. If this comes often, raise wal_keep_size, or add `backup.archive`';
+    alarm('undo', isLost ? {kind: 'configuration', message, remedy} : undefined);
+  };
 }
 
 /** A cluster that writes very much gets at most one extra backup an hour. */

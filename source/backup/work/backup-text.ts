@@ -26,8 +26,9 @@ export function outcomeLines(description: BackupDescription, verification: Verif
 
 export function trialLine(trial: TestRestore): string {
   if (trial.result === 'failed') return `The backup has failed its test restore, and no longer counts: ${trial.reason}`;
-  const {host, seconds, databases, tables} = trial;
-  return `The backup has passed its test restore on ${host}. The restore took ${exactDuration(seconds)}. Databases that answered: ${databases}, tables in them: ${tables}`;
+  const {host, seconds, databases, tables, unread} = trial;
+  const doubt = unread === undefined ? '' : `. Not all of their data was read: ${unread}`;
+  return `The backup has passed its test restore on ${host}. The restore took ${exactDuration(seconds)}. Databases that answered: ${databases}, tables in them: ${tables}${doubt}`;
 }
 
 /** The table of `pgaf backup list`. An archive is one row, under the name that restores it. */

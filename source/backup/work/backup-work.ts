@@ -1,4 +1,5 @@
 import {randomBytes} from 'node:crypto';
+import {rm} from 'node:fs/promises';
 import {join} from 'node:path';
 import type {StepTools} from '../../actions/action.ts';
 import {assess} from '../../cluster/assess.ts';
@@ -6,6 +7,7 @@ import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {replaceFile} from '../../config/own-files.ts';
 import type {Rate} from '../../config/rate.ts';
+import type {ServingNode} from '../../exec/node-session.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
 import type {Ask} from '../../ssh/ask.ts';
@@ -15,9 +17,12 @@ import {backupName, thisWriter} from '../backups-folder.ts';
 import {tryBackup} from '../check/try-backup.ts';
 import {type Verification, verifyBackup} from '../check/verify-backup.ts';
 import {type BackupSource, chooseSource} from '../choose-source.ts';
+import {dataFile} from '../description.ts';
 import {watchFilling} from '../filling-disk.ts';
 import {markInUse} from '../in-use.ts';
+import {backupsOf, listBackups} from '../list-backups.ts';
 import {beginPartial, processRuns, removeLeftovers, roomFor} from '../partial-backup.ts';
+import {fromSoundNode, knownDamage} from '../sound-source.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import {takeBackup} from '../take-backup.ts';
 import {type TestRestore, trialFile} from '../test-restore.ts';
@@ -82,34 +87,45 @@ export async function storeBackup(
   const begun = await beginPartial(parent, name, writer);
   if (!begun.ok) return begun;
   const partial = begun.value;
-  const {from, others} = source.value;
-  const why = from.role === 'standby' ? 'a standby' : 'the primary, because no standby is healthy';
-  note(`Backup of ${cluster.name} from ${from.node} on ${from.host}, ${why}`);
+  const nodes = source.value;
+  const {from, others} = nodes;
   const adapters = adaptersOf(work);
-  const disk = () => current(collector.snapshot().hosts.find(({name}) => name === from.host)?.nodeDisk);
-  const whyNodeIsFull = watchFilling(from.node, disk);
+  let whyNodeIsFull: ReturnType<typeof watchFilling> | undefined;
   const shortage = bad('cancelled', `less than a tenth of the disk of ${writer.machine} is free`, {
     remedy: 'free disk space there',
   }).problem;
   // The size of a compressed backup is only an estimate.
-  const whyFull = () => whyNodeIsFull() ?? (room.isShort?.() === true ? shortage : undefined);
+  const whyFull = () => whyNodeIsFull?.() ?? (room.isShort?.() === true ? shortage : undefined);
   const filling = new AbortController();
   const unsubscribe = collector.subscribe(() => {
     if (whyFull() !== undefined) filling.abort();
   });
-  try {
-    const taken = await takeBackup(
+  let hasRoom: Promise<Outcome<void>> | undefined;
+  async function copyFrom(node: ServingNode) {
+    const why = node.role === 'standby' ? 'a standby' : 'the primary, because no standby is healthy';
+    note(`Backup of ${cluster.name} from ${node.node} on ${node.host}, ${why}`);
+    const disk = () => current(collector.snapshot().hosts.find(({name}) => name === node.host)?.nodeDisk);
+    whyNodeIsFull = watchFilling(node.node, disk);
+    await rm(join(partial.folder, dataFile), {force: true});
+    return takeBackup(
       {
         cluster: cluster.name,
         formation: cluster.formation,
-        source: source.value,
+        source: {...nodes, from: node},
         folder: partial.folder,
         rate: rate?.text,
         progress: progressOf(work, 'copied'),
-        check: ({bytes}) => room.make(bytes),
+        check: ({bytes}) => (hasRoom ??= room.make(bytes)),
       },
-      {...adapters, signal: AbortSignal.any([work.signal, filling.signal])},
+      {...adaptersOf(work), signal: AbortSignal.any([work.signal, filling.signal])},
     );
+  }
+  try {
+    const [newest] = backupsOf(cluster.name, (await listBackups(parent)).backups);
+    const taken = await fromSoundNode(nodes, knownDamage(newest, collector.snapshot()), copyFrom, {
+      note,
+      now: Date.now,
+    });
     if (!taken.ok) return {ok: false, problem: whyFull() ?? taken.problem};
     const checking = {...adapters, progress: progressOf(work, 'sent to be verified')};
     const verification = await verifyBackup(partial.folder, taken.value, [from, ...others], checking);

@@ -40,7 +40,10 @@ export async function everyBackup(
   // The copies of a backup count once. A copy may not know yet of the last trial.
   const copies = [...Map.groupBy(all, ({name}) => name).values()];
   const triedAt = ({trial}: StoredBackup) => trial?.triedAt ?? '';
-  const backups = copies.flatMap(each => each.toSorted((a, b) => triedAt(b).localeCompare(triedAt(a))).slice(0, 1));
+  const backups = copies.flatMap(each => {
+    const [best] = each.toSorted((a, b) => triedAt(b).localeCompare(triedAt(a)));
+    return best?.watcher === undefined ? (best ?? []) : {...best, copies: each.flatMap(({watcher}) => watcher ?? [])};
+  });
   return {
     backups: newestFirst(backups),
     unread: local.unread,

@@ -56,8 +56,11 @@ function localBackups(backups: readonly StoredBackup[]): LocalBackups {
       position: Number(parseLsn(wal.start) ?? 0),
       systemIdentifier,
     }));
+  // If the backup from another node has failed too, the damage may be in every copy.
+  const damaged = backups[0]?.trial?.result === 'failed' ? undefined : backups[0]?.description.damagedNodes;
   return {
     starts,
+    ...(damaged && {damaged}),
     ...(checked && {checkedAt: takenAt(checked)}),
     ...(tried && {tried}),
     ...(lastTried?.trial?.result === 'failed' && {failed: {name: lastTried.name, reason: lastTried.trial.reason}}),

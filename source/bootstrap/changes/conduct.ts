@@ -165,6 +165,10 @@ export async function conductBootstrap(
     if (stop !== undefined)
       return {kind: 'failed', message: lastFirst([...messages, failure(stop.message).message]).join('\n')};
   }
+  // A schedule takes a backup after a restore by itself, and an archive has got its first one.
+  const {schedule, archive} = work.configuration.backup ?? {};
+  if (options.restore !== undefined && (schedule ?? archive) === undefined)
+    later = [...later, 'take a backup, so that undo works: `pgaf backup`'];
   const lines = [...messages, ...backup, ...done];
   const all = lines.length === 0 ? ['nothing had to be changed'] : lines;
   return {kind: 'done', message: [...all, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n')};

@@ -14,6 +14,7 @@ import {slowdownCodes} from '../findings/application/slowdown-findings.ts';
 import {trafficCodes} from '../findings/application/traffic-findings.ts';
 import {wraparoundCodes} from '../findings/application/wraparound-findings.ts';
 import {backupCodes} from '../findings/backup-findings.ts';
+import {damageCodes} from '../findings/damage-findings.ts';
 import {absenceCodes} from '../findings/hosts/absence-findings.ts';
 import {clockCodes} from '../findings/hosts/clock-findings.ts';
 import {containerCodes} from '../findings/hosts/container-findings.ts';
@@ -81,6 +82,7 @@ const ofRules = [
   ...sequenceCodes,
   ...wraparoundCodes,
   ...backupCodes,
+  ...damageCodes,
   ...clockCodes,
   ...commitCodes,
   ...containerCodes,

@@ -6,7 +6,9 @@ import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {archivingPrimary} from '../readings/archiving-primary.ts';
 import {oldBackupSeconds} from '../readings/backup-readings.ts';
+import {dataSince} from '../readings/data-since.ts';
 import {undoReach} from '../readings/undo-reach.ts';
+import {workingWatchers} from '../readings/watcher-reading.ts';
 import {latest, problemOf} from '../sample.ts';
 
 /** The age limit for a pgBackRest backup is one day longer, because many users take one backup a week. */
@@ -16,7 +18,35 @@ const oldInArchiveSeconds = 8 * 86_400;
 export function backupFindings(evidence: Evidence): readonly Found[] {
   const {snapshot, nodes} = evidence;
   if (snapshot.newestBackup === undefined || nodes.every(({row}) => row === undefined)) return [];
-  return [...archiveHole(evidence), ...failedTrial(evidence), ...missingBackup(evidence), ...endingUndo(evidence)];
+  return [
+    ...archiveHole(evidence),
+    ...failedTrial(evidence),
+    ...missingBackup(evidence),
+    ...endingUndo(evidence),
+    ...onlyOnVms(evidence),
+  ];
+}
+
+/** A cluster that is younger may be a trial, and its owner has just declined a bucket. */
+const settledSeconds = 7 * 86_400;
+
+function onlyOnVms({snapshot, now}: Evidence): readonly Found[] {
+  const isSettled = now - (dataSince(snapshot) ?? now) > settledSeconds * 1000;
+  const isOnVms = workingWatchers(snapshot.hosts).some(({backup}) => backup !== undefined);
+  const hasArchive = snapshot.hosts.some(
+    ({nodeSetup}) => (latest(nodeSetup)?.value.server?.parameters.archive_mode?.now ?? 'off') !== 'off',
+  );
+  if (!isSettled || !isOnVms || hasArchive) return [];
+  return [
+    {
+      code: 'no-outside-copy',
+      severity: 'info',
+      node: null,
+      title: 'the scheduled backups are only on the VMs of the cluster',
+      evidence: ['losing the VMs, or the account at their provider, loses the data and these backups'],
+      remedy: 'Keep them in a bucket at another provider. :explain no-outside-copy shows how',
+    },
+  ];
 }
 
 function archiveHole({snapshot}: Evidence): readonly Found[] {
@@ -44,7 +74,7 @@ function endingUndo({snapshot}: Evidence): readonly Found[] {
       node: null,
       title:
         reach.since === null
-          ? 'a dropped table cannot be restored: the WAL since the newest backup is gone'
+          ? 'undo has only the tables of the backups: the WAL since the newest one is gone'
           : 'the WAL since the newest backup is about to go, and `pgaf undo` needs it',
       evidence:
         reach.since === null
@@ -171,11 +201,23 @@ export const backupCodes = [
     symptoms: ['nextFailure'],
     name: 'a backup has failed its test restore',
     meaning:
-      'A file of the backup is damaged, or PostgreSQL did not start on a copy of it. No newer backup has passed a test restore since.',
+      'A file of the backup is damaged, PostgreSQL did not start on a copy of it, or pg_amcheck has found damage in it. No newer backup has passed a test restore since.',
     effect: 'Writes work. pgaf does not count this backup, and a restore of `latest` takes an older one.',
     whatToDo: [
       'Take another one, and test it: `pgaf backup`, then `pgaf backup try`',
       'If a file has changed since the backup was taken, check the disk that holds the backups',
+    ],
+  },
+  {
+    code: 'no-outside-copy',
+    topic: 'settings',
+    symptoms: ['nextFailure'],
+    name: 'the scheduled backups are only on the VMs of the cluster',
+    meaning: 'The cluster is more than a week old. Its watchers keep the backups, and it archives nothing.',
+    effect: 'Writes work. If all VMs are lost, only a backup that you have copied elsewhere is left.',
+    whatToDo: [
+      'Create a bucket at another provider, write it under `backup.archive` in the configuration, and type: `pgaf apply --rolling`',
+      'Or copy a backup to this machine regularly: `pgaf backup`',
     ],
   },
   {
@@ -185,7 +227,7 @@ export const backupCodes = [
     name: 'the WAL since the newest backup is nearly gone, or gone',
     meaning:
       '`pgaf undo` starts from a backup, and replays the WAL that the nodes keep (`wal_keep_size`). The cluster has written more than three quarters of that since its newest backup.',
-    effect: 'Writes work. Once that WAL is gone, undo cannot restore what a `DROP` or a `DELETE` destroys.',
+    effect: 'Writes work. Once that WAL is gone, undo can only restore a table as a backup has it, under a new name.',
     whatToDo: [
       'Take a backup: `pgaf backup`',
       'With `backup.schedule` in the configuration, `pgaf serve` takes one now, at most once an hour',

@@ -7,6 +7,7 @@ import {alertFindings} from './alert-findings.ts';
 import {applicationFindings} from './application/application-findings.ts';
 import {slowdownFindings} from './application/slowdown-findings.ts';
 import {backupFindings} from './backup-findings.ts';
+import {damageFindings} from './damage-findings.ts';
 import {absenceFindings} from './hosts/absence-findings.ts';
 import {diskFindings} from './hosts/disk-findings.ts';
 import {hostFindings} from './hosts/host-findings.ts';
@@ -71,6 +72,7 @@ const rules: readonly Rule[] = [
   ofNodes(wrongClusterFindings),
   alertFindings,
   backupFindings,
+  damageFindings,
   monitorFindings,
   monitorFlawFindings,
   noReportFindings,

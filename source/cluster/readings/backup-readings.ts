@@ -11,7 +11,12 @@ export type LocalBackups = {
   starts?: readonly {at: number; position: number; systemIdentifier: string}[];
   /** Present if the newest backup that was tried has failed. */
   failed?: {name: string; reason: string};
+  /** The nodes that the newest backup has avoided. */
+  damaged?: readonly DamagedNode[];
 };
+
+/** A node in whose files a backup or its test restore has found damage. That holds until the node gets its data anew. */
+export type DamagedNode = {node: string; at: number; reason: string};
 
 /** What is known about the backups in the primary's archive. pgBackRest is the only backup tool that pgaf can query. */
 export type ArchiveBackups =

@@ -90,6 +90,9 @@ export type ServerSetup = {
   wal?: {oldestPosition: number; keptBytes: number};
   /** The value of max_slot_wal_keep_size, unless it has no limit. */
   slotLimitBytes?: number;
+  hasChecksums?: boolean;
+  /** When this node got its data from initdb, a clone, a restore or an upgrade, in milliseconds since 1970. */
+  dataSince?: number;
   /** The shapes of the errors that the server logged more than an hour ago, each with its highest count in a minute. */
   usualErrors?: Readonly<Record<string, number>>;
   /** The encoding that a new database gets. */

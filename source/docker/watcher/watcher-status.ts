@@ -30,6 +30,7 @@ const localSchema = z.object({
   tried: z.object({takenAt: z.number(), at: z.number(), seconds: z.number()}).exactOptional(),
   starts: z.array(z.object({at: z.number(), position: z.number(), systemIdentifier: z.string()})).exactOptional(),
   failed: z.object({name: z.string(), reason: z.string()}).exactOptional(),
+  damaged: z.array(z.object({node: z.string(), at: z.number(), reason: z.string()})).exactOptional(),
 });
 
 export const outageSchema = z.object({

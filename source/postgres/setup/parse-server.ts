@@ -25,6 +25,7 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
   const walSenderMs = number(row.wal_sender_timeout);
   const [oldestPosition, keptBytes = 0] = [number(row.wal_oldest), number(row.wal_kept)];
   const slotLimitBytes = number(row.slot_limit) ?? -1;
+  const dataSince = number(row.data_since);
   const [version, installedAt] = [number(row.version), number(row.installed_at)];
   const usualErrors = Object.entries(record(row.usual_errors)).map(
     ([shape, count]) => [shape, number(count) ?? 0] as const,
@@ -38,6 +39,8 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     ...(version !== undefined && {software: {version, ...(installedAt !== undefined && {installedAt})}}),
     ...(oldestPosition !== undefined && {wal: {oldestPosition, keptBytes}}),
     ...(slotLimitBytes >= 0 && {slotLimitBytes}),
+    ...(typeof row.checksums === 'boolean' && {hasChecksums: row.checksums}),
+    ...(dataSince !== undefined && {dataSince}),
     owner: text(row.owner) ?? '',
     parameters: Object.fromEntries([...all].filter(isKept)),
     // PostgreSQL also reports a correct value that needs a restart as an error.

@@ -3,7 +3,7 @@ unset PGOPTIONS PGSERVICE PGHOSTADDR
 log=/tmp/trial.log
 give_up() { echo "$1" >&2; exit 1; }
 fault() {
-  reason=$(grep -E -m 1 'PANIC:|FATAL:|error:|ERROR:' $log || tail -n 1 $log)
+  reason=$({ grep -E -m 1 'PANIC:|FATAL:|error:|ERROR:' $log || tail -n 1 $log; } | sed -E 's/^[0-9A-Z]{5} //')
   ! grep -q -E 'No space left|out of memory|Cannot allocate|by signal 9|statement timeout' $log || give_up "$1: $reason"
   echo "$1: $reason" >&2
   exit ${FAULT_STATUS}
@@ -35,3 +35,5 @@ case $? in
 ${INVALID_STATUS}) give_up "$(cat /tmp/answers.log)" ;;
 *) cat /tmp/answers.log >>$log; fault 'a database did not answer' ;;
 esac
+. ./read-data.sh
+read_data $log >&2

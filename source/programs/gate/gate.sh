@@ -289,9 +289,15 @@ if is_made && { ! monitor_answers || is_registered; }; then
   wait_for 'the primary' primary_serves || start_without_the_primary
   exec pg_autoctl run
 fi
-# A first node whose initdb was interrupted: there was no PGDATA before, as pg_autoctl has noted, and no client has used it yet.
-if [ -f "$unfinished" ] && [ "$(kept current_role)" = init ] && pg_autoctl show file --init --contents | grep -q 'does not exist'; then
-  rm -rf "$PGDATA"
+# pg_autoctl cannot give initdb an option, but it accepts a PGDATA that is there. The other nodes copy the checksums from the first one.
+if [ ! -e "$PGDATA" ] && [ ! -f "$configuration" ] && is_without_nodes; then
+  rm -rf "$PGDATA.initdb"
+  initdb --data-checksums --auth=trust --pgdata "$PGDATA.initdb" >/dev/null && is_without_nodes && mv "$PGDATA.initdb" "$PGDATA" && sync "$PGDATA/.."
+  rm -rf "$PGDATA.initdb"
+fi
+if [ -f "$unfinished" ] && [ "$(kept current_role)" = init ]; then
+  # The initdb of pg_autoctl was interrupted: there was no PGDATA before, as it has noted, and no client has used it yet.
+  if pg_autoctl show file --init --contents | grep -q 'does not exist'; then rm -rf "$PGDATA"; fi
   # pg_autoctl keeps the address of its first try, which may be why that failed.
   if grep -q '^hostname *=' "$configuration" && ! grep -qxF "hostname = $PGAF_HOSTNAME" "$configuration"; then
     ask_monitor -v "address=$PGAF_HOSTNAME" >/dev/null <<'SQL' && sed -i "s/^hostname *=.*/hostname = $PGAF_HOSTNAME/" "$configuration"

@@ -11,6 +11,8 @@ const lasting: readonly FindingCode[] = [
   'loopback-trust',
   'no-alerts',
   'no-backup',
+  'no-checksums',
+  'no-outside-copy',
   'old-image',
   'small-shared-memory',
   'sql-ascii',

@@ -201,6 +201,19 @@ describe('the gate', () => {
     expect(output).toMatch(/became pg_autoctl create postgres .*--name pg_node2 .*--run\n$/);
   });
 
+  test.each([
+    ['the first node its data with checksums', '0', '--data-checksums'],
+    ['a later node no data', '1', undefined],
+    ['no data to a node that another one has overtaken', '0 1', undefined],
+  ])('gives %s', async (_, nodes, option) => {
+    program('initdb', 'mkdir "$4" && printf %s "$1" >"$4/option"');
+    monitorSays({nodes});
+    expect(await run()).toMatch(/^became pg_autoctl create postgres /);
+    const file = path.join(folder, 'data', 'option');
+    expect(existsSync(file) ? readFileSync(file, 'utf8') : undefined).toBe(option);
+    expect(existsSync(path.join(folder, 'data.initdb'))).toBe(false);
+  });
+
   test('makes it as it is told: with certificates, without rules for the local network, with a database', async () => {
     monitorSays({});
     const ssl = '--ssl-mode verify-full --ssl-ca-file /pgaf/ca.crt';

@@ -3,7 +3,7 @@ import type {Memory} from '../memory.ts';
 import type {Moment, RuleResult} from '../moment.ts';
 import {causeLines, findingTitle} from '../wording.ts';
 
-const chores: readonly Finding['code'][] = ['old-image', 'support-ends'];
+const chores: readonly Finding['code'][] = ['old-image', 'support-ends', 'no-checksums', 'no-outside-copy'];
 /** A chore does not compete with the messages of an incident. */
 const calmSeconds = 3600;
 /** By then, an image that was renewed after the last message is old again. */

@@ -1,0 +1,104 @@
+import {duration} from '../../text/duration.ts';
+import {fewNames} from '../../text/words.ts';
+import type {Evidence} from '../analysis/evidence.ts';
+import type {Found} from '../assessment.ts';
+import type {ExplainedCode} from '../codes/explained-code.ts';
+import {actionMove, advice, inCase} from '../remedies/remedy.ts';
+import {latest} from '../sample.ts';
+
+/** Reports damaged files, and a cluster that would not notice them. */
+export function damageFindings(evidence: Evidence): readonly Found[] {
+  return [...damagedNodes(evidence), ...missingChecksums(evidence)];
+}
+
+function damagedNodes({snapshot, nodes, now}: Evidence): readonly Found[] {
+  const damaged = nodes.flatMap(({name, host, postgres}) => {
+    const since = latest(host?.nodeSetup)?.value.server?.dataSince ?? Number.POSITIVE_INFINITY;
+    const record = snapshot.localBackups?.damaged?.find(({node, at}) => node === name && at > since);
+    return record === undefined ? [] : {...record, isPrimary: postgres?.inRecovery === false};
+  });
+  const isPrimaryDamaged = damaged.some(({isPrimary}) => isPrimary);
+  return damaged.map(({node, at, reason, isPrimary}) => ({
+    code: 'damaged-node',
+    severity: 'warning',
+    node,
+    title: `the files of ${node} are damaged`,
+    evidence: [
+      `${duration(Math.max(0, now - at) / 1000)} ago: ${reason}`,
+      'the backups come from another node since then',
+    ],
+    remedy: isPrimary
+      ? advice`Move the primary to a node whose files are sound: ${inCase(actionMove('switchover'))}`
+      : isPrimaryDamaged
+        ? 'Repair the primary first: a new copy would have its damage'
+        : advice`Copy its data from the primary again: ${actionMove('reclone', node)}`,
+  }));
+}
+
+function missingChecksums({nodes}: Evidence): readonly Found[] {
+  const namesWith = (hasChecksums: boolean) =>
+    nodes.flatMap(({name, host}) => (latest(host?.nodeSetup)?.value.server?.hasChecksums === hasChecksums ? name : []));
+  const [off, on] = [namesWith(false), namesWith(true)];
+  if (off.length === 0) return [];
+  const isMixed = on.length > 0;
+  return [
+    {
+      code: 'no-checksums',
+      severity: isMixed ? 'warning' : 'info',
+      node: null,
+      title: isMixed
+        ? `data checksums are on for ${fewNames(on)}, and off for ${fewNames(off)}`
+        : 'data checksums are off',
+      evidence: [
+        isMixed
+          ? 'after a failover, pg_rewind would make the node without them unreadable'
+          : 'if a disk changes a value, neither a query nor a backup notices it',
+      ],
+      remedy: 'Turn them on while the cluster is stopped. :explain no-checksums shows how',
+    },
+  ];
+}
+
+export const damageCodes = [
+  {
+    code: 'damaged-node',
+    topic: 'nodes',
+    symptoms: ['nextFailure'],
+    name: 'the files of a node are damaged',
+    meaning:
+      'A backup has read a page with a wrong checksum on this node, or pg_amcheck has found damage in a backup from it. Replication does not copy such damage, so pgaf takes the backups from another node. The finding ends when the node gets its data anew.',
+    effect:
+      'Writes work. Statements that read the page fail on this node, and on the primary if this node is promoted.',
+    whatToDo: [
+      'For a standby: `:reclone NODE`',
+      'For the primary, first move to a sound standby: `:switchover`',
+      'If it happens again, replace the VM or its disk',
+    ],
+    avoid: ['Do not set ignore_checksum_failure or zero_damaged_pages while another node has a sound copy'],
+  },
+  {
+    code: 'no-checksums',
+    topic: 'setup',
+    symptoms: ['unsafeSetting'],
+    name: 'the data has no checksums',
+    meaning:
+      'Without checksums, PostgreSQL returns a value that a disk has changed as if it were right. A test restore finds only damage to the structure of a table or an index.',
+    effect:
+      'Writes work. To turn checksums on, pg_checksums rewrites every page while PostgreSQL is stopped. That takes about as long as a copy of the data.',
+    whatToDo: [
+      'Take a backup: `pgaf backup`',
+      'Stop the cluster: `:cold stop`',
+      'On the host of every node: `docker run --rm --volumes-from CONTAINER --entrypoint pg_checksums IMAGE --enable --progress`',
+      'When each has printed "Checksums enabled in cluster": `:cold start`',
+    ],
+    avoid: [
+      'Do not turn them on for one node at a time. pg_rewind copies the setting without the checksums, and the rewound node cannot read its own pages',
+    ],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../codes/finding-code.ts' {
+  interface FindingCodes {
+    damage: typeof damageCodes;
+  }
+}

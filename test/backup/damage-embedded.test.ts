@@ -1,0 +1,82 @@
+import {spawnSync} from 'node:child_process';
+import {appendFileSync, closeSync, openSync, writeSync} from 'node:fs';
+import {join} from 'node:path';
+import {describe, expect, onTestFinished, test} from 'vitest';
+import {backupScript, rotate} from '../../source/backup/archive/node-archive.ts';
+import {rotatedIn} from '../../source/backup/archive/rotation.ts';
+import {readStanzas, readWindow} from '../../source/backup/archive/stanza.ts';
+import {trialResult} from '../../source/backup/check/read-data.ts';
+import {trialScript} from '../../source/backup/check/try-backup.ts';
+import {cipherLine} from '../../source/bootstrap/files/archive-files.ts';
+import {tryScript} from '../../source/bootstrap/plan/archive-steps.ts';
+import {good} from '../../source/outcome/outcome.ts';
+import type {AskArchive} from '../../source/postgres/archived-wal.ts';
+import {must} from '../../source/undo/psql.ts';
+import {serverPrograms} from '../connect/postgres-pair.ts';
+import {localArchive} from './local-archive.ts';
+
+const programs = serverPrograms();
+const hasPgBackRest = spawnSync('pgbackrest', ['version']).status === 0;
+const cipher = (passphrase: string) => `[global]\n${cipherLine}\nrepo1-cipher-pass=${passphrase}\n`;
+
+describe.skipIf(programs === undefined || !hasPgBackRest)('a page that the disk has changed', () => {
+  test('fails a test restore, and costs an encrypted archive no sound backup', {timeout: 300_000}, async () => {
+    const archive = localArchive(programs ?? '');
+    onTestFinished(archive.close);
+    appendFileSync(join(archive.folder, 'pgbackrest.conf'), cipher('right'));
+    const primary = await archive.primary('--data-checksums');
+    const file = await primary.sql(
+      'create table sold as select 1000 as cents',
+      'checkpoint',
+      "select pg_relation_filepath('sold')",
+    );
+    async function backUp() {
+      const take = async (words: readonly string[]) => {
+        const output = must(await archive.ask(`export ${exported}\n${backupScript}`, ...words));
+        return good(/new backup label = (\S+)/.exec(output)?.[1] ?? '');
+      };
+      return rotate(archive.ask, take, {keep: 3, isScheduled: true, now: Date.now()}, expect.unreachable);
+    }
+    const exported = Object.entries(primary.variables)
+      .map(pair => pair.join('='))
+      .join(' ');
+    const labels = async () =>
+      rotatedIn(must(await archive.ask('backrest --output=json info'))).map(({label}) => label);
+
+    const sound = [must(await backUp()), must(await backUp())];
+    expect(sound.map(label => label.at(-1))).toEqual(['F', 'D']);
+    // A restore on a new machine knows no stanza.
+    const asNewMachine: AskArchive = (script, ...words) => archive.ask(`options=\n${script}`, ...words);
+    const [stanza = expect.unreachable()] = must(await readStanzas(asNewMachine));
+    expect(await readWindow(asNewMachine, stanza)).toMatchObject({ok: true});
+
+    const handle = openSync(join(primary.variables.PGDATA, file), 'r+');
+    writeSync(handle, 'X', 8188);
+    closeSync(handle);
+    expect(await backUp()).toMatchObject({problem: {message: expect.stringContaining('wrong checksum')}});
+    expect(await labels()).toEqual(sound);
+
+    const tried = (passphrase: string) =>
+      archive.run(
+        ['sh', '-c', tryScript.replaceAll('/tmp/', `${archive.folder}/try-`), 'try', 'file', 'only'],
+        {},
+        archive.settings + cipher(passphrase),
+      );
+    expect(await tried('right')).toMatchObject({exitCode: 0});
+    expect(await tried('wrong')).toMatchObject({exitCode: 1, stderr: expect.stringContaining('another passphrase')});
+
+    await archive.run(
+      ['pg_basebackup', '-D', 'backup', '-c', 'fast', '--no-sync', '--no-verify-checksums'],
+      primary.variables,
+    );
+    const facts = await primary.sql(
+      "select current_setting('server_version_num')::int / 10000, system_identifier, current_user from pg_control_system()",
+    );
+    const script = `trap 'pg_ctl stop -s -m immediate' EXIT\n${archive.here(trialScript)}`;
+    const {stderr} = await archive.run(['sh', '-c', script, 'trial', ...facts.split('|')]);
+    expect(trialResult(stderr, 'vm2', new Date(), new Date()), stderr).toMatchObject({
+      isOfSource: true,
+      reason: expect.stringMatching(/sold.*invalid page in block 0/),
+    });
+  });
+});
