@@ -1,11 +1,13 @@
 import {archiveOf, type NodeArchive} from '../backup/archive/node-archive.ts';
 import {readStanzas, type Stanza} from '../backup/archive/stanza.ts';
 import {majorOf} from '../backup/kept-version.ts';
-import type {Listed} from '../backup/list-backups.ts';
+import {isEmpty, type Listed} from '../backup/list-backups.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
 import {everyBackup} from '../backup/work/every-backup.ts';
 import type {ServingNode} from '../exec/node-session.ts';
 import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
+import {typedWord} from '../text/quoting.ts';
+import {utcText} from '../text/utc-text.ts';
 import {type NodeWal, parseNodeWal, type Way, walQuery, waysBack} from './reach.ts';
 import {ask, nodesOf, placeOf, type UndoWork} from './undo-work.ts';
 
@@ -17,6 +19,8 @@ export type Ways = {
   local: readonly Way[];
   archived: ArchiveWay | undefined;
   former: readonly StoredBackup[];
+  /** The backups of this cluster whose later WAL no node has, the newest first. */
+  withoutWal: readonly StoredBackup[];
   wals: readonly NodeWal[];
 };
 
@@ -42,16 +46,31 @@ export async function findWays(work: UndoWork): Promise<Outcome<Ways>> {
   ]);
   for (const line of stored.silent) work.note(line);
   const local = waysBack(stored.backups, wals);
-  if (!archived.ok && local.length === 0) return archived;
+  const withoutWal = backupsWithoutWal(stored.backups, local, first);
+  if (!archived.ok && local.length + withoutWal.length === 0) return archived;
   if (!archived.ok) work.note(`pgaf does without the archive: ${archived.problem.message}`);
   const former = stored.backups.filter(
     ({description, trial}) =>
       description.cluster === work.cluster.name && majorOf(description) !== first.major && trial?.result !== 'failed',
   );
-  const ways = {local, archived: archived.ok ? archived.value : undefined, former, wals};
-  return local.length + former.length > 0 || ways.archived !== undefined
+  const ways = {local, archived: archived.ok ? archived.value : undefined, former, withoutWal, wals};
+  return local.length + former.length + withoutWal.length > 0 || ways.archived !== undefined
     ? good(ways)
     : {ok: false, problem: whyNone(work, first, stored)};
+}
+
+export function backupsWithoutWal(
+  backups: readonly StoredBackup[],
+  local: readonly Pick<Way, 'backup'>[],
+  {systemIdentifier}: Pick<NodeWal, 'systemIdentifier'>,
+): readonly StoredBackup[] {
+  return backups.filter(
+    backup =>
+      backup.description.systemIdentifier === systemIdentifier &&
+      backup.trial?.result !== 'failed' &&
+      !isEmpty(backup) &&
+      !local.some(way => way.backup === backup),
+  );
 }
 
 function whyNone({folder}: UndoWork, wal: NodeWal, {backups, unread}: Listed): Problem {
@@ -103,4 +122,17 @@ export function reachOf({local, archived}: Ways): number {
 /** The newest backup before a time that only a former version has. */
 export function formerBackupAt(ways: Ways, time: number): StoredBackup | undefined {
   return time < reachOf(ways) ? ways.former.find(backup => endOf({backup}) <= time) : undefined;
+}
+
+/** The newest backup before a time for which there is no WAL. */
+export function backupWithoutWalAt(ways: Ways, time: number): StoredBackup | undefined {
+  return time < reachOf(ways) ? ways.withoutWal.find(backup => endOf({backup}) <= time) : undefined;
+}
+
+/** Says how to get a table as a backup has it. `at` is the end of that backup. */
+export function offerOfBackup(at: number, database = 'NAME', table = 'NAME'): string {
+  // The time is typed to the second, and must not be before the end.
+  const time = utcText(Math.ceil(at / 1000) * 1000);
+  const command = `pgaf undo --at "${time}" --database ${typedWord(database)} --table ${typedWord(table)} --new-name`;
+  return `the backup of ${time} can give a table back under a new name: ${command}`;
 }

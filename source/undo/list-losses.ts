@@ -5,7 +5,7 @@ import {walFileName} from '../cluster/wal-files.ts';
 import {interrupted, readLines} from '../exec/program.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {counted} from '../text/words.ts';
-import {type ArchiveWay, endOf, reachOf, type Ways} from './find-ways.ts';
+import {type ArchiveWay, backupWithoutWalAt, endOf, offerOfBackup, reachOf, type Ways} from './find-ways.ts';
 import type {Losses} from './loss.ts';
 import {keptStretch, type Stretch, type Way} from './reach.ts';
 import {ask, placeOf, startProgram, type UndoWork} from './undo-work.ts';
@@ -26,6 +26,11 @@ export async function listLosses(work: UndoWork, ways: Ways): Promise<Outcome<Lo
     ways.former.length === 0
       ? undefined
       : 'the list has nothing from before the upgrade; for that time: pgaf undo --at TIME';
+  const [backup] = ways.withoutWal;
+  if (read === undefined && backup !== undefined)
+    return bad('configuration', 'undo cannot list or revert changes: no node has all WAL since a backup', {
+      remedy: offerOfBackup(endOf({backup})),
+    });
   if (read === undefined && upgraded !== undefined)
     return bad('configuration', `this version has no backup yet, and ${upgraded}`);
   if (read === undefined) return bad('command-failed', 'no node has WAL that pgaf can read');
@@ -39,7 +44,14 @@ export async function listLosses(work: UndoWork, ways: Ways): Promise<Outcome<Lo
     unread === 0 ? cut : `pgaf could not read ${counted(unread, 'change')} of the catalogs, so a line may be missing`;
   const since = reachOf(ways);
   const listedSince = isCut ? (read.value.beganAt() ?? Number.POSITIVE_INFINITY) : since;
-  return good({since, listedSince, ...read.value.found(), doubt});
+  const before = backupWithoutWalAt(ways, since - 1);
+  return good({
+    since,
+    listedSince,
+    ...read.value.found(),
+    doubt,
+    ...(before && {backupBefore: endOf({backup: before})}),
+  });
 }
 
 function longestStretch({wals}: Ways, {stanza}: ArchiveWay): Stretch | undefined {

@@ -70,6 +70,8 @@ export type KnownTable = {database: string; schema: string; ownName: string; oid
 export type Losses = {
   /** The end of the oldest backup whose WAL a node still has, in milliseconds since 1970. */
   since: number;
+  /** The end of the newest backup before `since`. Its tables can come back under new names. */
+  backupBefore?: number;
   /** The list has every accident from this time on. */
   listedSince: number;
   /** The newest comes first. */

@@ -2,9 +2,9 @@ import type {Lsn} from '../cluster/lsn.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {fewNames} from '../text/words.ts';
 import type {Positions} from './copy/replay.ts';
-import {bulkRows, type Loss, type Losses, lossOf, rowsIn} from './loss.ts';
+import {bulkRows, type Commit, type Loss, type Losses, lossOf, rowsIn} from './loss.ts';
 import type {Window} from './others/turns.ts';
-import {chosenOf, dropsDatabase, type Part, partsOf, partText, type Selection, wholeLine} from './parts.ts';
+import {chosenOf, dropsDatabase, hasId, type Part, partsOf, partText, type Selection, wholeLine} from './parts.ts';
 import type {Span} from './rows/difference.ts';
 import {tableNamed} from './table-name.ts';
 import {openSince} from './wal/history.ts';
@@ -39,9 +39,16 @@ export function momentOfLine(
   return good({
     ...known,
     end,
-    span: spanOf(chosen.value),
+    span: {...spanOf(chosen.value), ...(isGuessedRun(chosen.value, selection) && {isRun: true})},
     window: lsn === end ? undefined : windowOf(listed, chosen.value, lsn, end),
   });
+}
+
+/** The user vouches for all commits of a line by adding one of them. */
+function isGuessedRun({commits}: Loss, {line, added}: Selection): boolean {
+  const isSmallUpdate = ({changes}: Commit) =>
+    changes.every(({kind}) => kind === 'UPDATE') && rowsIn(changes) < bulkRows;
+  return commits.length >= bulkRows && commits.every(isSmallUpdate) && !added.some(id => hasId(line, id));
 }
 
 function spanOf({commits}: Loss): Span {

@@ -10,7 +10,7 @@ import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
 import {type Copy, openCopy} from './copy/open-copy.ts';
-import {endOf, findWays, formerBackupAt, reachOf, type Ways} from './find-ways.ts';
+import {backupWithoutWalAt, endOf, findWays, formerBackupAt, reachOf, type Ways} from './find-ways.ts';
 import {firstCommitAfter, listLosses} from './list-losses.ts';
 import type {Losses} from './loss.ts';
 import type {Moment} from './moment.ts';
@@ -20,8 +20,8 @@ import {despiteRecycling} from './wal/recycled.ts';
 /** The steps of an undo, for the command and for the console. Each of them asks the nodes again for their WAL. */
 export type Undo = {
   list(tools: StepTools): Promise<Outcome<Losses>>;
-  /** The first commit after a time. */
-  after(time: number, tools: StepTools): Promise<Outcome<Moment['lsn']>>;
+  /** The first commit after a time. Without the WAL of that time, it is the end of the last backup before it. */
+  after(time: number, tools: StepTools): Promise<Outcome<{lsn: Moment['lsn']} | {backupAt: number}>>;
   /** The copy lives until its signal aborts, its action has run, or `close`. */
   copy(moment: Moment, tools: StepTools, isWhole?: boolean): Promise<Outcome<Copy>>;
   close(): Promise<void>;
@@ -46,12 +46,15 @@ export function openUndo(cluster: ClusterConfiguration, collector: Collector): U
   return {
     list: tools => withWays(tools, listLosses),
     after: (time, tools) =>
-      withWays(tools, async (work, ways) => {
-        if (formerBackupAt(ways, time) !== undefined) return good(undefined);
-        const reach = Math.min(reachOf(ways), ...ways.former.map(backup => endOf({backup})));
-        return time < reach
-          ? bad('configuration', `undo reaches back to ${utcText(reach)}, and not to ${utcText(time)}`)
-          : firstCommitAfter(work, ways, time);
+      withWays(tools, async (work, ways): ReturnType<Undo['after']> => {
+        const backup = backupWithoutWalAt(ways, time);
+        if (backup !== undefined) return good({backupAt: endOf({backup})});
+        if (formerBackupAt(ways, time) !== undefined) return good({lsn: undefined});
+        const reach = Math.min(reachOf(ways), ...[...ways.former, ...ways.withoutWal].map(backup => endOf({backup})));
+        if (time < reach)
+          return bad('configuration', `undo reaches back to ${utcText(reach)}, and not to ${utcText(time)}`);
+        const lsn = await firstCommitAfter(work, ways, time);
+        return lsn.ok ? good({lsn: lsn.value}) : lsn;
       }),
     copy(moment, tools, isWhole) {
       // The disk has room for only one.

@@ -1,6 +1,8 @@
-import {aligned} from '../text/words.ts';
+import {aligned, counted, fewNames} from '../text/words.ts';
 import type {Moment} from './moment.ts';
 import {type Part, partText} from './parts.ts';
+import type {Difference} from './rows/difference.ts';
+import {shownName} from './rows/table-facts.ts';
 
 const mostShown = {chosen: 6, others: 4};
 
@@ -48,5 +50,25 @@ export function neighbourLines({parts, selection}: Pick<Moment, 'parts' | 'selec
     ...names.slice(0, mostShown.chosen).map(name => `Not undone: ${name}`),
     ...(names.length > mostShown.chosen ? [`and ${names.length - mostShown.chosen} more`] : []),
     `If one belongs to the accident, type: pgaf undo ${words}`,
+  ];
+}
+
+/** What an undo keeps of a run, and how to revert that too. */
+export function strangerLines(
+  differences: readonly Difference[],
+  {selection}: Pick<Moment, 'selection'>,
+): readonly string[] {
+  const lines = differences.flatMap(({before, strangers}) =>
+    strangers === undefined
+      ? []
+      : `Not undone: ${counted(strangers.rows, 'row')} of ${shownName(before)} with a change to ${fewNames(strangers.columns)}, unlike the others.`,
+  );
+  if (lines.length === 0 || selection === undefined) return lines;
+  const {line, added, leftOut} = selection;
+  const without = leftOut.length === 0 ? '' : ` --without ${leftOut}`;
+  const own = line.commits.find(({transactions: [id = 0]}) => !leftOut.includes(id))?.transactions[0];
+  return [
+    ...lines,
+    `If that was not the application, type: pgaf undo ${line.transaction}${without} --with ${[...added, own]}`,
   ];
 }

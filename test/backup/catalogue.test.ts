@@ -12,6 +12,7 @@ import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {workFor} from '../../source/commands/bootstrap/bootstrap-work.ts';
 import {mistakenBackupWord} from '../../source/commands/command-line/backup-words.ts';
 import {bad} from '../../source/outcome/outcome.ts';
+import {backupsWithoutWal} from '../../source/undo/find-ways.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
 import {host} from '../snapshots/snapshot.ts';
 import {description, failedTrial} from './description.ts';
@@ -81,6 +82,11 @@ describe.each<[string, Places, number | undefined, RegExp]>([
   test('`connect`, `bootstrap` and `teardown` name it', async () => {
     const {cluster, hostOf} = dayNinety(places);
     expect((await newestAnywhere(cluster, hostOf))?.at).toBe(days && Date.parse(startOf(days)));
+  });
+
+  test('`undo` offers it if the WAL is gone', async () => {
+    const {backups} = await dayNinety(places).list();
+    expect(backupsWithoutWal(backups, [], description)[0]?.name).toBe(days && nameOf(days));
   });
 
   test('the findings do not count the empty one, and undo still starts from it', async () => {

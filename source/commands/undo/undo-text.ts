@@ -4,11 +4,12 @@ import {aligned} from '../../text/words.ts';
 import type {Zone} from '../../text/zone.ts';
 import {lookLines} from '../../undo/copy/copy-words.ts';
 import type {Copy} from '../../undo/copy/open-copy.ts';
+import {offerOfBackup} from '../../undo/find-ways.ts';
 import {type Losses, lossCells, noLoss} from '../../undo/loss.ts';
 import {partLines} from '../../undo/part-words.ts';
 
 /** The newest loss comes last, beside the prompt. */
-export function lossLines({since, losses, doubt}: Losses, zone: Zone): readonly string[] {
+export function lossLines({since, losses, doubt, backupBefore}: Losses, zone: Zone): readonly string[] {
   const rows = losses.toReversed().map(loss => {
     const {what, rows, names} = lossCells(loss);
     return [`${loss.transaction}`, zonedText(loss.at, zone), loss.database, what, rows, names];
@@ -18,6 +19,7 @@ export function lossLines({since, losses, doubt}: Losses, zone: Zone): readonly 
     ...(rows.length === 0 ? [noLoss] : aligned([header, ...rows], [true, false, false, false, true])),
     ...(doubt === undefined ? [] : [`warning: ${doubt}`]),
     `Undo reaches back to ${zonedText(since, zone)}.`,
+    ...(backupBefore === undefined ? [] : [`For an earlier mistake, ${offerOfBackup(backupBefore)}`]),
   ];
 }
 

@@ -6,8 +6,10 @@ import type {RecordExec} from '../../exec/exec-record.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {utcText} from '../../text/utc-text.ts';
 import {machineZone} from '../../text/zone.ts';
 import {isAsBefore} from '../../undo/bring-back/return-words.ts';
+import {offerOfBackup} from '../../undo/find-ways.ts';
 import {type Moment, momentOfLine, momentOfTime, momentSince, oidsOf} from '../../undo/moment.ts';
 import {openUndo, type Undo} from '../../undo/open-undo.ts';
 import {hasId} from '../../undo/parts.ts';
@@ -109,7 +111,7 @@ async function findMoment(
 ): Promise<Outcome<Moment | undefined>> {
   if ('time' in asked) {
     tools.note(`--at is ${asked.time.shown}`);
-    return momentAt(undo, asked, newName, tools);
+    return momentAt(undo, asked, {newName, newDatabase: parts.newDatabase}, tools);
   }
   const listed = await undo.list(tools);
   if (!listed.ok) return listed;
@@ -134,17 +136,27 @@ async function findMoment(
 }
 
 /** The accidents of a table since a time. A copy under a new name has the data of that time itself. */
-async function momentAt(
+export async function momentAt(
   undo: Undo,
   {time: {at}, database, table}: Extract<Asked, {time: TypedMoment}>,
-  isCopy: boolean,
+  {newName, newDatabase}: Pick<UndoOptions, 'newName' | 'newDatabase'>,
   tools: StepTools,
 ): Promise<Outcome<Moment>> {
-  const lsn = await undo.after(at, tools);
-  if (!lsn.ok) return lsn;
-  const plain = momentOfTime(at, lsn.value, database, table);
+  const found = await undo.after(at, tools);
+  if (!found.ok) return found;
+  if ('backupAt' in found.value) {
+    const {backupAt} = found.value;
+    // In place, the rows of an older time would revert the application's work too.
+    if (!newName && !newDatabase)
+      return bad('configuration', 'no node has the WAL of that time any more', {
+        remedy: offerOfBackup(backupAt, database, table),
+      });
+    tools.note(`warning: no node has the WAL of that time any more, so the data is that of ${utcText(backupAt)}`);
+    return good(momentOfTime(backupAt, undefined, database, table));
+  }
+  const plain = momentOfTime(at, found.value.lsn, database, table);
   const listed = await undo.list(tools);
-  return !listed.ok || at < listed.value.listedSince ? good(plain) : momentSince(listed.value, plain, isCopy);
+  return !listed.ok || at < listed.value.listedSince ? good(plain) : momentSince(listed.value, plain, newName);
 }
 
 function refusal(problem: Problem): Chosen {

@@ -5,7 +5,7 @@ import {type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Moment} from '../moment.ts';
-import {neighbourLines} from '../part-words.ts';
+import {neighbourLines, strangerLines} from '../part-words.ts';
 import {type Database, orProblem, type Psql, withPsql} from '../psql.ts';
 import {withSuffix} from '../rows/side-tables.ts';
 import {shownName} from '../rows/table-facts.ts';
@@ -193,7 +193,11 @@ export function orderFor(
       ];
       return {
         isComplete: isComplete(returned),
-        message: [...resultLines(returned, sideSchema, next), ...neighbourLines(moment)].join('\n'),
+        message: [
+          ...resultLines(returned, sideSchema, next),
+          ...strangerLines(accident.differences, moment),
+          ...neighbourLines(moment),
+        ].join('\n'),
       };
     }),
   };

@@ -4,6 +4,7 @@ import {size} from '../../text/size.ts';
 import {sentence} from '../../text/words.ts';
 import {isGone, type Look, wayOut} from '../bring-back/choices.ts';
 import {previewLines} from '../bring-back/return-words.ts';
+import {strangerLines} from '../part-words.ts';
 
 /** What the user sees of a copy before choosing. */
 export function lookLines(look: Look): readonly string[] {
@@ -11,7 +12,11 @@ export function lookLines(look: Look): readonly string[] {
   if (compared.ok) {
     const unknown =
       'The WAL shows no accident here. So every missing row comes back, also one that was deleted on purpose. A row that differs is a conflict.';
-    return [...(moment.span === undefined ? [unknown, ''] : []), ...previewLines(compared.value.preview)];
+    return [
+      ...(moment.span === undefined ? [unknown, ''] : []),
+      ...previewLines(compared.value.preview),
+      ...strangerLines(compared.value.accident.differences, moment),
+    ];
   }
   const whole = `The database ${plainIdentifier(moment.database)} had ${size(bytes)}.`;
   if (isGone(look)) return [`${whole} It comes back whole, under its own name.`];

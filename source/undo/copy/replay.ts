@@ -5,6 +5,7 @@ import {thisWriter} from '../../backup/backups-folder.ts';
 import {dataBytes, databaseBytesOf} from '../../backup/description.ts';
 import {markInUse} from '../../backup/in-use.ts';
 import {sendBackup, unpackFunction} from '../../backup/send-backup.ts';
+import {nearTo} from '../../backup/watchers/pipe-backup.ts';
 import {markOnWatcher} from '../../backup/watchers/watcher-backups.ts';
 import {undoBytes} from '../../cluster/disk-budget.ts';
 import type {Lsn} from '../../cluster/lsn.ts';
@@ -16,7 +17,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {checkedPipe} from '../../text/checked-pipe.ts';
 import {quoteWord} from '../../text/quoting.ts';
 import type {ArchiveWay, Ways} from '../find-ways.ts';
-import {formerBackupAt} from '../find-ways.ts';
+import {backupWithoutWalAt, formerBackupAt} from '../find-ways.ts';
 import type {Window} from '../others/turns.ts';
 import {keptStretch, type NodeWal, presentTimeline, type Stretch, type Way} from '../reach.ts';
 import {placeOf, type UndoWork} from '../undo-work.ts';
@@ -37,6 +38,12 @@ export type Replayed = HeldContainer & Pick<Stretch, 'wal' | 'segments'>;
 export async function replayAround(work: UndoWork, ways: Ways, positions: Positions): Promise<Outcome<Replayed>> {
   const {local, archived, wals} = ways;
   const {lsn, at, end: last} = positions;
+  const alone = lsn === undefined ? backupWithoutWalAt(ways, at) : undefined;
+  if (alone !== undefined)
+    return firstReplayed(
+      work,
+      wals.map(wal => () => fromBackup(work, {backup: alone, wal, folder: 'pg_wal', files: [], target: ''}, [])),
+    );
   const former = lsn === undefined ? formerBackupAt(ways, at) : undefined;
   if (former !== undefined) {
     const copy = await formerCopy(work, wals, former, at);
@@ -58,8 +65,18 @@ export async function replayAround(work: UndoWork, ways: Ways, positions: Positi
       ? [{start: backup.start, replay: () => fromArchive(work, archived, wals, backup, positions)}]
       : []),
   ];
+  return firstReplayed(
+    work,
+    sources.toSorted((one, other) => Number(other.start - one.start)).map(({replay}) => replay),
+  );
+}
+
+async function firstReplayed(
+  work: UndoWork,
+  replays: readonly (() => Promise<Outcome<Replayed>>)[],
+): Promise<Outcome<Replayed>> {
   const reasons: string[] = [];
-  for (const {replay} of sources.toSorted((one, other) => Number(other.start - one.start))) {
+  for (const replay of replays) {
     const replayed = await replay();
     if (replayed.ok) return replayed;
     if (work.signal.aborted) return interrupted;
@@ -150,7 +167,8 @@ export function replayCalls({wal, target, halt}: BackupCopy): readonly (readonly
 }
 
 async function fromBackup(work: UndoWork, copy: BackupCopy, segments: Stretch['segments']): Promise<Outcome<Replayed>> {
-  const {backup, wal, files, image, halt} = copy;
+  const {wal, files, image, halt} = copy;
+  const backup = nearTo(copy.backup, wal.node.host);
   const saved = [
     ...new Set([...files.filter(file => file.slice(8) >= lastSegment(copy)), ...segments.map(({file}) => file)]),
   ];
@@ -200,7 +218,7 @@ async function unpack(
 ): Promise<Outcome<void>> {
   const bytes = dataBytes(backup.description);
   const argv = inHeld(place, `${unpackFunction}; unpack ${copyFolder} ${bytes}`);
-  const what = `sending the backup ${backup.name}`;
+  const what = `unpacking the backup ${backup.name}`;
   const sent = await sendBackup(
     backup,
     {host: place.host, argv, afterLoss: ['true']},

@@ -3,6 +3,7 @@ import {identifier, literal} from '../../text/quoting.ts';
 import {hasOthers, keepOwnRows} from '../others/own-rows.ts';
 import type {Psql} from '../psql.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
+import {keepStrangers, type Strangers} from './strangers.ts';
 import {columnOf, rowsOf, slice, type TableFacts, type Tables, textsOf} from './table-facts.ts';
 
 /** The commits of an accident. An application may have committed between them. */
@@ -11,6 +12,8 @@ export type Span = {
   transactions: readonly (readonly [number, number])[];
   /** The OIDs of the tables in which it has deleted or updated rows. */
   tables: readonly number[];
+  /** Its commits are many small updates that only look alike, so some may be the application's. */
+  isRun?: boolean;
 };
 
 /** The copies from before and after an accident. Their servers share `folder`. Without `after`, pgaf knows only what was there before. */
@@ -40,6 +43,8 @@ export type Difference = {
   common: readonly number[];
   changed: readonly number[];
   counts: {lost: number; changed: number; added: number; bytes: number};
+  /** What stays, because it differs from the rest of a run. */
+  strangers?: Strangers;
 };
 
 export const differenceColumns = 'was, became, nth, kin, is_other, conflict';
@@ -113,7 +118,9 @@ async function compare(copies: Copies, before: TableFacts, rows: string): Promis
   } else await pairRows(copies, copies.after, shape, after, placesOf(stored));
   if (isShared) await keepOwnRows(psql, shape);
   if (copies.after !== undefined && (after !== undefined || isShared)) await markDoubts(psql, shape, copies.after.span);
-  return describe(psql, shape, placesOf(stored));
+  const isRun = copies.after?.span.isRun === true && after !== undefined && shape.key.length > 0;
+  const strangers = isRun ? await keepStrangers(psql, shape) : undefined;
+  return {...(await describe(psql, shape, placesOf(stored))), ...(strangers && {strangers})};
 }
 
 /** The first key that still tells the rows apart after the accident. */
