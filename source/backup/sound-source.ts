@@ -11,7 +11,7 @@ import type {StoredBackup} from './stored-backup.ts';
 /** The result of a copy from one node. `damage` is PostgreSQL's report of a wrong checksum. */
 export type Copied<T> = Outcome<T> & {damage?: string};
 
-/** The damage that the newest backup and its test restore know of, without the nodes that have got their data anew since. */
+/** The damage that the newest backup and its test restore know of, without the nodes that were recloned since. */
 export function knownDamage(
   newest: StoredBackup | undefined,
   {hosts}: Pick<Snapshot, 'hosts'>,

@@ -66,7 +66,7 @@ export const damageCodes = [
     symptoms: ['nextFailure'],
     name: 'the files of a node are damaged',
     meaning:
-      'A backup has read a page with a wrong checksum on this node, or pg_amcheck has found damage in a backup from it. Replication does not copy such damage, so pgaf takes the backups from another node. The finding ends when the node gets its data anew.',
+      'A backup has read a page with a wrong checksum on this node, or pg_amcheck has found damage in a backup from it. Replication does not copy such damage, so pgaf takes the backups from another node. The finding ends with a reclone of the node.',
     effect:
       'Writes work. Statements that read the page fail on this node, and on the primary if this node is promoted.',
     whatToDo: [

@@ -15,7 +15,7 @@ export type LocalBackups = {
   damaged?: readonly DamagedNode[];
 };
 
-/** A node in whose files a backup or its test restore has found damage. That holds until the node gets its data anew. */
+/** A node in whose files a backup or its test restore has found damage. That holds until the node is recloned. */
 export type DamagedNode = {node: string; at: number; reason: string};
 
 /** What is known about the backups in the primary's archive. pgBackRest is the only backup tool that pgaf can query. */

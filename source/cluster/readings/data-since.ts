@@ -1,7 +1,7 @@
 import {latest} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 
-/** Since when the cluster has its present files: no node has older ones. A restore and an upgrade begin anew. Undefined until every node has said it. */
+/** Since when the cluster has its present files: no node has older ones. A restore and an upgrade replace them all. Undefined until every node has said it. */
 export function dataSince({hosts}: Snapshot): number | undefined {
   const nodes = hosts.filter(({node}) => node !== undefined);
   const times = nodes.flatMap(({nodeSetup}) => latest(nodeSetup)?.value.server?.dataSince ?? []);
