@@ -33,7 +33,7 @@ const rows: readonly Row[] = [
   ['{ssh,install,robot,shell,simulator/embedded,simulator/host-server}/**/*', 'programs', 'test:slow'],
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'test:slow'],
   [
-    '{postgres/{write-probe,client-errors,load-queries,long-work},triage/reach,undo/{cases,invented,live}}',
+    '{postgres/{write-probe,client-errors,load-queries,long-work},triage/{reach,fixes},undo/{cases,invented,live}}',
     'programs',
     'test:slow',
   ],

@@ -17,6 +17,7 @@ import {typableRemedy} from './remedies/typable-names.ts';
 import {withTypedDocker} from './remedies/typed-docker.ts';
 import {problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
+import {withFailedStart} from './verdict/cannot-start.ts';
 import {agreeingWith, assessMonitor, conditionOf} from './verdict/condition.ts';
 import {duringUpgrade} from './verdict/during-upgrade.ts';
 import {orNothingCreated} from './verdict/nothing-created.ts';
@@ -51,7 +52,7 @@ export function* assessInSteps(snapshot: Snapshot, now: number): Steps<Assessmen
   const harmless = withoutDivergedNode(evidence, situations);
   const findings = found.map(each => written({...each, remedy: typed(typable(reachable(harmless(each.remedy))))}));
   yield;
-  const verdict = plainVerdict(verdictOf(evidence, situations, findings));
+  const verdict = plainVerdict(withFailedStart(verdictOf(evidence, situations, findings), situations, found));
   const unexplained = unexplainedFindings(evidence, verdict, findings).map(written);
   const routers = evidence.snapshot.hosts.flatMap(host => assessRouter(host, evidence) ?? []);
   const machines = evidence.snapshot.hosts.flatMap(host => assessMachine(host, evidence));

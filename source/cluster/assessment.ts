@@ -106,6 +106,8 @@ export type Finding = {
   stops?: 'all' | 'some';
   /** Tells apart the causes of findings with the same code and node. It is compared, and never shown. */
   cause?: string;
+  /** The session at the root of the queue for a lock that the finding is about. */
+  lockHolder?: number;
   title: string;
   evidence: readonly string[];
   /** The remedy as the text that the user reads. */

@@ -1,5 +1,5 @@
 import {posix} from 'node:path';
-import type {NamedObject, ObjectLook} from '../cluster/readings/object-look.ts';
+import type {NamedObject, ObjectLook, TableLook} from '../cluster/readings/object-look.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import {dockerExec} from '../docker/container-command.ts';
 import {programText} from '../programs/program-text.ts';
@@ -13,6 +13,16 @@ for each in "$path" "\${path%/*}"; do
 done
 "$@" cp "$container:/etc/passwd" - | tar -xOf - | awk -F : -v "user=$user" '$1 == user || $3 == user {print "user", $3}'`;
 
+/** Docker names a bridge after the ID of its network. Arguments: an address or a name, the container, and docker. */
+const routeScript = `address=$(getent ahosts "$1"); address=\${address%% *}
+route=$(ip route get "\${address:-$1}" 2>&1) container=$2; shift 2
+echo "$route"
+case $route in *' dev br-'*)
+  id=\${route#* dev br-}; id=\${id%% *}
+  own=$("$@" inspect -f '{{range .NetworkSettings.Networks}}{{.NetworkID}} {{end}}' "$container") || exit
+  case $own in *"$id"*) ;; *) "$@" network inspect -f 'network {{.Name}}' "$id" ;; esac
+esac`;
+
 /** The command that looks at an object, and changes nothing. */
 export function lookCommand(
   object: NamedObject,
@@ -22,7 +32,7 @@ export function lookCommand(
 ): readonly string[] {
   switch (object.kind) {
     case 'address':
-      return ['sh', '-c', 'ip route get "$1" 2>&1', 'route', object.name];
+      return ['sh', '-c', routeScript, 'route', object.name, name, ...docker];
     case 'file': {
       const path = posix.resolve(owner?.pgdata ?? making?.dataDirectory ?? '/', object.name);
       const [user = ''] = (owner?.user ?? making?.user ?? '').split(':');
@@ -46,7 +56,11 @@ export function lookCommand(
 
 /** Undefined if the object does not exist, or could not be read. */
 export function parseLook({kind, name}: NamedObject, output: string): ObjectLook | undefined {
-  if (kind === 'address') return {kind, name, route: output.split('\n')[0]?.trim() ?? ''};
+  const [first = '', second = ''] = output.split('\n');
+  if (kind === 'address') {
+    const network = /^network (\w[\w.-]*)$/m.exec(output)?.[1];
+    return first.trim() === '' ? undefined : {kind, name, route: first.trim(), ...(network && {network})};
+  }
   if (kind === 'file') {
     const [, mode, owner] = /^.(\S{9}) (\d+)\//.exec(output) ?? [];
     const user = /^user (\d+)$/m.exec(output)?.[1];
@@ -54,7 +68,7 @@ export function parseLook({kind, name}: NamedObject, output: string): ObjectLook
       ? undefined
       : {kind, name, mode, owner: Number(owner), user: user ? Number(user) : undefined};
   }
-  const row = parseJsonObject(output);
+  const row = parseJsonObject(first);
   if (row === undefined) return undefined;
   const [rows = 0, deadRows = 0, changedRows = 0, indexes = 0] = [row.rows, row.dead, row.changed, row.indexes].map(
     number,
@@ -63,5 +77,24 @@ export function parseLook({kind, name}: NamedObject, output: string): ObjectLook
   const table = text(key.table)?.replace(/^public\./, '');
   const unindexed =
     table === undefined ? undefined : {table, columns: text(key.columns) ?? '', scans: number(key.scans) ?? 0};
-  return {kind, name, rows, deadRows, changedRows, indexes, traits: texts(row.traits), unindexed};
+  const [fullName, owner, databaseOwner] = [row.name, row.owner, row.database_owner].map(text);
+  const counts = {rows, deadRows, changedRows, indexes};
+  return {
+    kind,
+    name,
+    fullName,
+    owner,
+    databaseOwner,
+    ...counts,
+    traits: texts(row.traits),
+    unindexed,
+    behind: parseBehind(second),
+  };
+}
+
+function parseBehind(line: string): TableLook['behind'] {
+  const row = parseJsonObject(line) ?? {};
+  const [sequence, column] = [row.sequence, row.column].map(text);
+  if (sequence === undefined || column === undefined) return undefined;
+  return {sequence, column, last: number(row.last) ?? 0, largest: number(row.largest) ?? 0};
 }

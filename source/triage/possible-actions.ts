@@ -6,6 +6,7 @@ import {maintenanceOff, maintenanceOn} from '../actions/maintenance/maintenance.
 import {switchover} from '../actions/primary/switchover.ts';
 import {targetNames} from '../actions/target.ts';
 import {readUsage, standsForNode} from '../actions/usage.ts';
+import type {Assessment} from '../cluster/assessment.ts';
 import type {FindingCode} from '../cluster/codes/finding-code.ts';
 import {typableNames} from '../cluster/remedies/typable-names.ts';
 import {typedWord} from '../text/quoting.ts';
@@ -39,6 +40,15 @@ export function possibleActions(given: Situation): readonly PossibleAction[] {
     if (placeholder === undefined || !standsForNode(placeholder.placeholder)) return judged(situation, typable, kind);
     return all.slice(0, mostTargets).flatMap(name => judged(situation, typable, kind, name));
   });
+}
+
+/** The refused actions that are worth a warning on the first screen. They are not while the cause lies in the application's own work. */
+export function temptingActions(
+  actions: readonly PossibleAction[],
+  {findings: [first]}: Assessment,
+): readonly PossibleAction[] {
+  const isOfCluster = first !== undefined && first.severity !== 'info' && first.stops === undefined;
+  return isOfCluster ? actions.filter(({state}) => state === 'refused') : [];
 }
 
 function judged(

@@ -8,10 +8,10 @@ import {commandAction} from './remedy-command.ts';
 
 /** The action that the key `!` starts, with the finding that names it, or the reason why the key starts nothing. */
 export type Offer =
-  | {action: Action; finding: Finding; command?: never}
+  | {action: Action; finding: Finding; move: Move; command?: never}
   /** `command` has the words of a command that looks at the hosts before it has an action. */
-  | {action?: never; finding: Finding; command: readonly string[]; reason: string}
-  | {action?: never; finding?: never; command?: never; reason: string};
+  | {action?: never; finding: Finding; move: Move; command: readonly string[]; reason: string}
+  | {action?: never; finding?: never; move?: never; command?: never; reason: string};
 
 /**
  * Finds the first action or host command in the findings that can be started now, worst finding first, such as `:container start pg_node2`.
@@ -27,14 +27,14 @@ export function remedyOffer(
     for (const move of finding.moves ?? []) {
       if (move.kind === 'action' && move.action in changeForms) {
         const command = [move.action, move.node ?? []].flat();
-        return {finding, command, reason: `this needs your decision: type pgaf ${command.join(' ')}`};
+        return {finding, move, command, reason: `this needs your decision: type pgaf ${command.join(' ')}`};
       }
       const action = isOffered(move, finding === findings[0] ? finding : undefined)
         ? actionOf(move, finding, situation, kinds)
         : undefined;
       if (action === undefined) continue;
       const available = action.available(situation);
-      if (available.available) return {action, finding};
+      if (available.available) return {action, finding, move};
       refusal ??= `${action.title} is not possible: ${available.reason}`;
     }
   }

@@ -1,5 +1,6 @@
 import type {Assessment} from '../cluster/assessment.ts';
 import {clusterFacts} from '../cluster/facts/facts.ts';
+import {workFigures} from '../cluster/facts/figures.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {isoTime, statusDocument} from '../cluster/status-document.ts';
 import type {PossibleAction} from './possible-actions.ts';
@@ -27,6 +28,7 @@ export function triageDocument({snapshot, assessment, now, actions, witnesses, s
     ...statusDocument(snapshot, assessment, now),
     next: countdown === undefined ? null : {text: countdown.text, secondsLeft: Math.round(countdown.secondsLeft)},
     facts: clusterFacts(snapshot, now).map(({kind, node, text}) => ({kind, node, text})),
+    figures: workFigures(snapshot, now),
     actions,
     witnesses,
     reach,

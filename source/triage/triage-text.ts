@@ -1,7 +1,9 @@
 import type {Assessment, Verdict} from '../cluster/assessment.ts';
 import {codeNamed} from '../cluster/codes/codes.ts';
-import type {Fact} from '../cluster/facts/fact.ts';
+import {type Fact, isUnusual} from '../cluster/facts/fact.ts';
 import {clusterFacts} from '../cluster/facts/facts.ts';
+import {workFigures} from '../cluster/facts/figures.ts';
+import {factor} from '../cluster/load/load-words.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {findingLines} from '../cluster/verdict/finding-text.ts';
 import {gapLength} from '../cluster/writes/outage-record.ts';
@@ -17,7 +19,7 @@ import type {TimelineEvent} from './timeline/timeline-event.ts';
 import type {Witness} from './witnesses.ts';
 
 /** Whether the application can write. */
-export function writableAnswer({writable, level}: Pick<Verdict, 'writable' | 'level'>): string {
+function writableAnswer({writable, level}: Pick<Verdict, 'writable' | 'level'>): string {
   if (writable === null && level === 'degraded') return `Some writes of the application may FAIL: ${level}`;
   if (writable === null) return `No node is known to accept writes: ${level}`;
   return `The application ${writable ? 'can' : 'CANNOT'} write: ${level}`;
@@ -28,6 +30,9 @@ export function verdictLines(snapshot: Snapshot, assessment: Assessment, now: nu
   const {verdict, findings} = assessment;
   const {cluster} = snapshot;
   const facts = clusterFacts(snapshot, now);
+  const figures = workFigures(snapshot, now).map(
+    each => `${factor(each.now)} ${each.name}${each.usual === null ? '' : ` (usually ${factor(each.usual)})`}`,
+  );
   const leading = leadingFindings(assessment);
   const {summary, countdown} = verdict;
   const next =
@@ -40,9 +45,10 @@ export function verdictLines(snapshot: Snapshot, assessment: Assessment, now: nu
     writableAnswer(verdict),
     summary,
     ...next,
-    ...(isNothingWrong(assessment) ? [checkedWords] : []),
+    ...(isNothingWrong(assessment) && !facts.some(isUnusual) ? [checkedWords] : []),
     ...findingLines(findings.slice(0, leading)),
     ...(facts.length === 0 ? [] : ['', ...facts.map(factLine)]),
+    ...(figures.length === 0 ? [] : [`${'work'.padEnd(factLabelWidth)}${figures.join(', ')}`]),
     ...findingLines(findings.slice(leading)),
     ...(why === undefined ? [] : ['', `Why ${first?.code}: ${why}`]),
   ];
@@ -51,7 +57,7 @@ export function verdictLines(snapshot: Snapshot, assessment: Assessment, now: nu
 export const checkedWords = 'No problem with replication, hosts, logins, locks, errors or load.';
 
 /** How many findings come before the facts: the worst one, unless it is only a note. */
-export function leadingFindings({findings: [first]}: Assessment): number {
+function leadingFindings({findings: [first]}: Assessment): number {
   return first === undefined || first.severity === 'info' ? 0 : 1;
 }
 

@@ -23,7 +23,7 @@ import {firstSnapshot, ownAddresses, withoutMonitor} from './first-snapshot.ts';
 import {HeadStart} from './head-start.ts';
 import {watchHost} from './host/watch-host.ts';
 import {keptLoads} from './kept-load.ts';
-import {measureLoad} from './measure-load.ts';
+import {measureLoad, measureRates} from './measure-load.ts';
 import {monitorOptions} from './monitor-options.ts';
 import {noteDelays} from './note-delays.ts';
 import {isIdentified, isSettled, until} from './settled.ts';
@@ -252,6 +252,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       await Promise.race([over.promise, Promise.all(hosts.map(host => host.lookAgain()))]);
     },
     measureLoad: () => measureLoad(hosts, () => snapshot, over.promise),
+    measureRates: looked => measureRates(hosts, () => snapshot, looked, over.promise),
     readMachines: () => Promise.all(hosts.map(host => host.readMachine())),
     sessions: {
       want(wanted) {

@@ -38,6 +38,8 @@ export type Collector = {
   lookAgain?(pauseMs: number): Promise<void>;
   /** Samples the nodes that may be slow, until that is decided. It takes about five seconds, and no time if none looks slow. */
   measureLoad?(): Promise<void>;
+  /** Counts the work of a primary with clients, which takes about a second. It begins while the first look is under way, and `looked` is its end. */
+  measureRates?(looked: Promise<void>): Promise<void>;
   /** Measures the load of every VM, which takes half a second. Only a collector with `once` needs this call. */
   readMachines?(): Promise<unknown>;
   /** Access to the sessions of the servers. Absent in a replayed recording. */

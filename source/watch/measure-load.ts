@@ -35,3 +35,49 @@ export async function measureLoad(
   }
   await Promise.race([over, Promise.all(suspects.map(host => host.lookAgain()))]);
 }
+
+/** A primary that is stuck does not keep a command waiting for its rates longer than this many questions. */
+const [mostRateQuestions, rateApartMs] = [16, 250];
+const latelySeconds = 3;
+
+/** Counts the commits and statements of each primary that has clients, while the other readings of a first look arrive. `looked` resolves after those. */
+export async function measureRates(
+  hosts: readonly WatchedHost[],
+  snapshot: () => Snapshot,
+  looked: Promise<void>,
+  over: Promise<void>,
+): Promise<void> {
+  const measured = new Set<WatchedHost>();
+  // A client that connects for each request is seldom seen, but the standbys have its commits.
+  const hasCommits = () =>
+    snapshot().hosts.some(({postgres}) => (current(postgres)?.replayAgeSeconds ?? latelySeconds) < latelySeconds);
+  const lacksRates = (host: WatchedHost, place: number) => {
+    const {postgres, seldom, load} = snapshot().hosts[place] ?? {};
+    const {inRecovery, activity, work} = current(postgres) ?? {};
+    const isSeen = current(seldom)?.clients?.sessions !== undefined || Boolean(activity?.busyGroups?.length);
+    const hasClients = isSeen || measured.has(host) || hasCommits();
+    const {rates, hasCounters} = current(load) ?? {};
+    const {used = 0, allowed = 0} = activity?.connections ?? {};
+    if (used >= allowed) return false;
+    return (
+      inRecovery === false &&
+      hasClients &&
+      (work?.rates === undefined || (rates === undefined && hasCounters !== false))
+    );
+  };
+  let hasLooked = false;
+  const ending = looked.then(() => {
+    hasLooked = true;
+  });
+  const isOver = over.then(() => true);
+  for (let asked = 0; asked < mostRateQuestions; ) {
+    const lacking = hosts.filter(lacksRates);
+    if (hasLooked && lacking.length === 0) return;
+    for (const host of lacking) {
+      measured.add(host);
+      host.measureLoad(asked % 3 === 2 ? 'sample-due' : 'counters-due');
+    }
+    if (lacking.length > 0) asked += 1;
+    if (await withinMs(lacking.length > 0 ? isOver : Promise.race([isOver, ending]), rateApartMs)) return;
+  }
+}

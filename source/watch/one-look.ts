@@ -1,4 +1,5 @@
 import {assess} from '../cluster/assess.ts';
+import {namedObject} from '../cluster/causes/named-object.ts';
 import {current} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {withinMs} from '../scheduling/timer.ts';
@@ -19,20 +20,27 @@ const decisionMs = 200;
  * Resolves with whether any of `deadlineMs` is left.
  */
 export async function takeOneLook(
-  collector: Pick<Collector, 'snapshot' | 'settled' | 'identified' | 'lookAgain' | 'measureLoad'>,
+  collector: Pick<Collector, 'snapshot' | 'settled' | 'identified' | 'lookAgain' | 'measureLoad' | 'measureRates'>,
   deadlineMs: number,
   now: () => number,
+  {withRates = false}: {withRates?: boolean} = {},
 ): Promise<boolean> {
   const giveUpAt = performance.now() + deadlineMs;
   const leftMs = () => Math.max(0, giveUpAt - performance.now());
-  await collector.settled(deadlineMs);
-  await collector.identified(Math.min(identityMs, leftMs()));
+  const looked = collector.settled(deadlineMs).then(() => collector.identified(Math.min(identityMs, leftMs())));
+  const rates = withRates ? collector.measureRates?.(looked) : undefined;
+  await looked;
+  // The rates may show a slowdown. A cluster that is read a second time gets them during that reading.
+  if (rates !== undefined && assess(collector.snapshot(), now()).verdict.level === 'healthy') await withinMs(rates, leftMs());
   if (leftMs() > measuringMs) await withinMs(collector.measureLoad?.() ?? Promise.resolve(), leftMs() - 2 * apartMs);
   const snapshot = collector.snapshot();
   const {level, isCreated} = assess(snapshot, now()).verdict;
   const isReached = snapshot.hosts.some(({link}) => current(link) !== undefined);
-  if (level !== 'healthy' && isCreated !== false && isReached && leftMs() > 2 * apartMs)
+  // The table that an error names may show that the error is a fault.
+  const isLooking = snapshot.hosts.some(host => host.objectLook === undefined && namedObject(host) !== undefined);
+  if ((level !== 'healthy' || isLooking) && isCreated !== false && isReached && leftMs() > 2 * apartMs)
     await withinMs(collector.lookAgain?.(apartMs) ?? Promise.resolve(), leftMs());
+  if (rates !== undefined) await withinMs(rates, leftMs());
   const isUndecided = () => hasAged(collector.snapshot(), now());
   if (isUndecided() && leftMs() > apartMs) {
     const hasEnded = withinMs(collector.lookAgain?.(0) ?? Promise.resolve(), leftMs()).then(() => true);

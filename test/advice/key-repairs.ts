@@ -4,6 +4,7 @@ import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
 export const playedRepairs: readonly FindingCode[] = [
   'asynchronous',
   'differs-from-primary',
+  'docker-route',
   'logins-refused',
   'loopback-trust',
   'lost-slot',

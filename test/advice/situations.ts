@@ -13,6 +13,7 @@ import type {World} from '../../source/simulator/model/world.ts';
 import {loggedError} from '../cluster/example-clients.ts';
 import {withNote, withOutage} from '../snapshots/note.ts';
 import {usualRouting, withPoolTraffic, withRouters} from '../snapshots/routers.ts';
+import {withTakenRoute} from '../snapshots/routes.ts';
 import {accessRules, parameter, type SetupChanges, setupReading} from '../snapshots/setup.ts';
 import {withWatchers} from '../snapshots/watchers.ts';
 import {applicationSituations} from './application-situations.ts';
@@ -34,6 +35,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
   'no-router': {steps: [], seen: withRouters({vm1: findsNothing, vm2: findsNothing, vm3: findsNothing})},
   'pool-stopped': {steps: [], seen: withRouters({vm1: {...usualRouting, pool: 'full'}})},
   'pool-errors': {steps: [], seen: withPoolTraffic({errors: [loggedError('query_wait_timeout', {severity: 'FATAL'})]})},
+  'docker-route': {steps: [], seen: withTakenRoute},
   'answers-late': {steps: ['5 kill-keeper pg_node1']},
   'router-without-password': {
     steps: [],

@@ -80,7 +80,7 @@ describe('the facts', () => {
     const {verdict, facts} = judged({primary: {errors: [error]}, groups: [{...queue, seconds: 0.2}]});
     expect(verdict.level).toBe('healthy');
     expect(facts).toContain('errors: 1 in a minute on pg_node1, of shop: division by zero');
-    expect(facts.join('\n')).toMatch(/^wait: 8 of .* Lock:advisory, held by the idle session 99 /m);
+    expect(facts.join('\n')).toMatch(/^wait: 8 sessions of .* for a lock \(Lock:advisory\) of the idle session 99 /m);
   });
 
   test('errors whose text is not kept are counted', () => {

@@ -109,9 +109,10 @@ describe('an error that no rule knows', () => {
   test.each([
     [missingColumn, 'press U'],
     [loggedError('relation "orders" does not exist'), 'press U'],
-    [loggedError('function total() does not exist', {sqlState: '42883'}), 'The cause is not known'],
-    [loggedError('permission denied for table orders', {sqlState: '42501'}), 'The cause is not known'],
-  ])('offers undo only for something that does not exist: %#', (error, words) => {
+    [loggedError('function total() does not exist', {sqlState: '42883'}), 'A migration or an extension is missing'],
+    [loggedError('permission denied for table orders', {sqlState: '42501'}), 'lacks a privilege'],
+    [loggedError('division by zero'), 'The cause is not known'],
+  ])('has the usual fix of its kind: %#', (error, words) => {
     expect(judged({errors: [error]}).first?.remedy).toContain(words);
   });
 

@@ -25,7 +25,7 @@ test('a killed standby is found, explained and started again by t, ! and a confi
   await typeLine(robot, 'fault kill pg_node2');
   await robot.waitFor(/container start pg_node2/);
   robot.press('t');
-  await robot.waitFor(/The application can write: degraded/);
+  await robot.waitFor(/Triage[\s\S]*Fix +:container start pg_node2/);
   robot.press('!');
   await confirm(robot, 'y');
   await robot.waitFor(/done after/);

@@ -25,6 +25,7 @@ test('writes go to the primary, reads to each standby in turn, and pgaf reads th
   expect(parseRouterStatus(`0|${router.status()}`)).toMatchObject({value: {writes: 'a', reads: ['b', 'c']}});
   expect(await router.open('port', '127.0.0.9').ask()).toBe('closed');
   await expect.poll(router.log, {timeout: 30_000}).toContain('refused a connection from 127.0.0.9');
+  await expect.poll(router.log, {timeout: 30_000}).toContain('refused a login from 127.0.0.9');
   expect(router.log()).not.toMatch(/WARNING|ALERT|error/);
 });
 

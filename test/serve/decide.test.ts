@@ -186,6 +186,24 @@ test('two primaries are told at once, also during an outage that was already tol
   ]);
 });
 
+test('a new cause sends a new alert, although the last one has already reported an outage', () => {
+  const [well] = powerCut;
+  if (well === undefined) throw new Error('there are seconds');
+  const stopped = (code: 'lock-waits' | 'logins-refused') => ({
+    verdict: {...well.verdict, level: 'down', writable: false} as const,
+    findings: [{code, severity: 'critical', stops: 'all', node: 'pg_node1', title: code, evidence: [], remedy: 'Act'} as const],
+  });
+  const alerts = (resumes: number, next: Parameters<typeof stopped>[0]) =>
+    messagesIn(
+      heldUntil(120, [well]).map(each =>
+        each.second < 10 || (each.second >= resumes && each.second < 60) ? each : {...each, ...stopped(each.second < 60 ? 'lock-waits' : next)},
+      ),
+    ).filter(({second}) => second >= 60);
+  expect(alerts(55, 'logins-refused')).toMatchObject([{second: 65, text: expect.stringContaining('logins-refused')}]);
+  expect(alerts(60, 'logins-refused')).toMatchObject([{second: 90, urgency: 'urgent'}]);
+  expect(alerts(55, 'lock-waits')).toEqual([]);
+});
+
 test('a lock that is never released hides a warning for half an hour at most', () => {
   const locked = play(['1 disk vm2 86'], 5).map(each => ({
     ...each,

@@ -15,6 +15,8 @@ export type LoggedError = {
   namesFiles?: true;
   detail?: string;
   hint?: string;
+  /** The statement that failed, without its values. */
+  statement?: string;
   /** The statement that failed changes rows, or commits. */
   isOfWrite: boolean;
   count: number;
@@ -124,4 +126,13 @@ export function perMinute({count, firstAgoSeconds, agoSeconds}: LoggedError): nu
 /** Whether a repeated error still comes: its pause is no longer than three of its usual ones. */
 export function goesOn(error: LoggedError): boolean {
   return isRepeated(error) && error.agoSeconds <= Math.max(4, 180 / Math.max(error.lastMinute, perMinute(error)));
+}
+
+export function isDeadlock({text, isRaised}: LoggedError): boolean {
+  return isRaised !== true && text.startsWith('deadlock detected');
+}
+
+/** The unique index that an error names as violated. */
+export function violatedIndex({text, isRaised}: LoggedError): string | undefined {
+  return isRaised ? undefined : /^duplicate key value violates unique constraint ("[^"]+")/.exec(text)?.[1];
 }

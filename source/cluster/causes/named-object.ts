@@ -1,13 +1,16 @@
+import {plainIdentifier} from '../../text/quoting.ts';
 import {counted} from '../../text/words.ts';
-import {goesOn, isExpected, isOfServer} from '../application/logged-error.ts';
+import {goesOn, isExpected, isOfServer, type LoggedError, violatedIndex} from '../application/logged-error.ts';
 import {tablesIn} from '../load/statement-text.ts';
-import type {NamedObject, ObjectLook} from '../readings/object-look.ts';
+import type {NamedObject, ObjectLook, TableLook} from '../readings/object-look.ts';
 import {current, latest, problemOf} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 
 export const anyDataFile = 'PG_VERSION';
 /** A look explains no outage of a server that has still answered this long after it. */
 const outdatedMs = 30_000;
+/** An idle primary sends its standbys a message every 15 s. */
+const unheardSeconds = 20;
 
 /** The object that is worth a look on a host now. A client chooses the words of its own errors, so only a server's error leads to a file or an address. */
 export function namedObject({
@@ -48,19 +51,36 @@ export function namedObject({
       ofServer,
     )?.[1];
   if (address !== undefined) return {kind: 'address', name: address};
+  const {receiverHost, receiverSilentSeconds = 0} = current(postgres) ?? {};
+  if (receiverHost !== undefined && receiverSilentSeconds > unheardSeconds)
+    return {kind: 'address', name: receiverHost};
   const {slowdown, statements = []} = current(load) ?? {};
   const [table] = [
     ...(slowdown === undefined ? [] : statements.slice(0, 1)).flatMap(({text, database}) =>
       tablesIn(text).map(name => ({name, database})),
     ),
     ...errors
-      .filter(error => goesOn(error) && !isExpected(error))
-      .flatMap(({text, database}) => {
-        const name = /\b(?:relation|table) ("[^"]+"|\w+$)/.exec(text)?.[1];
+      .filter(goesOn)
+      .toSorted((one, other) => Number(isExpected(one)) - Number(isExpected(other)))
+      .flatMap(error => {
+        const [name, database] = [relationIn(error), error.database ?? current(seldom)?.clients?.only.database];
         return name === undefined || database === undefined ? [] : {name, database};
       }),
   ];
   return table && {kind: 'table', ...table};
+}
+
+/** The table or the index that an error names, as in SQL. Of the errors that applications expect, only a duplicate key can have its cause there. */
+function relationIn(error: LoggedError): string | undefined {
+  if (isExpected(error)) return violatedIndex(error);
+  const [, quoted, bare] = /\b(?:relation|table) (?:("[^"]+")|([^"]+)$)/.exec(error.text) ?? [];
+  return quoted ?? (bare && plainIdentifier(bare));
+}
+
+/** The look at the table of an error. */
+export function tableLookOf(host: HostSnapshot | undefined, error: LoggedError): TableLook | undefined {
+  const look = objectLookOf(host);
+  return look?.kind === 'table' && look.name === relationIn(error) ? look : undefined;
 }
 
 /** Whether a file belongs to another user than the one that the server runs as. */
@@ -77,11 +97,12 @@ export function objectLookOf(host: HostSnapshot | undefined): ObjectLook | undef
 export function objectWords(look: ObjectLook): string {
   switch (look.kind) {
     case 'address':
-      return `the route to ${look.name}: ${look.route}`;
+      return `the route to ${look.name}: ${look.route}${look.network === undefined ? '' : `, into the Docker network ${look.network}`}`;
     case 'file':
       return `the user ${look.owner} owns ${look.name}, with ${look.mode}${look.user === undefined ? '' : `; PostgreSQL runs as ${look.user}`}`;
     case 'table': {
-      const {name, rows, deadRows, indexes, traits, unindexed} = look;
+      const {rows, deadRows, indexes, traits, unindexed, fullName} = look;
+      const name = fullName?.replace(/^public\./, '') ?? look.name;
       const own = [
         `${counted(rows, 'row')}, ${deadRows} dead`,
         indexes === 1 ? '1 index' : `${indexes} indexes`,

@@ -36,6 +36,6 @@ export function whyNoStream(evidence: Evidence, primary: string, standbys: reado
   }
   return {
     evidence: [],
-    remedy: `Check ${network}: \`pgaf triage\` shows who reaches whom. If it is cut, repair the network`,
+    remedy: `Check ${network}. If it is cut, repair the network`,
   };
 }

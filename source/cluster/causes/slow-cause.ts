@@ -23,8 +23,35 @@ const muchWalBytes = 2_000_000;
 /** A process that uses less of a resource does not starve PostgreSQL. */
 const noteworthy = {processor: 0.4, disk: 5_000_000};
 
+/** The calls, blocks and WAL of a second that can use up a small machine or its network. */
+const heavyWork: readonly (readonly [measure: Measure, least: number])[] = [
+  [({now}) => now.perSecond, 200],
+  [({now}) => now.perSecond * now.blocks, 50_000],
+  [({now}) => now.perSecond * now.walBytes, muchWalBytes / 2],
+];
+
+/** Finds the cause of a slowdown. A machine or a network is to blame only if no statement has brought it much more work. */
+export function slowCause(load: NodeLoad, slowdown: Slowdown, takers: Takers): SlowCause {
+  const flooding = load.statements.find(({key}) => key === slowdown.flood?.key);
+  if (flooding !== undefined) return {kind: 'statement', statement: flooding};
+  const cause = causeByWaits(load, slowdown, takers);
+  const hasCulprit = 'taker' in cause ? cause.taker !== undefined : 'statement' in cause && cause.kind !== 'unknown';
+  const grown = hasCulprit ? undefined : grownAmong(load.statements);
+  return grown === undefined ? cause : {kind: 'statement', statement: grown};
+}
+
+/** The statement that is new or has multiplied, and now does most of some heavy work. */
+function grownAmong(statements: readonly StatementLoad[]): StatementLoad | undefined {
+  const grown = statements.filter(
+    ({change}) => change !== undefined && (change.kind === 'new' || (change.kind !== 'waits' && change.times >= 5)),
+  );
+  return heavyWork.flatMap(([measure, least]) =>
+    grown.filter(each => measure(each) >= Math.max(least, total(statements, measure) / 2)),
+  )[0];
+}
+
 /** Follows a slowdown from what its sessions wait for to who takes that. The statement with the most load is often only a victim. */
-export function slowCause({statements}: NodeLoad, slowdown: Slowdown, takers: Takers): SlowCause {
+function causeByWaits({statements}: NodeLoad, slowdown: Slowdown, takers: Takers): SlowCause {
   const {wait, rootWait, isOfCommit} = slowdown;
   const isLossy = slowdown.resentPart >= lossyPart;
   // The few sessions that the samples meet at work say little then, because most of the wait is in the network.

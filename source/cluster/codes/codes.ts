@@ -23,6 +23,7 @@ import {hostCodes} from '../findings/hosts/host-findings.ts';
 import {lateCodes} from '../findings/hosts/late-findings.ts';
 import {limitCodes} from '../findings/hosts/limit-findings.ts';
 import {reachCodes} from '../findings/hosts/reach-findings.ts';
+import {routeCodes} from '../findings/hosts/route-findings.ts';
 import {electionCodes} from '../findings/monitor/election-findings.ts';
 import {monitorAwayCodes} from '../findings/monitor/monitor-away-findings.ts';
 import {monitorCodes} from '../findings/monitor/monitor-findings.ts';
@@ -105,6 +106,7 @@ const ofRules = [
   ...replicationCodes,
   ...routerCodes,
   ...routerClientCodes,
+  ...routeCodes,
   ...poolCodes,
   ...serverCodes,
   ...settingsCodes,

@@ -4,9 +4,9 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Group} from '../analysis/group.ts';
 import type {Served} from '../application/served.ts';
 import {weight} from '../load/judge-load.ts';
-import type {BusyGroup} from '../load/load-readings.ts';
+import {type BusyGroup, isIdle} from '../load/load-readings.ts';
 import {factor, timeWords, waitNames} from '../load/load-words.ts';
-import {loadOf} from '../load/node-load.ts';
+import {loadOf, type StatementLoad} from '../load/node-load.ts';
 import {clientName} from '../load/statement-loads.ts';
 import {poolQueueOf} from '../readings/router-reading.ts';
 import {current} from '../sample.ts';
@@ -23,8 +23,15 @@ export function commitFacts(evidence: Evidence, groups: readonly Group[]): reado
     const {primary} = group;
     if (primary?.postgres === undefined) return [];
     const {perSecond = 0, quietSeconds, rolledBack} = commitsOf(evidence, group);
-    const {usualCommits = 0, writeMs, usualWriteMs} = loadOf(primary.host, evidence.now) ?? {};
-    const last = quietSeconds === undefined ? 'none seen' : `the last ${duration(quietSeconds)} ago`;
+    const {usualCommits = 0, writeMs, usualWriteMs, rates, usualRates} = loadOf(primary.host, evidence.now) ?? {};
+    // A vacuum commits too, and only the counters of the statements tell it from the application.
+    const isMissed = rates?.writes === 0 && rates.seconds * (usualRates?.writes ?? 0) >= 5;
+    const last =
+      isMissed && (quietSeconds ?? 0) < 60
+        ? `no write of a client in the ${duration(rates.seconds)} that pgaf has counted`
+        : quietSeconds === undefined
+          ? 'none seen'
+          : `the last ${duration(quietSeconds)} ago`;
     const usually = usualCommits > 0 ? `, usually ${factor(usualCommits)}${perSecond > 0 ? '' : ' a second'}` : '';
     const parts = [
       `${perSecond > 0 ? `${factor(perSecond)} a second` : last}${usually}`,
@@ -32,7 +39,12 @@ export function commitFacts(evidence: Evidence, groups: readonly Group[]): reado
       ...(rolledBack.fraction > 0 ? [`${Math.round(100 * rolledBack.fraction)} % are rolled back`] : []),
     ];
     const slower = writeMs !== undefined && usualWriteMs ? degree(writeMs / usualWriteMs - 1, 5) : 0;
-    const unusual = Math.max(degree((quietSeconds ?? 0) * Math.min(1, usualCommits), 10), slower, rolledBack.fraction);
+    const unusual = Math.max(
+      degree((quietSeconds ?? 0) * Math.min(1, usualCommits), 10),
+      slower,
+      rolledBack.fraction,
+      isMissed ? 0.5 : 0,
+    );
     return [{kind: 'commits', node: primary.name, text: parts.join('; '), unusual}];
   });
   return [largest(facts, ({unusual}) => unusual) ?? []].flat();
@@ -48,14 +60,20 @@ export function clientFacts({snapshot}: Evidence, served: readonly Served[]): re
     if (most === undefined) return [];
     const isStandby = node.postgres?.inRecovery === true;
     const who = clientWords({...most, address: routers.includes(most.address) ? 'a router' : most.address});
-    const text = `${total(sessions)} on ${isStandby ? 'the standby ' : ''}${node.name}, ${sessions.length > 1 ? 'most ' : ''}of ${who}`;
+    const text = `${counted(total(sessions), 'session')} on ${isStandby ? 'the standby ' : ''}${node.name}, ${sessions.length > 1 ? 'most ' : ''}of ${who}`;
     return [{name: node.name, isStandby, text}];
   });
-  const routed = snapshot.hosts.flatMap(({routerTraffic}) => current(routerTraffic)?.clients ?? []);
+  // A router passes its clients on to the router of the node's VM, where they would count again.
+  const routed = snapshot.hosts.flatMap(({name, router, routerTraffic}) =>
+    (current(routerTraffic)?.clients ?? []).filter(
+      ({address, port}) =>
+        port === router?.pool?.port || !snapshot.hosts.some(other => other.name !== name && other.address === address),
+    ),
+  );
   const main = largest(routed, ({count}) => count);
   const parts = [
-    ...nodes.map(({text}) => text),
     ...(main === undefined ? [] : [`${total(routed)} on the routers, most from ${main.address}`]),
+    ...nodes.map(({text}) => text),
   ];
   const unusual = nodes.length > 0 && nodes.every(({isStandby}) => isStandby) ? 0.7 : 0;
   return [{kind: 'clients', node: nodes[0]?.name ?? null, text: parts.join('; ') || none, unusual}];
@@ -103,51 +121,56 @@ export function waitFacts({nodes, snapshot, now}: Evidence): readonly Fact[] {
   );
   const queued = [...(pool.clients > 0 ? [ofPool] : []), ...unaccepted];
   if (longest === undefined) return queued;
-  const {node, wait, event = waitNames[wait], seconds, holder, text} = longest;
-  const held =
-    holder && `, held by ${holder.wait === 'client' ? 'the idle ' : ''}session ${holder.pid} of ${clientName(holder)}`;
-  const words = `${countLike(all, longest)} of ${clientName(longest)} on ${node}, ${shortTime(1000 * seconds)}, for ${event}${held ?? ''}: ${text}`;
+  const {node, wait, event, seconds, holder, text} = longest;
+  const count = countLike(all, longest);
+  const what = `${wait === 'other' ? 'something else' : `${wait === 'disk' ? 'the' : 'a'} ${waitNames[wait]}`}${event === undefined ? '' : ` (${event})`}`;
+  const held = holder && ` of ${isIdle(holder) ? 'the idle ' : ''}session ${holder.pid} of ${clientName(holder)}`;
+  const words = `${counted(count, 'session')} of ${clientName(longest)} on ${node} ${count === 1 ? 'has' : 'have'} waited ${shortTime(1000 * seconds)} for ${what}${held ?? ''}: ${text}`;
   return [{kind: 'wait', node, text: words, unusual: degree(urgency(longest), 2)}, ...queued];
 }
 
 export function statementFacts({nodes, now}: Evidence): readonly Fact[] {
-  const all = nodes.flatMap(({name, host}) =>
-    (loadOf(host, now)?.statements ?? []).map(each => ({...each, node: name})),
-  );
+  const all = nodes.flatMap(({name, host}) => {
+    const {statements = [], rates} = loadOf(host, now) ?? {};
+    // A few samples give no rate, and so no comparison with the usual one.
+    const uncounted = (each: StatementLoad) => ({...each, now: {...each.now, perSecond: 0}, change: undefined});
+    return statements.map(each => ({...(rates === undefined ? uncounted(each) : each), node: name}));
+  });
   const most = largest(
-    all.filter(each => each.now.busy > 0),
+    all.filter(each => each.now.busy > 0 || each.now.perSecond > 0),
     weight,
   );
   if (most === undefined) return [];
   const {
-    now: {ms, busy},
+    now: {ms, busy, perSecond},
     usual,
     change,
     node,
     text,
   } = most;
   const times = [
+    ...(perSecond >= 1 ? [`${factor(perSecond)} a second`] : []),
     ...(ms > 0 ? [`${shortTime(ms)} each${usual === undefined ? '' : `, usually ${shortTime(usual.ms)}`}`] : []),
     ...(change?.kind === 'new' ? ['new'] : []),
     ...(change?.kind === 'more-calls' ? [`${factor(change.times)} times as often`] : []),
     ...(busy >= 1.5 ? [`${factor(busy)} sessions`] : []),
   ];
-  const unusual = degree(busy - (usual?.busy ?? 0), 1);
+  const more = change === undefined ? 0 : perSecond - 3 * (usual?.perSecond ?? 0);
+  const unusual = Math.max(degree(busy - (usual?.busy ?? 0), 1), degree(more, 300));
   return [{kind: 'statement', node, text: `${[...times, `of ${clientName(most)}`].join(', ')}: ${text}`, unusual}];
 }
 
 export function transactionFacts(served: readonly Served[]): readonly Fact[] {
   const all = busyGroups(served.map(({node}) => node));
   const open = all.map(group => {
-    const {node, transactionSeconds: seconds, wait, pid, text} = group;
+    const {node, transactionSeconds: seconds, pid, text} = group;
     const count = countLike(all, group);
     const who = `${count === 1 ? `session ${pid}` : `${count} sessions`} of ${clientName(group)} on ${node}`;
-    const isIdle = wait === 'client';
     return {
       node,
       seconds,
-      harm: isIdle ? count * seconds : seconds,
-      words: `${who}${isIdle ? ', idle after' : ''}: ${text}`,
+      harm: isIdle(group) ? count * seconds : seconds,
+      words: `${who}${isIdle(group) ? ', idle after' : ''}: ${text}`,
     };
   });
   const prepared = served.flatMap(({node: {name}, clients: {prepared: each}}) =>

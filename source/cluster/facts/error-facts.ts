@@ -30,9 +30,21 @@ export function errorFacts({snapshot, nodes}: Evidence, served: readonly Served[
           : [factOf(name, place, {...rare, lastMinute, text: 'one-off; see the log'}, 0, 300)]),
       ];
     }),
-    ...snapshot.hosts.flatMap(({name, routerTraffic}) =>
-      (current(routerTraffic)?.errors ?? []).map(error => ofError(null, `the pool of ${name}`, error)),
-    ),
+    ...snapshot.hosts.flatMap(({name, routerTraffic}) => {
+      const {errors = [], refused = []} = current(routerTraffic) ?? {};
+      return [
+        ...errors.map(error => ofError(null, `the pool of ${name}`, error)),
+        ...refused.map(({address, count, agoSeconds}) =>
+          factOf(
+            null,
+            `the router of ${name}`,
+            {lastMinute: count, agoSeconds, text: `refused a login from ${address}`},
+            0,
+            5,
+          ),
+        ),
+      ];
+    }),
     ...nodes.flatMap(({name, host, postgres, container}): readonly Fact[] => {
       const [first] =
         postgres === undefined ? [...(current(host?.serverErrors) ?? []), ...(container?.lastWords ?? [])] : [];
@@ -56,12 +68,13 @@ function factOf(node: string | null, place: string, error: Counted, usual: numbe
   return {kind: 'errors', node, text: `${parts.join(', ')}: ${text}`, unusual};
 }
 
-/** The errors that all nodes and pools have logged in the last minute. */
+/** The errors that all nodes and routers have logged in the last minute. */
 export function errorsPerMinute({hosts}: Snapshot): number {
   return hosts
     .flatMap(({seldom, routerTraffic, postgres}) => {
       const {errors = [], messages = [], rareErrors = []} = (current(postgres) && current(seldom)?.clients) ?? {};
-      return [...errors, ...messages, ...rareErrors, ...(current(routerTraffic)?.errors ?? [])];
+      const {errors: ofPool = [], refused = []} = current(routerTraffic) ?? {};
+      return [...errors, ...messages, ...rareErrors, ...ofPool, ...refused.map(({count}) => ({lastMinute: count}))];
     })
     .reduce((sum, {lastMinute}) => sum + lastMinute, 0);
 }

@@ -3,7 +3,7 @@ export type Fact = {
   kind: 'clients' | 'commits' | 'errors' | 'wait' | 'statement' | 'transaction' | 'resource' | 'change' | 'object';
   node: string | null;
   text: string;
-  /** From 0 to 1. It only orders the facts. */
+  /** From 0 to 1. It orders the facts, and never raises an alarm. */
   unusual: number;
 };
 
@@ -14,4 +14,13 @@ export function degree(value: number, notable: number): number {
 
 export function largest<Each>(all: readonly Each[], measure: (each: Each) => number): Each | undefined {
   return all.toSorted((one, other) => measure(other) - measure(one))[0];
+}
+
+export function standsOut({unusual}: Fact): boolean {
+  return unusual >= 0.25;
+}
+
+/** Whether a fact speaks against calling all well. A change or the look at an object only explains other facts. */
+export function isUnusual(fact: Fact): boolean {
+  return standsOut(fact) && fact.kind !== 'change' && fact.kind !== 'object';
 }

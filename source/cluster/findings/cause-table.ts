@@ -24,6 +24,8 @@ export type Row = {
 /** The containers and machines that do not run. */
 const stopped = ['gone-machine', 'R12', 'R36', 'R37', 'R59'] as const;
 const ofLog = ['start-failure', 'logged-reason', 'wrong-owner'] as const;
+/** The known reasons why PostgreSQL cannot start. */
+export const cannotStart = ['start-failure', 'acute-flaw', 'wrong-owner'] as const;
 /** While the monitor refuses every report, no node is to blame for its silence. */
 const deafMonitor = ['no-reports', 'full-monitor'] as const;
 const dockerFailures = ['docker-down', 'docker-failed', 'docker-missing', 'docker-permission'] as const;
@@ -77,13 +79,13 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'primary-in-recovery': {},
 
   // Elections and the monitor
-  R05: {},
+  R05: onNode(...cannotStart),
   R06: {},
-  R07: {},
-  R08: {},
-  R09: {},
-  R10: {},
-  R27: {givesWayTo: {node: ['connections'], host: late, group: deafMonitor}},
+  R07: onNode(...cannotStart),
+  R08: {follows: {group: cannotStart}},
+  R09: onNode(...cannotStart),
+  R10: onNode(...cannotStart),
+  R27: {givesWayTo: {node: ['connections'], host: late, group: deafMonitor}, follows: {group: cannotStart}},
   'lone-primary': {},
   R18: {givesWayTo: {host: late}, follows: {host: ['gone-machine']}},
   'monitor-unseen': {
@@ -106,12 +108,17 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'probe-fails': onNode(...writeObstacles, 'slow-writes'),
   wraparound: {},
   'lock-waits': onNode('commits-wait'),
-  slowdown: onNode('commits-wait', 'lock-waits', 'full-disk', 'gone-machine', 'R12', 'postgres-down'),
+  deadlocks: onNode('commits-wait'),
+  slowdown: {
+    ...onNode('commits-wait', 'lock-waits', 'full-disk', 'gone-machine', 'R12', 'postgres-down'),
+    follows: {node: ['deadlocks']},
+  },
   'slow-writes': onNode('commits-wait', 'lock-waits', 'slowdown', 'full-disk', ...serverErrors),
   'read-only': onNode('commits-wait'),
   connections: onNode('commits-wait'),
   'certificate-expires': {},
   'logins-refused': {},
+  'refused-address': {},
   'sequence-runs-out': {},
   'server-error': {},
   'lacks-space': onNode('full-disk', 'R32'),
@@ -136,8 +143,8 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
     ...serverErrors,
   ),
   'address-closed': {},
-  rollbacks: onNode(...writeObstacles, 'unusual-errors', 'sequence-runs-out'),
-  'writes-stopped': onNode('sequence-runs-out', ...writeObstacles, 'slow-writes'),
+  rollbacks: onNode(...writeObstacles, 'unusual-errors', 'deadlocks', 'sequence-runs-out'),
+  'writes-stopped': onNode('sequence-runs-out', 'deadlocks', ...writeObstacles, 'slow-writes'),
   'stalled-pool': onNode(
     'pool-errors',
     ...writeObstacles,
@@ -154,6 +161,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
     ...loginObstacles,
     ...([
       'unusual-errors',
+      'refused-address',
       'slow-writes',
       'no-new-session',
       'address-closed',
@@ -174,6 +182,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
 
   // Hosts and containers
   'gone-machine': {},
+  'docker-route': onNode('gone-machine'),
   'jump-host-unreachable': {},
   'answers-late': {},
   'host-unreachable': {givesWayTo: {host: late}},
@@ -200,8 +209,8 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R38: {},
   R41: onNode('R38'),
   'long-work': onNode('R38'),
-  R11: {givesWayTo: {node: ['wrong-owner', 'R38', 'R41', 'long-work', ...late], group: deafMonitor}},
-  'cut-off': {givesWayTo: {node: ['R38', 'R41'], group: deafMonitor}},
+  R11: {givesWayTo: {node: ['wrong-owner', 'docker-route', 'R38', 'R41', 'long-work', ...late], group: deafMonitor}},
+  'cut-off': {givesWayTo: {node: ['R38', 'R41', 'docker-route'], group: deafMonitor}},
   'hung-keeper': onNode('wrong-owner', 'R38'),
   'node-silent': {
     givesWayTo: {
@@ -209,7 +218,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
         ...stopped,
         ...dockerFailures,
         ...(['R11', 'R38', 'R41', 'cut-off', 'host-unreachable', 'container-missing', 'configuration'] as const),
-        ...(['postgres-down', 'psql-failed', 'hung-keeper', 'long-work'] as const),
+        ...(['postgres-down', 'psql-failed', 'hung-keeper', 'long-work', 'docker-route'] as const),
       ],
       host: ['jump-host-unreachable', ...late],
       group: deafMonitor,
@@ -220,7 +229,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R39: {},
   R26: onNode('long-work', 'R23', 'R41'),
   R46: {},
-  'not-streaming': onNode('R11', 'cut-off', 'R25', 'R26', 'R28', 'R46', ...ofLog),
+  'not-streaming': onNode('docker-route', 'R11', 'cut-off', 'R25', 'R26', 'R28', 'R46', ...ofLog),
   R34: onNode('hung-keeper', 'long-work', 'R12', 'R23', 'R41', ...ofLog),
   'stuck-transition': onNode('hung-keeper', 'long-work', 'R12', 'R23', 'R26', 'R41', ...ofLog),
 
@@ -290,7 +299,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   'no-alerts': {},
 
   // These say what follows from a fault, and not what to repair.
-  lagging: {givesWayTo: {node: ['gone-machine', 'long-work', ...ofLog], group: ['commits-wait']}},
+  lagging: {givesWayTo: {node: ['gone-machine', 'docker-route', 'long-work', ...ofLog], group: ['commits-wait']}},
   'next-failover-blocks': {givesWayTo: {host: late, group: deafMonitor}},
   wait: {},
   'no-cause': {},

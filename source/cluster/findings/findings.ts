@@ -13,6 +13,7 @@ import {hostFindings} from './hosts/host-findings.ts';
 import {lateFindings} from './hosts/late-findings.ts';
 import {machineFindings} from './hosts/machine-findings.ts';
 import {reachFindings} from './hosts/reach-findings.ts';
+import {routeFindings} from './hosts/route-findings.ts';
 import {electionFindings} from './monitor/election-findings.ts';
 import {monitorFindings} from './monitor/monitor-findings.ts';
 import {noReportFindings} from './monitor/no-report-findings.ts';
@@ -64,6 +65,7 @@ const rules: readonly Rule[] = [
   ofNodes(progressFindings),
   ofNodes(reachFindings),
   ofNodes(reasonFindings),
+  ofNodes(routeFindings),
   ofNodes(serverFindings),
   ofNodes(setupFindings),
   ofNodes(slotFindings),

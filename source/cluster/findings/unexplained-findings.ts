@@ -24,7 +24,7 @@ export function unexplainedFindings(
           : 'pgaf does not see enough yet',
         remedy: isChanging
           ? 'Wait, and do not start another change'
-          : 'Wait a few seconds. If nothing changes, see who answers: `pgaf triage`',
+          : 'Wait a few seconds. If nothing changes, check SSH and the load of the hosts that do not answer',
       },
     ];
   }
@@ -35,7 +35,7 @@ export function unexplainedFindings(
       node: null,
       title: summary,
       evidence: ['pgaf knows no cause for this', ...newestErrors(evidence, primary)],
-      remedy: 'Change nothing yet: it may pass within seconds. If it stays, see what has happened: `pgaf triage`',
+      remedy: 'Change nothing yet: it may pass within seconds. If it stays, read the logs: `pgaf logs`',
     },
   ];
 }
@@ -69,7 +69,10 @@ export const unexplainedCodes = [
     meaning:
       'Most causes are named only after some seconds, because they often pass. The finding repeats what pgaf sees.',
     effect: 'The first line says whether writes work.',
-    whatToDo: ['If it stays, see what has happened, and what is safe to do: `pgaf triage`', 'Read the logs: press `l`'],
+    whatToDo: [
+      'If it stays, see what has happened, and what is safe to do: `pgaf triage --details`',
+      'Read the logs: press `l`',
+    ],
   },
 ] as const satisfies readonly ExplainedCode[];
 

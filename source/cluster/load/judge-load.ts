@@ -2,6 +2,7 @@ import {type LoadMemory, withChanges} from './load-memory.ts';
 import {sumOfWaits} from './load-readings.ts';
 import type {NodeLoad, StatementLoad} from './node-load.ts';
 import {type Elsewhere, losesPackets, resentPartOf} from './packet-loss.ts';
+import {floodIn, multipliedIn, ratesOf} from './rates.ts';
 import {isSuspect, slowdownIn} from './slowdown.ts';
 import {clientName, meanWaits, slowMs, statementLoads, type Window} from './statement-loads.ts';
 import {stoppedWrites} from './stopped-writes.ts';
@@ -51,12 +52,16 @@ export function judgeLoad(
   const lingering =
     before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
   const isLossy = losesPackets(window, elsewhere, (lingering ?? other)?.isLossy === true);
-  const seen = slowdownIn(window, statements, usual, times, isLossy);
+  const multiplied = multipliedIn(window, statements, usual);
+  const seen = slowdownIn(window, statements, usual, times, {isLossy, flood: floodIn(window, multiplied, usual)});
   const slowdown = seen === undefined ? lingering : {...seen, since: (lingering ?? other ?? seen).since, seenAt: at};
   const earlier = before.changes.length === 0 ? (other?.changes ?? before.changes) : before.changes;
   const arrivals = statements
     .filter(each => each.isOfNewClient && weight(each) >= 0.1)
-    .map(each => ({at, words: `the new client ${clientName(each)} began to work`}))
+    .map(each => ({
+      at: at - 1000 * (each.session?.seconds ?? 0),
+      words: `the new client ${clientName(each)} began to work`,
+    }))
     .filter(({words}, index, all) => ![...earlier, ...all.slice(0, index)].some(each => each.words === words));
   const changes = withChanges({changes: earlier}, arrivals, at);
   const newest = moments.at(-1);
@@ -72,6 +77,8 @@ export function judgeLoad(
     usualCommits: isKnown(usual)
       ? Number((usual.tally.server.commits / usual.tally.server.samples).toPrecision(2))
       : undefined,
+    rates: ratesOf(tally, window.counters),
+    usualRates: isKnown(usual) ? ratesOf(usual.tally, window.counters) : undefined,
     ...times,
     resentPart: window.resentPart,
     cores: before.counters?.cores,
@@ -80,7 +87,7 @@ export function judgeLoad(
     stopped: stoppedWrites(window, usual),
     slowdown,
     isComplete: moments.length >= enoughSamples && tally.server.seconds > 0,
-    isSuspect: other !== undefined || (newest !== undefined && isSuspect(newest, statements)),
+    isSuspect: (other ?? multiplied) !== undefined || (newest !== undefined && isSuspect(newest, statements)),
     changes,
   };
   const isOver = before.slowdown !== undefined && slowdown === undefined;

@@ -28,8 +28,8 @@ export const emptyMemory: LoadMemory = {moments: [], periods: [], changes: [], s
 
 const keptMs = 75_000;
 const [changesMs, mostChanges] = [3_600_000, 12];
-/** Counters that are closer together say little. */
-const shortestPeriodMs = 1500;
+/** Counters that are closer together say little. A command that reports once waits for the first period. */
+const shortestPeriodMs = {first: 800, later: 1500};
 
 export function withMoment(before: LoadMemory, reading: PostgresReading, pool: PoolQueue, at: number): LoadMemory {
   const {startedAt, inRecovery, work, replication, activity} = reading;
@@ -70,7 +70,13 @@ function maintenanceBegun(moments: readonly Moment[], {at, groups}: Moment): rea
     moments.filter(each => each.groups.some(other => other.kind === group.kind && keyOf(other) === keyOf(group)));
   return groups.flatMap((group): readonly Change[] => {
     if ((group.kind !== 'backup' && group.kind !== 'autovacuum') || seen(group).length !== 1) return [];
-    return [group.kind === 'backup' ? {at, words: 'a backup began'} : {at, words: 'a vacuum began', text: group.text}];
+    const began = {at: at - 1000 * group.transactionSeconds};
+    return [
+      {
+        ...began,
+        ...(group.kind === 'backup' ? {words: 'a backup began'} : {words: 'a vacuum began', text: group.text}),
+      },
+    ];
   });
 }
 
@@ -79,8 +85,8 @@ export function withChanges(
   more: readonly Change[],
   at: number,
 ): readonly Change[] {
-  const isNews = ({words, text}: Change) =>
-    !changes.some(each => each.words === words && each.text === text && at - each.at < 60_000);
+  const isNews = (change: Change) =>
+    !changes.some(each => each.words === change.words && each.text === change.text && change.at - each.at < 60_000);
   const news = more.filter(isNews);
   return news.length === 0
     ? changes
@@ -92,7 +98,7 @@ export function withCounters(memory: LoadMemory, reading: CountersReading, usual
   const counters = {...reading, at};
   if (before === undefined || at < before.at || at - before.at > keptMs || reading.time <= before.time)
     return {...memory, counters};
-  if (at - before.at < shortestPeriodMs) return memory;
+  if (at - before.at < shortestPeriodMs[memory.periods.length === 0 ? 'first' : 'later']) return memory;
   const tally = growthOf(before, reading, reading.time - before.time);
   // Nothing says when in the period it happened.
   const found = changesIn(before, reading, tally, usual).map(change => ({...change, at: (at + before.at) / 2}));

@@ -30,7 +30,16 @@ export type BusyGroup = Client & {
   pid: number;
   /** The session at the root of their queue for a lock. */
   holder?: BusyGroup;
+  /** The sessions between them and that root, nearest first. They wait too, and are ahead in the queue. */
+  behind?: readonly number[];
+  /** They wait for their client in the middle of a statement, as a dump over a slow line does. */
+  isTransferring?: true;
 };
+
+/** Whether sessions run no statement. They may still have a transaction or a lock. */
+export function isIdle({wait, isTransferring}: Pick<BusyGroup, 'wait' | 'isTransferring'>): boolean {
+  return wait === 'client' && isTransferring !== true;
+}
 
 /** The sums of pg_stat_statements for one statement. `blocks` includes those of temporary files. */
 export type StatementCounters = {calls: number; milliseconds: number; blocks: number; walBytes: number};

@@ -14,7 +14,9 @@ export const waitNames: Readonly<Record<Wait, string>> = {
 };
 
 /** `a write takes 1.7 s, usually 5 ms` */
-export function timeWords({of, ms, usualMs}: Pick<Slowdown, 'of' | 'ms' | 'usualMs'>): string {
+export function timeWords({of, ms, usualMs, flood}: Pick<Slowdown, 'of' | 'ms' | 'usualMs' | 'flood'>): string {
+  if (flood !== undefined)
+    return `commits have fallen to ${factor(flood.commits)} a second, usually ${factor(flood.usualCommits)}`;
   if (of === 'packet') return 'some writes wait 0.2 s or more';
   return `a ${of} takes ${shortTime(ms)}${usualMs === undefined ? '' : `, usually ${shortTime(usualMs)}`}`;
 }

@@ -12,6 +12,8 @@ export type NodeLoad = {
   usualBusy?: number | undefined;
   /** The usual commits of a second. */
   usualCommits?: number | undefined;
+  rates?: Rates | undefined;
+  usualRates?: Rates | undefined;
   writeMs?: number | undefined;
   usualWriteMs?: number | undefined;
   cores?: number | undefined;
@@ -31,6 +33,12 @@ export type NodeLoad = {
   /** What has changed in the last minutes, oldest first. */
   changes: readonly Change[];
 };
+
+/** The statements of clients that succeed in a second, and the seconds over which they were counted. */
+export type Rates = {reads: number; writes: number; seconds: number};
+
+/** Quick statements have multiplied, and the commits have fallen. `key` names the statement that makes up most of them. */
+export type Flood = {key: string; commits: number; usualCommits: number};
 
 /** How a statement differs from what is usual. `times` is the factor. */
 export type StatementChange =
@@ -67,6 +75,8 @@ export type Slowdown = {
   of: 'write' | 'read' | 'packet';
   ms: number;
   usualMs?: number | undefined;
+  /** No statement is slow, but each request needs many more of them. */
+  flood?: Flood | undefined;
   /** What they wait for most, also if that is only the queue behind the real wait. */
   wait: Wait;
   /** What the sessions at the front of the queues wait for. */

@@ -1,5 +1,5 @@
 import {type BusyGroup, isWorking, mainWait} from './load-readings.ts';
-import type {Slowdown, StatementLoad} from './node-load.ts';
+import type {Flood, Slowdown, StatementLoad} from './node-load.ts';
 import {meanWaits, slowMs, slowTimes, type Window} from './statement-loads.ts';
 import {keyOf, type Moment, youngSeconds} from './tally.ts';
 import {isKnown, type UsualLoad} from './usual-load.ts';
@@ -22,7 +22,7 @@ export function slowdownIn(
   statements: readonly StatementLoad[],
   usual: UsualLoad,
   times: WriteTimes,
-  isLossy: boolean,
+  {isLossy, flood}: {isLossy: boolean; flood: Flood | undefined},
 ): Slowdown | undefined {
   const slow = statements.filter(({isSlow}) => isSlow);
   const keys = new Set(slow.map(({key}) => key));
@@ -53,7 +53,7 @@ export function slowdownIn(
     (crowded.length >= fewestSamples ||
       (arrivals.filter(count => count > 0).length >= 3 &&
         arrivals.reduce((sum, count) => sum + count) >= fewestArrivals));
-  if (!isLasting && !isLossy) return undefined;
+  if (!isLasting && !isLossy && flood === undefined) return undefined;
 
   const queues = moments.filter(isQueued).map(({pool}) => ({wait: 'pool', count: pool.clients}) as const);
   const victims = moments.flatMap(slowIn);
@@ -67,7 +67,7 @@ export function slowdownIn(
     since: (first ?? moments[0])?.at ?? 0,
     ...(isLasting
       ? timesOf(slow, times, (1000 * server.poolSeconds) / server.samples)
-      : {of: 'packet', ms: times.writeMs ?? 0}),
+      : {of: flood === undefined ? 'packet' : 'read', ms: times.writeMs ?? 0, flood}),
     wait,
     rootWait,
     isOfCommit: sessions(ofRoot.filter(({isCommitting}) => isCommitting)) * 2 > sessions(ofRoot),

@@ -1,4 +1,4 @@
-import {type BusyGroup, type ByWait, type CountersReading, isWorking, sumOfWaits} from './load-readings.ts';
+import {type BusyGroup, type ByWait, type CountersReading, isIdle, isWorking, sumOfWaits} from './load-readings.ts';
 import type {StatementChange, StatementLoad} from './node-load.ts';
 import {isFraming, isWrite} from './statement-text.ts';
 import {keyOf, type Moment, noStatementSums, type Tally, type Usage, usageOf, writeMsOf} from './tally.ts';
@@ -67,7 +67,7 @@ export function statementLoads(window: Window, usual: UsualLoad): readonly State
         isKnown(usual) && before === undefined && seen?.kind === 'client' && !usual.clients.includes(clientName(seen)),
       waits: meanWaits(groups, moments.length),
       blocking: holding.reduce((sum, {count}) => sum + count, 0) / moments.length,
-      session: oldest && {pid: oldest.pid, seconds: oldest.transactionSeconds, isIdle: oldest.wait === 'client'},
+      session: oldest && {pid: oldest.pid, seconds: oldest.transactionSeconds, isIdle: isIdle(oldest)},
     };
     return [{...load, isSlow: isSlow(load, groups, window, {usual, usualWriteMs})}];
   });

@@ -9,10 +9,17 @@ export type ObjectLook = {name: string} & (
   | ({kind: 'table'} & TableLook)
   /** `user` is the user ID that the server runs as. */
   | {kind: 'file'; owner: number; mode: string; user: number | undefined}
-  | {kind: 'address'; route: string}
+  /** `network` is the Docker network into which the route leads, if the node's container is not in it. */
+  | {kind: 'address'; route: string; network?: string}
 );
 
 export type TableLook = {
+  /** Its name with its schema, as in SQL. This and the owners are absent in older recordings. */
+  fullName?: string | undefined;
+  owner?: string | undefined;
+  databaseOwner?: string | undefined;
+  /** The sequence of the named index, if rows already have its next numbers. The names are written as in SQL. */
+  behind?: {sequence: string; column: string; last: number; largest: number} | undefined;
   rows: number;
   deadRows: number;
   /** The rows that have changed since the last ANALYZE. */

@@ -90,6 +90,8 @@ export type RouterTraffic = {
   errors: readonly LoggedError[];
   /** The connections that wait in the kernel until the router accepts them. */
   backlog?: readonly {port: number; count: number}[];
+  /** The addresses whose logins it has refused in the last minute. It logs only some of them, so `count` is the least number. */
+  refused?: readonly {address: string; count: number; agoSeconds: number}[];
 };
 
 /** The clients that wait in all pools, and the longest wait. A paused pool waits for a switchover, which is no load. */

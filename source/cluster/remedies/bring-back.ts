@@ -34,7 +34,7 @@ function isStandbyWithoutKeeper({container, postgres, rowCurrent, reportAge}: No
 
 /** The remedy that brings all of these nodes back, as one list. */
 export function bringAllBack(evidence: Evidence, nodes: readonly GroupNode[]): Remedy {
-  if (nodes.length === 0) return 'see which standby is missing: `pgaf triage`';
+  if (nodes.length === 0) return 'see which standby is missing: `pgaf status`';
   return joinRemedies(waysBack(evidence, nodes), '; ');
 }
 

@@ -36,20 +36,8 @@ export function faultRemedy(fault: ServerFault, error: LoggedError, served: Serv
   }
 }
 
-/** The remedy for an error of a client. A log may have no SQLSTATE. */
-export function clientRemedy(error: LoggedError, node: NodeEvidence): Remedy {
-  const {sqlState, text} = error;
-  const isMissing =
-    sqlState === undefined
-      ? /^(?:relation|column|schema|database) .* does not exist/.test(text)
-      : /^(?:42P01|42703|3F000|3D000)$/.test(sqlState);
-  return isMissing
-    ? advice`If somebody has dropped it, press U or type \`pgaf undo\`: it lists what was dropped, and restores it. Otherwise a migration may be missing. The log has the statements: ${postgresLogWords(node)}`
-    : unknownCause(error, node);
-}
-
 /** Says that pgaf knows no cause, and where to look. */
-function unknownCause({firstAgoSeconds, count}: LoggedError, node: NodeEvidence): Remedy {
+export function unknownCause({firstAgoSeconds, count}: LoggedError, node: NodeEvidence): Remedy {
   // With that many errors, the end of the log that pgaf reads may not reach back to the first one.
   const when = count < 100 ? ` about ${duration(firstAgoSeconds)} ago` : '';
   return advice`The cause is not known. Find out what has changed${when}. The log has the statements: ${postgresLogWords(node)}`;

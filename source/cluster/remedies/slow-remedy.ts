@@ -71,7 +71,7 @@ export function slowRemedy(slow: Slow): Remedy {
     case 'standby-disk':
       return 'Ask the provider about the disks of the standbys. Do not switch over to one of them';
     case 'standby-late':
-      return 'Look at the network between the VMs, and at the load of the standbys: `pgaf triage`. Do not cancel the commits';
+      return 'Look at the network between the VMs, and at the load of the standbys. Do not cancel the commits';
     case 'unknown':
       return 'The cause is not known. :sessions shows what the sessions wait for';
   }
@@ -97,6 +97,8 @@ function ofStatement(slow: Slow, statement: StatementLoad): Remedy {
   const {change, kind, database, session} = statement;
   if (kind === 'backup') return 'Wait until the backup has ended, or stop it and take it at a quieter time';
   if (kind === 'autovacuum') return 'Wait until the vacuum has ended: PostgreSQL starts a cancelled one again';
+  if (slow.slowdown.flood !== undefined)
+    return `Revert the last release of ${clientName(statement)}, or stop the job that sends this statement. It should handle many rows with one statement. An index or a switchover does not help`;
   const command = commandBehind(changes, statement.text);
   const look = objectLookOf(node.host);
   const tables = tablesIn(statement.text);

@@ -47,11 +47,16 @@ function replacementsIn({hosts}: Snapshot): readonly Replacement[] {
 }
 
 function ofError(error: LoggedError): readonly Replacement[] {
-  const {text, detail = '', hint = '', isRaised = false} = error;
-  if (isOfServer(error)) return [[detail, ownWords(detail)]];
+  const {text, detail = '', hint = '', statement = '', isRaised = false} = error;
+  if (isOfServer(error))
+    return [
+      [detail, ownWords(detail)],
+      [statement, '…'],
+    ];
   return [
     [detail, '…'],
     [hint, '…'],
+    [statement, '…'],
     [text, isRaised ? 'an error that a function of the application raises' : ownWords(text)],
   ];
 }

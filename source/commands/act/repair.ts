@@ -7,6 +7,7 @@ import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {isInTrouble} from '../../postgres/server-errors.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {remedyOffer} from '../../triage/remedy-action.ts';
+import {verifiedRepair} from '../../triage/verified-repair.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {takeOneLook} from '../../watch/one-look.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
@@ -65,7 +66,7 @@ export function chooseRepair(situation: Situation, code: string | undefined, ask
   const needsDecision = offer.action.preflight(situation).some(({id}) => id === 'decision');
   return needsDecision && asksNobody && code === undefined
     ? refusal(first, `this needs your decision. If the condition holds, type: pgaf repair ${first.code}`)
-    : {action: offer.action};
+    : {action: verifiedRepair(offer.action, offer.finding)};
 }
 
 function refusal({code, title, remedy}: Finding, why: string): Chosen {

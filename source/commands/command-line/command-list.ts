@@ -94,9 +94,10 @@ export const commands = {
     exits: exitMeanings.status,
   },
   triage: {
-    usage: 'triage [--json] [--since TIME] [--timeout SECONDS]',
-    help: 'show an incident on one page: whether the application can write, what to do, what has happened',
+    usage: 'triage [--details] [--json] [--since TIME] [--timeout SECONDS]',
+    help: 'show an incident on one screen: whether the application can write, the cause and the fix',
     options: {
+      details: toggle('show every finding and fact, the nodes and the timeline, as a pipe gets them'),
       since: text('TIME', 'show what has happened since this time, such as 15m or "2026-12-20 03:00"; default: 1h'),
       json,
       timeout,

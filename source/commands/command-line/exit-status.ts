@@ -102,7 +102,7 @@ export const exitMeanings = {
   ],
   repair: [
     [0, 'done, or there is nothing to repair'],
-    [1, 'failed'],
+    [1, 'failed, or the incident continues'],
     [3, 'unknown: it may still be running'],
     [refusedStatus, 'refused, not confirmed, or no command repairs it: nothing was changed'],
     [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],

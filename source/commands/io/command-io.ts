@@ -4,8 +4,9 @@ import type {Ask} from '../../ssh/ask.ts';
 export type CommandIo = {
   stdout(text: string): void;
   stderr(text: string): void;
-  /** The width of the terminal; undefined when standard output is not a terminal. */
+  /** The size of the terminal; undefined when standard output is not a terminal. */
   columns?: number | undefined;
+  rows?: number | undefined;
   ask: Ask;
   /** A signal that aborts on ctrl-C, SIGTERM and SIGHUP, and when the reader of the output has gone. */
   signal: AbortSignal;

@@ -27,6 +27,9 @@ export function processIo(service?: {hangUp(): void}): CommandIo {
     get columns() {
       return process.stdout.isTTY ? process.stdout.columns : undefined;
     },
+    get rows() {
+      return process.stdout.isTTY ? process.stdout.rows : undefined;
+    },
     ask: askOnTerminal(),
     signal: ending.signal,
     sleep: async ms => {

@@ -31,7 +31,7 @@ type Incident = {
 /** Connects to a cluster and passes one reading to `use`. Waits at most `timeout` seconds for slow hosts. Closes all connections at the end. */
 export async function withIncident<T>(
   cluster: ClusterConfiguration,
-  {timeout, readOnly}: {timeout: number; readOnly: boolean},
+  {timeout, readOnly, withRates = false}: {timeout: number; readOnly: boolean; withRates?: boolean},
   io: CommandIo,
   use: (incident: Incident) => Promise<T>,
 ): Promise<T> {
@@ -40,7 +40,7 @@ export async function withIncident<T>(
   const docker = dockerByHost(cluster);
   try {
     const recordings = recordingFolder(stateFolder(process.env), cluster.name);
-    await takeOneLook(collector, timeout * 1000, clock.now);
+    await takeOneLook(collector, timeout * 1000, clock.now, {withRates});
     const snapshot = await withFormerBackup(cluster, collector.snapshot());
     const now = Date.now();
     const assessment = assess(snapshot, now);

@@ -11,17 +11,19 @@ import {pollSamples} from '../poll-samples.ts';
 
 /**
  * Prints the time, the connections to the ports in `$1` by port and client, and the router's log of the last minute. A router has the network of its
- * host. The kernel writes ports and addresses in hexadecimal, 01 means established, and 0A listening.
+ * host. The kernel writes ports and addresses in hexadecimal, 01 means established, and 0A listening. The pool connects to 127.0.0.3, and is no client.
  */
 export const routerTrafficScript = `ports=$1; shift
 echo "now $(date +%s)"
-awk -v ports="$ports" '$4 == "01" { split($2, here, ":"); split($3, there, ":"); if (index(ports, here[2])) count[here[2] " " there[1]]++ }
+awk -v ports="$ports" '$4 == "01" && $2 !~ /0300007F:/ { split($2, here, ":"); split($3, there, ":"); if (index(ports, here[2])) count[here[2] " " there[1]]++ }
   $4 == "0A" && $5 !~ /:0+$/ { split($2, here, ":"); if (index(ports, here[2])) print "backlog", here[2], substr($5, 10) }
   END { for (each in count) print "clients", each, count[each] }' /proc/net/tcp* 2>/dev/null
 exec "$@" 2>&1`;
 
 /** PgBouncer logs its own errors, and each that it sends to a client. Docker writes the time before it. */
 const poolError = /^(\S+) (?:.*? WARNING C-\S+ (.*?)\/(.*?)@\S+ pooler error:|[^[\n]*\[\d+\] (?:ERROR|FATAL)) (.*)$/gm;
+
+const refusedLogin = /^(\S+) warning: refused a login from (?:::ffff:)?([\da-f.:]+),/gm;
 
 /** Parses the output of `routerTrafficScript`. Undefined if it lacks the time. */
 export function parseRouterTraffic(output: string): RouterTraffic | undefined {
@@ -45,7 +47,14 @@ export function parseRouterTraffic(output: string): RouterTraffic | undefined {
     port: Number.parseInt(port, 16),
     count: Number.parseInt(count, 16),
   }));
+  const refused = [...Map.groupBy(output.matchAll(refusedLogin), ([, , address = '']) => address)].flatMap(
+    ([address, lines]) => {
+      const agoSeconds = Math.max(0, now - Math.floor(Date.parse(lines.at(-1)?.[1] ?? '') / 1000));
+      return Number.isFinite(agoSeconds) ? {address, count: lines.length, agoSeconds} : [];
+    },
+  );
   return {
+    ...(refused.length > 0 && {refused: refused.toSorted((one, other) => other.count - one.count).slice(0, 5)}),
     ...(backlog.length > 0 && {backlog}),
     clients: clients.toSorted((one, other) => other.count - one.count).slice(0, 30),
     errors: [...shapes].map(([shape, same]) => errorOf(shape, same)).slice(0, 10),
@@ -85,7 +94,7 @@ export function addressOf(hexadecimal: string): string {
   return new URL(`http://[${text.replaceAll(/(.{4})(?!$)/g, '$1:')}]`).hostname.slice(1, -1);
 }
 
-/** Counts the clients of a router, and reads the errors that its pool has sent them. */
+/** Counts the clients of a router, and reads whom it has refused and which errors its pool has sent. */
 export function watchRouterTraffic(
   {host, docker}: Omit<ContainerOnHost, 'container'>,
   {container, port, readPort, pool}: NonNullable<HostSnapshot['router']>,
@@ -93,8 +102,7 @@ export function watchRouterTraffic(
   listener: (sample: Sample<RouterTraffic>) => void,
 ): SamplePoller<RouterTraffic> {
   const ports = [port, readPort, pool?.port ?? []].flat().map(each => each.toString(16).toUpperCase().padStart(4, '0'));
-  const log =
-    pool === undefined ? ['true'] : [...docker, 'logs', '--timestamps', '--since', '60s', '--tail', '500', container];
+  const log = [...docker, 'logs', '--timestamps', '--since', '60s', '--tail', '500', container];
   return pollSamples(
     {
       source: `log of ${container}`,
@@ -108,7 +116,7 @@ export function watchRouterTraffic(
           ? bad('command-failed', `the clients of ${container} were not counted`)
           : good(traffic);
       },
-      restMs: () => (pool === undefined ? 30_000 : 5000),
+      restMs: ({refused}) => (pool === undefined && refused === undefined ? 30_000 : 5000),
       backOff: {firstMs: 5000, maxMs: 60_000},
     },
     listener,

@@ -1,3 +1,8 @@
+import {statementBytes} from '../../cluster/load/statement-text.ts';
+
+/** An error of a client that came less often is a typo. pgaf does not keep its text, because that may quote a secret. */
+export const fewestErrors = 3;
+
 /** Reads the end of the server log, if it changed lately. Non-ASCII bytes are escaped, because they may be invalid in every encoding. */
 export const logEnd = `
 select encode(pg_read_binary_file(file, greatest(0, size - 65536), 65536, true), 'escape') as text
@@ -66,13 +71,14 @@ const raisingContext = `CONTEXT:  (PL/pgSQL [^\\n]* at (RAISE|ASSERT)|PL/(Python
 const fileFunctions = `(QUERY|CONTEXT|STATEMENT):  .*\\m(pg_(ls_dir|stat_file|read_(binary_)?file)|lo_(im|ex)port|copy\\M.*\\m(from|to) +''\\W*\\w+)\\M`;
 
 /**
- * Groups the errors of the last ten minutes by their shape, and refused logins by their text. The statement of an error stays on the server, because
- * it may hold secrets. So does the name of a role that does not exist.
+ * Groups the errors of the last ten minutes by their shape, and refused logins by their text. The statement of a rare error stays on the server,
+ * because it may hold secrets. So does the name of a role that does not exist.
  */
 export const messagesQuery = `
 select jsonb_build_object('now', ${localTime('now()')}, 'loaded', ${localTime('pg_conf_load_time()')},
                           'prefix', current_setting('log_line_prefix'), 'messages', jsonb_agg(m order by last desc)) from (
   select g.*, ${field('DETAIL')} as detail, ${field('HINT')} as hint,
+         case when total >= ${fewestErrors} then left(split_part(rest, 'STATEMENT:  ', 2), ${statementBytes}) end as statement,
          rest ~* '(CONTEXT|STATEMENT):  .*\\m(insert|update|delete|merge|copy|commit)\\M' as writes,
          rest ~ '${raisingContext}' as raised, rest ~* '${fileFunctions}' as files,
          rest ~ 'STATEMENT:  ([^\\n]*pgaf_|[A-Z]+_(REPLICATION|HISTORY|BACKUP))' as own

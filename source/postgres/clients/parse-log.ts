@@ -5,12 +5,10 @@ import {
   type Party,
 } from '../../cluster/application/clients-reading.ts';
 import {isOfServer, type LoggedError} from '../../cluster/application/logged-error.ts';
+import {withoutValues as withoutLiterals} from '../../cluster/load/statement-text.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {type JsonObject, number, records, text} from '../../text/json.ts';
-import {messagePatterns} from './log-queries.ts';
-
-/** An error of a client that came less often is a typo. pgaf does not keep its text, because that may quote a secret. */
-const fewestErrors = 3;
+import {fewestErrors, messagePatterns} from './log-queries.ts';
 
 /** Parses the answer of `messagesQuery` into the messages that have a rule of their own, and all other errors. */
 export function parseLog(log: JsonObject): Required<Pick<ClientsReading, 'messages' | 'errors' | 'rareErrors'>> {
@@ -64,6 +62,9 @@ function parseError(log: JsonObject, row: JsonObject, message: string): LoggedEr
   const {role, database, sqlState = text(row.state)} = prefixFields(log, row);
   const [detail, hint] = [row.detail, row.hint].map(each => withoutValues(unescaped(text(each) ?? '')));
   const severity = (['FATAL', 'PANIC', 'LOG'] as const).find(each => each === row.severity) ?? 'ERROR';
+  // In a statement that does not parse, a value may stand outside of its quotes.
+  const isMalformed = /^(?:syntax error|unterminated|trailing junk|invalid byte)/.test(message);
+  const statement = isMalformed ? '' : withoutLiterals(unescaped(text(row.statement) ?? ''));
   return {
     severity,
     text: withoutValues(message.replace(/ at character \d+$/, '')),
@@ -73,6 +74,7 @@ function parseError(log: JsonObject, row: JsonObject, message: string): LoggedEr
     ...(row.files === true && {namesFiles: true}),
     ...(detail && {detail}),
     ...(hint && {hint}),
+    ...(statement && {statement}),
     ...parseParty({role, database}),
     isOfWrite: row.writes === true,
     count: number(row.total) ?? 0,

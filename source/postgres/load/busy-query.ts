@@ -19,10 +19,11 @@ const holder = `
 case when wait_event_type = 'Lock' and row_number() over (partition by wait_event_type order by sessions desc) <= 3 then (
   with recursive queue(pid, depth) as (
     select g.pid, 0 union all select (pg_blocking_pids(pid))[1], depth + 1 from queue where pid > 0 and depth < 4)
-  select json_build_array(${client}, ${doing}, 1, age, transaction_age, pid, encode(${statementStart}, 'base64'))
+  select json_build_array(${client}, ${doing}, 1, age, transaction_age, pid, encode(${statementStart}, 'base64'),
+                          null, (select array_agg(pid order by depth) from queue where depth > 0))
     from queue join every using (pid) where depth > 0 order by depth desc limit 1) end`;
 
-/** Counts the busy sessions by client, statement, wait and age. Before PostgreSQL 14, `query_id` is the column of `absent`. */
+/** Counts the busy sessions by client, statement, wait and age. A migration that waits for its table is never left out. Before PostgreSQL 14, `query_id` is the column of `absent`. */
 export const busyQuery = `
 with every as materialized (
   select a.* from (select null::bigint as query_id) absent, lateral (
@@ -39,7 +40,7 @@ select json_agg(described) from (
        and wait_event is distinct from 'VacuumDelay' and (backend_type <> 'walsender' or query like 'BASE%')
      group by 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, age < 1, age < ${youngSeconds},
               case when id is null then translate(encode(${statementStart}, 'escape'), '0123456789', '') end
-     order by count(*) desc limit 30) g) d`;
+     order by case when wait_event = 'relation' and has_written then 0 else 1 end, count(*) desc limit 30) g) d`;
 
 /** Parses the value of `busyQuery`. The sessions of pgaf and pg_autoctl are no load. */
 export function parseBusyGroups(value: unknown): readonly BusyGroup[] {
@@ -61,6 +62,10 @@ function parseGroup(row: unknown): BusyGroup | undefined {
   const backendType = type === 'parallel worker' ? 'client backend' : (text(type) ?? '');
   const waiting = waitOf(text(state) ?? '', text(waitType) ?? '', text(event) ?? '');
   const holding = parseGroup(blocker);
+  const queue: unknown = Array.isArray(blocker) ? blocker[17] : undefined;
+  const behind = (Array.isArray(queue) ? queue : [])
+    .flatMap(each => number(each) || [])
+    .filter(each => each !== holding?.pid);
   return {
     ...origin,
     database: text(database) ?? '',
@@ -75,6 +80,8 @@ function parseGroup(row: unknown): BusyGroup | undefined {
     transactionSeconds: Math.max(0, number(transactionSeconds) ?? 0),
     pid: number(pid) ?? 0,
     ...(holding && {holder: holding}),
+    ...(behind.length > 0 && {behind}),
+    ...(waiting.wait === 'client' && state === 'active' && {isTransferring: true}),
   };
 }
 

@@ -360,9 +360,16 @@ core.register_action('choose', {'tcp-req'}, function(connection, backend)
   if #ways > 0 then connection:set_var('sess.server', ways[turn % #ways + 1].name) end
 end, 1)
 
-local strangerAt = -math.huge
+-- A port test says nothing, and a client of PostgreSQL speaks first. pgaf counts the lines about logins, of which there is at most one in 3 s.
+local strangerAt, listenedAt = -math.huge, -math.huge
 core.register_action('stranger', {'tcp-req'}, function(connection)
-  if uptime() - strangerAt < 60 then return end
-  strangerAt = uptime()
-  say('warning', 'refused a connection from ' .. connection.f:src() .. ', which is not an address of the application')
+  local refusal = ' from ' .. connection.f:src() .. ', which is not an address of the application'
+  if uptime() - strangerAt >= 60 then
+    strangerAt = uptime()
+    say('warning', 'refused a connection' .. refusal)
+  end
+  if uptime() - listenedAt < 3 then return end
+  listenedAt = uptime()
+  core.msleep(100)
+  if (connection.f:req_len() or 0) > 0 then say('warning', 'refused a login' .. refusal) end
 end)

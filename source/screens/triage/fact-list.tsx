@@ -5,9 +5,17 @@ import {Stack} from '../../widgets/area.tsx';
 import {Hanging, Paragraph} from '../../widgets/paragraph.tsx';
 
 /** An unusual fact gets a second row, and the selected one all that it needs. */
-export function FactList({facts, selected}: {facts: readonly Fact[]; selected: Fact['kind'] | undefined}): ReactNode {
+export function FactList({
+  facts,
+  selected,
+  top,
+}: {
+  facts: readonly Fact[];
+  selected: Fact['kind'] | undefined;
+  top: number;
+}): ReactNode {
   return (
-    <Stack top={facts.length === 0 ? 0 : 1}>
+    <Stack top={facts.length === 0 ? 0 : top}>
       {facts.map(({kind, text, unusual}, position) => (
         <Hanging
           key={position}

@@ -1,7 +1,7 @@
 import {type ReactNode, useMemo} from 'react';
 import {situationOf} from '../../actions/context.ts';
-import type {Verdict} from '../../cluster/assessment.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
+import type {Fact} from '../../cluster/facts/fact.ts';
 import {clusterFacts} from '../../cluster/facts/facts.ts';
 import {monitorName} from '../../cluster/setup/flaws.ts';
 import {findingKeys} from '../../console/incident/chosen-finding.ts';
@@ -10,16 +10,11 @@ import {timelineItems} from '../../console/incident/timeline-items.ts';
 import type {ScreenNamed} from '../../console/screen.ts';
 import {packed} from '../../terminal/paragraph.ts';
 import type {Tones} from '../../terminal/style.ts';
-import {type PossibleAction, possibleActions} from '../../triage/possible-actions.ts';
+import {briefOf} from '../../triage/brief/brief.ts';
+import {type PossibleAction, possibleActions, temptingActions} from '../../triage/possible-actions.ts';
 import {mostReached, reachLines} from '../../triage/reach.ts';
 import {remedyOffer} from '../../triage/remedy-action.ts';
-import {
-  agreementLine,
-  checkedWords,
-  isNothingWrong,
-  leadingFindings,
-  writableAnswer,
-} from '../../triage/triage-text.ts';
+import {agreementLine, isNothingWrong} from '../../triage/triage-text.ts';
 import {witnessesOf} from '../../triage/witnesses.ts';
 import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
@@ -29,18 +24,21 @@ import {needsDates, TimelineEntry} from '../events/timeline-entry.tsx';
 import {FindingItem, RemedyKey} from '../finding/finding-item.tsx';
 import {layOutFinding} from '../finding/finding-layout.ts';
 import {useClock, useConsole, useReports} from '../hooks.tsx';
+import {layOutBrief} from './brief-layout.ts';
 import {FactList} from './fact-list.tsx';
 import {ReachTable, WitnessTable} from './triage-tables.tsx';
 
-/** A window with fewer rows shortens the findings' remedies, to leave room for the tables. */
-const roomyHeight = 24;
+/** The title of the screen, and the blank row below it. */
+const titleRows = 2;
+/** In a tall window, the tables come before further facts. */
+const mostBriefRows = 20;
 const storyMs = 3_600_000;
 /** The key e shows the whole timeline. */
 const mostTimelineItems = 6;
 
 /**
- * The triage screen: whether the application can write, the findings with their remedies, the actions to avoid, what each source reports, which nodes
- * reach each other, and past events. Late answers from the hosts are added without moving the text that the user is reading.
+ * The triage screen begins with the first screen of `pgaf triage`. Below it are what each source reports, which nodes reach each other, what did not
+ * fit, and past events. Late answers from the hosts are added without moving the text that the user is reading.
  */
 export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNode {
   const [columns, rows, clock] = [useColumns(), useRows(), useClock()];
@@ -72,15 +70,19 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
     : past.missing.length === 0
       ? 'nothing'
       : 'nothing is known';
-  const leading = leadingFindings(assessment);
-  const findings = assessment.findings.map((finding, index) => (
-    <Stack key={keys[index]} top={index <= leading ? 1 : 0}>
-      <FindingItem
-        layout={layOutFinding(finding, columns, index === 0 ? 'act' : rows < roomyHeight ? 'title' : 'brief')}
-      />
-      {finding === offer.finding && <RemedyKey offer={offer} />}
-    </Stack>
-  ));
+  const brief = useMemo(() => briefOf(view), [view]);
+  const tempting = useMemo(() => temptingActions(actions, view.assessment), [actions, view]);
+  const first = layOutBrief(brief, assessment.verdict, tempting, {
+    kind: 'console',
+    columns,
+    rows: Math.min(rows - titleRows, mostBriefRows),
+    typed: text => text,
+    offer: offer.move && {move: offer.move, words: '(the key ! starts this, and shows the checks first)'},
+  });
+  const findings = assessment.findings.flatMap((finding, index) =>
+    finding === brief.finding ? [] : [{key: keys[index], finding, layout: layOutFinding(finding, columns, 'act')}],
+  );
+  const isShown = ({text}: Fact) => brief.facts.some(fact => fact.text === text && first.shown.has(fact));
   const agreement = agreementLine(assessment, witnesses);
   const isOpen = agreement !== undefined && past.reach.every(({layer}) => layer === null);
   return (
@@ -90,12 +92,15 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
       place={screen}
       onPlace={useReports().scrolled}
     >
-      <Answer verdict={assessment.verdict} />
-      {isNothingWrong(assessment) && <Line left={1}>{checkedWords}</Line>}
-      {findings.slice(0, leading)}
-      <FactList facts={facts} selected={screen.fact} />
-      {findings.slice(leading)}
-      <Actions title="SAFE NOW" actions={actions} state="safe" />
+      {screen.fact === undefined ? (
+        <Stack>
+          {first.rows.map((spans, position) => (
+            <Line key={position} spans={spans} />
+          ))}
+        </Stack>
+      ) : (
+        <FactList facts={facts} selected={screen.fact} top={0} />
+      )}
       {agreement === undefined ? (
         <WitnessTable witnesses={witnesses} isWaiting={isWaiting} />
       ) : (
@@ -106,6 +111,17 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
       {!isOpen && assessment.nodes.length <= mostReached && (
         <ReachTable names={reached} reach={past.reach} isWaiting={isWaiting} />
       )}
+      {findings.length > 0 && <Section title="OTHER FINDINGS" top={1} />}
+      {findings.map(({key, finding, layout}) => (
+        <Stack key={key}>
+          <FindingItem layout={layout} />
+          {finding === offer.finding && <RemedyKey offer={offer} />}
+        </Stack>
+      ))}
+      {screen.fact === undefined && (
+        <FactList facts={facts.filter(fact => !isShown(fact))} selected={undefined} top={1} />
+      )}
+      <Actions title="SAFE NOW" actions={actions} state="safe" />
       <Actions title="DO NOT DO THIS NOW" actions={actions} state="refused" />
       <Sentences title="WHERE THE SOURCES DISAGREE" texts={conflicts} tone="danger" />
       <Section title="WHAT HAS HAPPENED IN THE LAST HOUR" top={1}>
@@ -126,18 +142,6 @@ export function TriageScreen({screen}: {screen: ScreenNamed<'triage'>}): ReactNo
 function progressWords({asked}: PastState): string | undefined {
   if (asked === undefined || asked.answered >= asked.of) return undefined;
   return `asking the hosts: ${asked.of - asked.answered} of ${asked.of} answers missing`;
-}
-
-function Answer({verdict}: {verdict: Verdict}): ReactNode {
-  const {writable, countdown, summary} = verdict;
-  return (
-    <Stack left={1}>
-      <Line tone={['bold', writable === null ? 'warning' : !writable && 'danger']}>{writableAnswer(verdict)}</Line>
-      {countdown !== undefined && !summary.includes(countdown.text) && (
-        <Paragraph right={1}>{`Next, automatically: ${countdown.text}`}</Paragraph>
-      )}
-    </Stack>
-  );
 }
 
 type ActionsProps = {title: string; actions: readonly PossibleAction[]; state: PossibleAction['state']};

@@ -56,6 +56,7 @@ export const nodeLoad: HostReading = {
       },
       reading => {
         memory = withCounters(memory, reading, loads.usual.get(key), clock.now());
+        if (place.measuresLoad && key !== '') judge();
       },
     );
     return {

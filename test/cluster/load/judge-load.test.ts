@@ -10,6 +10,9 @@ import {primaryReading} from '../example-cluster.ts';
 /** A statement that starts at random moments, in the seconds from `from` to `to`, and takes about `ms`. */
 type Work = {id: string; perSecond: number; ms: number; from?: number; to?: number; application?: string};
 
+/** The one statement that commits nothing. */
+const read = '9';
+
 /** Plays every single call, and samples them as a server would. Returns the load of each second. */
 function watched(
   seed: number,
@@ -55,7 +58,7 @@ function watched(
           },
         };
       });
-    const rates = {commits: done.filter(({ended}) => ended > at - 1000).length, rollbacks: 0, walBytes: 0};
+    const rates = {commits: done.filter(({id, ended}) => id !== read && ended > at - 1000).length, rollbacks: 0, walBytes: 0};
     const last = {
       ended: 0,
       commits: 0,
@@ -86,7 +89,7 @@ function watched(
       };
       memory = withCounters(
         memory,
-        {time: second, server, statements, texts: new Map(), cores: 2, reloadedAt: 0, clients: ['shop (api)']},
+        {time: second, server, statements, texts: new Map([[read, 'select ?']]), cores: 2, reloadedAt: 0, clients: ['shop (api)']},
         usual,
         at,
       );
@@ -170,4 +173,14 @@ test('seconds without a standby are no slowdown, also when they are over', () =>
   const work = [steady, {...steady, ms: 800, from: 40, to: 50}];
   expect(watched(1, work, 80).slow).not.toEqual([]);
   expect(watched(1, work, 80, nothingUsual, second => second < 40 || second > 50).slow).toEqual([]);
+});
+
+test.each([
+  ['the commits fall', 1, read],
+  ['the commits continue', 10, undefined],
+])('quick statements multiply, and %s', (_what, perSecond, key) => {
+  const work = [{...steady, to: 40}, {...steady, perSecond, from: 40}, {id: read, perSecond: 300, ms: 0.1, from: 40}];
+  const {loads} = watched(1, work, 80);
+  expect([loads[58]?.slowdown?.flood?.key, loads[79]?.slowdown?.flood?.key]).toEqual([key, key]);
+  expect(loads[79]?.rates?.reads).toBeGreaterThan(250);
 });

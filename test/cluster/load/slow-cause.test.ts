@@ -119,7 +119,8 @@ test('a VM that is off is no loss of packets, and a server that has stopped is n
   const titleWith = (place: number, change: Partial<HostSnapshot>) => {
     const hosts = snapshot.hosts.map((host, index) => {
       const load = current(host.load);
-      const value = load?.slowdown && {...load, slowdown: {...load.slowdown, ...ofStandby, resentPart: 0.1}};
+      const statements = (load?.statements ?? []).map(each => ({...each, change: undefined}));
+      const value = load?.slowdown && {...load, statements, slowdown: {...load.slowdown, ...ofStandby, resentPart: 0.1}};
       return {...host, ...(value && {load: {at: now, source: 'test', value}}), ...(index === place && change)};
     });
     return assess({...snapshot, hosts}, now).findings.find(({code}) => code === 'slowdown')?.title;
@@ -138,4 +139,14 @@ test('the slow writes of a primary are no finding once the monitor replaces it',
   const {findings} = assess({...snapshot, monitor: {at: now, source: 'test', value: {...reading, nodes}}}, now);
   expect(slow.findings.map(({code}) => code)).toContain('slowdown');
   expect(findings.map(({code}) => code)).not.toContain('slowdown');
+});
+
+test('a statement that has multiplied is the cause, and not the machine or the network that it fills', () => {
+  const tiny = {...stranger, waits: {}, now: {...lone, busy: 0.1, perSecond: 1300}};
+  for (const facts of [ofDisk, {of: 'packet', isLossy: true} as const])
+    expect(findingWith(facts, [tiny])[0]).toMatch(/^a new statement of shop \(reports\)/);
+  expect(findingWith({flood: {key: 'other', commits: 1, usualCommits: 10}}, [tiny])).toEqual([
+    'shop (reports) sends a new statement 1300 times a second',
+    undefined,
+  ]);
 });

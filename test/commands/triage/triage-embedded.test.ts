@@ -56,6 +56,22 @@ describe('pgaf triage', () => {
     );
   });
 
+  test('a terminal gets one screen, with the rates of the application', async () => {
+    await play('load 40');
+    const {written, io} = capture();
+    const options = {json: false, readOnly: true, timeout: 60, seconds: 3600};
+    await vi.waitFor(
+      async () => {
+        written.stdout = '';
+        await triage(cluster.thread.configuration, options, {...io, columns: 80, rows: 24});
+        expect(written.stdout).toMatch(/The application can write[\s\S]*commits\/s +writes\/s +reads\/s/);
+      },
+      {timeout: 30_000},
+    );
+    expect(written.stdout.split('\n').length).toBeLessThan(24);
+    await play('load 0');
+  });
+
   test('a cut between the primary and a standby, which the monitor does not notice', async () => {
     await play('partition vm1 vm2');
     const {stdout} = await run(cluster.thread.configuration, false);

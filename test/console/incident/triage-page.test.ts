@@ -26,7 +26,7 @@ test('t shows the answer, the advice and who says what at once, before any host 
   press('t');
   const text = frameText(state(), {columns: 120, rows: 90});
   expect(text).toContain('| Triage ');
-  expect(text).toMatch(/The application can write: degraded/);
+  expect(text).toMatch(/Cause [\s\S]*Fix [\s\S]*The application can write/);
   // No finding asks for it.
   expect(text).not.toContain(':switchover');
   expect(text).toMatch(/pg_node3 +.*host not reachable/);

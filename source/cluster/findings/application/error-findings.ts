@@ -3,6 +3,7 @@ import {counted} from '../../../text/words.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {
   goesOn,
+  isDeadlock,
   isExpected,
   isRepeated,
   type LoggedError,
@@ -12,10 +13,12 @@ import {
 } from '../../application/logged-error.ts';
 import {partyWords, type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
+import {tableLookOf} from '../../causes/named-object.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {FindingKind} from '../../codes/finding-kind.ts';
 import {outcomeOfWrites} from '../../load/stopped-writes.ts';
-import {clientRemedy, faultRemedy} from '../../remedies/error-remedies.ts';
+import {clientRemedy} from '../../remedies/client-remedies.ts';
+import {faultRemedy} from '../../remedies/error-remedies.ts';
 import {current, latest} from '../../sample.ts';
 import type {Commits} from '../../writes/commits.ts';
 
@@ -86,17 +89,20 @@ function faultFinding(
 function unusualFinding(served: Served, error: LoggedError, commits: Commits): Found {
   return {
     code: 'unusual-errors',
+    ...(isDeadlock(error) && {kind: 'deadlocks'}),
     node: served.node.name,
+    cause: error.shape,
     ...errorHarm(error, commits),
     title: titleOf(served.node.name, error, commits),
     evidence: errorEvidence(served.node.name, error),
-    remedy: clientRemedy(error, served.node),
+    remedy: clientRemedy(error, served),
   };
 }
 
 /** Whether an error of a client is new, or much more frequent than before. One that stops all writes is never usual. */
 function isUnusual(served: Served, {group}: GroupSituation, error: LoggedError, commits: Commits): boolean {
   if (!goesOn(error) || isOfStranger(served, error)) return false;
+  if (tableLookOf(served.node.host, error)?.behind !== undefined) return true;
   const outcome =
     error.isOfWrite && isExpected(error) ? outcomeOfWrites(current(served.node.host?.load), error.text) : undefined;
   if (outcome !== undefined && !nothingCommits(commits)) return outcome === 'stopped';
@@ -106,7 +112,9 @@ function isUnusual(served: Served, {group}: GroupSituation, error: LoggedError, 
   );
   const usual = counts.length === 0 ? undefined : Math.max(...counts);
   if (usual !== undefined && perMinute(error) > usual * muchMore) return true;
-  if (!isExpected(error)) return usual === undefined || (error.isOfWrite && nothingCommits(commits));
+  // An application may retry after a deadlock, but each one has held up its transactions for a second.
+  if (!isExpected(error) || isDeadlock(error))
+    return usual === undefined || (error.isOfWrite && nothingCommits(commits));
   return (
     error.isOfWrite &&
     (usual === undefined ? failsMostWrites(served, error, commits) : commits.rolledBack.fraction === 1)
@@ -159,7 +167,7 @@ function titleOf(name: string, error: LoggedError, commits: Commits | undefined)
 
 /** Quotes an error from the log of a server. */
 export function errorEvidence(server: string, error: LoggedError): readonly string[] {
-  const {severity, sqlState, text, detail, hint, count, firstAgoSeconds, agoSeconds, role, database} = error;
+  const {severity, sqlState, text, detail, hint, statement, count, firstAgoSeconds, agoSeconds, role, database} = error;
   const when =
     count === 1
       ? `${duration(agoSeconds)} ago`
@@ -167,6 +175,7 @@ export function errorEvidence(server: string, error: LoggedError): readonly stri
   const whose = role === undefined && database === undefined ? '' : `, for ${partyWords(error)}`;
   return [
     `log of ${server}, ${when}${whose}: ${[severity, sqlState ?? []].flat().join(' ')}: ${text}`,
+    ...(statement === undefined ? [] : [`statement: ${statement}`]),
     ...(detail === undefined ? [] : [`detail: ${detail}`]),
     ...(hint === undefined ? [] : [`hint: ${hint}`]),
   ];
@@ -195,9 +204,10 @@ export const errorCodes = [
     symptoms: ['writesFail'],
     name: 'statements fail with an error that is not usual here',
     meaning:
-      'The primary logs the same error again and again. It did not an hour ago, or it came a tenth as often. Errors that applications expect, such as duplicate keys, count only if most writes fail, or the usual writes to their table have stopped.',
+      'The primary logs the same error again and again. It did not an hour ago, or it came a tenth as often. Errors that applications expect, such as duplicate keys, count only if most writes fail, if the usual writes to their table have stopped, or if its sequence is behind its keys.',
     effect: 'These statements fail. The first line says whether other writes get through.',
     whatToDo: [
+      'Follow the finding: it gives the usual cause and fix of the common errors',
       'Read the statements that fail: press `l` on the row of the primary',
       'If a table or a column does not exist, see whether somebody has dropped it, and restore it: press `U`',
       'Revert what has changed at that time: a release of the application, a migration, a privilege or a parameter',

@@ -5,6 +5,7 @@ import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, inCase, type Remedy} from '../../remedies/remedy.ts';
 import {culpritName, culpritState, endCulprit} from '../../sessions/culprit.ts';
+import {cancelBarrier, lockQueueOf} from '../../sessions/lock-queue.ts';
 
 /** A lock wait of this length is a problem for any application. */
 const longSeconds = 10;
@@ -23,17 +24,21 @@ export function lockFindings(served: Served): readonly Found[] {
     blocker?.kind === 'session' && (blocker.transactionSeconds < longSeconds / 2 || blocker.waitsForStandby);
   if (waits === undefined || waits.longestSeconds < longSeconds || isInnocent) return timeouts(served);
   const {count, longestSeconds, writers = 0} = waits;
+  const queue = lockQueueOf(node.postgres);
+  const cancel = cancelBarrier(node.name, queue);
+  const holder = cancel === undefined ? (blocker?.kind === 'session' ? blocker : undefined) : queue?.root;
   return [
     {
       code: 'lock-waits',
       node: node.name,
+      ...(holder && {cause: `${holder.role} ${holder.application}`, lockHolder: holder.pid}),
       ...(count >= manyWaits ? stopsAll : writers > 0 ? stopsSome : {severity: 'info'}),
       title: `${count === 1 ? '1 statement waits' : `${count} statements wait`} for a lock on ${node.name}, the longest for up to ${duration(longestSeconds)}`,
       evidence: [
         ...(blocker === undefined ? [] : [`${node.name} itself: ${blockerWords(blocker)}`]),
         'writes to other tables and rows are not affected',
       ],
-      remedy: remedyOf(served, blocker),
+      remedy: cancel ?? remedyOf(served, blocker),
     },
   ];
 }
@@ -104,7 +109,8 @@ export const lockCodes = [
     effect: 'Writes to the locked rows or tables wait. All others work.',
     whatToDo: [
       'See who blocks whom: `:sessions` shows the session at the root on top',
-      'If its transaction may be rolled back, end it: `K` on its row',
+      'If the others wait behind a statement that only waits itself, such as ALTER TABLE, cancel that one: `:cancel NODE PID`',
+      'Otherwise end the session at the root, if its transaction may be rolled back: `K` on its row',
     ],
     avoid: ['Do not restart PostgreSQL for this: it ends every session'],
   },

@@ -4,11 +4,13 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import {logged, quote, type Served, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {FindingKind} from '../../codes/finding-kind.ts';
+import {isIdle} from '../../load/load-readings.ts';
 import {loadOf} from '../../load/node-load.ts';
 import {clientName} from '../../load/statement-loads.ts';
 import {poolQueueOf} from '../../readings/router-reading.ts';
 import {actionMove, advice, inCase, type Remedy} from '../../remedies/remedy.ts';
 import {current} from '../../sample.ts';
+import {cancelBarrier, lockQueueOf} from '../../sessions/lock-queue.ts';
 import {clientWords, protection} from '../../sessions/session.ts';
 import type {Snapshot} from '../../snapshot.ts';
 import type {Commits} from '../../writes/commits.ts';
@@ -21,6 +23,7 @@ type Struggle = {
   seconds?: number;
   heldSeconds?: number;
   kind?: FindingKind;
+  lockHolder?: number;
 };
 
 const stoppedSeconds = 10;
@@ -51,17 +54,19 @@ export function outcomeFindings(
     ...standbys.flatMap(failing),
     ...waiting(primary, usualCommits !== undefined),
     ...(isMissed ? [...queued(snapshot, now), ...refused(primary)] : []),
+    ...unanswered(snapshot),
   ].find(
     ({seconds, heldSeconds = 0}) =>
       seconds === undefined ||
       (isMissed && (beganWithPause(seconds) || (heldSeconds > seconds && beganWithPause(heldSeconds)))),
   );
   if (struggle === undefined) return [];
-  const {words, evidence, remedy, kind} = struggle;
+  const {words, evidence, remedy, kind, lockHolder} = struggle;
   return [
     {
       code: 'writes-stopped',
       ...(kind && {kind}),
+      ...(lockHolder !== undefined && {lockHolder}),
       node: node.name,
       ...(hasStopped ? stopsAll : stopsSome),
       title: `${hasStopped ? `no commit for ${duration(quietSeconds)}` : 'some writes fail'}: ${words}`,
@@ -94,21 +99,22 @@ function waiting({node}: Served, knowsUsual: boolean): readonly Struggle[] {
     const isFew = count < 2 && !knowsUsual;
     if (holder === undefined || kind !== 'client' || seconds < stoppedSeconds || isFew || holder.isCommitting)
       return [];
-    const isIdle = holder.wait === 'client';
     const end = actionMove('terminate', node.name, {value: holder.pid});
     return {
       seconds,
+      lockHolder: holder.pid,
       heldSeconds: holder.transactionSeconds,
-      words: `${clientName(group)} waits for a lock of ${isIdle ? 'an idle' : 'a'} session of ${clientName(holder)}`,
+      words: `${clientName(group)} waits for a lock of ${isIdle(holder) ? 'an idle' : 'a'} session of ${clientName(holder)}`,
       evidence: [
         `session ${holder.pid} of ${clientWords(holder)} has held up ${counted(count, 'session')} for ${duration(seconds)} (${event})`,
       ],
       remedy:
-        protection(holder.kind) !== undefined
+        cancelBarrier(node.name, lockQueueOf(node.postgres, holder.pid)) ??
+        (protection(holder.kind) !== undefined
           ? 'Wait for that session, or stop its program'
-          : isIdle
+          : isIdle(holder)
             ? advice`End session ${holder.pid}, which releases its locks: ${end}`
-            : advice`Wait for its statement. If that may be rolled back: ${inCase(end)}`,
+            : advice`Wait for its statement. If that may be rolled back: ${inCase(end)}`),
     };
   });
 }
@@ -127,17 +133,27 @@ function queued({hosts}: Snapshot, now: number): readonly Struggle[] {
     hosts.map(({routing}) => routing),
     now,
   );
-  const unaccepted = hosts
-    .flatMap(({routerTraffic}) => current(routerTraffic)?.backlog ?? [])
-    .filter(({count}) => count >= stuckConnections);
-  const clients = (queue.seconds < stoppedSeconds ? 0 : queue.clients) + (unaccepted[0]?.count ?? 0);
-  if (clients === 0) return [];
+  if (queue.clients === 0 || queue.seconds < stoppedSeconds) return [];
   return [
     {
       kind: 'stalled-pool',
       words: 'clients wait for a connection',
-      evidence: [`the routers have ${counted(clients, 'waiting client')}`],
+      evidence: [`the routers have ${counted(queue.clients, 'waiting client')}`],
       remedy: 'See which transactions keep the connections: :sessions. If none does: `pgaf logs router`',
     },
   ];
+}
+
+/** New connections that a router does not accept count even while the open ones commit. */
+function unanswered({hosts}: Snapshot): readonly Struggle[] {
+  return hosts.flatMap(({name, routerTraffic}) =>
+    (current(routerTraffic)?.backlog ?? [])
+      .filter(({count}) => count >= stuckConnections)
+      .map(({port, count}) => ({
+        kind: 'stalled-pool',
+        words: `the router on ${name} does not answer new connections`,
+        evidence: [`${counted(count, 'connection')} to port ${port} wait until it accepts them`],
+        remedy: 'Read why it accepts none: `pgaf logs router`',
+      })),
+  );
 }

@@ -66,7 +66,7 @@ function isDisk({kind, event}: NonNullable<SlowWrites['wait']>): boolean {
 function remedyOf(node: string, {wait, holder}: SlowWrites, {tolerates, change}: GroupSituation): Remedy {
   if (holder !== undefined) return endCulprit(node, holder);
   if (wait?.event === 'SyncRep')
-    return 'Do not cancel them: the primary has stored them already. See why the standbys are behind: `pgaf triage`';
+    return 'Do not cancel them: the primary has stored them already. Look at the network to the standbys, and at their disks';
   // Little WAL is written, so a wait for it is the fault of this disk. Statements that read much would do so on a standby too.
   if (wait !== undefined && /^WAL(?:Sync|Write)$/i.test(wait.event) && (tolerates ?? 0) > 0 && change === undefined)
     return advice`The disk of ${node} is slow, and a standby has a disk of its own. Move the primary there: ${actionMove('switchover')}`;

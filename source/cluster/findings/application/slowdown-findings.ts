@@ -115,6 +115,8 @@ function statementWords({changes, slowdown}: Slow, statement: StatementLoad): st
   const {change, kind, role} = statement;
   if (kind === 'autovacuum' || kind === 'backup')
     return `a ${kind === 'backup' ? 'backup' : 'vacuum'} uses the ${slowdown.rootWait === 'cpu' ? 'CPU' : 'disk'}`;
+  if (slowdown.flood !== undefined && change?.kind !== 'more-calls')
+    return `${clientName(statement)} sends ${change?.kind === 'new' ? 'a new' : 'one'} statement ${factor(statement.now.perSecond)} times a second`;
   const command = commandBehind(changes, statement.text);
   const since = command === undefined ? '' : ` since a ${command}`.replace(/ a (?=A)/, ' an ');
   const takes = slowdown.isOfCommit ? 'writes most of the WAL' : 'has most of the load';
@@ -136,6 +138,7 @@ function statementWords({changes, slowdown}: Slow, statement: StatementLoad): st
 
 function measures({cause, slowdown, load, node, evidence}: Slow): readonly string[] {
   const {since, wait, isOfCommit, walBytes, resentPart, writeLagSeconds, flushLagSeconds} = slowdown;
+  const statement = 'statement' in cause ? cause.statement : undefined;
   const usually = load.usualBusy === undefined ? '' : `, usually ${load.usualBusy.toFixed(1)}`;
   const lags = `the quickest standby has WAL after ${shortTime(1000 * writeLagSeconds)}, and on its disk after ${shortTime(1000 * flushLagSeconds)}`;
   return [
@@ -147,7 +150,12 @@ function measures({cause, slowdown, load, node, evidence}: Slow): readonly strin
       : []),
     ...(cause.kind === 'standby-disk' || cause.kind === 'standby-late' ? [lags] : []),
     ...(isOfCommit && cause.kind === 'statement' ? [`${node.name} writes ${size(walBytes)} of WAL a second`] : []),
-    ...(slowdown.of === 'packet'
+    ...(slowdown.flood === undefined || statement === undefined
+      ? []
+      : [
+          `each call takes only ${shortTime(statement.now.ms)}, and there are ${factor(statement.now.perSecond / Math.max(1, slowdown.flood.commits))} for each commit`,
+        ]),
+    ...(slowdown.of === 'packet' || slowdown.flood !== undefined
       ? []
       : [
           `for ${duration((evidence.now - since) / 1000)}, ${load.busy.toFixed(1)} sessions have been busy${usually}; most wait for: ${waitNames[wait]}`,
@@ -162,7 +170,7 @@ export const slowdownCodes = [
     symptoms: ['slow'],
     name: 'the database is much slower than usual',
     meaning:
-      'Statements that the application usually runs take at least 100 ms, and five times as long as usual. The finding names what uses the resource that they wait for, and what changed just before.',
+      'Statements that the application usually runs take at least 100 ms, and five times as long as usual. Or its statements have multiplied while its commits have halved. The finding names what uses the resource that they wait for, and what changed just before.',
     effect: 'The application is slow, and its own timeouts may end requests. No data is lost.',
     whatToDo: [
       'See the statements and their changes: the tab Load of the pane, or `:sessions` and tab twice',

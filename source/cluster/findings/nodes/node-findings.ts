@@ -274,7 +274,7 @@ export const nodeCodes = [
     effect: 'Writes work as long as another standby acknowledges them. This standby gets older every second.',
     whatToDo: [
       'Its log says why it cannot connect: press `l` on its row',
-      'See whether the two nodes reach each other: `pgaf triage`',
+      'See whether the two nodes reach each other: `pgaf triage --details`',
     ],
     avoid: ['Do not start a switchover until it streams again'],
   },

@@ -10,6 +10,8 @@ import type {FindingCode} from '../../codes/finding-code.ts';
 import {containerWord} from '../../remedies/exec-command.ts';
 import type {Remedy} from '../../remedies/remedy.ts';
 import {advice, inCase} from '../../remedies/remedy.ts';
+import {disableLine, linePlaceWords} from '../../setup/flaw.ts';
+import {serverOf} from '../../setup/flaws.ts';
 import {reportLine} from '../../verdict/node-facts.ts';
 import {stoppedRemedy} from '../hosts/container-findings.ts';
 
@@ -47,10 +49,23 @@ export function reasonFindings(evidence: Evidence, situations: readonly GroupSit
         ...failure,
         title: `PostgreSQL of ${node.name} does not start: ${fatal.replace(/^\w+: /, '')}`,
         evidence: [`${errors.source}: ${fatal}`, ...more, ...reportLine(node)],
-        remedy: advice`Correct what this error names, in the container ${containerWord(node)} on ${node.host?.name ?? 'its host'}, or in its volume. ${afterCorrection(evidence, node, situation)}`,
+        remedy: advice`${correction(node, [fatal, ...more])}. ${afterCorrection(evidence, node, situation)}`,
       },
     ];
   });
+}
+
+/** PostgreSQL logs the file and the line that it refuses. Somebody may have edited the file since. */
+function correction(node: NodeEvidence, logged: readonly string[]): Remedy {
+  const server = serverOf(node);
+  const entry = logged.find(each => /\bline \d+ of configuration file "|\bin file ".*" line \d+/.test(each)) ?? '';
+  const [file, line] = [/file "([^"]+\.conf)"/.exec(entry)?.[1], Number(/\bline (\d+)/.exec(entry)?.[1])];
+  const where = `in the container ${containerWord(node)} on ${node.host?.name ?? 'its host'}, or in its volume`;
+  if (file === undefined) return `Correct what this error names, ${where}`;
+  const correct = `Correct ${linePlaceWords({file, line})}`;
+  return server === undefined
+    ? `${correct}, ${where}`
+    : advice`${correct}. If it is not needed, disable it, ${inCase(disableLine(server, {file, line}))}`;
 }
 
 function failureCode(evidence: Evidence, {container}: NodeEvidence): FindingCode {

@@ -154,7 +154,7 @@ export const commitCodes = [
     effect: 'Nobody can write. No acknowledged commit is lost.',
     whatToDo: [
       'The log of a standby says why it cannot connect: press `l` on its row',
-      'See whether the nodes reach each other: `pgaf triage`',
+      'See whether the nodes reach each other: `pgaf triage --details`',
       'Repair what fails. The waiting commits then complete',
       'If the finding says to wait: wait, the monitor is about to fail over',
       'To accept commits without a standby, keep this order: `:maintenance on NODE` for each isolated standby, then `:set sync-standbys 0`',

@@ -43,7 +43,7 @@ function stuckSettings(evidence: Evidence, {group}: GroupSituation): readonly Fo
   const away = group.nodes.filter(node => node !== primary && node.row?.replicationQuorum === true && !reports(node));
   const isJoining = row?.reportedState === 'wait_primary' && row.assignedState === 'primary';
   if (row?.reportedState !== 'apply_settings' && !(isJoining && reports(primary) && away.length > 0)) return [];
-  const back = advice`Bring a standby back: ${away.length === 0 ? 'see which one does not stream: `pgaf triage`' : bringOneBack(evidence, away)}`;
+  const back = advice`Bring a standby back: ${away.length === 0 ? 'see which one does not stream: `pgaf status`' : bringOneBack(evidence, away)}`;
   return [
     {
       code: 'R04',

@@ -1,12 +1,14 @@
 import type {Evidence} from '../../analysis/evidence.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {goesOn, type LoggedError} from '../../application/logged-error.ts';
-import {overlaps, servedBy, stopsSome} from '../../application/served.ts';
+import {overlaps, servedBy, stopsAll, stopsSome} from '../../application/served.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {loadOf} from '../../load/node-load.ts';
 import {mostRouterClients, type RouterTraffic} from '../../readings/router-reading.ts';
 import {advice, inspectMove} from '../../remedies/remedy.ts';
 import {current} from '../../sample.ts';
+import {isInNetwork} from '../../setup/network.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
 import {commitsOf} from '../../writes/commits.ts';
 import {errorEvidence, errorHarm} from '../application/error-findings.ts';
@@ -15,7 +17,7 @@ import {isNearLimit} from '../hosts/limit-findings.ts';
 /** pgaf reads the traffic of a router at least twice a minute. */
 const currentMs = 45_000;
 
-/** Reports routers that have almost as many clients as they admit, and the errors that their pools keep sending to clients. */
+/** Reports routers that have almost as many clients as they admit, the clients that they keep refusing, and the errors of their pools. */
 export function routerClientFindings(evidence: Evidence, [situation]: readonly GroupSituation[]): readonly Found[] {
   return evidence.snapshot.hosts.flatMap(host => {
     const {router, routerTraffic: sample} = host;
@@ -25,6 +27,7 @@ export function routerClientFindings(evidence: Evidence, [situation]: readonly G
       ...crowdFindings(host, 'router', [router.port, router.readPort], traffic),
       ...crowdFindings(host, 'pool', router.pool === undefined ? [] : [router.pool.port], traffic),
       ...(situation === undefined ? [] : errorFindings(evidence, situation, host, traffic)),
+      ...(situation === undefined ? [] : refusalFindings(evidence, situation, host, traffic)),
     ];
   });
 }
@@ -52,6 +55,52 @@ function crowdFindings(
         : `the ${server} on ${name} has ${used} of its ${mostRouterClients} clients: it admits no new one at the limit`,
       evidence: [`${largest.count} connections to port ${largest.port} come from ${largest.address}`],
       remedy: `Restart the program on ${largest.address} that keeps them open. To find it, type there: \`sudo ss -tnp dport = :${largest.port}\``,
+    },
+  ];
+}
+
+/** A program that needs the database tries this often in a minute, and again within this many seconds. */
+const retrying = {count: 4, seconds: 15};
+/** A pause of the commits belongs to the refusals if it has lasted this long. */
+const pauseSeconds = {least: 10, most: 900};
+const dockerNetworks = '172.16.0.0/12';
+const privateNetworks = ['10.0.0.0/8', dockerNetworks, '192.168.0.0/16', '100.64.0.0/10', '127.0.0.0/8', 'fc00::/7'];
+
+/** Anybody may try a public port. So an address from the Internet counts only if the usual commits have stopped. */
+function refusalFindings(
+  evidence: Evidence,
+  {group}: GroupSituation,
+  {name}: HostSnapshot,
+  {refused = []}: RouterTraffic,
+): readonly Found[] {
+  if (group.primary?.proof.writable !== true) return [];
+  const {quietSeconds = 0} = commitsOf(evidence, group);
+  const hasStopped = quietSeconds >= pauseSeconds.least;
+  const {usualCommits = 0} = loadOf(group.primary.host, evidence.now) ?? {};
+  const isMissed = hasStopped && quietSeconds < pauseSeconds.most && usualCommits >= 1;
+  const client = refused.find(
+    ({address, count, agoSeconds}) =>
+      count >= retrying.count &&
+      agoSeconds <= retrying.seconds &&
+      (isMissed || privateNetworks.some(network => isInNetwork(network, address))),
+  );
+  if (client === undefined) return [];
+  const {address, count} = client;
+  // A container gets another address of its network at each start.
+  const network = isInNetwork(dockerNetworks, address) ? address.replace(/\d+\.\d+$/, '0.0/16') : address;
+  return [
+    {
+      code: 'logins-refused',
+      kind: 'refused-address',
+      cause: address,
+      node: group.primary.name,
+      hosts: [name],
+      ...(hasStopped ? stopsAll : stopsSome),
+      title: `the router on ${name} refuses every login from ${address}`,
+      evidence: [
+        `log of the router on ${name}, at least ${count} times in a minute: ${address} is not an address of the application`,
+      ],
+      remedy: `If that is the application, add ${network} to \`bootstrap.database.from\` in the configuration, then: \`pgaf apply --rolling\`. Otherwise stop the program on ${address}`,
     },
   ];
 }

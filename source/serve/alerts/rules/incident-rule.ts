@@ -24,6 +24,8 @@ const usual = {outage: 2, failure: 2, stuck: 5, partlyUnseen: 5, unseen: 20};
 /** The waiting times in seconds during a planned action. Such an action may briefly stop writes, and may restart what pgaf reads. */
 const duringAction = {outage: 45, failure: 8, stuck: 10, partlyUnseen: 45, unseen: 45};
 const degradedSeconds = 5;
+/** How long a new cause has to last while an outage is reported. Within one outage, the findings change as a failover proceeds. */
+const newCauseSeconds = {afterWrites: 5, inSameOutage: 30};
 /** After its start, pgaf may need this long to connect to many hosts. Until then it reports only an outage. */
 const startingSeconds = 45;
 /** An outage still counts as an outage for this many seconds after pgaf can no longer see the cluster. */
@@ -138,8 +140,25 @@ function whileDown(memory: Memory, incident: Incident, moment: Moment): RuleResu
   // A split brain is reported without waiting for the next reminder, because two primaries lose data every second.
   const split = unreported(memory.troubles, moment.assessed.assessment, (_, {code}) => code === 'R29');
   if (split.length > 0 && moment.stage === 'outage') return worsened(memory, 'outage', moment, split);
+  const causes = moment.stage === 'outage' && !isExcused(memory, moment.at) ? newCauses(memory, incident, moment) : [];
+  if (causes.length > 0) return worsened(memory, 'outage', moment, causes);
   const minutes = incident.stage === 'unseen' ? 60 : incident.reminders === 0 ? 5 : 15;
   return moment.at - incident.toldAt < minutes * 60_000 ? undefined : reminded(memory, incident, moment);
+}
+
+/** The causes of an outage that no alert has named: writes have worked since the last alert, or all that it named is gone. */
+function newCauses({troubles, since: began}: Memory, {toldAt}: Incident, {assessed, at}: Moment): readonly Finding[] {
+  const isAnother = (began.outage ?? toldAt) > toldAt;
+  const isExplained = troublesIn(assessed.assessment).some(
+    finding => finding.severity === 'critical' && troubles[troubleKey(finding)]?.told !== undefined,
+  );
+  if (isExplained && !isAnother) return [];
+  const waitMs = 1000 * (isAnother ? newCauseSeconds.afterWrites : newCauseSeconds.inSameOutage);
+  return unreported(
+    troubles,
+    assessed.assessment,
+    ({since}, {severity}) => severity === 'critical' && at - since >= waitMs,
+  );
 }
 
 function reminded(memory: Memory, incident: Incident, moment: Moment): RuleResult {

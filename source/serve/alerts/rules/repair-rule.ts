@@ -54,7 +54,7 @@ export function repairRule(memory: Memory, {assessed}: Moment): RuleResult | und
       isOpen: false,
       title,
       lines: [
-        hasFailed ? 'What to do: type `pgaf triage`. Its timeline has the error.' : `The container ${act}.`,
+        hasFailed ? 'What to do: type `pgaf triage --details`. Its timeline has the error.' : `The container ${act}.`,
         verdictLine(assessed),
       ],
     },

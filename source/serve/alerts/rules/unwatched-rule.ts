@@ -88,6 +88,6 @@ function restartLines(from: number, moment: Moment): readonly string[] {
     haveAllBooted(from, moment)
       ? 'Cause: all VMs lost power or were rebooted.'
       : 'Cause: all containers were stopped, as by a power failure or a restart of Docker.',
-    'What to do: check that the application has reconnected. `pgaf triage` shows the timeline.',
+    'What to do: check that the application has reconnected. `pgaf triage --details` shows the timeline.',
   ];
 }

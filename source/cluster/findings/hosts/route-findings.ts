@@ -1,0 +1,49 @@
+import type {Evidence} from '../../analysis/evidence.ts';
+import type {Found} from '../../assessment.ts';
+import {objectLookOf, objectWords} from '../../causes/named-object.ts';
+import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {advice, inCase, onHost} from '../../remedies/remedy.ts';
+
+/** Reports a VM that sends the packets for another VM into a Docker network. */
+export function routeFindings({nodes}: Evidence): readonly Found[] {
+  return nodes.flatMap(({name, host}): readonly Found[] => {
+    const look = objectLookOf(host);
+    if (host === undefined || look?.kind !== 'address' || look.network === undefined) return [];
+    const other = nodes.find(each => each.name !== name && [each.row?.host, each.host?.address].includes(look.name));
+    if (other === undefined) return [];
+    const remove = inCase(onHost(host.name, `docker network rm ${look.network}`));
+    return [
+      {
+        code: 'docker-route',
+        severity: 'warning',
+        node: name,
+        title: `${name} cannot reach ${other.name}: the Docker network ${look.network} on ${host.name} covers its address`,
+        evidence: [objectWords(look)],
+        remedy: advice`Stop the containers that use ${look.network}, if there are any. Then remove it, ${remove}. Give it another subnet before you create it again. ${name} needs no restart`,
+      },
+    ];
+  });
+}
+
+export const routeCodes = [
+  {
+    code: 'docker-route',
+    topic: 'nodes',
+    symptoms: ['nodesApart'],
+    name: 'a Docker network covers the address of another VM',
+    meaning:
+      'Docker has a network on this VM whose subnet contains the address of another VM. The packets for that VM stay in the network. SSH from elsewhere still works.',
+    effect: 'This node does not follow the primary. Writes work as long as another standby acknowledges them.',
+    whatToDo: [
+      'Stop the containers of that network, and remove it, on its host: `docker network rm NETWORK`',
+      'Keep Docker from choosing that subnet again: `default-address-pools` in /etc/docker/daemon.json',
+    ],
+    avoid: ['Do not restart or reclone the node: it reconnects automatically'],
+  },
+] as const satisfies readonly ExplainedCode[];
+
+declare module '../../codes/finding-code.ts' {
+  interface FindingCodes {
+    route: typeof routeCodes;
+  }
+}

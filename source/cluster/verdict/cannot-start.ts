@@ -1,0 +1,29 @@
+import type {GroupNode} from '../analysis/group.ts';
+import type {GroupSituation} from '../analysis/situation.ts';
+import type {Found, Verdict} from '../assessment.ts';
+import {cannotStart} from '../findings/cause-table.ts';
+
+/** A change of the primary does not end without help while it needs a node that cannot start. The verdict then names that reason, and no time. */
+export function withFailedStart(
+  verdict: Verdict,
+  situations: readonly GroupSituation[],
+  findings: readonly Found[],
+): Verdict {
+  if (verdict.writable === true || (verdict.level !== 'changing' && verdict.level !== 'down')) return verdict;
+  const down = situations
+    .flatMap(neededNodes)
+    .filter(({problem}) => problem?.kind === 'postgres-down' || problem?.kind === 'container-not-running');
+  const reasons = findings.filter(({kind}) => cannotStart.some(each => each === kind));
+  const [reason] = reasons;
+  if (reason === undefined || !reasons.some(({node}) => down.some(({name}) => name === node))) return verdict;
+  const {countdown: _countdown, resumesInSeconds: _resumes, phrases: _phrases, ...rest} = verdict;
+  return {...rest, level: 'down', summary: reason.title};
+}
+
+function neededNodes({group, election, silence, change}: GroupSituation): readonly GroupNode[] {
+  if (group.open.length > 0) return [];
+  if (election?.candidate !== undefined) return [election.candidate];
+  if (election === undefined && silence === undefined) return [];
+  const old = change?.from ?? silence?.node.name;
+  return group.nodes.filter(({name, row}) => name !== old && row?.replicationQuorum === true);
+}
