@@ -14,7 +14,7 @@ done
 "$@" cp "$container:/etc/passwd" - | tar -xOf - | awk -F : -v "user=$user" '$1 == user || $3 == user {print "user", $3}'`;
 
 /** Docker names a bridge after the ID of its network. Arguments: an address or a name, the container, and docker. */
-const routeScript = `address=$(getent ahosts "$1"); address=\${address%% *}
+export const routeScript = `address=$(getent ahosts "$1"); address=\${address%% *}
 route=$(ip route get "\${address:-$1}" 2>&1) container=$2; shift 2
 echo "$route"
 case $route in *' dev br-'*)

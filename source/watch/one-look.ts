@@ -31,7 +31,8 @@ export async function takeOneLook(
   const rates = withRates ? collector.measureRates?.(looked) : undefined;
   await looked;
   // The rates may show a slowdown. A cluster that is read a second time gets them during that reading.
-  if (rates !== undefined && assess(collector.snapshot(), now()).verdict.level === 'healthy') await withinMs(rates, leftMs());
+  if (rates !== undefined && assess(collector.snapshot(), now()).verdict.level === 'healthy')
+    await withinMs(rates, leftMs());
   if (leftMs() > measuringMs) await withinMs(collector.measureLoad?.() ?? Promise.resolve(), leftMs() - 2 * apartMs);
   const snapshot = collector.snapshot();
   const {level, isCreated} = assess(snapshot, now()).verdict;

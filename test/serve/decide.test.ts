@@ -191,12 +191,16 @@ test('a new cause sends a new alert, although the last one has already reported 
   if (well === undefined) throw new Error('there are seconds');
   const stopped = (code: 'lock-waits' | 'logins-refused') => ({
     verdict: {...well.verdict, level: 'down', writable: false} as const,
-    findings: [{code, severity: 'critical', stops: 'all', node: 'pg_node1', title: code, evidence: [], remedy: 'Act'} as const],
+    findings: [
+      {code, severity: 'critical', stops: 'all', node: 'pg_node1', title: code, evidence: [], remedy: 'Act'} as const,
+    ],
   });
   const alerts = (resumes: number, next: Parameters<typeof stopped>[0]) =>
     messagesIn(
       heldUntil(120, [well]).map(each =>
-        each.second < 10 || (each.second >= resumes && each.second < 60) ? each : {...each, ...stopped(each.second < 60 ? 'lock-waits' : next)},
+        each.second < 10 || (each.second >= resumes && each.second < 60)
+          ? each
+          : {...each, ...stopped(each.second < 60 ? 'lock-waits' : next)},
       ),
     ).filter(({second}) => second >= 60);
   expect(alerts(55, 'logins-refused')).toMatchObject([{second: 65, text: expect.stringContaining('logins-refused')}]);

@@ -2,6 +2,7 @@ import {execFileSync} from 'node:child_process';
 import {expect, test} from 'vitest';
 import {situationOf} from '../../source/actions/context.ts';
 import {assess} from '../../source/cluster/assess.ts';
+import {logErrorsIn} from '../../source/cluster/readings/log-errors.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {chooseRepair} from '../../source/commands/act/repair.ts';
@@ -44,7 +45,9 @@ test('a command that is broken into lines has the same words for a shell', () =>
 
 test('"No problem" does not stand above an unusual fact', () => {
   const errors = [loggedError('duplicate key value violates unique constraint "a"', {count: 134, lastMinute: 134})];
-  const snapshot = cluster({hosts: [host(1, {seldom: sample({setupStamp: '', clients: {only: {}, errors}})}), host(2), host(3)]});
+  const snapshot = cluster({
+    hosts: [host(1, {seldom: sample({setupStamp: '', clients: {only: {}, errors}})}), host(2), host(3)],
+  });
   expect(screenText(cluster(), now)).toContain('No problem with');
   expect(screenText(snapshot, now)).toMatch(/HEALTHY[\s\S]*not everything is as usual[\s\S]*134 in a minute/);
 });
@@ -58,20 +61,30 @@ test.each([
   const output = [`now ${Date.parse('2026-01-15T03:00:30Z') / 1000}`, ...Array.from({length: count}, () => line)];
   const routed = withPoolTraffic({})(cluster());
   const traffic = parseRouterTraffic(output.join('\n'));
-  const hosts = routed.hosts.map((each, place) => (place === 0 && traffic ? {...each, routerTraffic: sample(traffic)} : each));
+  const hosts = routed.hosts.map((each, place) =>
+    place === 0 && traffic ? {...each, routerTraffic: sample(traffic)} : each,
+  );
   expect(assess({...routed, hosts}, now).verdict.level).toBe(level);
   expect(screenText({...routed, hosts}, now).includes('add 172.17.0.0/16')).toBe(level !== 'healthy');
 });
 
 test('a Docker network that takes the route to the primary is named, with the command that removes it', () => {
-  expect(screenText(withTakenRoute(cluster()), now)).toMatch(/tools_default[\s\S]*^ +docker network rm tools_default$/m);
+  expect(screenText(withTakenRoute(cluster()), now)).toMatch(
+    /tools_default[\s\S]*^ +docker network rm tools_default$/m,
+  );
 });
 
-const refusedLine = [
-  'FATAL: could not load pg_hba.conf',
-  'LOG: specifying both host name and CIDR mask is invalid: "worker/32"',
-  'CONTEXT: line 105 of configuration file "/var/lib/postgres/pgaf/pg_hba.conf"',
-].join('\n');
+const refusedLine = logErrorsIn(
+  [
+    'F0000 LOG:  hostssl record cannot match because SSL is disabled',
+    'F0000 CONTEXT:  line 99 of configuration file "/var/lib/postgres/pgaf/pg_hba.conf"',
+    'F0000 LOG:  specifying both host name and CIDR mask is invalid: "worker/32"',
+    'F0000 CONTEXT:  line 105 of configuration file "/var/lib/postgres/pgaf/pg_hba.conf"',
+    'XX000 FATAL:  could not load pg_hba.conf',
+  ]
+    .map(line => `2026-01-15 03:00:11.728 UTC [92] ${line}`)
+    .join('\n'),
+);
 
 /** Every container runs, and no PostgreSQL starts. */
 function withRefusedLine(snapshot: Snapshot, at: number): Snapshot {
@@ -83,13 +96,15 @@ function withRefusedLine(snapshot: Snapshot, at: number): Snapshot {
     containers: {...fresh, value: current(blocked[0]?.snapshot.hosts[place]?.containers) ?? []},
     postgres: {...failedSample<never>('postgres-down', 'connection refused'), at},
     nodeSetup: {...fresh, value: files},
-    serverErrors: {...fresh, value: [refusedLine]},
+    serverErrors: {...fresh, value: refusedLine},
   }));
   return {...snapshot, hosts};
 }
 
 test('a reason why no node starts explains the election: no countdown, and no advice that loses data', () => {
-  const seconds = play(['5 kill pg_node3', '8 kill pg_node1'], 60).filter(({second}) => second >= 20 && second % 10 === 0);
+  const seconds = play(['5 kill pg_node3', '8 kill pg_node1'], 60).filter(
+    ({second}) => second >= 20 && second % 10 === 0,
+  );
   for (const {snapshot, now: at} of seconds) {
     const screen = screenText(withRefusedLine(snapshot, at), at);
     expect(screen).toMatch(/^ {2}NO WRITES.*does not start[\s\S]*line 105/);
@@ -104,7 +119,10 @@ test('repair is done only when its finding is gone', () => {
   const before = situationOf({snapshot, assessment: assess(snapshot, now), now});
   const chosen = chooseRepair(before, undefined, false);
   const after = (seconds: number, assessment = before.assessment) =>
-    'action' in chosen && chosen.action.verify(before, {...before, assessment, now: now + seconds * 1000}, [{state: 'succeeded', exitCode: 0}]);
+    'action' in chosen &&
+    chosen.action.verify(before, {...before, assessment, now: now + seconds * 1000}, [
+      {state: 'succeeded', exitCode: 0},
+    ]);
   expect(after(20)).toMatchObject({state: 'pending'});
   expect(after(70)).toMatchObject({state: 'unchanged', message: expect.stringContaining('the incident continues')});
   expect(after(70, assess(cluster(), now))).toMatchObject({state: 'done'});

@@ -27,7 +27,8 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
   let admin: pg.Client;
   let data = '';
   beforeAll(async () => {
-    const settings = "logging_collector = on\nlc_messages = C\nlog_line_prefix = '%m [%p] %e %q%u@%d '\ndeadlock_timeout = 20ms";
+    const settings =
+      "logging_collector = on\nlc_messages = C\nlog_line_prefix = '%m [%p] %e %q%u@%d '\ndeadlock_timeout = 20ms";
     server = await startPrimary(programs ?? '', {user: 'admin', password: 'secret', database: 'shop'}, settings);
     admin = await server.primary.client();
     data = `${await answer('show data_directory')}`;
@@ -48,9 +49,18 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
   });
 
   async function session(name: string) {
-    const client = new pg.Client({host: dirname(data), port: server.primary.port, user: 'shop', database: 'shop', application_name: name});
+    const client = new pg.Client({
+      host: dirname(data),
+      port: server.primary.port,
+      user: 'shop',
+      database: 'shop',
+      application_name: name,
+    });
     await client.on('error', () => undefined).connect();
-    onTestFinished(async () => void (await answer("select count(pg_terminate_backend(pid)) from pg_stat_activity where usename = 'shop'")));
+    onTestFinished(
+      async () =>
+        void (await answer("select count(pg_terminate_backend(pid)) from pg_stat_activity where usename = 'shop'")),
+    );
     return client;
   }
 
@@ -58,20 +68,42 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
   async function withQueue(waiting: number): Promise<Snapshot> {
     const groups = await vi.waitFor(async () => {
       const all = parseBusyGroups(await answer(busyQuery));
-      expect(all.flatMap(({wait, count}) => (wait === 'lock' ? Array.from({length: count}) : []))).toHaveLength(waiting);
+      expect(all.flatMap(({wait, count}) => (wait === 'lock' ? Array.from({length: count}) : []))).toHaveLength(
+        waiting,
+      );
       return all;
     }, patience);
-    const busyGroups = groups.map(each => ({...each, seconds: each.seconds + 40, transactionSeconds: each.transactionSeconds + 40}));
+    const busyGroups = groups.map(each => ({
+      ...each,
+      seconds: each.seconds + 40,
+      transactionSeconds: each.transactionSeconds + 40,
+    }));
     const {pid = 0, kind: of = 'client'} = groups.find(({holder}) => holder !== undefined)?.holder ?? {};
-    const blocker = {kind: 'session', pid, of, began: 0, state: 'active', transactionSeconds: 70, waitsForStandby: false} as const;
-    const activity = {oldestTransactionSeconds: 70, baseBackups: 0, busyGroups, lockWaits: {count: waiting, longestSeconds: 40}};
+    const blocker = {
+      kind: 'session',
+      pid,
+      of,
+      began: 0,
+      state: 'active',
+      transactionSeconds: 70,
+      waitsForStandby: false,
+    } as const;
+    const activity = {
+      oldestTransactionSeconds: 70,
+      baseBackups: 0,
+      busyGroups,
+      lockWaits: {count: waiting, longestSeconds: 40},
+    };
     const seldom = sample({setupStamp: '', clients: {only: {}, blocker}});
     return cluster({hosts: [host(1, {postgres: sample(primaryReading({activity})), seldom}), host(2), host(3)]});
   }
 
   /** Starts a migration of the table, and five reads behind it. */
   async function queueBehindMigration(table: string) {
-    const migration = (await session('migrate')).query(`alter table ${table} add color text`).then(() => 'done', (error: Error) => error.message);
+    const migration = (await session('migrate')).query(`alter table ${table} add color text`).then(
+      () => 'done',
+      (error: Error) => error.message,
+    );
     await withQueue(1);
     const web = await Promise.all([1, 2, 3, 4, 5].map(() => session('web')));
     const reads = Promise.all(web.map(client => client.query(`select id from ${table} where id = 7`)));
@@ -79,14 +111,25 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
   }
 
   test('a migration behind pg_dump is cancelled, and the dump continues', async () => {
-    await (await session('setup')).query("create table products as select id, repeat('x', 1000) as name from generate_series(1, 3000) id");
+    await (await session('setup')).query(
+      "create table products as select id, repeat('x', 1000) as name from generate_series(1, 3000) id",
+    );
     const dump = spawn('pg_dump', [], {env: environment('shop')});
     onTestFinished(() => void dump.kill());
-    await vi.waitFor(async () => expect(parseBusyGroups(await answer(busyQuery))).toMatchObject([{isTransferring: true}]), patience);
+    await vi.waitFor(
+      async () => expect(parseBusyGroups(await answer(busyQuery))).toMatchObject([{isTransferring: true}]),
+      patience,
+    );
     const {migration, reads, snapshot} = await queueBehindMigration('products');
     const screen = screenText(snapshot, now);
-    expect(screen).toMatch(/Cause +pg_dump +session \d+ +has the lock[\s\S]*└ migrate[\s\S]*alter table[\s\S]* {2}└ web +5 sessions/);
-    expect(clusterFacts(snapshot, now).map(({text}) => text).join()).not.toContain('idle');
+    expect(screen).toMatch(
+      /Cause +pg_dump +session \d+ +has the lock[\s\S]*└ migrate[\s\S]*alter table[\s\S]* {2}└ web +5 sessions/,
+    );
+    expect(
+      clusterFacts(snapshot, now)
+        .map(({text}) => text)
+        .join(),
+    ).not.toContain('idle');
     await answer(`select pg_cancel_backend(${/^ +pgaf cancel pg_node1 (\d+)$/m.exec(screen)?.[1]})`);
     expect([await migration, (await reads).length]).toEqual(['canceling statement due to user request', 5]);
     dump.stdout.resume();
@@ -98,7 +141,9 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
     await forgotten.query('create table articles (id int)');
     await forgotten.query('begin; table articles');
     const {migration, reads, snapshot} = await queueBehindMigration('articles');
-    await answer(`select pg_terminate_backend(${/^ +pgaf terminate pg_node1 (\d+)$/m.exec(screenText(snapshot, now))?.[1]})`);
+    await answer(
+      `select pg_terminate_backend(${/^ +pgaf terminate pg_node1 (\d+)$/m.exec(screenText(snapshot, now))?.[1]})`,
+    );
     expect([await migration, (await reads).length]).toEqual(['done', 5]);
   });
 
@@ -113,7 +158,11 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
     const seldom = sample({setupStamp: '', clients: {only: {}, errors}});
     const object = namedObject(host(1, {seldom}));
     const psql = ['-XAtq', '-v', 'ON_ERROR_STOP=1', '-v', `name=${object?.name}`];
-    const options = {env: environment('admin'), input: programText('readings/table-look.sql'), encoding: 'utf8'} as const;
+    const options = {
+      env: environment('admin'),
+      input: programText('readings/table-look.sql'),
+      encoding: 'utf8',
+    } as const;
     const look = object && parseLook(object, execFileSync('psql', psql, options));
     return cluster({hosts: [host(1, {seldom, ...(look && {objectLook: sample(look)})}), host(2), host(3)]});
   }
@@ -125,10 +174,34 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
   }
 
   test.each([
-    ['a sequence behind an import', 'create table customers (id serial primary key); insert into customers select generate_series(1, 900)', '', 'insert into customers default values', /sequence public.customers_id_seq is at 3, but the largest id is\s+900/],
-    ['the same with odd names', `create schema "A b"; create table "A b"."it's" ("I d" int generated by default as identity primary key); insert into "A b"."it's" select generate_series(1, 900)`, '', `insert into "A b"."it's" default values`, /is at 3/],
-    ['a table of the superuser', '', 'create table invoices (id serial, note text)', "insert into invoices (note) values ('secret')", /statement: insert into invoices \(note\) values \(\?\)[\s\S]*belongs to the role admin/],
-    ['a schema of the superuser', '', 'create schema billing; create table billing.bills (); grant select on billing.bills to shop', 'table billing.bills', /grant usage on schema billing/],
+    [
+      'a sequence behind an import',
+      'create table customers (id serial primary key); insert into customers select generate_series(1, 900)',
+      '',
+      'insert into customers default values',
+      /sequence public.customers_id_seq is at 3, but the largest id is\s+900/,
+    ],
+    [
+      'the same with odd names',
+      `create schema "A b"; create table "A b"."it's" ("I d" int generated by default as identity primary key); insert into "A b"."it's" select generate_series(1, 900)`,
+      '',
+      `insert into "A b"."it's" default values`,
+      /is at 3/,
+    ],
+    [
+      'a table of the superuser',
+      '',
+      'create table invoices (id serial, note text)',
+      "insert into invoices (note) values ('secret')",
+      /statement: insert into invoices \(note\) values \(\?\)[\s\S]*belongs to the role admin/,
+    ],
+    [
+      'a schema of the superuser',
+      '',
+      'create schema billing; create table billing.bills (); grant select on billing.bills to shop',
+      'table billing.bills',
+      /grant usage on schema billing/,
+    ],
   ])('%s', async (_name, asApplication, asSuperuser, statement, words) => {
     const web = await session('web');
     await Promise.all([web.query(asApplication), admin.query(asSuperuser)]);
@@ -158,6 +231,8 @@ describe.skipIf(programs === undefined)('the fix on the screen ends the incident
       await Promise.all(clients.map(client => client.query('rollback')));
       if (ends.some(({status}) => status === 'rejected')) throw new Error('deadlock');
     });
-    expect(screenText(snapshot, now)).toMatch(/deadlock detected[\s\S]*statement: update accounts set balance[\s\S]*in one order/);
+    expect(screenText(snapshot, now)).toMatch(
+      /deadlock detected[\s\S]*statement: update accounts set balance[\s\S]*in one order/,
+    );
   });
 });

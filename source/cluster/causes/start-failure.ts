@@ -31,8 +31,12 @@ export function startFailureIn(log: string): string | undefined {
   const [fatal, ...later] = place < 0 ? [] : entries.slice(place);
   if (fatal === undefined || later.some(({text}) => laterLife.test(text))) return undefined;
   const next = later.findIndex(({level}) => !['DETAIL', 'HINT', 'CONTEXT'].includes(level));
+  // PostgreSQL also names the lines of pg_hba.conf that it only skips.
+  const isSkipped = (index: number) =>
+    entries.findLast(({level}, before) => before <= index && level === 'LOG')?.text.includes('cannot match because');
   const reasons = entries
     .slice(0, place)
+    .filter((each, index) => each.level !== 'CONTEXT' || !isSkipped(index))
     .filter(each => momentOf(each) === momentOf(fatal) && /\b(?:line \d+|invalid|could not|not be)\b/.test(each.text))
     .slice(-mostReasons);
   return [fatal, ...(next < 0 ? later : later.slice(0, next)), ...reasons]
@@ -40,9 +44,9 @@ export function startFailureIn(log: string): string | undefined {
     .join('\n');
 }
 
-/** The log prefix without milliseconds. Entries that one process logged in the same second have the same result. */
+/** The log prefix without milliseconds and SQLSTATE. Entries that one process logged in the same second have the same result. */
 function momentOf({prefix}: Entry): string {
-  return prefix.replace(/\.\d{3}\b/, '');
+  return prefix.replace(/\.\d{3}\b/, '').replace(/(?<= )[\dFHPX][\dA-Z]{4}(?= )/, '');
 }
 
 /** Finds the last FATAL or PANIC error among the errors of a log, and returns its lines. The result is empty if there is no such error. */

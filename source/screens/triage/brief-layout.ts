@@ -1,6 +1,6 @@
-import type {Move} from '../../cluster/remedies/remedy.ts';
 import type {Verdict} from '../../cluster/assessment.ts';
 import {type Fact, standsOut} from '../../cluster/facts/fact.ts';
+import type {Move} from '../../cluster/remedies/remedy.ts';
 import {paragraph} from '../../terminal/paragraph.ts';
 import {spansWidth, textWidth} from '../../terminal/span.ts';
 import type {Brief} from '../../triage/brief/brief.ts';
@@ -89,7 +89,13 @@ function blocksOf(
     {items: headItems(brief, verdict, place)},
     {label: 'Cause', items: causes.map((rows, index) => ({rank: index === 0 ? 0 : index < 3 ? 1 : 6, rows}))},
     {label: 'Fix', items: brief.fix.length === 0 ? [] : [{rank: 0, rows: fixRows(brief, place, room)}]},
-    {label: 'Avoid', items: reason === undefined ? [] : [{rank: 5, rows: text(`${avoided.join(', ')}${isExplained ? '' : `: ${reason}`}`, 2)}]},
+    {
+      label: 'Avoid',
+      items:
+        reason === undefined
+          ? []
+          : [{rank: 5, rows: text(`${avoided.join(', ')}${isExplained ? '' : `: ${reason}`}`, 2)}],
+    },
     {label: 'Also', items: others.map(({title}, index) => ({rank: index < 2 ? 3 : 7, rows: text(title, 2)}))},
     {
       label: 'Facts',
@@ -126,7 +132,12 @@ function headItems(
   const indent = [blanks(spansWidth(badge))];
   const lines = kind === 'shell' ? headline : [];
   return [
-    {rank: 0, rows: lines.flatMap((line, index) => index === 0 ? hanging(badge, typed(line), columns - 2, 'bold', 4) : hanging(indent, line, columns - 2))},
+    {
+      rank: 0,
+      rows: lines.flatMap((line, index) =>
+        index === 0 ? hanging(badge, typed(line), columns - 2, 'bold', 4) : hanging(indent, line, columns - 2),
+      ),
+    },
     ...(outlook === undefined ? [] : [{rank: 1, rows: hanging(indent, outlook, columns - 2)}]),
   ];
 }

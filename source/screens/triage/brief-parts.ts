@@ -109,8 +109,11 @@ export function commandLines(command: string, columns: number): readonly string[
   if (textWidth(command) <= columns) return [command];
   const lines: string[] = [];
   // Blanks between the words of a statement change nothing, and the shell removes a line break there too.
-  const isStatement = (word: string) => command.includes(' psql ') && /^"[^"]*"$/.test(word) && textWidth(word) + 4 > columns;
-  const words = (command.match(shellWord) ?? []).flatMap(word => (isStatement(word) ? (word.match(/(?:'[^']*'|\S)+/g) ?? []) : word));
+  const isStatement = (word: string) =>
+    command.includes(' psql ') && /^"[^"]*"$/.test(word) && textWidth(word) + 4 > columns;
+  const words = (command.match(shellWord) ?? []).flatMap(word =>
+    isStatement(word) ? (word.match(/(?:'[^']*'|\S)+/g) ?? []) : word,
+  );
   for (const word of words) {
     const longer = `${lines.at(-1)} ${word}`;
     if (lines.length > 0 && textWidth(longer) + 2 <= columns) lines[lines.length - 1] = longer;

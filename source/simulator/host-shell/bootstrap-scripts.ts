@@ -7,6 +7,7 @@ import {defaultBootstrap} from '../../config/configuration.ts';
 import {bootScript} from '../../docker/machine-boot.ts';
 import {syncScript} from '../../docker/sync-disks.ts';
 import {upgradeNoteScript} from '../../docker/upgrade-note.ts';
+import {routeScript} from '../../postgres/look-at-object.ts';
 import {makeFolders} from '../model/machines/files.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
 import {readAll} from '../shell/input.ts';
@@ -36,6 +37,7 @@ export async function runHostScript(process: SimulatedProcess, {world, host}: Ho
   }
   // A simulated cluster is never upgraded or rebooted, and its disks have no cache.
   if (script === upgradeNoteScript || script === bootScript || script === syncScript) return 0;
+  if (script === routeScript) return 0;
   if (option === '-c' && script === readScript) {
     const found = world.files(host).entry(folder);
     await outputOf(process).out(found?.content ?? '');

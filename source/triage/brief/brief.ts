@@ -63,7 +63,10 @@ export function briefOf({snapshot, assessment, now}: Assessed): Brief {
     queue,
     fix: finding === undefined ? [] : fixSteps(finding, alike),
     others: findings.filter(each => each !== finding && !alike.includes(each) && each.severity !== 'info'),
-    facts: facts.filter(fact => (standsOut(fact) || (finding === undefined ? ofCalm : ofApplication).includes(fact.kind)) && !isRepeated(fact)),
+    facts: facts.filter(
+      fact =>
+        (standsOut(fact) || (finding === undefined ? ofCalm : ofApplication).includes(fact.kind)) && !isRepeated(fact),
+    ),
     figures,
     health: healthOf(assessment),
   };
@@ -98,7 +101,13 @@ function causeOf({title, evidence, code}: Finding, summary: string, hasQueue: bo
 function isAlike(finding: Finding, other: Finding): boolean {
   const [title, otherTitle] = [finding, other].map(each => each.title.replaceAll(each.node ?? '', ''));
   const [move, otherMove] = [finding.moves?.[0], other.moves?.[0]];
-  return other.node !== null && title === otherTitle && move !== undefined && move.kind === otherMove?.kind && move.use === otherMove.use;
+  return (
+    other.node !== null &&
+    title === otherTitle &&
+    move !== undefined &&
+    move.kind === otherMove?.kind &&
+    move.use === otherMove.use
+  );
 }
 
 function healthOf({nodes, monitor, routers = []}: Assessment): string {
@@ -109,6 +118,7 @@ function healthOf({nodes, monitor, routers = []}: Assessment): string {
     ...(monitor?.condition.level === 'good' ? ['the monitor'] : []),
     ...(routers.length === 0 ? [] : [part(routing, routers.length, 'router')]),
   ];
-  const without = monitor === undefined || monitor.condition.level === 'good' ? '' : ` The monitor: ${monitor.condition.words}.`;
+  const without =
+    monitor === undefined || monitor.condition.level === 'good' ? '' : ` The monitor: ${monitor.condition.words}.`;
   return `Up: ${parts.join(', ')}.${without}`;
 }

@@ -58,7 +58,11 @@ function watched(
           },
         };
       });
-    const rates = {commits: done.filter(({id, ended}) => id !== read && ended > at - 1000).length, rollbacks: 0, walBytes: 0};
+    const rates = {
+      commits: done.filter(({id, ended}) => id !== read && ended > at - 1000).length,
+      rollbacks: 0,
+      walBytes: 0,
+    };
     const last = {
       ended: 0,
       commits: 0,
@@ -89,7 +93,15 @@ function watched(
       };
       memory = withCounters(
         memory,
-        {time: second, server, statements, texts: new Map([[read, 'select ?']]), cores: 2, reloadedAt: 0, clients: ['shop (api)']},
+        {
+          time: second,
+          server,
+          statements,
+          texts: new Map([[read, 'select ?']]),
+          cores: 2,
+          reloadedAt: 0,
+          clients: ['shop (api)'],
+        },
         usual,
         at,
       );
@@ -179,7 +191,11 @@ test.each([
   ['the commits fall', 1, read],
   ['the commits continue', 10, undefined],
 ])('quick statements multiply, and %s', (_what, perSecond, key) => {
-  const work = [{...steady, to: 40}, {...steady, perSecond, from: 40}, {id: read, perSecond: 300, ms: 0.1, from: 40}];
+  const work = [
+    {...steady, to: 40},
+    {...steady, perSecond, from: 40},
+    {id: read, perSecond: 300, ms: 0.1, from: 40},
+  ];
   const {loads} = watched(1, work, 80);
   expect([loads[58]?.slowdown?.flood?.key, loads[79]?.slowdown?.flood?.key]).toEqual([key, key]);
   expect(loads[79]?.rates?.reads).toBeGreaterThan(250);

@@ -120,7 +120,11 @@ test('a VM that is off is no loss of packets, and a server that has stopped is n
     const hosts = snapshot.hosts.map((host, index) => {
       const load = current(host.load);
       const statements = (load?.statements ?? []).map(each => ({...each, change: undefined}));
-      const value = load?.slowdown && {...load, statements, slowdown: {...load.slowdown, ...ofStandby, resentPart: 0.1}};
+      const value = load?.slowdown && {
+        ...load,
+        statements,
+        slowdown: {...load.slowdown, ...ofStandby, resentPart: 0.1},
+      };
       return {...host, ...(value && {load: {at: now, source: 'test', value}}), ...(index === place && change)};
     });
     return assess({...snapshot, hosts}, now).findings.find(({code}) => code === 'slowdown')?.title;

@@ -109,7 +109,7 @@ export const lockCodes = [
     effect: 'Writes to the locked rows or tables wait. All others work.',
     whatToDo: [
       'See who blocks whom: `:sessions` shows the session at the root on top',
-      'If the others wait behind a statement that only waits itself, such as ALTER TABLE, cancel that one: `:cancel NODE PID`',
+      'If the others wait behind a statement that only waits itself, such as ALTER TABLE, cancel that one: `C` on its row',
       'Otherwise end the session at the root, if its transaction may be rolled back: `K` on its row',
     ],
     avoid: ['Do not restart PostgreSQL for this: it ends every session'],
