@@ -6,6 +6,7 @@ import type {CommandIo} from '../../../source/commands/io/command-io.ts';
 import {report} from '../../../source/commands/triage/report.ts';
 import {triage} from '../../../source/commands/triage/triage.ts';
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {withoutStyles} from '../../../source/terminal/width.ts';
 import {type ClusterWithFile, openClusterWithFile} from '../cluster-with-file.ts';
 
 let cluster: ClusterWithFile & {close(): Promise<void>};
@@ -64,7 +65,7 @@ describe('pgaf triage', () => {
       async () => {
         written.stdout = '';
         await triage(cluster.thread.configuration, options, {...io, columns: 80, rows: 24});
-        expect(written.stdout).toMatch(/The application can write[\s\S]*commits\/s +writes\/s +reads\/s/);
+        expect(withoutStyles(written.stdout)).toMatch(/The application can write[\s\S]*commits\/s +writes\/s +reads\/s/);
       },
       {timeout: 30_000},
     );
