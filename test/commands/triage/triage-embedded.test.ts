@@ -65,7 +65,9 @@ describe('pgaf triage', () => {
       async () => {
         written.stdout = '';
         await triage(cluster.thread.configuration, options, {...io, columns: 80, rows: 24});
-        expect(withoutStyles(written.stdout)).toMatch(/The application can write[\s\S]*commits\/s +writes\/s +reads\/s/);
+        expect(withoutStyles(written.stdout)).toMatch(
+          /The application can write[\s\S]*commits\/s +writes\/s +reads\/s/,
+        );
       },
       {timeout: 30_000},
     );
