@@ -5,6 +5,7 @@ export const playedRepairs: readonly FindingCode[] = [
   'asynchronous',
   'damaged-node',
   'differs-from-primary',
+  'docker-route',
   'logins-refused',
   'loopback-trust',
   'lost-slot',

@@ -6,6 +6,7 @@ import type {CommandIo} from '../../../source/commands/io/command-io.ts';
 import {report} from '../../../source/commands/triage/report.ts';
 import {triage} from '../../../source/commands/triage/triage.ts';
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {withoutStyles} from '../../../source/terminal/width.ts';
 import {type ClusterWithFile, openClusterWithFile} from '../cluster-with-file.ts';
 
 let cluster: ClusterWithFile & {close(): Promise<void>};
@@ -54,6 +55,24 @@ describe('pgaf triage', () => {
       },
       {timeout: 120_000},
     );
+  });
+
+  test('a terminal gets one screen, with the rates of the application', async () => {
+    await play('load 40');
+    const {written, io} = capture();
+    const options = {json: false, readOnly: true, timeout: 60, seconds: 3600};
+    await vi.waitFor(
+      async () => {
+        written.stdout = '';
+        await triage(cluster.thread.configuration, options, {...io, columns: 80, rows: 24});
+        expect(withoutStyles(written.stdout)).toMatch(
+          /The application can write[\s\S]*commits\/s +writes\/s +reads\/s/,
+        );
+      },
+      {timeout: 30_000},
+    );
+    expect(written.stdout.split('\n').length).toBeLessThan(24);
+    await play('load 0');
   });
 
   test('a cut between the primary and a standby, which the monitor does not notice', async () => {
