@@ -35,6 +35,8 @@ kept() { pg_autoctl show file --state --contents --json 2>/dev/null | sed -n "s/
 
 . ./fencing.sh
 
+. ./certificate.sh
+
 if [ "${1:-}" = trim-logs ]; then
   # Docker does not log the output of a health check.
   say() { log_line "$@" >>/proc/1/fd/1; }
@@ -61,6 +63,7 @@ if [ "$(ssl active)" = 1 ]; then
     PGAF_SSL="--ssl-mode $(ssl sslmode) --ssl-ca-file $(ssl ca_file) --server-cert $(ssl cert_file) --server-key $(ssl key_file)"
   fi
 fi
+if [ "${PGAF_SSL:-}" = --ssl-self-signed ]; then choose_certificates 2>/dev/null; fi
 
 # Passwords are kept in ~/.pgpass, where every connection finds them: never on a command line, in the environment of pg_autoctl, or in a URI that
 # would be logged. They come from a file of the host, and in older containers from the environment. A ~/.pgpass that is there is newer:

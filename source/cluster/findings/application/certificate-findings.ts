@@ -45,7 +45,7 @@ export function certificateFindings(served: Served, now: number): readonly Found
 /** A remedy that renews a self-signed certificate by signing it again with the same key. */
 function renew(node: NodeEvidence): Remedy {
   const setting = (name: string) => `$(${['psql', ...portOptions(node)].join(' ')} -d postgres -XAtc "show ${name}")`;
-  const sign = 'openssl x509 -in "$c" -signkey "$k" -days 365 -out "$c.new" && mv "$c.new" "$c"';
+  const sign = 'openssl x509 -in "$c" -signkey "$k" -days 3650 -out "$c.new" && mv "$c.new" "$c"';
   const script = `cd "$PGDATA" && c=${setting('ssl_cert_file')} k=${setting('ssl_key_file')} && ${sign} && pg_autoctl reload`;
   const command = onHost(node.host?.name, `${execCommand(node)} sh -c ${singleQuoteWord(script)}`);
   return advice`Renew it, ${inCase(command)}. Clients that have a copy of the old one as their sslrootcert need a copy of the new one`;
