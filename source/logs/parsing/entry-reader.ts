@@ -11,6 +11,7 @@ import {DatedTime, isDigit} from './dated-time.ts';
 import {cleanLine, LineUnwrapper, parseObject, withoutEnd} from './line-wrapping.ts';
 import {type PostgresHeading, readPostgresHeading} from './postgres-line.ts';
 import {beginsCsvRecord, hasOpenQuote, type PostgresRecord, readCsvRecord, readJsonRecord} from './postgres-record.ts';
+import {readProgramLine} from './program-line.ts';
 import {UndatedTime} from './undated-time.ts';
 
 export type EntryReaderOptions = {
@@ -27,7 +28,7 @@ export type EntryReaderOptions = {
 const longestRecord = 4 * 1024 * 1024;
 
 /**
- * Groups the lines of one log into entries. It parses pg_autoctl, PostgreSQL's three log formats, and the container's start scripts. An entry is
+ * Groups the lines of one log into entries. It parses pg_autoctl, PostgreSQL's three log formats, the other programs, and the container's start scripts. An entry is
  * complete when the next one begins, so only `flush` emits the last one.
  */
 export class EntryReader {
@@ -280,8 +281,8 @@ export class EntryReader {
     const isDated = Number.isNaN(takenAt) && isDigit(text.charCodeAt(0)) && this.#time.read(text, 0);
     const time = isDated ? this.#time.at : takenAt;
     const at = Number.isNaN(time) ? null : time;
-    const [level, component] = [levelOfPlainText(text), this.#component];
-    this.#begin({at, order: 0, severity: null, level, pid: null, component, message: text, lines: noLines, text});
+    const read = readProgramLine(text) ?? {severity: null, level: levelOfPlainText(text), pid: null, message: text};
+    this.#begin({at, order: 0, ...read, component: this.#component, lines: noLines, text});
   }
 
   #add(line: string): void {

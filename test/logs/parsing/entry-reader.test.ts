@@ -325,3 +325,16 @@ test.each(hostileLines)('a log can not harm with %s', (_, line) => {
     expect(told.join('')).not.toMatch(harmful);
   }
 });
+
+test.each([
+  ['2026-12-20 09:15:02.123 UTC [7] ERROR could not open auth_file', 'error', 'could not open auth_file'],
+  ['2026-12-20 09:15:02.123 UTC [7] FATAL cannot load config file', 'fatal', 'cannot load config file'],
+  ['2026-12-20 09:15:02.123 UTC [7] WARNING C-0x1: pooler error: timeout', 'warning', 'C-0x1: pooler error: timeout'],
+  ['2026-12-20 09:15:02.123 UTC [7] LOG process up: PgBouncer 1.24.1', 'info', 'process up: PgBouncer 1.24.1'],
+  ["[ALERT]    (8) : backend 'writes' has no server available!", 'error', "backend 'writes' has no server available!"],
+  ['[WARNING]  (8) : Server writes/a is DOWN', 'warning', 'Server writes/a is DOWN'],
+  ['2026-12-20 09:15:02.123 P00   WARN: dropped WAL file', 'warning', 'dropped WAL file'],
+  ['ERROR: [082]: WAL segment was not archived', 'error', '[082]: WAL segment was not archived'],
+])('the line of another program has its level: %s', (line, level, message) => {
+  expect(entriesOf(`${line}\n`)).toMatchObject([{level, message, text: line}]);
+});
