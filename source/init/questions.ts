@@ -8,6 +8,8 @@ export type Questions = {
   say(text: string): void;
   /** Asks for a text; Enter takes the default. `wrong` returns the error message for an invalid answer. */
   text(label: string, standard: string, wrong?: (answer: string) => string | undefined): Promise<string>;
+  /** Asks for a text that is not echoed, and keeps its blanks. */
+  secret(label: string): Promise<string>;
   /** Asks for a port number. */
   number(label: string, standard: number): Promise<number>;
   yes(label: string, standard: boolean): Promise<boolean>;
@@ -20,12 +22,12 @@ export type Questions = {
 type Read<T> = {value: T} | {complaint: string};
 
 export function questions(dialog: LineDialog): Questions {
-  const ask = <T>(prompt: string, read: (answer: string) => Read<T>): Promise<T> =>
+  const ask = <T>(prompt: string, read: (answer: string) => Read<T>, hidden = false): Promise<T> =>
     dialog.inTurn(async () => {
       for (;;) {
-        const line = await dialog.question(`${prompt}: `);
+        const line = await dialog.question(`${prompt}: `, {hidden});
         if (line === undefined) throw new DialogEnded();
-        const answer = read(line.trim());
+        const answer = read(hidden ? line : line.trim());
         if ('value' in answer) return answer.value;
         dialog.say(`  ${answer.complaint}\n`);
       }
@@ -39,6 +41,7 @@ export function questions(dialog: LineDialog): Questions {
   return {
     say: dialog.say,
     text,
+    secret: label => ask(label, value => (value === '' ? {complaint: 'it cannot be empty'} : {value}), true),
     number: async (label, standard) =>
       Number(
         await text(label, String(standard), answer =>

@@ -25,6 +25,15 @@ const sessionOptions = /^-[AaCqTtvXxY]+/;
 export function parseTypedHosts(line: string, folder: string): Outcome<readonly TypedHost[]> {
   const words = commandWords(line);
   if (!words.ok) return words;
+  const [, command] =
+    /^(?!ssh )([a-z][\w-]* (?:[a-z]+ )?(?:ssh|shell|exec|ssm)) /.exec(`${words.value.join(' ')} `) ?? [];
+  if (command !== undefined) {
+    const how =
+      command === 'vagrant ssh'
+        ? 'type `vagrant ssh-config >>~/.ssh/config`, then give its names here'
+        : 'give the address, user and key of the VM, or put commas between hosts';
+    return bad('configuration', `pgaf connects by itself, and cannot run \`${command}\`: ${how}`);
+  }
   const hosts: TypedHost[] = [];
   for (const part of listParts(words.value)) {
     const parsed = parsePart(part, folder);

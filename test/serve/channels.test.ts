@@ -116,7 +116,16 @@ describe('e-mail', () => {
 
   test("a refusal has the server's reason, and not the password", async () => {
     const {sendWith} = await openServer();
-    expect((await sendWith('S3cret2'))?.why).toContain('535 *** is wrong');
+    expect(await sendWith('S3cret2')).toMatchObject({
+      why: expect.stringContaining('535 *** is wrong'),
+      isPermanent: true,
+    });
+  });
+
+  test('a percent sign that encodes nothing stays in the password', async () => {
+    const {passwords, sendWith} = await openServer();
+    await sendWith('Sale50%aff');
+    expect(passwords).toEqual(['Sale50%aff']);
   });
 
   test.each([

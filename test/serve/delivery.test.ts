@@ -234,3 +234,12 @@ test('an http address is reached through its proxy, and a proxy that refuses doe
     why: 'cannot be reached through the proxy of HTTPS_PROXY: the proxy answered with status 407',
   });
 });
+
+test('a permanent error is tried 13 times in the first hour, and then every 15 minutes', () => {
+  let [retry, ms, tries]: [Retry | undefined, number, number] = [undefined, 0, 0];
+  for (; ms < 3_600_000; tries += 1) {
+    retry = retryAfter({why: '550', isPermanent: true}, 'email', retry);
+    ms += retry?.pauseMs ?? Number.POSITIVE_INFINITY;
+  }
+  expect([tries, retry?.pauseMs]).toEqual([13, 900_000]);
+});

@@ -1,6 +1,7 @@
 import {addressFault, exampleAddresses, type Service, serviceOf} from '../../config/services.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Questions} from '../questions.ts';
+import {askForMailAccount, mailboxesOf} from './mail-account.ts';
 
 /** Who gets the alerts. Both addresses are secrets: they are neither shown again nor kept among the answers. */
 export type Receiver = {kind: Service | 'pagerduty'; secret: string; heartbeat?: string};
@@ -12,7 +13,7 @@ const introduction = `
 pg_auto_failover alerts nobody about a failure, but pgaf can. Paste one of these:
   a webhook   of Slack, Discord, Teams, Google Chat, Mattermost, or your own
   ntfy        ${exampleAddresses.ntfy}
-  e-mail      ${exampleAddresses.email}
+  e-mail      your address; pgaf then asks for the server and its password
   Telegram    ${exampleAddresses.telegram}
   PagerDuty   pagerduty:KEY
 `;
@@ -26,9 +27,13 @@ export async function askForReceiver(
   for (;;) {
     const answer = await ask.text('Send alerts to (- for nobody)', '-', typed => {
       const parsed = parseReceiver(typed);
-      return typed !== '-' && 'fault' in parsed ? parsed.fault : undefined;
+      return typed !== '-' && mailboxesOf(typed) === undefined && 'fault' in parsed ? parsed.fault : undefined;
     });
-    const receiver = parseReceiver(answer);
+    const mailboxes = mailboxesOf(answer);
+    const receiver: ReturnType<typeof parseReceiver> =
+      mailboxes === undefined
+        ? parseReceiver(answer)
+        : {kind: 'email', secret: await askForMailAccount(ask, mailboxes)};
     if ('fault' in receiver) return undefined;
     ask.say(`  Sending a test alert: ${receiverText(receiver)}\n`);
     const failure = await ask.during(sendTest(receiver, cluster));
@@ -58,7 +63,7 @@ function parseReceiver(typed: string): Receiver | {fault: string} {
   const placeholder = /(?:[/:=@]|\/bot)(TOPIC|TOKEN|CHAT|USER|PASSWORD|SERVER|ADDRESS|KEY)(?![\w-])/.exec(typed)?.[1];
   if (placeholder !== undefined) return {fault: `${placeholder} is a placeholder: put your own in its place`};
   const url = /^(http|smtp)s?:\/\/\S+$/i.test(typed) ? URL.parse(typed) : null;
-  if (url === null) return {fault: 'expected https://…, smtp://…, or pagerduty: and a key of 32 characters'};
+  if (url === null) return {fault: 'expected https://…, an e-mail address, or pagerduty: and a key of 32 characters'};
   const kind = serviceOf(url);
   const fault = addressFault(kind, url);
   return fault === undefined ? {kind, secret: typed} : {fault: `that is ${fault}`};

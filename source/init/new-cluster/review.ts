@@ -53,6 +53,7 @@ function acceptingAll({during}: Questions): Questions {
   return {
     during,
     say: () => undefined,
+    secret: () => Promise.resolve(''),
     text: usual,
     number: usual,
     yes: usual,

@@ -171,7 +171,7 @@ describe('a cluster that does not exist yet', () => {
     ['smtp://me@example.com:secret@mail.example.com?to=team@example.com', 'email'],
   ])('the receiver %s gets a file of its own, and is never shown again', async (address, kind) => {
     const {said} = await init(bare, {
-      'Send alerts': ['team@example.com', 'https://ntfy.sh/TOPIC', 'a1'.repeat(16), address],
+      'Send alerts': ['example.com', 'https://ntfy.sh/TOPIC', 'a1'.repeat(16), address],
     });
     const file = path.join(directory(), 'pgaf.yaml.receiver');
     expect(written().text).toContain(`notify: [{${kind}: {file: ./pgaf.yaml.receiver}}]`);
@@ -181,6 +181,19 @@ describe('a cluster that does not exist yet', () => {
     ]);
     expect(said + written().text).not.toContain(address);
     expect(written().cluster?.bootstrap).toMatchObject({watch: true, failover: 'quick', router: {port: 5000}});
+  });
+
+  test('an e-mail address leads to questions for the server and a password with any characters', async () => {
+    const password = ' Sale50%af /#?@x';
+    const {said} = await init(bare, {'Send alerts': 'on+call@example.com', 'Its password (not': password});
+    const url = new URL(readFileSync(path.join(directory(), 'pgaf.yaml.receiver'), 'utf8').trim());
+    expect([url.host, url.searchParams.get('to'), ...[url.username, url.password].map(decodeURIComponent)]).toEqual([
+      'smtp.example.com:587',
+      'on+call@example.com',
+      'on+call@example.com',
+      password,
+    ]);
+    expect(said).not.toContain('Sale50');
   });
 
   test('an address is kept only when its test alert has arrived, and the heartbeat is a secret too', async () => {

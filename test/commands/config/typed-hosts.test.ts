@@ -64,6 +64,9 @@ test.each([
   ['a -p 1 b -p 2', 'put a comma'],
   ['ssh a docker ps', 'ssh would run `docker`'],
   ['ssh -o Ciphers=x a', 'leave out -o Ciphers'],
+  ['vagrant ssh db1', 'vagrant ssh-config'],
+  ['gcloud compute ssh db1 --zone a', 'cannot run `gcloud compute ssh`'],
+  ['multipass shell db1', 'cannot run `multipass shell`'],
   ['ssh -F file a', 'leave out -F'],
   ['"a', 'is not closed'],
 ])('%s is refused', (line, message) => {

@@ -1,5 +1,5 @@
-import {unescape as decoded} from 'node:querystring';
 import {mailboxesIn} from '../../../config/services.ts';
+import {number, record} from '../../../text/json.ts';
 import type {Alert} from '../alert.ts';
 import {hostOf} from './proxy.ts';
 import {withReason} from './refusal.ts';
@@ -38,8 +38,18 @@ export async function mail(
     // The others have the message, so it is not repeated.
     return rejected.length === 0 ? undefined : {why: `refused the recipient ${rejected.join(', ')}`, kind: 'refused'};
   } catch (error) {
-    return {why: withReason('did not accept the mail', error instanceof Error ? error.message : '', [pass])};
+    const why = withReason('did not accept the mail', error instanceof Error ? error.message : '', [pass]);
+    return {why, ...((number(record(error).responseCode) ?? 0) >= 500 && {isPermanent: true})};
   } finally {
     transport.close();
+  }
+}
+
+/** A text that is no valid percent-encoding was not encoded, as `Sale50%aff`. */
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text.replaceAll(/%[2-7][\da-f]/gi, decodeURIComponent);
   }
 }

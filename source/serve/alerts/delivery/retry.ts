@@ -9,7 +9,7 @@ const unansweredPausesMs = [15_000, 120_000, 600_000];
 
 /** Decides when a message is tried again after a failure. Undefined means never. */
 export function retryAfter(
-  {kind, retryAfterMs = 0}: DeliveryFailure,
+  {kind, isPermanent, retryAfterMs = 0}: DeliveryFailure,
   receiver: Receiver['kind'],
   before: Retry = {failures: 0, unanswered: 0, pauseMs: 0},
 ): Retry | undefined {
@@ -21,6 +21,8 @@ export function retryAfter(
     return pauseMs === undefined ? undefined : {failures, unanswered: before.unanswered + 1, pauseMs};
   }
   // A command waits longer, because each attempt may have done half of its work.
-  const backOffMs = Math.min(receiver === 'command' ? 300_000 : 15_000, 1000 * 2 ** before.failures);
+  const usualMs = receiver === 'command' ? 300_000 : 15_000;
+  // A provider locks an account that keeps failing to log in.
+  const backOffMs = Math.min(isPermanent ? 900_000 : usualMs, 1000 * 2 ** before.failures);
   return {failures, unanswered: before.unanswered, pauseMs: Math.max(backOffMs, retryAfterMs)};
 }

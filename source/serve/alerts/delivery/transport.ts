@@ -9,6 +9,8 @@ export type DeliveryFailure = {
   why: string;
   /** `refused`: the receiver rejects this content, so a retry is useless. `unanswered`: it has got the message, and may have passed it on. */
   kind?: 'refused' | 'unanswered';
+  /** The receiver rejects the account or the address. Only a person can change that. */
+  isPermanent?: true;
   /** The receiver has asked for a pause of this length. */
   retryAfterMs?: number;
 };
@@ -160,6 +162,7 @@ function failureOf({statusCode: status = 0, headers}: IncomingMessage): Delivery
     };
   const why = `answered with status ${status}`;
   if ([400, 413, 422].includes(status)) return {why, kind: 'refused'};
+  if ([401, 403, 404, 410].includes(status) && headers['retry-after'] === undefined) return {why, isPermanent: true};
   // Retry-After is a number of seconds or a date (RFC 9110, 10.2.3). A date is by the clock of the receiver.
   const {'retry-after': after = '', date} = headers;
   const ms = /^[\d.]+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - (Date.parse(date ?? '') || Date.now());
