@@ -1,6 +1,7 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {codeTopics, explainedCodes} from '../source/cluster/codes/codes.ts';
+import {errorTexts} from '../source/cluster/codes/error-texts.ts';
 import type {ExplainedCode} from '../source/cluster/codes/explained-code.ts';
 import {symptoms} from '../source/cluster/codes/topics.ts';
 import {isRepairedByKey} from '../test/advice/key-repairs.ts';
@@ -13,7 +14,7 @@ export const findingsPage = fileURLToPath(new URL('../docs/findings.md', import.
 
 export function findingsText(): string {
   const topics = codeTopics.flatMap(({title, codes}) => [`## ${title}`, ...codes.map(section)]);
-  return `${[title, index(), introduction, ...topics, delays(), onRealCluster()].join('\n\n')}\n`;
+  return `${[title, index(), byMessage(), introduction, ...topics, delays(), onRealCluster()].join('\n\n')}\n`;
 }
 
 const title = `<!-- Written by scripts/findings-page.ts from source/cluster/findings/ and source/cluster/codes/. Do not edit it here. -->
@@ -23,14 +24,24 @@ const title = `<!-- Written by scripts/findings-page.ts from source/cluster/find
 Look up a code with \`pgaf explain R05\`, or find it here by what you see. [The verdict](#the-verdict) is the first line of the
 console. The end of the page says [how soon it is right](#how-soon-the-verdict-is-right).`;
 
+function link({code, name}: ExplainedCode): string {
+  const anchor = `${code} ${name}`
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+  return `[${name}](#${anchor})`;
+}
+
+function byMessage(): string {
+  const rows = explainedCodes.flatMap(code => {
+    const messages = errorTexts.filter(each => each.code === code.code).map(({message}) => `\`${message}\``);
+    return messages.length === 0 ? [] : `| ${messages.join(', ')} | ${link(code)} |`;
+  });
+  const lead = '`pgaf explain TEXT` finds a pasted line, or a part of it.';
+  return ['## By error message', '', lead, '', '| message | what it can be |', '|---|---|', ...rows].join('\n');
+}
+
 function index(): string {
-  const link = ({code, name}: ExplainedCode) => {
-    const anchor = `${code} ${name}`
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-');
-    return `[${name}](#${anchor})`;
-  };
   const rows = Object.entries(symptoms).map(([key, symptom]) => {
     const causes = explainedCodes.filter(code => code.symptoms.some(each => each === key));
     return `| ${symptom} | ${causes.map(link).join('; ')} |`;

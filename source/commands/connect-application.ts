@@ -3,9 +3,9 @@ import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {type Framework, frameworkNamed, frameworks} from '../connect/frameworks.ts';
 import type {Handover} from '../connect/handover.ts';
-import {directSetting, routedSetting, tunedLines} from '../connect/one-setting.ts';
+import {committedSetting, directSetting, routedSetting, tunedLines} from '../connect/one-setting.ts';
 import {openRuleNotes} from '../connect/open-rule-notes.ts';
-import {ownRouter} from '../connect/own-router.ts';
+import {dockerHost, ownRouter} from '../connect/own-router.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import {openControllingTerminal} from '../terminal/line-dialog.ts';
 import {safeLine} from '../text/safe-line.ts';
@@ -50,16 +50,25 @@ export function printSetting(
     const written = writeRouter(folder, own.value, handover);
     if (!written.ok) return written;
     say(...written.value.steps, ...openRuleNotes(snapshot.hosts), '');
-    setting = routedSetting(framework, handover, own.value.router.port);
+    const {port} = own.value.router;
+    // A script has only standard output, so its setting has the password.
+    setting =
+      (isRead ? committedSetting(framework, handover, port) : undefined) ?? routedSetting(framework, handover, port);
   }
   if (setting.lead !== undefined) say(...setting.lead, '');
   say(`${framework.instruction}${handover.password === undefined ? ', with its password for PASSWORD' : ''}:`, '');
   io.stdout(`${setting.lines.map(safeLine).join('\n')}\n`);
   say(
     '',
+    ...(setting.after ??
+      (framework.committed
+        ? ['This has the password. In a terminal, pgaf prints a setting that you can commit.']
+        : [])),
     ...(setting.inContainer === undefined
       ? []
-      : ['In a Docker container, use this line instead:', setting.inContainer, '']),
+      : isRead
+        ? [`In a Docker container, write ${dockerHost.address} in place of 127.0.0.1.`]
+        : ['In a Docker container, use this line instead:', setting.inContainer, '']),
     ...(isRead && !wantsRouter ? tunedLines(framework, handover) : []),
     'After a connection error, reconnect. A commit that ended in such an error may',
     'have happened: check before you repeat it (docs/application.md).',

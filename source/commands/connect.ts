@@ -1,4 +1,5 @@
 import {newestAnywhere} from '../backup/work/every-backup.ts';
+import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
 import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
 import {latest} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
@@ -15,9 +16,11 @@ import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
 import type {Collector} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
-import {unreachableStatus, usageStatus} from './command-line/exit-status.ts';
+import {configurationStatus, unreachableStatus, usageStatus} from './command-line/exit-status.ts';
+import {wrongUsage} from './command-line/options.ts';
 import {askForFramework, printSetting} from './connect-application.ts';
 import {routerFolder, writeRouter} from './connect-router.ts';
+import {runTunnel} from './connect-tunnel.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {complain} from './io/endings.ts';
 
@@ -36,9 +39,13 @@ export async function connectCommand(
     router = false,
     pool = false,
     all = false,
+    tunnel = false,
+    reader = false,
     framework: typed,
   }: {
     all?: boolean;
+    tunnel?: boolean;
+    reader?: boolean;
     framework?: string | undefined;
     router?: boolean;
     pool?: boolean;
@@ -49,13 +56,24 @@ export async function connectCommand(
   },
   io: CommandIo,
 ): Promise<number> {
-  const wantsMore = all || json || router || pool || showPassword;
+  if (tunnel && (all || json || router || pool))
+    return complain(wrongUsage('--tunnel takes only a framework, --database and --reader').problem, usageStatus, io);
+  const described = databasesOf(configuration.bootstrap).find(({name}) => name === (database ?? name));
+  if (reader && described?.reader === undefined) {
+    const remedy = 'add `reader: NAME` to the database under `bootstrap`, then type `pgaf apply`';
+    return complain(
+      {kind: 'configuration', message: 'this database has no read-only login', remedy},
+      configurationStatus,
+      io,
+    );
+  }
+  const wantsMore = all || json || router || pool || showPassword || tunnel;
   let framework = typed === undefined ? undefined : frameworkNamed(typed);
   if (typed !== undefined && (framework === undefined || all || json || pool)) {
     const [message, remedy] =
       framework === undefined
         ? [`pgaf has no setting for ${typed}`, `type one of ${frameworks.map(({name}) => name).join(', ')}`]
-        : ['a framework takes only --database and --router', `type pgaf connect ${framework.name}`];
+        : ['a framework takes only --database, --reader, --router and --tunnel', `type pgaf connect ${framework.name}`];
     return complain({kind: 'configuration', message, remedy}, usageStatus, io);
   }
   // A script gets everything, because nobody could answer.
@@ -66,8 +84,12 @@ export async function connectCommand(
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
   try {
     await collector.settled(answerMs);
-    const handover = await currentHandover(configuration, collector, database);
+    const handover = await currentHandover(configuration, collector, reader ? described?.name : database, reader);
     const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
+    if (tunnel)
+      return isReached
+        ? await runTunnel({configuration, collector, handover}, framework, io)
+        : complain(unreached.problem, unreachableStatus, io);
     if (framework !== undefined) {
       const found = {configuration, handover, snapshot: collector.snapshot()};
       const printed = isReached ? printSetting({framework, wantsRouter: router}, found, io) : unreached;
@@ -97,13 +119,11 @@ export async function connectCommand(
 async function currentHandover(
   configuration: ClusterConfiguration,
   collector: Collector,
-  database?: string,
+  database: string | undefined,
+  isReader: boolean,
 ): Promise<Handover> {
-  return handoverOf(
-    configuration,
-    await findConnection(configuration, collector.snapshot(), collector.host, database),
-    database,
-  );
+  const facts = await findConnection(configuration, collector.snapshot(), collector.host, database, isReader);
+  return handoverOf(configuration, facts, database, isReader);
 }
 
 /** The connection details as text. Most come from the hosts and the monitor, so the lines are cleaned of terminal control characters. */

@@ -1,3 +1,4 @@
+import {codeNamed} from '../cluster/codes/codes.ts';
 import {codeListLines} from '../cluster/codes/explanation.ts';
 import {explanationPage} from '../console/prompt/explain-command.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
@@ -7,11 +8,14 @@ import {asTypedInShell} from './io/shell-words.ts';
 /** The widest line of an explanation. Wider lines are tiring to read. */
 const mostColumns = 100;
 
-/** The text of `pgaf explain`: the explanation of each given finding code, or the list of all codes. */
+/** The text of `pgaf explain`: the explanation of each given finding code or of an error message, or the list of all codes. */
 export function explain(codes: readonly string[], columns = mostColumns): Outcome<string> {
   if (codes.length === 0) return good(codeListLines().join('\n'));
   const pages: string[] = [];
-  for (const code of codes) {
+  // The words of a message need no quotes.
+  for (const code of codes.some(each => /^r\d+$/i.test(each) && codeNamed(each)) || codes.every(codeNamed)
+    ? codes
+    : [codes.join(' ')]) {
     const page = explanationPage(code, 'pgaf explain');
     if (!page.ok) return page;
     const {title, lines} = page.value;

@@ -31,10 +31,15 @@ export async function runCommand(line: CommandLine): Promise<number> {
   if (flags.version) return print(PGAF_VERSION);
   const [entry] = commandsCalled(words);
   const name = entry && fixedWords(entry.usage).join(' ');
+  const isTunnel = name === 'connect' && line.given.some(({key}) => key === 'tunnel');
   const ended =
     flags.config === undefined
       ? undefined
-      : (await import('./demo/demo-access.ts')).enterDemo(flags.config, process.env, name);
+      : (await import('./demo/demo-access.ts')).enterDemo(
+          flags.config,
+          process.env,
+          isTunnel ? `${name} --tunnel` : name,
+        );
   if (ended !== undefined) return complain(ended, configurationStatus);
   const isOfTeam = overridableWords.includes(words[0] ?? '') && (await configuredAction(flags, words)) !== undefined;
   return isCommandName(name) && !isOfTeam
@@ -65,7 +70,17 @@ type Runner<Name extends CommandName> = (
 const runners: {[Name in CommandName]: Runner<Name>} = {
   '': flags => onTerminal(() => openConsole(flags)),
   help,
-  demo: flags => simulate(flags, async nodes => (await import('./demo/demo.ts')).demo({...flags, nodes}, program)),
+  async demo(flags, _, {given}) {
+    const hasNoOptions = given.length === 0;
+    if (hasTerminal())
+      return simulate(flags, async nodes =>
+        (await import('./demo/demo.ts')).demo({...flags, nodes, hasNoOptions}, program),
+      );
+    const nodes = simulatedNodes(flags);
+    if (!nodes.ok) return complain(nodes.problem, usageStatus);
+    const text = await (await import('./demo/printed-demo.ts')).printedDemo({...flags, nodes: nodes.value}, Date.now());
+    return text.ok ? print(text.value) : statusOf(text);
+  },
   drill: async (flags, [name]) =>
     name === undefined
       ? refuse('pgaf drill needs the name of one scenario', 'pgaf scenarios lists them')
@@ -329,8 +344,12 @@ async function withCluster(
   return cluster.ok ? work(cluster.value) : complain(cluster.problem, configurationStatus);
 }
 
+function hasTerminal(): boolean {
+  return process.stdin.isTTY && process.stdout.isTTY;
+}
+
 async function onTerminal(work: () => Promise<number>): Promise<number> {
-  if (process.stdin.isTTY && process.stdout.isTTY) return work();
+  if (hasTerminal()) return work();
   const remedy = 'over SSH, type: ssh -t HOST pgaf; in a script, use pgaf status';
   return refuse('the console needs a terminal, and standard input or output is not one', remedy);
 }

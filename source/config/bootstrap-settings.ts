@@ -38,6 +38,6 @@ export function bootstrapSettings({
 }
 
 /** The default is `samenet`, which in pg_hba.conf means the network of the VMs if the containers use host networking. */
-function applicationDatabase({name, user, from}: NonNullable<BootstrapEntry['database']>): ApplicationDatabase {
-  return {name, user, from: from?.map(addressForRule) ?? ['samenet']};
+function applicationDatabase({from, ...names}: NonNullable<BootstrapEntry['database']>): ApplicationDatabase {
+  return {...names, from: from?.map(addressForRule) ?? ['samenet']};
 }

@@ -130,6 +130,10 @@ export type ApplicationDatabase = {
   user: string;
   /** The addresses from which the application connects, in the notation of pg_hba.conf. */
   from: readonly string[];
+  /** A further user, who may only read. */
+  reader?: string;
+  /** Set if `user` is that reader: the owner, whose tables it reads. */
+  readsFor?: string;
 };
 
 /** Where the data of a container is: in a Docker volume, or in a folder of the host. */

@@ -145,7 +145,7 @@ async function sourceOf(
     ...host,
     clusterAddress: host.clusterAddress ?? resolved.find(({name}) => name === host.name)?.ssh.address,
   }));
-  return {file: await realpath(file).catch(() => file), serial: entry.serial, entry: {...entry, hosts}};
+  return {file: await realpath(file).catch(() => file), serial: entry.serial || undefined, entry: {...entry, hosts}};
 }
 
 /** The content of the configuration file, before its hosts are resolved through ssh_config. */

@@ -1,4 +1,4 @@
-import {applicationFileName, isApplicationFile} from '../bootstrap/files/application.ts';
+import {applicationFileName, isApplicationFile, readerPrefix} from '../bootstrap/files/application.ts';
 import {surveyFolder} from '../bootstrap/survey/host/folder.ts';
 import {type HiddenFile, readHostFile} from '../bootstrap/survey/host/read-host-file.ts';
 import {containerOfRouter} from '../cluster/analysis/routers.ts';
@@ -48,13 +48,14 @@ export async function findConnection(
   {hosts, monitor}: Pick<Snapshot, 'hosts' | 'monitor'>,
   connectionTo: (host: string) => HostConnection | undefined,
   database?: string,
+  isReader = false,
 ): Promise<ConnectionFacts> {
   const found = configuration.hosts.map(host => {
     const unreachable = problemOf(hosts.find(({name}) => name === host.name)?.link);
     const connection = unreachable === undefined ? connectionTo(host.name) : undefined;
     return connection === undefined
       ? {host: host.name, unreachable, application: undefined, hidden: undefined, storage: undefined}
-      : hostFacts(configuration, host, connection, database);
+      : hostFacts(configuration, host, connection, database, isReader);
   });
   const [facts, uris] = await Promise.all([Promise.all(found), urisOf(configuration, hosts, connectionTo)]);
   const withPorts = facts.map(each => {
@@ -76,14 +77,16 @@ async function hostFacts(
   {name, docker, node}: HostConfiguration,
   connection: HostConnection,
   database: string | undefined,
+  isReader: boolean,
 ): Promise<HostFacts> {
   const run = (argv: readonly string[]) => connection.run(argv, {deadlineMs});
   const [folder, inspected] = await Promise.all([
     surveyFolder({name: cluster, settings: bootstrap}, docker, run),
     node && run([...docker, 'container', 'inspect', '--format', storageFormat, node.container]),
   ]);
-  const names =
-    folder === undefined ? [] : [...new Set([applicationFileName, ...folder.names.filter(isApplicationFile)])];
+  const usual = isReader ? `${readerPrefix}${database}.env` : applicationFileName;
+  const isWanted = (each: string) => isApplicationFile(each) && each.startsWith(readerPrefix) === isReader;
+  const names = folder === undefined ? [] : [...new Set([usual, ...folder.names.filter(isWanted)])];
   const files = await Promise.all(
     names.map(async each => {
       const path = `${folder?.path}/${each}`;

@@ -11,11 +11,18 @@ export type Framework = {
   instruction: string;
   /** The setting for the one address of a router. It needs no timeout, because the router closes the sessions of a lost node. */
   routed: (login: Login) => string;
+  /** The same for a file that people commit. It takes the password from `passwordVariable`. */
+  committed?: {
+    setting: (login: Login) => string;
+    notes?: (login: Pick<Login, 'database' | 'user'>) => readonly string[];
+  };
   /** The setting that lists all nodes, and what happens to it when a VM loses power. It needs nothing else, so scripts get it. */
   direct?: {setting: (login: Login) => string; notes: readonly string[]};
   /** The same for a kernel with these settings. It is as quick as a router, but without them it hangs for 15 minutes or more. */
   tuned?: {setting: (login: Login) => string; sysctls: readonly string[]};
 };
+
+export const passwordVariable = 'DATABASE_PASSWORD';
 
 /**
  * Without a router, only a timeout ends a connection to a VM without power. No timeout can tell that from a wait for a lock: `tcp_user_timeout` also
@@ -76,6 +83,50 @@ function djangoSetting({nodes, database, user, password, sslMode}: Login): strin
   return ['DATABASES = {"default": {', ...lines, '}}'].join('\n');
 }
 
+function committedDjangoSetting(login: Login): string {
+  const setting = djangoSetting({...login, password: ''});
+  return `import os\n${setting.replace('"PASSWORD": ""', `"PASSWORD": os.environ["${passwordVariable}"]`)}`;
+}
+
+/** Rails 8 does not boot without a database for each of Solid Cache, Solid Queue and Solid Cable. */
+const railsDatabases = ['cache', 'queue', 'cable'];
+
+/** A `url` would override the `database` of the further entries. */
+function committedRailsSetting({nodes, database, user, sslMode}: Login): string {
+  return [
+    'production:',
+    '  primary: &primary',
+    '    adapter: postgresql',
+    ...nodes.flatMap(({address, port}) => [`    host: ${address}`, `    port: ${port}`]),
+    `    database: ${JSON.stringify(database)}`,
+    `    username: ${JSON.stringify(user)}`,
+    `    password: "<%= ENV['${passwordVariable}'] %>"`,
+    `    sslmode: ${sslMode}`,
+    ...railsDatabases.map(
+      each =>
+        `  ${each}: {<<: *primary, database: ${JSON.stringify(`${database}_${each}`)}, migrations_paths: db/${each}_migrate}`,
+    ),
+  ].join('\n');
+}
+
+function railsNotes({database, user}: Pick<Login, 'database' | 'user'>): readonly string[] {
+  return [
+    'Before Rails 8, leave out the last three lines. Otherwise add their databases',
+    'under `bootstrap:` in the configuration of pgaf, and type `pgaf apply`:',
+    '  databases:',
+    ...railsDatabases.map(each => `    - {name: ${database}_${each}, user: ${user}}`),
+    'Give each the same `from` as the first database, if that has one.',
+  ];
+}
+
+function committedSpringSetting({nodes, database, user, sslMode}: Login): string {
+  return [
+    `spring.datasource.url=jdbc:postgresql://${hostList(nodes)}/${encodeURIComponent(database)}?sslmode=${sslMode}`,
+    `spring.datasource.username=${user}`,
+    `spring.datasource.password=\${${passwordVariable}}`,
+  ].join('\n');
+}
+
 function npgsqlSetting({nodes, database, user, password, sslMode}: Login): string {
   const values = {
     Host: nodes.map(({address}) => address).join(','),
@@ -99,12 +150,19 @@ function npgsqlSetting({nodes, database, user, password, sslMode}: Login): strin
 }
 
 export const frameworks: readonly Framework[] = [
-  {name: 'django', otherNames: [], instruction: 'Put this into settings.py', routed: djangoSetting},
+  {
+    name: 'django',
+    otherNames: [],
+    instruction: 'Put this into settings.py',
+    routed: djangoSetting,
+    committed: {setting: committedDjangoSetting},
+  },
   {
     name: 'rails',
     otherNames: ['ruby on rails', 'activerecord'],
     instruction: 'Put this into config/database.yml',
     routed: login => `production:\n  adapter: postgresql\n  url: ${url(login)}`,
+    committed: {setting: committedRailsSetting, notes: railsNotes},
   },
   {
     name: 'laravel',
@@ -125,6 +183,7 @@ export const frameworks: readonly Framework[] = [
     otherNames: ['spring boot'],
     instruction: 'Put this into application.properties',
     routed: login => `spring.datasource.url=${jdbcUrl(login)}`,
+    committed: {setting: committedSpringSetting},
   },
   {
     name: '.net',

@@ -5,7 +5,7 @@ import {
   type DatabaseAddress,
   targetSessionAttributes,
 } from '../bootstrap/files/application.ts';
-import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
+import {loginsOf} from '../bootstrap/files/desired-cluster.ts';
 import {systemFolder} from '../config/bootstrap-settings.ts';
 import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
 import {typedWord} from '../text/quoting.ts';
@@ -35,9 +35,16 @@ export type Handover = {
 export const anyUser = 'USER';
 
 /** What an application needs to connect. `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap all show this. */
-export function handoverOf(configuration: ClusterConfiguration, facts: ConnectionFacts, database?: string): Handover {
+export function handoverOf(
+  configuration: ClusterConfiguration,
+  facts: ConnectionFacts,
+  database?: string,
+  isReader = false,
+): Handover {
   const {hosts, bootstrap} = configuration;
-  const described = databasesOf(bootstrap).find(({name}) => name === (database ?? name));
+  const described = loginsOf(bootstrap).find(
+    ({name, readsFor}) => name === (database ?? name) && (readsFor !== undefined) === isReader,
+  );
   const uri = parseFormationUri(facts.formationUri ?? '');
   const registered = registeredNodes(facts.monitor, uri);
   const withFile = facts.hosts.filter(({application}) => application !== undefined && fits(application, registered));

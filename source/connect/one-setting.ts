@@ -1,4 +1,4 @@
-import type {Framework, Login} from './frameworks.ts';
+import {type Framework, type Login, passwordVariable} from './frameworks.ts';
 import {anyUser, type Handover} from './handover.ts';
 import {dockerHost} from './own-router.ts';
 
@@ -7,6 +7,8 @@ export type Setting = {
   /** What to know before pasting. */
   lead?: readonly string[];
   lines: readonly string[];
+  /** What else to paste, and where. */
+  after?: readonly string[];
   inContainer: string | undefined;
   notes: readonly string[];
 };
@@ -31,10 +33,11 @@ export function tunedLines({tuned}: Framework, handover: Handover): readonly str
   if (tuned === undefined) return [];
   return [
     "Or, without a router, start the application's container with",
-    ...tuned.sysctls.map(each => `  --sysctl ${each}`),
+    ...tuned.sysctls.flatMap((_, index, all) =>
+      index % 2 === 0 ? `  --sysctl ${all.slice(index, index + 2).join(' --sysctl ')}` : [],
+    ),
     'and use this URL. Without that, it hangs for 15 minutes or more on a dead VM.',
     tuned.setting(loginOf(handover)),
-    '',
   ];
 }
 
@@ -47,4 +50,18 @@ export function routedSetting({routed}: Framework, handover: Handover, port: num
       ? ["With verify-full, every node's certificate must name the router's address."]
       : [];
   return {lines, inContainer: at(dockerHost.address).find(line => !lines.includes(line)), notes};
+}
+
+/** The setting for a person who pastes it into a file that is committed. Undefined if the framework's file is none of those. */
+export function committedSetting(framework: Framework, handover: Handover, port: number): Setting | undefined {
+  if (framework.committed === undefined) return undefined;
+  const {setting, notes} = framework.committed;
+  const login = loginOf(handover);
+  const after = [
+    "Put this into the application's environment, and do not commit it:",
+    `${passwordVariable}=${login.password}`,
+    '',
+    ...(notes?.(login) ?? []),
+  ];
+  return {...routedSetting({...framework, routed: setting}, handover, port), after};
 }

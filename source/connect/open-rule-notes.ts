@@ -1,6 +1,6 @@
 import {current} from '../cluster/sample.ts';
 import {ruleText} from '../cluster/setup/access-rules.ts';
-import {rulesOpenToNetwork} from '../cluster/setup/open-rules.ts';
+import {rulesOpenToNetwork, rulesOpenToRouters} from '../cluster/setup/open-rules.ts';
 import type {HostSnapshot} from '../cluster/snapshot.ts';
 import {fewNames} from '../text/words.ts';
 
@@ -28,4 +28,17 @@ export function openRuleNotes(hosts: readonly HostSnapshot[]): readonly string[]
           `pgaf could not read pg_hba.conf of ${fewNames(unread)}. Check that no line there has \`trust\` for the application's machine.`,
         ]),
   ];
+}
+
+/** Warns of a rule that lets the clients of a tunnel in without a password. They arrive on the loopback interface of the node. */
+export function loopbackNotes(hosts: readonly HostSnapshot[]): readonly string[] {
+  const source = {addresses: ['127.0.0.1'], names: ['localhost'], hasNoOtherName: true};
+  const open = hosts
+    .flatMap(({name: host, nodeSetup}) =>
+      rulesOpenToRouters(current(nodeSetup)?.server?.access ?? [], [{host, source}]),
+    )
+    .find(({isCertain}) => isCertain);
+  return open === undefined
+    ? []
+    : [`Warning: every account of this machine gets in without a password, by \`${ruleText(open.rule)}\`.`];
 }

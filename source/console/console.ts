@@ -16,7 +16,8 @@ export function startConsole(
   open = collect,
 ): RunningConsole {
   const left = Promise.withResolvers<void>();
-  const own = bindingsOf(environment.kinds ?? actionKinds);
+  const usual = bindingsOf(environment.kinds ?? actionKinds);
+  const own = environment.moreKeys === undefined ? usual : [...usual, ...environment.moreKeys];
   const keys = environment.clusters === undefined ? own : withOtherClusters(own);
   const context = openContext(cluster, environment, open, keys, () => parts.logs.close());
   const {store, notify, showPage, onDraw, onRedraw, resize, scrolled} = context;

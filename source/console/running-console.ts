@@ -17,6 +17,7 @@ import type {Undo} from '../undo/open-undo.ts';
 import type {PreparedCommand} from './actions/prepared-command.ts';
 import type {ReadPastCurves} from './curves/keep-curves.ts';
 import type {TerminalHandover} from './exec/terminal-handover.ts';
+import type {Binding} from './keys/binding.ts';
 import type {ChosenKeys} from './keys/key-map.ts';
 import type {Navigation} from './keys/navigation.ts';
 import type {LogPane} from './log/log-pane.ts';
@@ -107,6 +108,8 @@ export type ConsoleEnvironment = AdapterClock & {
   player?: Readonly<Record<'back' | 'forward' | 'previous' | 'next' | 'pause', () => void>>;
   /** Prompt commands in addition to the console's own. */
   commands?: readonly PromptCommand[];
+  /** Keys in addition to the console's own. */
+  moreKeys?: readonly (Binding & {run(): void})[] | undefined;
   /** Opens the write probe, which tests commits on the primary. Without this function, the console never probes. */
   probe?: OpenProbe;
   /** Hands the terminal to a program in a container. Without it, the console cannot open such programs. */

@@ -165,3 +165,8 @@ export async function parseScenarioFile(text: string, file: string): Promise<Out
   const {parseScenario} = await import('./scenarios/scenario.ts');
   return parseScenario(text, file);
 }
+
+/** Loads what plays a scenario without a thread and without servers. */
+export function loadScenarioWatcher(): Promise<typeof import('./scenarios/watch-scenario.ts')> {
+  return import('./scenarios/watch-scenario.ts');
+}

@@ -1,9 +1,10 @@
 import {readFileSync} from 'node:fs';
 import pg from 'pg';
 import {assert, expect, test} from 'vitest';
+import {parse} from 'yaml';
 import {frameworkNamed, frameworks} from '../../source/connect/frameworks.ts';
 import {type Handover, handoverOf} from '../../source/connect/handover.ts';
-import {directSetting, routedSetting, tunedLines} from '../../source/connect/one-setting.ts';
+import {committedSetting, directSetting, routedSetting, tunedLines} from '../../source/connect/one-setting.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
 
 const facts = {hosts: [], monitor: undefined, formationUri: undefined, monitorUri: undefined};
@@ -68,4 +69,27 @@ test('a framework may be typed as people call it', () => {
     '.net',
     undefined,
   ]);
+});
+
+function committed(name: string) {
+  return committedSetting(frameworkNamed(name) ?? assert.fail(name), handover, 5100) ?? assert.fail(name);
+}
+
+test.each(['django', 'rails', 'spring'])('the file of %s takes the password from the environment', name => {
+  const {lines, after} = committed(name);
+  expect(lines.join('\n')).toContain('DATABASE_PASSWORD');
+  expect(lines.join('\n')).not.toMatch(/a(@|%40)b/);
+  expect(after).toContain('DATABASE_PASSWORD=a@b&c/d%e');
+});
+
+test('Rails 8 gets its four databases with one login, and the entries that create them', () => {
+  const {lines, after = []} = committed('rails');
+  const {production} = parse(lines.join('\n'), {merge: true});
+  expect(Object.keys(production)).toEqual(['primary', 'cache', 'queue', 'cable']);
+  expect(production.queue).toEqual({
+    ...production.primary,
+    database: 'postgres_queue',
+    migrations_paths: 'db/queue_migrate',
+  });
+  expect(after).toContain('    - {name: postgres_queue, user: shop}');
 });

@@ -68,13 +68,15 @@ const healthy = (screen: string) => /HEALTHY/.test(screen) && /pg_node3 +seconda
 /** The load of the VMs needs two readings, and the story follows the table. */
 const isFilled = (screen: string) => !/ \? (?!help)/.test(screen) && screen.includes('follows the primary');
 
-/** Leaves the first screen and returns to it. This removes the hint about a second terminal, which names a temporary folder. */
+const firstWords = /in a second terminal|Press 1 for a power cut/;
+
+/** Leaves the first screen and returns to it. This removes its hint, which may name a temporary folder. */
 async function endFirstWords(robot: Robot): Promise<void> {
-  await robot.waitFor('in a second terminal');
+  await robot.waitFor(firstWords);
   robot.press('?');
   await robot.waitFor('THE KEYS THAT MATTER');
   robot.press('esc');
-  await robot.waitUntilGone('in a second terminal');
+  await robot.waitUntilGone(firstWords);
 }
 
 async function play(robot: Robot, take: Take): Promise<void> {
@@ -100,7 +102,7 @@ async function play(robot: Robot, take: Take): Promise<void> {
   take('log', 'A switchover in the logs of all containers');
 }
 
-/** A failover of the demo takes about a minute. */
+/** A failover of the demo takes about 20 s. */
 const longestFilm = 300;
 
 /** Films the failover, a screen for each second of the console's clock. The film plays twice as fast. */
@@ -116,7 +118,7 @@ async function playPowerCut(robot: Robot, take: Take, files: Map<string, string>
       if (screens.length > longestFilm) throw new Error(`the console never showed ${end}:\n${robot.screen()}`);
     } while (!end.test(robot.screen()));
   };
-  await filmUntil(/fails over in/);
+  await filmUntil(/fails over in|writes resume in/);
   take('incident', 'The primary’s machine has lost its power');
   const still = screens.length - 1;
   await filmUntil(/failover from pg_node1 to/);

@@ -22,7 +22,7 @@ function run(command: string, ...argv: string[]) {
 }
 
 test('a second terminal switches over the cluster of a demo: its console shows the new primary, and both have one audit log', async () => {
-  const robot = openDemo('--speed', '5');
+  const robot = openDemo('--scenario', 'healthy', '--speed', '5');
   const pgaf = await commandOf(robot);
   await robot.waitFor(isHealthy);
   expect(run(pgaf, 'status').stdout).toMatch(/HEALTHY +pg_node1 accepts writes/);
@@ -36,7 +36,7 @@ test('a second terminal switches over the cluster of a demo: its console shows t
 });
 
 test.each(['ctrl-c', 'SIGTERM'] as const)('after %s its files are gone, and the command says why', async end => {
-  const robot = openDemo();
+  const robot = openDemo('--scenario', 'healthy');
   const pgaf = await commandOf(robot);
   expect(existsSync(pgaf)).toBe(true);
   const file = `${dirname(pgaf)}/pgaf.yaml`;

@@ -43,9 +43,25 @@ const table = (screen: string) =>
 test('a power cut of the primary: when the monitor fails over, who takes over', async () => {
   const robot = openDemo('--scenario', 'power-cut');
   await robot.waitFor(/pg_node1 +primary/);
-  await robot.waitFor(/fails over in/);
+  // A busy machine may miss the four seconds of the countdown, which a later test holds still.
+  await robot.waitFor(/fails over in|pg_node1 silent for/);
   await typeLine(robot, 'step 60');
   await robot.waitFor(/pg_node[23] +primary|primary pg_node[23]/);
+});
+
+test('the first screen offers a power cut, which ends with its explanation, and a bootstrap', async () => {
+  const robot = openDemo('--speed', '4');
+  await robot.waitFor(screen => table(screen) && screen.includes('Press 1 for a power cut, 2 for a slow query'));
+  robot.press('1');
+  await robot.waitFor(/pg_node[23] took over/);
+  await robot.waitFor(/failover from pg_node1 to pg_node[23][\s\S]*Reason: /);
+  robot.press('esc');
+  await robot.waitFor(/pg_node[23] +primary/);
+  robot.press('3');
+  await robot.waitFor('nothing is created yet: press B');
+  robot.press('q');
+  expect((await robot.exit).code).toBe(0);
+  expect(robot.modes.leftOver()).toEqual([]);
 });
 
 test('the prompt plays a scenario, mends it and tells the truth; an unknown word is answered with the closest one', async () => {
@@ -57,7 +73,7 @@ test('the prompt plays a scenario, mends it and tells the truth; an unknown word
   await typeLine(robot, 'pause');
   await typeLine(robot, 'sc\tpow\t');
   await robot.waitFor('it begins on a new cluster');
-  await typeLine(robot, 'step 12');
+  await typeLine(robot, 'step 9');
   await robot.waitFor(/pg_node1 silent for \d+ s: the monitor fails over in about \d+ s/);
   await typeLine(robot, 'pause');
   await typeLine(robot, 'step 60');

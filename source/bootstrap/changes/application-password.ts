@@ -9,7 +9,7 @@ import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {applicationFileOf} from '../files/application.ts';
-import {type DesiredCluster, type DesiredContainer, databasesOf} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredContainer, databasesOf, loginsOf} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
 import {applicationFiles} from '../plan/application-steps.ts';
@@ -74,7 +74,7 @@ export function newPasswordSteps(
   {user, password}: NewPassword,
   random: Random,
 ): readonly Step[] {
-  const files = databasesOf(cluster.settings)
+  const files = loginsOf(cluster.settings)
     .filter(database => database.user === user)
     .flatMap(database =>
       applicationFiles(cluster, database, [], password).steps.map(({host, path, content}) => ({
@@ -119,7 +119,10 @@ export function lockOutWarning(databases: readonly ApplicationDatabase[], remedy
 /** Says what the applications of these databases must be given after their passwords have changed, and how. */
 export function handOverWords({settings}: DesiredCluster, databases: readonly ApplicationDatabase[]): string {
   const isOne = databasesOf(settings).length === 1;
-  const commands = databases.map(({name}) => `pgaf connect --show-password${isOne ? '' : ` --database ${name}`}`);
+  const commands = databases.map(
+    ({name, readsFor}) =>
+      `pgaf connect --show-password${isOne ? '' : ` --database ${name}`}${readsFor ? ' --reader' : ''}`,
+  );
   const files = databases.map(database => applicationFileOf(settings, database));
   return [
     `${usersOf(databases).join(' and ')} cannot log in with the old password any more`,

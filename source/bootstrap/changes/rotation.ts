@@ -6,7 +6,7 @@ import {psqlArgv} from '../../postgres/psql-command.ts';
 import {rotationIsUnderWay} from '../checks/rotation-checks.ts';
 import {newPasswordOf} from '../files/application.ts';
 import {home} from '../files/compose-file.ts';
-import {type DesiredCluster, type DesiredContainer, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredContainer, folderOn, hostsOf, loginsOf} from '../files/desired-cluster.ts';
 import {mountedPasswordsCommand, passwordFile, passwordFileCommand} from '../files/password-file.ts';
 import {
   type FreshSecrets,
@@ -151,7 +151,7 @@ function stepsOf(
 
 /** The databases whose password is stored on the hosts. A password that somebody else manages is not changed. */
 function keptDatabases(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly ApplicationDatabase[] {
-  return databasesOf(cluster.settings).filter(database => keptPassword(cluster, database, surveys) !== undefined);
+  return loginsOf(cluster.settings).filter(database => keptPassword(cluster, database, surveys) !== undefined);
 }
 
 /** The connection string with which a standby reaches the primary. The password comes from ~/.pgpass. */

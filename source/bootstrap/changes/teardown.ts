@@ -149,7 +149,7 @@ function plan(
       // The watchers go last, so that they can report the teardown.
       ...(ofWatchers.length === 0 ? [] : [{host: monitor.host, argv: [], until: lockWasSeen}, ...ofWatchers]),
     ],
-    confirmation: name,
+    confirmation: 'teardown',
     usualSeconds: 10,
     budgetSeconds: 600,
   };

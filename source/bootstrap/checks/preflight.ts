@@ -102,6 +102,17 @@ function dockerChecks(
     ];
   return [
     passed(host, 'docker', title, docker.version),
+    ...(survey.isDockerDisabled
+      ? [
+          warned(
+            host,
+            'docker-at-boot',
+            'Docker starts at boot',
+            'docker.service is disabled, so the containers stay down after a reboot',
+            'type there: sudo systemctl enable docker.service',
+          ),
+        ]
+      : []),
     compose === undefined
       ? failedCheck(
           host,

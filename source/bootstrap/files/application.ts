@@ -9,13 +9,16 @@ import type {FreshSecrets} from './secrets.ts';
 /** The file on each host with the connection settings of the application, its password included; only its owner may read it. */
 export const applicationFileName = 'application.env';
 
+export const readerPrefix = 'reader-';
+
 /** The name of the connection settings file of a database. Each entry of `databases` has its own file. */
-export function applicationFileOf({database}: BootstrapSettings, {name}: ApplicationDatabase): string {
+export function applicationFileOf({database}: BootstrapSettings, {name, readsFor}: ApplicationDatabase): string {
+  if (readsFor !== undefined) return `${readerPrefix}${name}.env`;
   return name === database?.name ? applicationFileName : `application-${name}.env`;
 }
 
 export function isApplicationFile(name: string): boolean {
-  return /^application(-\w+)?\.env$/.test(name);
+  return /^(application(-\w+)?|reader-\w+)\.env$/.test(name);
 }
 
 /**
@@ -101,18 +104,45 @@ export function clusterUrl(
  * Creates the user, unless it exists, and the database. A database that belongs to a superuser, as pg_autoctl creates it, is given to the user. psql
  * reads this from its input, because it contains the verifier.
  */
-export function databaseScript({name, user}: ApplicationDatabase, verifier: string, locale: string): string {
-  const role = literal(user);
+export function databaseScript({name, user, readsFor}: ApplicationDatabase, verifier: string, locale: string): string {
+  if (readsFor !== undefined) return readerScript({name, user, owner: readsFor}, verifier);
   const database = literal(name);
   // template0 is used because template1 of an older cluster has the encoding SQL_ASCII.
   const create = `create database "${name}" template template0 encoding 'UTF8' locale ${literal(locale)} owner "${user}"`;
   const isSuperusers = 'datdba in (select oid from pg_roles where rolsuper)';
   return [
-    `select ${literal(`create role "${user}" login password ${literal(verifier)}`)} where not exists (select from pg_roles where rolname = ${role}) \\gexec`,
+    createUser(user, verifier),
     `select ${literal(create)} where not exists (select from pg_database where datname = ${database}) \\gexec`,
     `select ${literal(`alter database "${name}" owner to "${user}"`)} from pg_database where datname = ${database} and ${isSuperusers} \\gexec`,
     // A base backup starts with a spread checkpoint, which takes 0.1 s per dirty page. A new database has a thousand, so write them now.
     'checkpoint;',
+    '',
+  ].join('\n');
+}
+
+function createUser(user: string, verifier: string): string {
+  const create = `create role "${user}" login password ${literal(verifier)}`;
+  return `select ${literal(create)} where not exists (select from pg_roles where rolname = ${literal(user)}) \\gexec`;
+}
+
+/**
+ * Creates a user that reads what the owner has and will have, in one transaction. pg_read_all_data would be shorter, but includes pg_authid with the
+ * password hashes.
+ */
+function readerScript({name, user, owner}: {name: string; user: string; owner: string}, verifier: string): string {
+  const owned = `from pg_catalog.pg_class where relowner = ${literal(owner)}::regrole and relpersistence <> 't' and relkind in ('r', 'p', 'v', 'm', 'f', 'S')`;
+  const future = ['usage on schemas', 'select on tables', 'select on sequences'];
+  return [
+    `\\connect "${name}"`,
+    'begin;',
+    // The owner may have put functions and operators into its schemas, and this runs as a superuser.
+    'set local search_path = pg_catalog;',
+    createUser(user, verifier),
+    `grant connect on database "${name}" to "${user}";`,
+    ...future.map(what => `alter default privileges for role "${owner}" grant ${what} to "${user}";`),
+    `select format('grant usage on schema %I to "${user}"', nspname) from pg_namespace where nspowner = ${literal(owner)}::regrole or oid in (select relnamespace ${owned}) \\gexec`,
+    `select format('grant select on %s to "${user}"', oid::regclass) ${owned} \\gexec`,
+    'commit;',
     '',
   ].join('\n');
 }

@@ -69,6 +69,14 @@ export function databasesOf({database, databases = []}: BootstrapSettings): read
   return database === undefined ? databases : [database, ...databases];
 }
 
+/** The logins whose passwords pgaf keeps: the owner of each database, and then the readers. */
+export function loginsOf(settings: BootstrapSettings): readonly ApplicationDatabase[] {
+  const readers = databasesOf(settings).flatMap(({name, user, from, reader}) =>
+    reader === undefined ? [] : {name, user: reader, from, readsFor: user},
+  );
+  return [...databasesOf(settings), ...readers];
+}
+
 export type DesiredContainer = {
   host: string;
   /** The address at which the other VMs reach the container. */

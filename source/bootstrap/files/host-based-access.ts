@@ -1,7 +1,7 @@
 import {routerRole} from '../../cluster/readings/router-reading.ts';
 import {localSource} from '../../cluster/setup/open-rules.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
-import {type DesiredCluster, type DesiredContainer, databasesOf} from './desired-cluster.ts';
+import {type DesiredCluster, type DesiredContainer, loginsOf} from './desired-cluster.ts';
 import {receiveFunction} from './write-file.ts';
 
 const begin = '# begin: written by pgaf bootstrap';
@@ -74,7 +74,7 @@ function routerLines(
 
 /** The configured databases and their client networks. `samenet` covers only a node's own network, so those of the other VMs are added. */
 export function describedAccess({settings, access}: DesiredCluster): readonly ApplicationDatabase[] {
-  return databasesOf(settings).map(database =>
+  return loginsOf(settings).map(database =>
     database.from.includes('samenet')
       ? {...database, from: [...new Set([...database.from, ...(access?.networks ?? [])])]}
       : database,

@@ -8,7 +8,8 @@ import {
   applicationValue,
   newPasswordOf,
 } from '../files/application.ts';
-import {type DesiredCluster, type DesiredNode, databasesOf, folderOn, hostsOf} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredNode, folderOn, hostsOf, loginsOf} from '../files/desired-cluster.ts';
+import {accessIn, linesIn} from '../files/host-based-access.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {isToCome, type Part, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
@@ -29,7 +30,7 @@ export function databaseSteps(
   // Only a running server can tell whether existing data has the user, so that is planned once the server runs.
   const hasData = found.surveys.find(({host}) => host === primary.host)?.volumes.get(primary.container)?.hasData;
   if (server === undefined && (hasData === true || !isToCome(cluster, primary, found))) return {exists, steps};
-  for (const database of databasesOf(cluster.settings)) {
+  for (const database of loginsOf(cluster.settings)) {
     const hasUser = server?.roles.includes(database.user) === true;
     const kept = keptPassword(cluster, database, found.surveys);
     const password = kept ?? newPasswordOf(cluster.settings, database.user, fresh);
@@ -41,8 +42,16 @@ export function databaseSteps(
       steps.push(...files.steps);
     }
     const owner = server?.databases.get(database.name);
-    if (hasUser && owner !== undefined && !owner.isSuperuser)
-      exists.push(`database ${database.name} of ${owner.owner}`);
+    // A role may exist before it becomes the reader of this database. Its line in pg_hba.conf shows that it is one.
+    const isAdmitted = linesIn(server?.hba ?? '')
+      .map(accessIn)
+      .some(each => each?.name === database.name && each.user === database.user);
+    if (hasUser && owner !== undefined && !owner.isSuperuser && (database.readsFor === undefined || isAdmitted))
+      exists.push(
+        database.readsFor
+          ? `reader ${database.user} of ${database.name}`
+          : `database ${database.name} of ${owner.owner}`,
+      );
     else {
       const argv = psqlIn(dockerOn(found.docker, primary.host), primary, 'postgres');
       const later = server === undefined ? {} : {later: true};
@@ -57,7 +66,7 @@ export function applicationFileSteps(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
 ): readonly ApplicationFileStep[] {
-  return databasesOf(cluster.settings).flatMap(database => {
+  return loginsOf(cluster.settings).flatMap(database => {
     const kept = keptPassword(cluster, database, surveys);
     return kept === undefined ? [] : applicationFiles(cluster, database, surveys, kept).steps;
   });
@@ -105,7 +114,7 @@ export function keptPassword(
   const all = surveys.flatMap(({applications}) => [...applications.values()]);
   const texts = [
     ...[...own, ...all].filter(text => userIn(text) === database.user),
-    ...own.filter(text => databasesOf(settings).every(({user}) => user !== userIn(text))),
+    ...own.filter(text => loginsOf(settings).every(({user}) => user !== userIn(text))),
   ];
   return texts.flatMap(text => applicationPassword(text) ?? [])[0];
 }

@@ -84,7 +84,7 @@ function groupOf(step: BootstrapStep): string {
     case 'check-image':
       return `new image ${step.needs.image}`;
     case 'database':
-      return `database ${step.database.name}`;
+      return `database ${step.database.name} ${step.database.user}`;
     case 'image':
       return `image from ${step.from}`;
     case 'container':
@@ -146,6 +146,8 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
       return of.length === 0 ? `On ${hosts}: ${what}.` : `${what} of ${fewNames(of)}.`;
     }
     case 'database':
+      if (first.database.readsFor !== undefined)
+        return `Let the user ${first.database.user} read the database ${first.database.name}.`;
       return `Create the user ${first.database.user} and the database ${first.database.name}.`;
     case 'application':
       return `Write ${paths()} for the application on ${hosts}${first.keepsPassword ? ', with the same password' : ''}.`;

@@ -124,6 +124,8 @@ export function titleOf(step: BootstrapStep): string {
     case 'server':
       return `${step.host}: ${step.what}`;
     case 'database':
+      if (step.database.readsFor !== undefined)
+        return `${step.host}: let the user ${step.database.user} read the database ${step.database.name}`;
       return `${step.host}: create the user ${step.database.user} and the database ${step.database.name}${step.later ? '; nothing restarts' : ''}`;
     case 'application':
       return step.keepsPassword

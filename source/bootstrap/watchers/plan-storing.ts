@@ -7,6 +7,7 @@ import {
   type StoredConfiguration,
 } from '../../config/shared/stored-configuration.ts';
 import {duration} from '../../text/duration.ts';
+import {record} from '../../text/json.ts';
 import {fewNames} from '../../text/words.ts';
 import {failedCheck, type HostCheck, warned} from '../checks/host-check.ts';
 import {withPackages} from '../files/own-image.ts';
@@ -19,7 +20,7 @@ export type StoringPlan = {
   edited?: readonly string[];
 } & (
   | {kind: 'current' | 'store'; stored: ReadableConfiguration}
-  | {kind: 'stale'; own: SharedPart; stored: ReadableConfiguration}
+  | {kind: 'stale'; own: SharedPart; stored: ReadableConfiguration; hasOtherAlerts: boolean}
   | {kind: 'none'}
 );
 
@@ -77,9 +78,17 @@ export function planStoring(
     };
   const fault = whyStale(configuration, newest, now);
   if (newest !== undefined && fault !== undefined) {
-    const remedy = `replace it with ${newerFile(configuration)}, and repeat your change there`;
-    return {kind: 'stale', own, stored: newest, checks: [failedCheck(host, checkId, checkTitle, fault, remedy)]};
+    const remedy = `replace it with ${newerFile(configuration)}, and repeat your change there. If git is the authority for this file, write \`serial: false\``;
+    const hasOtherAlerts = hasOlderAlerts === true || keys.some(key => alertKey.test(key));
+    return {
+      kind: 'stale',
+      own,
+      stored: newest,
+      hasOtherAlerts,
+      checks: [failedCheck(host, checkId, checkTitle, fault, remedy)],
+    };
   }
+  const isAuthority = record(configuration.source?.entry).serial === false;
   const checks =
     newest === undefined || base !== undefined
       ? []
@@ -88,8 +97,8 @@ export function planStoring(
             host,
             checkId,
             checkTitle,
-            `this file has no serial, and replaces ${fewNames(keys)}: ${changesSince(newest, base, now)}`,
-            '`pgaf config init` fetches the newest configuration',
+            `this file has ${isAuthority ? '`serial: false`' : 'no serial'}, and replaces ${fewNames(keys)}: ${changesSince(newest, base, now)}`,
+            isAuthority ? 'make every change in this file' : '`pgaf config init` fetches the newest configuration',
           ),
         ];
   const edits = newest && {

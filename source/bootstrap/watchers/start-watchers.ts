@@ -4,7 +4,7 @@ import {dockerByHost} from '../../config/configuration.ts';
 import {testedReceiversVariable} from '../../config/receivers.ts';
 import {keyMark} from '../../config/watchers-key.ts';
 import {dockerOn} from '../../docker/container-command.ts';
-import {watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
+import {untestedFile, watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
 import {installArchive, surveyForInstallation} from '../../install/install-on-host.ts';
 import {archiveName} from '../../install/install-scripts.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
@@ -26,6 +26,7 @@ import {
   watcherConfiguration,
   watcherProgram,
   writeFilesScript,
+  writeScript,
 } from './watcher-files.ts';
 
 /** A watcher must not harm the node beside it. If the VM runs out of memory, the kernel kills the watcher first. */
@@ -85,6 +86,7 @@ export function startSteps(
     hosts: knownHosts(cluster, surveys),
     key: key.private,
     secrets,
+    isUntested: receivers.some(({isTested}) => !isTested),
   });
   const addresses = hostSurveys.flatMap(survey => survey.addresses);
   const authorize = ['sh', '-c', authorizeScript, 'authorize', keyMark(cluster)];
@@ -102,6 +104,10 @@ export function startSteps(
     if (tested.length < hashes.length)
       return [
         trial(host, messageTrial, skipped),
+        ...surveys.map(each => ({
+          ...step(each.host, 'tell its watcher', [...inVolume(each.host), 'sh', '-s']),
+          input: writeScript([[untestedFile, '']]),
+        })),
         ...surveys.map(each => testedReceiversStep(each.host, cluster.name, hashes)),
       ];
     const callsHeartbeat = kind === 'start' && hashes.length > 0 && configuration.heartbeat !== undefined;

@@ -6,7 +6,7 @@ import {portableReceivers} from '../../config/portable-receivers.ts';
 import {readSecret, type Secret, secretsOf, type Variables} from '../../config/receivers.ts';
 import {sharedBackup} from '../../config/shared/shared-part.ts';
 import {keyMark} from '../../config/watchers-key.ts';
-import {watcherBackups, watcherHome} from '../../docker/watcher/watcher-volume.ts';
+import {untestedFile, watcherBackups, watcherHome} from '../../docker/watcher/watcher-volume.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import {singleQuoted} from '../../text/quoting.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
@@ -97,11 +97,18 @@ export function hashOf(...parts: readonly unknown[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12);
 }
 
-type WatcherFiles = {configuration: string; hosts: string; key: string; secrets: readonly string[]};
+type WatcherFiles = {
+  configuration: string;
+  hosts: string;
+  key: string;
+  secrets: readonly string[];
+  isUntested: boolean;
+};
 
-export function writeFilesScript({configuration, hosts, key, secrets}: WatcherFiles): string {
+export function writeFilesScript({configuration, hosts, key, secrets, isUntested}: WatcherFiles): string {
   return writeScript([
     ...secrets.map((secret, index) => [`${folder}/secret-${index + 1}`, secret] as const),
+    [untestedFile, isUntested ? 'yes' : ''],
     [keyFile, key],
     [`${watcherHome}/.ssh/known_hosts`, hosts],
     [watcherProgram[2], configuration],

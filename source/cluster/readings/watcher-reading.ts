@@ -33,6 +33,8 @@ export type Lead = {
   /** Why it might not report an incident now. */
   flaw?: string | undefined;
   failingReceivers: readonly {name: string; why: string}[];
+  /** A receiver has not accepted the test alert of a bootstrap. */
+  isUntested?: boolean | undefined;
   outages?: Published | undefined;
 };
 

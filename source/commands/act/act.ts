@@ -30,6 +30,8 @@ export type ActOptions = {
   force: boolean;
   json: boolean;
   readOnly: boolean;
+  /** The action took long to prepare, so enter alone does not cancel it. */
+  isPrepared?: boolean;
 };
 
 /**
@@ -136,7 +138,11 @@ export async function confirmAndFollow(
   };
   if (refusal !== undefined) return refuse(refusal);
   if (action.tier !== 'read' && !options.yes) {
-    const answer = await confirmOnTerminal(confirmationOf(opened, first.snapshot.cluster));
+    const answer = await confirmOnTerminal(
+      confirmationOf(opened, first.snapshot.cluster),
+      undefined,
+      options.isPrepared,
+    );
     if (answer === 'nobody') {
       say([
         'pgaf: there is no terminal to confirm on; nothing was changed',

@@ -4,16 +4,25 @@ import type {AuditLine} from '../../audit/audit-line.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {exactDuration} from '../../text/duration.ts';
 
+/** One run of the audit log in one line. Only a run that did not succeed has its message. */
+export function auditSummary({line, ended}: AuditEntry): string {
+  const why = line.outcome === 'done' || line.message === null ? '' : `: ${line.message.split('\n')[0]}`;
+  return `${timeOf(line)}Z  ${line.title}${line.forced ? ', forced' : ''}, by ${whoOf(line)}: ${outcomeWords(line, ended)}${why}`;
+}
+
+function timeOf({at}: AuditLine): string {
+  return new Date(at).toISOString().replace('T', ' ').slice(0, 19);
+}
+
 /** Formats one run of the audit log as text: the time, the action, the operator, the result, and each command with its host. */
 export function auditText({line, ended}: AuditEntry): readonly string[] {
-  const {at, title, cluster, formation, forced, message} = line;
-  const time = new Date(at).toISOString().replace('T', ' ').slice(0, 19);
+  const {title, cluster, formation, forced, message} = line;
   const failed = line.checks.filter(check => check.result === 'fail');
   const run = line.steps.filter(step => line.event === 'begin' || !['waiting', 'skipped'].includes(step.state));
   // pgaf's own scripts would bury everything else. `--json` has them.
   const shortened = (word: string) => (line.action.startsWith('bootstrap') && word.includes('\n') ? '…' : word);
   return [
-    `${time}Z  ${title} in ${cluster}/${formation}${forced ? ', forced' : ''}, by ${whoOf(line)}`,
+    `${timeOf(line)}Z  ${title} in ${cluster}/${formation}${forced ? ', forced' : ''}, by ${whoOf(line)}`,
     `    ${outcomeWords(line, ended)}${message === null ? '' : `: ${message}`}`,
     ...(forced && line.event !== 'refused'
       ? failed.map(check => `    overrode a failed check: ${checkSentence(check)}`)

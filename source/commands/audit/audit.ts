@@ -11,7 +11,7 @@ import {openHost} from '../../ssh/keep-connected.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {CommandIo} from '../io/command-io.ts';
-import {auditText} from './audit-text.ts';
+import {auditSummary, auditText} from './audit-text.ts';
 import {auditFileOf} from './audit-writer.ts';
 
 const pollMs = 500;
@@ -19,7 +19,7 @@ const pollMs = 500;
 const pollsPerExchange = 10;
 const connectMs = 5000;
 
-type AuditOptions = {count: number; follow: boolean; json: boolean};
+type AuditOptions = {count: number; follow: boolean; json: boolean; details?: boolean};
 
 /** `pgaf audit`: the log of this machine, together with the copies on the VMs. */
 export async function auditCommand(
@@ -57,8 +57,10 @@ export async function audit(
   copies: readonly AuditCopy[] = [],
 ): Promise<number> {
   const print = (entries: readonly AuditEntry[]) => {
-    for (const entry of entries)
-      io.stdout(options.json ? `${jsonText(entry.line)}\n` : `${auditText(entry).map(safeLine).join('\n')}\n`);
+    for (const entry of entries) {
+      const lines = options.details ? auditText(entry) : [auditSummary(entry)];
+      io.stdout(`${options.json ? jsonText(entry.line) : lines.map(safeLine).join('\n')}\n`);
+    }
   };
   const reportBroken = (count: number) => {
     if (count > 0) io.stderr(`pgaf: cannot read ${count === 1 ? 'one line' : `${count} lines`} of ${file}\n`);

@@ -31,7 +31,7 @@ import {outcomeLine, type ProgressEntry} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
 import {waitForChecks, waitForLateHosts} from '../act/wait-for-checks.ts';
 import {configurationStatus, unreachableStatus} from '../command-line/exit-status.ts';
-import {isDemoFile} from '../demo/demo-access.ts';
+import {isDemoFile, unsimulatedBootstrap, unsimulatedChange} from '../demo/demo-access.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
 import {complain} from '../io/endings.ts';
@@ -70,6 +70,10 @@ export async function bootstrap(
   record: ActRecord,
 ): Promise<number> {
   const io: CommandIo = {...others, stderr: plain(stderr)};
+  const unsimulated = isDemoFile(given.config ?? '')
+    ? (unsimulatedChange(given, 'pgaf ') ?? unsimulatedBootstrap(configuration, given))
+    : undefined;
+  if (unsimulated !== undefined) return complain(unsimulated, configurationStatus, io);
   const unconnected = await workFor(configuration, given, line => io.stderr(`${line}\n`), io);
   if (!unconnected.ok) return complain(unconnected.problem, unconnected.status, io);
   const {cluster} = unconnected.value;

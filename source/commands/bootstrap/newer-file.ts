@@ -14,13 +14,18 @@ export async function offerNewerFile(
 ): Promise<void> {
   if (storing?.kind !== 'stale' || configuration.source === undefined) return;
   const {file} = configuration.source;
-  const {fileOf, beside} = secretsBeside(file, storing.stored);
+  const secrets = storing.hasOtherAlerts ? secretsBeside(file, storing.stored) : undefined;
   const read = await readTextFile(file, file);
   // The file may be opened through a link in another folder.
   const text = read.ok
-    ? newerText(read.value, storing.own, storing.stored, number => resolve(file, '..', fileOf(number)))
+    ? newerText(
+        read.value,
+        storing.own,
+        storing.stored,
+        secrets && (number => resolve(file, '..', secrets.fileOf(number))),
+      )
     : undefined;
-  const files = text === undefined ? undefined : [...beside, {file: newerFile(configuration), text}];
+  const files = text === undefined ? undefined : [...(secrets?.beside ?? []), {file: newerFile(configuration), text}];
   if (files?.every(each => replaceFileDurably(each.file, each.text) === undefined) !== true)
     warn(`pgaf cannot write ${newerFile(configuration)}. \`pgaf config init\` fetches the newer configuration.`);
 }

@@ -1,5 +1,5 @@
 import type {Action} from '../../actions/action.ts';
-import {openAction, refusalReason, refusedRun} from '../../actions/run/action-run.ts';
+import {confirmationOf, openAction, refusalReason, refusedRun} from '../../actions/run/action-run.ts';
 import {newestAnywhere} from '../../backup/work/every-backup.ts';
 import {type Copies, leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
@@ -39,7 +39,7 @@ type TeardownWork = {
 };
 
 /**
- * `pgaf teardown CLUSTER`: shows what would be deleted, asks for the cluster's name on the terminal (`--yes` uses the one on the command
+ * `pgaf teardown CLUSTER`: shows what would be deleted, asks for `CLUSTER/teardown` on the terminal (`--yes` takes the name on the command
  * line), and deletes the cluster. The exit status is 1 when something remains on an unreachable host.
  */
 export async function teardownCommand(
@@ -80,7 +80,7 @@ export async function teardownCommand(
     say(['pgaf: read-only: nothing was changed']);
     return refuse('read-only');
   }
-  const answer = options.yes ? 'yes' : await confirmOnTerminal(cluster.name);
+  const answer = options.yes ? 'yes' : await confirmOnTerminal(confirmationOf(opened, situation().snapshot.cluster));
   if (answer === 'nobody') {
     say(['pgaf: cannot ask for confirmation without a terminal: use --yes. Nothing was changed.']);
     return refused;

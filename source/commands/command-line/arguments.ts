@@ -1,4 +1,5 @@
 import meow, {type TypedFlags} from 'meow';
+import {commandsForWord} from '../../actions/other-words.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {errorText, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {
@@ -87,13 +88,14 @@ function parse<Own extends Options>(argv: readonly string[], own: Own) {
   return meow({importMeta: import.meta, pkg: {name: 'pgaf'}, autoHelp: false, autoVersion: false, argv, flags});
 }
 
-/** The error for an unknown command. It suggests the closest one, or those that contain the word: `pgaf stop` may mean `pgaf container stop`. */
+/** The error for an unknown command. It suggests what the word means in other tools, the closest command, or those that contain the word: `pgaf stop` may mean `pgaf container stop`. */
 export function unknownCommand(words: readonly string[]): Problem {
   const names = [...new Set(commandList.map(entry => fixedWords(entry.usage).join(' ')))];
   const close = closestWord(words.join(' '), names);
   const [first = ''] = words;
   const having = first.length < 3 ? [] : names.filter(name => name.split(' ').some(word => word.startsWith(first)));
-  const meant = (close === undefined ? having : [close]).map(name => `pgaf ${name}`);
+  const other = commandsForWord(first);
+  const meant = (other.length > 0 ? other : close === undefined ? having : [close]).map(name => `pgaf ${name}`);
   return wrongUsage(`there is no command "${words.join(' ')}"`, didYouMean(meant)).problem;
 }
 

@@ -26,7 +26,7 @@ export const changeVerbs = {
     ['pgaf apply --dry-run', 'see what differs, and change nothing'],
     ['pgaf apply --rolling', 'also what needs new containers, such as another image'],
   ),
-  update: verb('update', 'build or pull the image afresh, and give it to one container after the other', {}, [
+  update: verb('update', 'give one container after the other a fresh image, and update pgaf on the VMs', {}, [
     'pgaf update',
   ]),
   restore: verb(

@@ -152,10 +152,14 @@ export const commands = {
     exits: exitMeanings.serve,
   },
   explain: {
-    usage: 'explain [CODE...]',
-    help: 'explain a code such as R05: what it means, and what to do',
+    usage: 'explain [CODE...|TEXT]',
+    help: 'explain a code such as R05, or an error message: what it means, and what to do',
     options: {},
-    examples: [['pgaf explain R05'], ['pgaf explain', 'list all codes']],
+    examples: [
+      ['pgaf explain R05'],
+      ['pgaf explain "WAL segment has already been removed"'],
+      ['pgaf explain', 'list all codes'],
+    ],
     exits: exitMeanings.printed,
   },
   events: {
@@ -173,10 +177,13 @@ export const commands = {
     exits: exitMeanings.sessions,
   },
   connect: {
-    usage: 'connect [FRAMEWORK] [--database NAME] [--all] [--show-password] [--router] [--pool] [--json]',
+    usage:
+      'connect [FRAMEWORK] [--database NAME] [--reader] [--all] [--show-password] [--router] [--pool] [--tunnel] [--json]',
     help: 'print the one setting, with its password, that an application needs to connect',
     options: {
       database: text('NAME', 'the database of an application other than the first'),
+      reader: toggle("the database's read-only login, instead of the application's"),
+      tunnel: toggle('open a port on this machine that leads to the primary over SSH, until ctrl-C'),
       all: toggle('show every URL, the variables, and where the data is'),
       showPassword: toggle("show all that, with the password of the application's user"),
       router: toggle("write a router for the application's machine into the directory CLUSTER-router"),
@@ -184,9 +191,9 @@ export const commands = {
       json,
     },
     examples: [
-      ['pgaf connect', 'asks for the framework or language'],
       ['pgaf connect django', 'or rails, spring, node, python, psql, ...'],
       ['pgaf connect --router', 'one address for any driver'],
+      ['pgaf connect --tunnel', 'for DBeaver or a migration on this machine'],
     ],
     exits: exitMeanings.connect,
   },
@@ -204,10 +211,10 @@ export const commands = {
     exits: exitMeanings.logs,
   },
   audit: {
-    usage: 'audit [-n N] [-f] [--json]',
+    usage: 'audit [-n N] [-f] [--details] [--json]',
     help: 'show what was done to the cluster, by whom, and how it ended',
-    options: {count, follow, json},
-    examples: [['pgaf audit -n 50']],
+    options: {count, follow, details: toggle('also show the result and the commands of each action'), json},
+    examples: [['pgaf audit -n 50'], ['pgaf audit -n 1 --details', 'the commands of the last action']],
     exits: exitMeanings.audit,
   },
   'backup list': {

@@ -57,6 +57,7 @@ export type ConsoleOptions = {
   player?: ConsoleEnvironment['player'];
   /** Prompt commands in addition to the console's own. */
   commands?: readonly PromptCommand[];
+  moreKeys?: ConsoleEnvironment['moreKeys'];
   /** Switches to the other clusters of the configuration; absent when there is only one cluster. */
   clusters?: OtherClusters;
   /** Called when the console is on the screen. */
@@ -147,6 +148,7 @@ export async function openConsole(
     record: run => options.record(run),
     recordExec: options.recordExec,
     share: options.share,
+    moreKeys: options.moreKeys,
     ...(options.player === undefined ? {} : {player: options.player}),
     commands: [
       ...(options.commands ?? []),

@@ -17,6 +17,7 @@ import {adaptersOn, type BootstrapOrder, workFor} from '../bootstrap/bootstrap-w
 import {offerNewerFile} from '../bootstrap/newer-file.ts';
 import {recoveryAction} from '../bootstrap/recovery-order.ts';
 import {proposeTeardown} from '../bootstrap/teardown.ts';
+import {unsimulatedChange} from '../demo/demo-access.ts';
 
 /** What a change needs of the program. */
 export type ChangeProgram = {
@@ -39,8 +40,8 @@ export async function prepareChange(
     return bad('configuration', 'the console cannot ask for the new password', {
       remedy: 'write new or the name of a file, or type in a shell: pgaf change-application-password ask',
     });
-  if (order.recover && program.isSimulated)
-    return bad('configuration', 'a simulated cluster has no files to recover from: bring the machine back');
+  const unsimulated = program.isSimulated ? unsimulatedChange(order, ':') : undefined;
+  if (unsimulated !== undefined) return {ok: false, problem: unsimulated};
   const read = await presentConfiguration(preparing, program);
   if (!read.ok) return read;
   const configuration = read.value;

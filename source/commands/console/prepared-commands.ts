@@ -9,6 +9,7 @@ import {changeVerbs, isChangeVerb, verbOptions} from '../command-line/change-ver
 import {commands} from '../command-line/command-list.ts';
 import {commonOptions, type Options} from '../command-line/options.ts';
 import {upgradeCommand} from '../command-line/upgrade-command.ts';
+import {needsRealCluster} from '../demo/demo-access.ts';
 import type {ChangeProgram} from './prepare-change.ts';
 
 /** The commands of the console that look at the hosts before they ask: the bootstrap, its changes, and the backup. Their code is loaded on first use. */
@@ -42,7 +43,7 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       usage: upgradeCommand.usage,
       help: 'move the cluster to a newer major version of PostgreSQL',
       async prepare(words, preparing) {
-        if (program.isSimulated) return bad('configuration', 'a simulated cluster has no data to upgrade');
+        if (program.isSimulated) return needsRealCluster(':upgrade');
         const read = readWords(['upgrade', ...words], upgradeCommand, upgradeCommand.options);
         const order = read.ok ? (await import('../upgrade/upgrade-order.ts')).upgradeOrder(read.value.flags) : read;
         if (!order.ok) return order;
@@ -58,7 +59,7 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       async prepare(words, {cluster, ask}) {
         const problem = mistakenBackupWord(words[0]);
         if (problem !== undefined) return {ok: false, problem};
-        if (program.isSimulated) return bad('configuration', 'a simulated cluster has no data to back up');
+        if (program.isSimulated) return needsRealCluster(':backup');
         if (words[0] === 'list' || words[0] === 'try')
           return bad('configuration', `the console cannot do that: type pgaf backup ${words[0]} in a shell`);
         const read = readWords(['backup', ...words], commands.backup, commands.backup.options);

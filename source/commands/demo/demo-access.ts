@@ -5,6 +5,7 @@ import type {ClusterConfiguration, HostConfiguration} from '../../config/configu
 import {hasEnded, isKeyFolder} from '../../config/demo-folder.ts';
 import {bad, type Problem} from '../../outcome/outcome.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
+import type {BootstrapOrder} from '../bootstrap/bootstrap-work.ts';
 
 /** How a second terminal reaches a simulated cluster. */
 export type DemoAccess = {
@@ -28,8 +29,30 @@ export function writeAccess(folder: string, cluster: ClusterConfiguration, progr
   return {file, command: pastedCommand([command])};
 }
 
-/** The commands that read the files of PostgreSQL. */
-const needData: readonly string[] = ['undo', 'upgrade', 'backup', 'archive list', 'archive backup', 'archive try'];
+/** The commands that need the files of PostgreSQL, recordings or a real shell. */
+const needReal: readonly string[] = [
+  ...['undo', 'upgrade', 'backup', 'backup list', 'backup try', 'archive list', 'archive backup', 'archive try'],
+  ...['replay', 'install-on', 'connect --tunnel'],
+];
+
+export function needsRealCluster(command: string): {ok: false; problem: Problem} {
+  return bad('configuration', `${command} needs a real cluster: a simulated one has no data and no real programs`);
+}
+
+/** Refuses a change whose scripts the simulated VMs cannot run. `before` is what the user types before a command. */
+export function unsimulatedChange(order: BootstrapOrder, before: string): Problem | undefined {
+  const verbs = {
+    recover: order.recover,
+    update: order.update,
+    restore: order.restore,
+    'change-passwords': order.rotatePasswords,
+    'enable-tls': order.ssl,
+    'replace-node': order.replace,
+    'rebuild-monitor': order.rebuildMonitor,
+  };
+  const [verb] = Object.entries(verbs).find(([, isAsked]) => isAsked) ?? [];
+  return verb === undefined ? undefined : needsRealCluster(`${before}${order.purpose?.verb ?? verb}`).problem;
+}
 
 /** Whether `pgaf demo` or `pgaf drill` has written a configuration file. */
 export function isDemoFile(file: string): boolean {
@@ -49,8 +72,7 @@ export function enterDemo(file: string, environment: Environment, command?: stri
       remedy: 'start another one with `pgaf demo`, and type :config there',
     }).problem;
   }
-  if (needData.includes(command ?? ''))
-    return bad('configuration', `pgaf ${command} needs a real cluster: a simulated one has no data`).problem;
+  if (needReal.includes(command ?? '')) return needsRealCluster(`pgaf ${command}`).problem;
   Object.assign(environment, keptBeside(folder));
   return undefined;
 }
@@ -94,4 +116,12 @@ function hostLines({name, ssh, node, monitor}: HostConfiguration): readonly stri
     ...place('node', node),
     ...place('monitor', monitor),
   ];
+}
+
+/** pgaf did not create the cluster that a demo starts with. Only the empty VMs have a database in their configuration. */
+export function unsimulatedBootstrap({bootstrap}: ClusterConfiguration, order: BootstrapOrder): Problem | undefined {
+  return bootstrap.database === undefined && order.teardown === undefined
+    ? bad('configuration', `this command needs a real cluster, or the empty VMs of \`pgaf demo --scenario bare\``)
+        .problem
+    : undefined;
 }

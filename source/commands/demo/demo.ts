@@ -9,39 +9,57 @@ import {type ConsoleOptions, consoleCommand} from '../console/console.ts';
 import {type DemoAccess, keptBeside, writeAccess} from './demo-access.ts';
 import {type DemoCluster, demoCommands} from './demo-commands.ts';
 import {findScenario} from './find-scenario.ts';
+import {openTour} from './tour.ts';
 
 /** The command-line options for the simulated cluster. */
-export type DemoOptions = Flags<'drill'> & {nodes: number; scenario?: string | undefined};
+export type DemoOptions = Flags<'drill'> & {nodes: number; scenario?: string | undefined; hasNoOptions?: boolean};
 
 /** `pgaf demo`: opens the console on a simulated cluster, and resolves with the exit status. `program` is the file that runs as `pgaf`. */
 export async function demo(options: DemoOptions, program: URL): Promise<Outcome<number>> {
   const scenario = await findScenario(options.scenario ?? 'healthy');
-  if (!scenario.ok) return scenario;
+  return scenario.ok ? showScenario(options, scenario.value, program) : scenario;
+}
+
+async function showScenario(options: DemoOptions, scenario: Scenario, program: URL): Promise<Outcome<number>> {
   // The clock of a scenario starts when the console has seen the cluster, so that a slow machine does not miss the first fault.
-  const isHeld = !options.step && scenario.value.steps.length > 0;
-  const opened = await openCluster({...options, step: options.step || isHeld}, scenario.value, false, program);
+  const isHeld = !options.step && scenario.steps.length > 0;
+  const opened = await openCluster({...options, step: options.step || isHeld}, scenario, false, program);
   if (!opened.ok) return opened;
   const cluster = opened.value;
+  const replaced = Promise.withResolvers<void>();
+  let next: Scenario | undefined;
+  const tour =
+    options.scenario === undefined && !options.step
+      ? openTour(cluster, chosen => {
+          next = chosen;
+          replaced.resolve();
+        })
+      : undefined;
+  let status: number;
   try {
-    const status = await consoleCommand(cluster.configuration, {
+    const left = await consoleCommand(cluster.configuration, {
       ...options,
       ...recorded(cluster),
       commands: demoCommands(cluster),
+      moreKeys: tour?.keys,
       time: cluster.time,
       pastCurves: () => cluster.past,
-      ended: cluster.died,
+      ended: Promise.race([cluster.died, replaced.promise]),
       opened(running) {
-        running.notify(firstWords(options, scenario.value, cluster.access), 'info', {stays: true});
+        if (tour === undefined) running.notify(firstWords(options, scenario, cluster.access), 'info', {stays: true});
+        else tour.begin(running, options.hasNoOptions === true);
         if (isHeld) void running.awaitSnapshot(isSettled, firstLookMs).then(() => startTime(cluster));
         cluster.listen(message => {
           if (message.say === 'notice') running.notify(message.text, message.tone);
         });
       },
     });
-    return good(await statusAfter(cluster, status));
+    status = await statusAfter(cluster, left);
   } finally {
+    tour?.end();
     await cluster.close();
   }
+  return next === undefined ? good(status) : showScenario({...options, scenario: next.name}, next, program);
 }
 
 const firstLookMs = 30_000;
@@ -84,6 +102,7 @@ export async function openCluster(
     drill,
     paused: step,
     isLively: !drill,
+    failover: drill ? 'standard' : 'quick',
     startAt: Date.now(),
     nodesPerGroup: nodes / groups,
   });

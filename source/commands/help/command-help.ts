@@ -1,8 +1,9 @@
 import {wrapText} from '../../terminal/width.ts';
-import {type CommandEntry, commandList, commandsCalled} from '../command-line/command-list.ts';
+import {type CommandEntry, commandList, commandsCalled, fixedWords} from '../command-line/command-list.ts';
 import {commonOptions, typedAs} from '../command-line/options.ts';
 import {mostLiteral, partsOf} from '../completion/complete.ts';
 import {commandName, type HelpSection, noteOnActions, type Row, sectionText, typedOption} from './help.ts';
+import {similarCommands} from './similar-commands.ts';
 
 /** Help has to fit the smallest usual terminal. */
 const columns = 80;
@@ -23,6 +24,7 @@ export function commandHelp(entries: readonly CommandEntry[]): string {
   const sections: readonly HelpSection[] = [
     {title: 'Options', rows: [...new Map(entries.flatMap(optionRows))], note: noteOnOptions},
     {title: 'Examples', rows: examples},
+    ...similarSections(entries),
     ...exitSections(entries),
   ];
   return [usageText(entries), ...sections.map(section => sectionText(section, columns))].join('\n\n');
@@ -60,6 +62,16 @@ function optionRows({options}: CommandEntry): readonly Row[] {
 }
 
 const noteOnOptions = `Every command takes ${Object.entries(commonOptions).map(typedAs).join(', ')}: see pgaf help all.`;
+
+function similarSections(entries: readonly CommandEntry[]): readonly HelpSection[] {
+  const names = entries.map(({usage}) => fixedWords(usage).join(' '));
+  return similarCommands
+    .filter(group => names.some(name => Object.hasOwn(group, name)))
+    .map(group => ({
+      title: 'Which command?',
+      rows: Object.entries(group).map(([name, situation]): Row => [`pgaf ${name}`, situation]),
+    }));
+}
 
 function exitSections(entries: readonly CommandEntry[]): readonly HelpSection[] {
   const groups = [...Map.groupBy(entries, ({exits}) => exits)];

@@ -10,7 +10,7 @@ export function manPage(version: string): string {
   return [
     `.TH PGAF 1 "" "${escaped(`pgaf ${version}`)}" "User Commands"`,
     '.SH NAME',
-    'pgaf \\- terminal console for a PostgreSQL cluster run by pg_auto_failover in Docker',
+    'pgaf \\- create and operate a highly available PostgreSQL cluster on three VMs',
     ...['.SH SYNOPSIS', '.B pgaf', '[\\fICOMMAND\\fR] [\\fIOPTION\\fR]...'],
     ...['.SH DESCRIPTION', ...description.map(escaped)],
     ...[...commandHelpSections(exits), {title: 'Examples', rows: examples, note: undefined}].flatMap(

@@ -1,32 +1,33 @@
-/** What people want to do, and the commands for it. A test checks that each of them exists. */
-export const commandGroups: readonly (readonly [purpose: string, commands: readonly string[]])[] = [
-  ['Try it', ['demo', 'drill']],
-  ['Begin', ['config init', 'config check', 'bootstrap', 'connect']],
-  ['What is wrong?', ['status', 'triage', 'repair', 'explain', 'logs', 'sessions']],
-  ['What has happened?', ['events', 'audit', 'report', 'replay']],
-  ['Change the primary', ['switchover', 'promote', 'failover']],
-  ['Work on a node', ['maintenance', 'restart', 'rolling-restart', 'reclone', 'container']],
-  ['Look inside', ['psql', 'shell', 'autoctl', 'exec']],
-  ['Change the cluster', ['apply', 'add-node', 'replace-node', 'drop', 'move-monitor', 'recover']],
-  ['Stay current', ['update', 'upgrade']],
-  ['Secure it', ['change-passwords', 'change-application-password', 'enable-tls']],
-  ['Keep the data', ['backup', 'backup try', 'archive', 'undo', 'restore']],
-  ['Get alerts', ['serve', 'install-on']],
-  ['Stop or delete it', ['cold', 'teardown']],
+/** Situations, and the commands for them. A test checks that each of them exists. */
+export const commandGroups: readonly (readonly [situation: string, commands: readonly string[]])[] = [
+  ['Try it on a simulated cluster', ['demo', 'drill']],
+  ['Create a cluster, or find an existing one', ['config init', 'bootstrap']],
+  ['Connect an application or a laptop', ['connect', 'psql']],
+  ['What is wrong? What does this error mean?', ['status', 'triage', 'explain']],
+  ['Run the fix that triage proposes', ['repair']],
+  ['Who blocks whom? What do the logs say?', ['sessions', 'logs']],
+  ['What has happened, and who did it?', ['events', 'audit', 'report', 'replay']],
+  ['Move a healthy primary, or replace a sick one', ['switchover', 'failover']],
+  ['Patch or reboot one VM, or all in turn', ['outage', 'rolling-restart']],
+  ['A standby is broken: copy its data again', ['reclone']],
+  ['A new VM takes the place of a lost one', ['replace-node']],
+  ["The monitor's VM is lost, or two VMs are", ['recover']],
+  ['A DROP, DELETE or UPDATE destroyed data', ['undo']],
+  ['Take a backup, or create the cluster from one', ['backup', 'restore']],
+  ['Change a parameter, a node or the passwords', ['apply', 'add-node', 'change-passwords']],
+  ['A minor, or a major version of PostgreSQL', ['update', 'upgrade']],
+  ['Stop the cluster, or delete it with its data', ['cold stop', 'teardown']],
 ];
 
 /** The text of `pgaf --help`. It fits one screen of 80 columns and 24 rows. */
 export function shortHelp(): string {
   return [
-    'pgaf watches and repairs a PostgreSQL cluster that pg_auto_failover runs.',
+    'pgaf creates and operates a highly available PostgreSQL cluster on three VMs.',
+    'Alone, it opens the console. A command that changes something asks first.',
     '',
-    '  pgaf                 open the console; ? shows its keys',
-    '  pgaf COMMAND         a command that changes something asks first',
+    ...commandGroups.map(([situation, commands]) => `${situation.padEnd(47)}${commands.join(', ')}`),
     '',
-    ...commandGroups.map(([purpose, commands]) => `${purpose.padEnd(20)}${commands.join(', ')}`),
-    '',
-    '  pgaf help COMMAND    its options, examples and exit statuses',
-    '  pgaf help all        all commands and options',
-    '  --config FILE, --cluster NAME and --read-only work with every command.',
+    'pgaf help COMMAND   its options and examples, and commands that are like it',
+    'pgaf help all       all commands, and options such as --config and --read-only',
   ].join('\n');
 }

@@ -10,19 +10,23 @@ const armMs = 300;
 
 /**
  * Asks the user to type `expected` on the controlling terminal; the default is no. Keys that were pressed before the prompt appeared, and pasted text,
- * do not confirm.
+ * do not confirm. With `hasNoDefault`, an empty answer repeats the question.
  */
 export async function confirmOnTerminal(
   expected: string,
   open: () => LineDialog | undefined = openControllingTerminal,
+  hasNoDefault = false,
 ): Promise<Confirmation> {
   const dialog = open();
   if (dialog === undefined) return 'nobody';
   try {
     await dialog.forgetTyped(armMs);
     const prompt =
-      expected === 'y' ? 'Start it? [y/N] ' : `Type ${safeLine(expected)} to start it; anything else cancels: `;
-    const answer = await dialog.question(prompt, {typed: true});
+      expected === 'y'
+        ? `Start it? [y/${hasNoDefault ? 'n' : 'N'}] `
+        : `Type ${safeLine(expected)} to start it; anything else cancels: `;
+    let answer = await dialog.question(prompt, {typed: true});
+    while (hasNoDefault && answer?.trim() === '') answer = await dialog.question(prompt, {typed: true});
     if (answer === undefined) return 'no';
     return (expected === 'y' ? isYes(answer) : answer.trim() === expected) ? 'yes' : 'no';
   } finally {

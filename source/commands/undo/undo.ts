@@ -71,7 +71,13 @@ export async function undoCommand(
       return {lines: [], status: 0};
     return {action: copy.value.action(choice)};
   };
-  return act(cluster, {choose, end: async () => undo?.close(), onlyLooks: options.list}, options, io, record);
+  return act(
+    cluster,
+    {choose, end: async () => undo?.close(), onlyLooks: options.list},
+    {...options, isPrepared: true},
+    io,
+    record,
+  );
 }
 
 function askedFor(

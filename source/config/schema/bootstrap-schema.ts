@@ -115,6 +115,12 @@ export function bootstrapSchema() {
         '`failover` sets this parameter too. Write it there: `failover: {preset: quick, wal_sender_timeout: SECONDS}`',
     })
     .superRefine(({database: first, databases = []}, context) => {
+      const all = [first, ...databases];
+      for (const [index, each] of all.entries()) {
+        if (each?.reader === undefined || all.every(other => other?.user !== each.reader)) continue;
+        const path = index === 0 ? ['database', 'reader'] : ['databases', index - 1, 'reader'];
+        context.addIssue({code: 'custom', path, message: 'expected a user that owns no database'});
+      }
       for (const [index, {name}] of databases.entries()) {
         if (![first, ...databases.slice(0, index)].some(each => each?.name === name)) continue;
         context.addIssue({
@@ -147,6 +153,9 @@ function database() {
   return z.strictObject({
     name: name().describe('Name of the database.'),
     user: name().describe('Its owner; the application connects as this user.'),
+    reader: name()
+      .exactOptional()
+      .describe("A further user that may only read the owner's tables, also future ones: `pgaf connect --reader`."),
     from: z
       .array(addressText(from => causeOf(parseAddress(from))))
       .min(1)

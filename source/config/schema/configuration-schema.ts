@@ -59,11 +59,10 @@ function cluster() {
   return z.strictObject({
     name: z.string().min(1).describe('The name of the cluster, in the header and for --cluster.'),
     serial: z
-      .int()
-      .min(1)
+      .union([z.int().min(1), z.literal(false)], {error: 'expected a whole number from 1, or false'})
       .optional()
       .describe(
-        'The revision on the VMs that this file is based on. `pgaf apply` writes it, and refuses a stale file.',
+        'The revision on the VMs that this file is based on. `pgaf apply` writes it, and refuses a stale file. `false`: this file, as in git, always replaces the one on the VMs.',
       ),
     environment: z
       .string()

@@ -1,5 +1,15 @@
 import {basename} from 'node:path';
-import {type Document, isMap, isScalar, isSeq, parseDocument, stringify, type YAMLMap} from 'yaml';
+import {
+  type Document,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  parseDocument,
+  stringify,
+  type YAMLMap,
+} from 'yaml';
 import {record} from '../../text/json.ts';
 import {parseConfiguration} from '../parsing/parse-configuration.ts';
 import type {ClusterEntry, HostEntry} from '../schema/configuration-schema.ts';
@@ -52,10 +62,11 @@ export function entryIn(text: string, name: string): ClusterEntry | undefined {
   return entry && {...entry, notify: entry.notify ?? notify};
 }
 
-/** The text with another `serial`, and no other change. Undefined if it is not clear where to write it. */
+/** The text with another `serial`, and no other change. `serial: false` stays. Undefined if it is not clear where to write it. */
 export function withSerial(text: string, name: string, serial: number): string | undefined {
   const cluster = clusterIn(parseDocument(text), name);
   const present = cluster?.get('serial', true);
+  if (isScalar(present) && present.value === false) return text;
   const second = cluster?.items[1]?.key;
   const [from, to] = (isScalar(present) ? present.range : isScalar(second) ? second.range : undefined) ?? [];
   if (from === undefined) return undefined;
@@ -67,45 +78,67 @@ export function withSerial(text: string, name: string, serial: number): string |
   return entryIn(changed.replace(/^\ufeff/, ''), name)?.serial === serial ? changed : undefined;
 }
 
-/** A user's file with the shared keys of a newer revision. `own` is its present shared part. Comments, logins and local commands stay. */
+/**
+ * A user's file with the shared keys of a newer revision. `own` is its present shared part. Only what differs is rewritten, where it stands. `fileOf`
+ * is undefined if the file has the alerts of that revision, with the same secrets.
+ */
 export function newerText(
   text: string,
   own: SharedPart,
   newer: ReadableConfiguration,
-  fileOf: SecretFile,
+  fileOf: SecretFile | undefined,
 ): string | undefined {
   const document = parseDocument(text);
   const [cluster, entry] = [clusterIn(document, own.name), entryIn(text, own.name)];
   if (cluster === undefined || entry === undefined) return undefined;
   const {heartbeat, notify, hosts, ...rest} = sharedPart(newer.shared, fileOf);
-  const commands = entry.notify?.filter(({command}) => command !== undefined) ?? [];
+  const listed = cluster.get('hosts');
+  const keptHost = (host: HostEntry) =>
+    isSeq(listed) && own.hosts.some(each => differingKeys(each, host).length === 0)
+      ? listed.items[entry.hosts.findIndex(({name}) => name === host.name)]
+      : undefined;
   const wanted = {
     ...rest,
     serial: newer.serial,
-    notify: [...(notify ?? []), ...commands],
-    hosts: hosts.map(host => withOwnLogin(host, entry, own, newer)),
+    hosts: hosts.map(host => keptHost(host) ?? withOwnLogin(host, entry, own, newer)),
   };
-  const paths = [
-    ...differingKeys({...own, heartbeat: undefined}, {...newer.shared, heartbeat: undefined}),
-    ['serial'],
-    ...(notify === undefined ? [] : [['notify']]),
-  ];
-  for (const path of paths) {
+  const write = (parent: Pick<YAMLMap, 'getIn' | 'setIn' | 'deleteIn'>, place: readonly string[], value: unknown) => {
+    if (value === undefined) return void parent.deleteIn(place);
+    const [before, node] = [parent.getIn(place, true), document.createNode(value, {aliasDuplicateObjects: false})];
+    if (isNode(before)) Object.assign(node, {comment: before.comment, commentBefore: before.commentBefore});
+    if (isCollection(before) && isCollection(node)) node.flow = before.flow === true;
+    parent.setIn(place, node);
+  };
+  const noAlerts = {heartbeat: undefined, notify: undefined};
+  for (const path of [...differingKeys({...own, ...noAlerts}, {...newer.shared, ...noAlerts}), ['serial']]) {
     // An alias may be shared with another cluster, so it is replaced as a whole.
     const depth = path.findIndex((_, index) => !isMap(cluster.getIn(path.slice(0, index + 1))));
     const place = depth < 0 ? path : path.slice(0, depth + 1);
-    const value = place.reduce<unknown>((within, key) => record(within)[key], wanted);
-    if (value === undefined) cluster.deleteIn(place);
-    else cluster.setIn(place, document.createNode(value, {aliasDuplicateObjects: false}));
+    write(
+      cluster,
+      place,
+      place.reduce<unknown>((within, key) => record(within)[key], wanted),
+    );
   }
-  if (heartbeat !== undefined) document.set('heartbeat', heartbeat);
-  else if (own.heartbeat !== undefined) document.delete('heartbeat');
+  if (fileOf !== undefined) {
+    const commands = entry.notify?.filter(({command}) => command !== undefined) ?? [];
+    const isCommon = !cluster.has('notify') && document.has('notify') && !hasOtherHeirs(document, cluster);
+    if (notify !== undefined || own.notify !== undefined)
+      write(isCommon ? document : cluster, ['notify'], [...(notify ?? []), ...commands]);
+    if (heartbeat !== undefined || own.heartbeat !== undefined) write(document, ['heartbeat'], heartbeat);
+  }
   try {
     return document.toString({lineWidth: 0, flowCollectionPadding: false});
   } catch {
     // A replaced value had an anchor that the file still needs.
     return undefined;
   }
+}
+
+/** Whether another cluster takes the `notify` at the top of the file. */
+function hasOtherHeirs(document: Document, cluster: YAMLMap): boolean {
+  const clusters = document.get('clusters');
+  return isSeq(clusters) && clusters.items.some(each => each !== cluster && !(isMap(each) && each.has('notify')));
 }
 
 /** A VM that is new to this file is reached like its first host. One that has moved is reached at its new address. */

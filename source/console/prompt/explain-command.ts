@@ -1,4 +1,5 @@
 import {codeNamed, explainedCodes} from '../../cluster/codes/codes.ts';
+import {codesForText} from '../../cluster/codes/error-texts.ts';
 import {codeListLines, explanationLines} from '../../cluster/codes/explanation.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
@@ -7,20 +8,29 @@ import type {PromptCommand} from './prompt.ts';
 /** The `:explain CODE` command: shows what a finding's code means and what to do. Without a code, it lists all codes. */
 export const explainCommand: PromptCommand = {
   name: 'explain',
-  parameters: '[CODE]',
-  help: 'explain a code such as R05: what it means, and what to do',
+  parameters: '[CODE|TEXT...]',
+  help: 'explain a code such as R05, or an error message',
   complete: before => (before.length === 0 ? explainedCodes.map(({code}) => code) : []),
-  run([code]) {
-    if (code === undefined) return good({page: {title: 'Codes', lines: codeListLines()}});
-    const page = explanationPage(code, ':explain');
+  run(words) {
+    if (words.length === 0) return good({page: {title: 'Codes', lines: codeListLines()}});
+    const page = explanationPage(words.join(' '), ':explain');
     return page.ok ? good({page: page.value}) : page;
   },
 };
 
-/** The explanation of one finding code. `command` is the command that lists all codes, for the error message. */
+/** The explanation of one finding code, or of an error message. `command` is the command that lists all codes, for the error message. */
 export function explanationPage(typed: string, command: string): Outcome<{title: string; lines: readonly string[]}> {
-  const code = codeNamed(typed);
-  if (code !== undefined) return good({title: `${code.code}: ${code.name}`, lines: explanationLines(code)});
+  const isText = /\s/.test(typed.trim());
+  const [code, ...others] = isText ? codesForText(typed) : [codeNamed(typed)];
+  if (code !== undefined) {
+    const more = others.slice(0, 5).flatMap(each => (each ? `-  ${command} ${each.code}: ${each.name}` : []));
+    const lines = [...explanationLines(code), ...(more.length === 0 ? [] : ['', 'It can also be', ...more])];
+    return good({title: `${code.code}: ${code.name}`, lines});
+  }
+  if (isText)
+    return bad('configuration', 'pgaf knows no such message', {
+      remedy: 'try fewer words of it, or look at the cluster itself: pgaf triage',
+    });
   const near = nearCodes(typed);
   const remedy = near.length === 0 ? `${command} lists the codes` : `did you mean ${near.join(', ')}?`;
   return bad('configuration', `there is no code ${typed}`, {remedy});

@@ -1,3 +1,4 @@
+import {commandsForWord} from '../../actions/other-words.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {commandWords} from '../../exec/command-words.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
@@ -51,10 +52,9 @@ export function readLine(
   const [name = '', ...words] = promptWords(line);
   const command = commandNamed(name, commands);
   if (command === undefined) {
-    const close = closestWord(
-      name,
-      commands.map(each => each.name),
-    );
+    const names = commands.map(each => each.name);
+    const close =
+      commandsForWord(name).find(each => names.includes(each.split(' ')[0] ?? '')) ?? closestWord(name, names);
     const meant = close === undefined ? ':help lists the commands of this screen' : `did you mean :${close}?`;
     return bad('configuration', `there is no :${name}`, {remedy: meant});
   }

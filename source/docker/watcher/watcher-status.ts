@@ -52,6 +52,7 @@ const statusSchema = z.object({
       hasVerdict: z.boolean(),
       flaw: z.string().optional(),
       failingReceivers: z.array(z.object({name: z.string(), why: z.string()})),
+      isUntested: z.boolean().optional(),
       outages: z.object({from: z.number(), until: z.number(), records: z.array(outageSchema)}).optional(),
     })
     .optional(),

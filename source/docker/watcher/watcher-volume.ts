@@ -7,6 +7,8 @@ import {dockerProblem} from '../docker-problem.ts';
 export const watcherHome = '/var/lib/postgres';
 export const watcherBackups = `${watcherHome}/backups`;
 export const watcherState = `${watcherHome}/.local/state/pgaf`;
+/** Not empty while a receiver has not accepted the test alert of a bootstrap. */
+export const untestedFile = `${watcherHome}/untested`;
 export const storedConfigurationFile = `${watcherHome}/configuration.json`;
 
 const storedScript = `volume=$1 container=$2 read='[ ! -e ${storedConfigurationFile} ] || cat ${storedConfigurationFile}'; shift 2

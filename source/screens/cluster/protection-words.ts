@@ -77,6 +77,8 @@ export function alertProtector({hasNoReceiver, failingReceivers = [], alerts, ho
   if (alerts === undefined) return undefined;
   const receivers = alerts.receivers.join(', ');
   if (receivers === '') return {name, state: {text: 'off'}};
+  if (leader?.lead?.isUntested === true)
+    return {name, state: {text: 'not tested: pgaf apply', tone: 'warning'}, brief: 'not tested'};
   if (leader !== undefined) return {name, state: {text: `${receivers} from ${leader.host}`}, brief: 'on'};
   if (!alerts.isServed && hosts.some(({watcher}) => watcher !== undefined))
     return {name, state: hosts.some(awaitsWatcher) ? notRead : {text: 'no watcher leads', tone: 'warning'}};

@@ -6,7 +6,7 @@ import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {replaceFile} from '../../config/own-files.ts';
 import {parseStored} from '../../config/shared/stored-configuration.ts';
 import {watcherFiles} from '../../docker/watcher/watcher-status.ts';
-import {storedConfigurationFile} from '../../docker/watcher/watcher-volume.ts';
+import {storedConfigurationFile, untestedFile} from '../../docker/watcher/watcher-volume.ts';
 import {poll} from '../../scheduling/poller.ts';
 import {stateFileOf} from '../former-clusters.ts';
 import {startHeartbeat} from '../heartbeat.ts';
@@ -83,6 +83,7 @@ export function startWatcher(
       hasVerdict: present !== undefined,
       flaw: elapsed() - term.beganAt < settlingMs ? undefined : term.service.flaw(),
       failingReceivers: present?.snapshot.failingReceivers ?? [],
+      isUntested: Boolean(readText(untestedFile)) || undefined,
       outages: present && served?.outages(),
     };
   }

@@ -15,7 +15,7 @@ import {normalized, type Token, tokensOf} from '../sql/tokens.ts';
 import {changeCatalog} from './create-by-query.ts';
 import {nodeFunction, nodeTable, roles} from './node-catalog.ts';
 import {nodeReading} from './node-reading.ts';
-import {answerOnSessions} from './session-statements.ts';
+import {answerOnSessions, clientGroups} from './session-statements.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
 const preparation = normalized(prepareStatement);
@@ -89,7 +89,8 @@ export function openNodeSession(
 
   const run = (text: string, view: PostgresView): StatementResult => {
     if (`${text};` === prepareSeldom) return {ok: true, tag: 'PREPARE', notices: []};
-    if (text === `execute ${seldomMark}`) return oneValue(`${seldomMark} ${JSON.stringify(seldomReading(view))}`);
+    if (text === `execute ${seldomMark}`)
+      return oneValue(`${seldomMark} ${JSON.stringify({...seldomReading(view), sessions: clientGroups(view)})}`);
     // The simulated cluster has no routers that could hear it.
     if (text === announcement(false) || text === announcement(true)) return {ok: true, tag: 'DO', notices: []};
     const lines = answerOnSessions(text, view, pid => world.faults.endSession(container, pid));

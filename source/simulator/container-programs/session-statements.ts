@@ -5,7 +5,7 @@ import type {PostgresView} from '../model/world.ts';
 
 const tableOid = 16_402;
 
-type Server = Pick<PostgresView, 'sessions' | 'serverTime'>;
+type Server = Pick<PostgresView, 'sessions' | 'serverTime' | 'activity'>;
 
 /** The output lines for a statement of the sessions screen, which is recognized by its text; undefined for any other statement. */
 export function answerOnSessions(
@@ -16,7 +16,7 @@ export function answerOnSessions(
   const json = (rows: readonly (readonly unknown[])[]) => rows.map(row => JSON.stringify(row));
   const now = server.serverTime / 1000;
   if (`${text};` === sessionsStatement)
-    return json([[now, 100, 'postgres'], ...server.sessions.map(session => rowOf(session, now))]);
+    return json([[now, 100, 'postgres'], ...atWork(server).map(session => rowOf(session, now))]);
   if (text.startsWith('select json_build_array(oid')) return json([[tableOid, 'orders']]);
   if (!/^select count\(pg_(?:cancel|terminate)_backend\(pid\)\) \|\| ' signalled'/.test(text)) return undefined;
   const idleSince = Date.parse(/state_change < '([^']+)'/.exec(text)?.[1] ?? '') / 1000;
@@ -28,6 +28,26 @@ export function answerOnSessions(
   );
   for (const {pid} of fitting) end(pid);
   return [`${fitting.length} signalled`];
+}
+
+/** The model keeps the sessions of the application's pool idle, and only counts how many of them run a statement. */
+function atWork({sessions, activity}: Server): readonly ServerSession[] {
+  const {count = 0, text = '', seconds = 0} = activity?.busyGroups?.find(({wait}) => wait === 'cpu') ?? {};
+  const work = {state: 'active', query: text, transactionSeconds: seconds, stateSeconds: seconds};
+  return sessions.map((each, index) => (index < count && each.state === 'idle' ? {...each, ...work} : each));
+}
+
+/** The sessions by role, database and address, as the infrequent query groups them. */
+export function clientGroups({sessions, serverTime}: Server): readonly Record<string, unknown>[] {
+  return [...Map.groupBy(sessions, ({role, database, address}) => `${role} ${database} ${address}`).values()]
+    .flatMap(group => {
+      const [first] = group;
+      if (first === undefined) return [];
+      const {role, database, address, application} = first;
+      const newest = (serverTime - Math.max(...group.map(({began}) => began)) / 1000) / 1000;
+      return [{role, database, address, application, count: group.length, newest}];
+    })
+    .toSorted((one, other) => other.count - one.count);
 }
 
 function rowOf(session: ServerSession, now: number): readonly unknown[] {

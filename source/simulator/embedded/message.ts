@@ -1,3 +1,4 @@
+import type {FailoverPreset} from '../../cluster/analysis/failover-timeouts.ts';
 import type {CurveHistory} from '../../cluster/curves/history.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import type {Truth} from '../model/truth.ts';
@@ -18,6 +19,8 @@ export type Setup = {
   drill: boolean;
   /** A scenario without a load of its own gets one that moves, and curves of the minutes before its start. */
   isLively?: boolean;
+  /** The timeouts of a cluster that exists from the start. */
+  failover?: FailoverPreset;
 };
 
 const setupKind = 'pgaf embedded cluster';

@@ -9,11 +9,11 @@ export const pastMs = 12 * 60_000;
 const pastStepMs = 5000;
 const changeMs = 2000;
 
-/** The load of a shop at a moment: slow waves, and some unrest. */
+/** The load of a shop at a moment: slow waves, and some unrest. It always keeps a session busy. */
 export function loadAt(at: number): {transactionsPerSecond: number; moreClients: number} {
   const wave = (seconds: number) => Math.sin((at / 1000 / seconds) * 2 * Math.PI);
   return {
-    transactionsPerSecond: Math.round(300 + 90 * wave(410) + 50 * wave(130) + 25 * wave(47) + 15 * wave(11)),
+    transactionsPerSecond: Math.round(480 + 90 * wave(410) + 50 * wave(130) + 25 * wave(47) + 15 * wave(11)),
     moreClients: Math.round(18 + 6 * wave(410) + 3 * wave(95)),
   };
 }

@@ -41,7 +41,8 @@ export function setStage(setup: Setup, timer: Timer, say: (message: FromThread) 
   const addresses = setup.scenario.begin === 'empty' ? 'loopback' : 'private';
   const makeWorld = ({begin = 'settled'}: Scenario, more: {startAt?: number} = {}) => {
     const {seed, nodesPerGroup, groups, startAt} = {...setup, ...more};
-    const created = createWorld({seed, nodesPerGroup, groups, begin, addresses, startAt: startAt - restMs});
+    const failover = (begin === 'settled' && setup.failover) || 'standard';
+    const created = createWorld({seed, nodesPerGroup, groups, begin, addresses, failover, startAt: startAt - restMs});
     created.advance(restMs);
     return created;
   };

@@ -1,3 +1,4 @@
+import {failoverPresets} from '../../cluster/analysis/failover-timeouts.ts';
 import {createEngine} from '../engine/engine.ts';
 import type {DockerEvent} from '../engine/happening.ts';
 import {createDatabase} from '../monitor-functions/database.ts';
@@ -122,7 +123,10 @@ function createSimulation(options: WorldOptions): Simulation {
   for (const place of places) hosts.set(place.name, newHost(place, options, engine.now, places));
   const monitorHost = hosts.get(`vm${Math.min(3, Math.max(count, 3))}`);
   if (monitorHost === undefined) throw new Error('a world has at least one host');
-  const database = createDatabase(engine, options.settings ?? {}, row => {
+  const {wal_sender_timeout, network_partition_timeout, health_check_max_retries, ...times} =
+    failoverPresets[options.failover ?? 'standard'];
+  const inMs = Object.fromEntries(Object.entries(times).map(([name, seconds]) => [name, seconds * 1000]));
+  const database = createDatabase(engine, {...inMs, health_check_max_retries, ...options.settings}, row => {
     const group = simulation.groups.find(each => each.formation === row.formationid && each.number === row.groupid);
     for (const node of group?.nodes ?? []) wakeKeeper(simulation, node);
   });
@@ -144,6 +148,7 @@ function createSimulation(options: WorldOptions): Simulation {
     },
     groups: [],
     nodes: [],
+    nodeTimeouts: {wal_sender_timeout, network_partition_timeout},
     moreClients: 0,
     transactionsPerSecond: options.transactionsPerSecond ?? 25,
     touched: new Set(),

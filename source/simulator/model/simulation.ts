@@ -1,3 +1,4 @@
+import type {NodeTimeouts} from '../../cluster/analysis/failover-timeouts.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import type {Engine, ScheduledCall} from '../engine/engine.ts';
@@ -13,6 +14,7 @@ export type Simulation = {
   monitor: Monitor;
   groups: ReplicationGroup[];
   nodes: DataNode[];
+  nodeTimeouts: NodeTimeouts;
   transactionsPerSecond: number;
   /** The idle sessions on each primary, beside the application's usual pool. */
   moreClients: number;

@@ -1,3 +1,4 @@
+import type {FailoverPreset} from '../../cluster/analysis/failover-timeouts.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {ServerSession} from '../../cluster/sessions/session.ts';
 import type {Container, PostgresReading, ReplicationSlot} from '../../cluster/snapshot.ts';
@@ -21,6 +22,8 @@ export type WorldOptions = {
   transactionsPerSecond?: number;
   /** The monitor's `pgautofailover.*` settings, by name without the prefix. Values are in milliseconds or bytes. */
   settings?: Readonly<Record<string, number>>;
+  /** The timeouts of a failover; 'standard' by default. `settings` overrides those of the monitor. */
+  failover?: FailoverPreset;
   /** 'settled': the cluster has run for a day (the default). 'empty': hosts without containers, for a bootstrap. */
   begin?: 'settled' | 'empty';
   /** 'loopback' gives the hosts addresses that this machine can reach too, which a bootstrap needs. The default is 'private'. */

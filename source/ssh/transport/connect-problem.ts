@@ -24,10 +24,15 @@ export function connectProblem(error: unknown, settings: HostSettings, step: Con
         ...detail,
       }).problem;
     case 'ECONNREFUSED':
-      return bad('refused', `${host} refused the connection: nothing listens on port ${settings.port}`, {
-        remedy: 'start sshd on that machine, or check the port; a firewall can also refuse it',
-        ...detail,
-      }).problem;
+      return bad(
+        'refused',
+        `${host} refused the connection: nothing listens on port ${settings.port}, or a firewall rejects it`,
+        {
+          remedy:
+            'start sshd there, or check the port. If it worked just now, wait 30 s: `ufw limit ssh` rejects the sixth connection in that time',
+          ...detail,
+        },
+      ).problem;
     case 'ETIMEDOUT':
       return bad('timeout', `no answer from ${host}: packets are dropped or the host is down`, detail).problem;
     case 'EHOSTUNREACH':

@@ -78,3 +78,21 @@ describe('an application.env without URLs', () => {
       });
   });
 });
+
+test('a reader gets a line in pg_hba.conf, a file and a password of its own, and is not created twice', () => {
+  const withReader = {...orders, settings: {...orders.settings, database: {...database, reader: 'viewer'}}};
+  const databases = new Map([['shop', {owner: 'shopper', isSuperuser: false}]]);
+  const stepsOn = (made: DesiredCluster, roles: readonly string[]) =>
+    planBootstrap(withReader, madeHosts(made, {roles, databases}), monitorReading(), new Map(), fresh).steps;
+  const steps = stepsOn(withDatabase, ['shopper']);
+  expect(steps.filter(({kind}) => kind === 'database').map(titleOf)).toEqual([
+    'vm1: let the user viewer read the database shop',
+  ]);
+  const texts = steps.flatMap(step =>
+    step.kind === 'server' ? step.input : step.kind === 'application' ? `${step.path} ${step.content}` : [],
+  );
+  expect(texts.join()).toMatch(/hostssl "shop" "viewer" samenet[\s\S]*reader-shop.env [\s\S]*PGUSER=viewer/);
+  expect(texts.join()).not.toContain(fresh.applicationPassword);
+  expect(stepsOn(withDatabase, ['shopper', 'viewer']).map(({kind}) => kind)).toContain('database');
+  expect(stepsOn(withReader, ['shopper', 'viewer']).map(({kind}) => kind)).not.toContain('database');
+});

@@ -220,3 +220,24 @@ test('of two configurations with one serial, the later one replaces the other', 
   const later = {...second, revisions: second.revisions.map(each => ({...each, at: 1}))};
   expect(await planFor(changed, [interrupted, later])).toMatchObject({kind: 'store', stored: later});
 });
+
+test('the newer file differs only in what was changed, and has one `notify`', async () => {
+  const second = await applied(based.replace('8MB', '64MB'), [first, first]);
+  expect(await planFor(based, [second])).toMatchObject({kind: 'stale', hasOtherAlerts: false});
+  const expected = based.replace('8MB', '64MB').replace('serial: 1', 'serial: 2');
+  expect(newerText(based, first.shared, second, undefined)).toBe(expected);
+
+  const third = await applied(based.replace('ntfy:', 'slack:').replace('10.0.0.2', '10.0.0.9'), [first, first]);
+  expect(await planFor(based, [third])).toMatchObject({kind: 'stale', hasOtherAlerts: true});
+  const newer = newerText(based, first.shared, third, writeSecrets(third));
+  expect(newer?.match(/^ *notify.{9}/gm)).toEqual(['notify: [{slack']);
+  expect(newer).toContain(/.*name: vm1.*/.exec(based)?.[0]);
+});
+
+test('a file in git is applied again and again, also after a revert, and is never rewritten', async () => {
+  const inGit = based.replace('serial: 1', 'serial: false');
+  const second = await applied(inGit.replace('8MB', '9MB'), [first, first]);
+  expect((await planFor(based, [second])).checks[0]?.remedy).toContain('`serial: false`');
+  const reverted = await applied(inGit, [second, second]);
+  expect([reverted.serial, withRevision(inGit, reverted)]).toEqual([3, inGit]);
+});

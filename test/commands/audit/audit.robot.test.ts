@@ -24,16 +24,16 @@ test('pgaf audit tells what was done, by whom and what came of it; what has no e
   });
   await pgaf('maintenance', 'on', 'pg_node1', '--yes');
   await pgaf('maintenance', 'on', 'pg_node3', '--yes');
-  await until(() => /Maintenance of pg_node3.*\n {4}done after/.test(followed));
+  await until(() => /Maintenance of pg_node3.*: done after/.test(followed));
   following.kill('SIGTERM');
   expect((await ended(following)).exitCode).toBe(0);
-  expect(followed).toMatch(/Maintenance of pg_node3.*\n {4}UNFINISHED/);
+  expect(followed).toMatch(/Maintenance of pg_node3.*: UNFINISHED/);
 
   const file = join(folder, '.local/state/pgaf/audit-demo.jsonl');
   const [last = '{}'] = (await pgaf('audit', '--json', '-n', '1')).stdout.trim().split('\n');
   const begun = {...JSON.parse(last), event: 'begin', id: 'left', outcome: null, message: 'with \u001b[31mcolour'};
   appendFileSync(file, `${JSON.stringify(begun)}\nnot JSON\n`);
-  const {stdout, stderr, exitCode} = await pgaf('audit');
+  const {stdout, stderr, exitCode} = await pgaf('audit', '--details');
   const runs = stdout.split(/^(?=\d{4}-)/m);
   expect(runs).toHaveLength(3);
   expect(runs[0]).toMatch(
@@ -45,6 +45,7 @@ test('pgaf audit tells what was done, by whom and what came of it; what has no e
   expect(runs[2]).toMatch(/UNFINISHED: .*: with colour/);
   expect(stderr).toContain('one line of');
   expect(exitCode).toBe(0);
+  expect(followed).toMatch(/^(\d{4}-.*\n){3}$/);
   const one = (await pgaf('audit', '-n', '1', '--json')).stdout.trim().split('\n');
   expect(one.map(line => JSON.parse(line).id)).toEqual(['left']);
 });

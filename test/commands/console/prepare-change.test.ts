@@ -22,6 +22,7 @@ async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWi
   onTestFinished(() => cluster.close());
   const file: {now: ClusterConfiguration} = {now: cluster.configuration};
   const records: ActionRun[] = [];
+  const program = {isSimulated: true, adaptersOn, readAgain: async () => good(file.now)};
   const running = startConsole(cluster.configuration, {
     now: Date.now,
     random: Math.random,
@@ -30,7 +31,7 @@ async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWi
     operator: {user: 'ann', sudoUser: undefined, machine: 'bastion', sshConnection: undefined},
     record: run => good(void records.push(run)),
     recordExec: () => good(undefined),
-    prepared: preparedCommands({isSimulated: true, adaptersOn, readAgain: async () => good(file.now)}),
+    prepared: preparedCommands(program),
   });
   onTestFinished(() => running.close());
   running.setVisibilityCheck(() => true);
@@ -58,7 +59,7 @@ async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWi
     return state().action?.outcome;
   }
 
-  return {file, records, state, press, type, confirm};
+  return {file, program, records, state, press, type, confirm};
 }
 
 test('B creates a cluster on three bare machines and goes on while its screen is left; :teardown deletes it', async () => {
@@ -86,16 +87,18 @@ test('B creates a cluster on three bare machines and goes on while its screen is
   expect(await type('apply')).toContain('Nothing to do');
   expect(await type('teardown other')).toContain('the configuration describes demo, not other');
   expect(await type('teardown demo')).toContain('deletes every container of demo');
-  expect(await confirm('demo/demo')).toMatchObject({kind: 'done'});
+  expect(await confirm('demo/teardown')).toMatchObject({kind: 'done'});
 });
 
 test('a verb creates no cluster on empty VMs, and a new password applies no other edit', async () => {
-  const {file, type, confirm} = await consoleOn('bare');
+  const {file, program, type, confirm} = await consoleOn('bare');
+  program.isSimulated = false;
   for (const verb of ['update', 'replace-node pg_node2', 'rebuild-monitor']) {
     const shown = await type(verb);
     expect(shown).toMatch(/no VM has a node of demo[\s\S]*`pgaf bootstrap` creates it empty/);
     expect(shown).not.toContain('Start');
   }
+  program.isSimulated = true;
   await type('bootstrap');
   await confirm();
   expect(await type('change-application-password new')).toContain('gets a new password');
@@ -153,7 +156,8 @@ test('the console changes nothing in a cluster that pgaf did not create, and nam
   expect(await type('apply --keep-password')).toMatch(/^usage: :apply/);
   expect(await type('replace-node')).toMatch(/^:replace-node needs NODE/);
   expect(await type('change-application-password ask')).toMatch(/^the console cannot ask for the new password/);
-  expect(await type('backup')).toBe('a simulated cluster has no data to back up');
+  expect(await type('backup')).toMatch(/^:backup needs a real cluster/);
+  expect(await type('change-passwords')).toMatch(/^:change-passwords needs a real cluster/);
 });
 
 test('a read-only console shows the plan, and starts nothing', async () => {

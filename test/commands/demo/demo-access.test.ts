@@ -64,7 +64,7 @@ test('the audit log of a simulated cluster is kept in its own folder', () => {
 
 test('a second terminal is told that a simulated cluster has nothing to undo', () => {
   const {file} = running().access;
-  expect(enterDemo(file, {}, 'undo')?.message).toBe('pgaf undo needs a real cluster: a simulated one has no data');
+  expect(enterDemo(file, {}, 'undo')?.message).toMatch(/^pgaf undo needs a real cluster/);
   expect(enterDemo(file, {}, 'status')).toBeUndefined();
   expect([file, '/etc/pgaf.yaml'].map(isDemoFile)).toEqual([true, false]);
 });

@@ -4,12 +4,13 @@ import {join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {requestOf} from '../../../source/commands/act/action-command.ts';
-import {flagsOf} from '../../../source/commands/command-line/arguments.ts';
+import {flagsOf, unknownCommand} from '../../../source/commands/command-line/arguments.ts';
 import {commandList, commandsCalled, fixedWords} from '../../../source/commands/command-line/command-list.ts';
 import {commandHelp, commandsMeant} from '../../../source/commands/help/command-help.ts';
 import {helpText} from '../../../source/commands/help/help.ts';
 import {manPage} from '../../../source/commands/help/man-page.ts';
 import {commandGroups, shortHelp} from '../../../source/commands/help/short-help.ts';
+import {similarCommands} from '../../../source/commands/help/similar-commands.ts';
 import {runCommand} from '../../../source/commands/main.ts';
 import {commandLineOf} from '../command-line/command-line-of.ts';
 
@@ -107,6 +108,10 @@ Options
 Examples
   pgaf switchover --dry-run      see whether it is possible, and change nothing
   pgaf switchover --to pg_node2  choose the next primary
+
+Which command?
+  pgaf switchover  the primary is healthy, and should move
+  pgaf failover    the primary is unhealthy, and was not replaced
 
 Exit status
   0   done and verified on the monitor
@@ -240,4 +245,17 @@ test('pgaf --help leaves a row of 80x24 for the prompt, and names only commands 
   expect([lines.length < 24, lines.filter(line => line.length > 80)]).toEqual([true, []]);
   const named = commandGroups.flatMap(([, commands]) => commands);
   expect(named.filter(words => commandsMeant(words.split(' ')).length === 0)).toEqual([]);
+});
+
+test.each(similarCommands.map(group => [Object.keys(group)]))('the help of each of %j names the others', names => {
+  for (const name of names) for (const other of names) expect(helpOf(name)).toContain(`\n  pgaf ${other}  `);
+});
+
+test.each([
+  ['reinit pg_node2', 'pgaf reclone'],
+  ['pitr', 'pgaf restore or pgaf undo'],
+  ['rollback', 'pgaf undo, pgaf upgrade --back, or pgaf restore'],
+  ['reboot', 'pgaf rolling-restart --reboot or pgaf outage begin'],
+])('pgaf %s suggests %s', (typed, meant) => {
+  expect(unknownCommand(typed.split(' ')).remedy).toBe(`did you mean ${meant}?`);
 });

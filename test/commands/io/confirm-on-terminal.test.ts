@@ -44,3 +44,12 @@ test('a name from outside is shown without its control sequences', async () => {
 test('without a terminal nobody answers', async () => {
   expect(await confirmOnTerminal('y', () => undefined)).toBe('nobody');
 });
+
+test('enter alone does not cancel what took long to prepare', async () => {
+  const [input, output, answers] = [new PassThrough(), new PassThrough(), ['\n', 'y\n']];
+  output.on(
+    'data',
+    chunk => void (String(chunk).endsWith('[y/n] ') && setImmediate(() => input.write(answers.shift()))),
+  );
+  expect(await confirmOnTerminal('y', () => openDialog(input, output, false), true)).toBe('yes');
+});

@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
+import {alertProtector} from '../../../source/screens/cluster/protection-words.ts';
 import {consoleOnSnapshots} from '../../console/console-on-snapshots.ts';
 import {withRouters} from '../../snapshots/routers.ts';
 import {at, snapshot} from '../../snapshots/snapshot.ts';
@@ -41,4 +42,13 @@ test('a note that always holds is only counted, until tab goes to the findings',
   expect(window.text()).not.toContain('R19');
   press('tab');
   await window.shows('R19');
+});
+
+test.each([
+  [true, 'not tested'],
+  [undefined, 'on'],
+])('with watchers whose test alert is outstanding (%s), alerts are "%s"', (isUntested, brief) => {
+  const lead = {since: at, wasAlone: false, hasVerdict: true, failingReceivers: [], isUntested};
+  const hosts = snapshot().hosts.map(each => ({...each, watching: {value: {lead, ageSeconds: 0}, at, source: 'test'}}));
+  expect(alertProtector({...snapshot(), hosts, alerts: ntfy})).toMatchObject({brief});
 });

@@ -51,7 +51,7 @@ describe('a host that can not be reached says why', () => {
     const port = await freePort();
     expect(await problemOfConnecting({...nowhere, port})).toMatchObject({
       kind: 'refused',
-      message: `vm2 (127.0.0.1:${port}) refused the connection: nothing listens on port ${port}`,
+      message: `vm2 (127.0.0.1:${port}) refused the connection: nothing listens on port ${port}, or a firewall rejects it`,
     });
   });
 

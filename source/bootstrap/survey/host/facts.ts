@@ -46,6 +46,8 @@ export type HostSurvey = {
   /** The folder of the bootstrap on this host; undefined if the host did not answer. */
   folder: FolderSurvey | undefined;
   docker: {version: string} | {problem: Problem} | undefined;
+  /** Docker runs, but systemd would not start it at the next boot. */
+  isDockerDisabled?: true;
   /** The Compose command of this host; undefined if Compose is not installed. */
   compose: readonly string[] | undefined;
   /** The cluster's image on this host; undefined if the host does not have it. */
@@ -157,6 +159,8 @@ export type VolumeSurvey = {
 export const hostFactsScript = [
   'echo "architecture $(uname -m)"',
   'echo "clock $(date +%s.%N)"',
+  // Docker from a snap, or without root, does not run as this unit.
+  'if systemctl is-active --quiet docker.service 2>/dev/null; then echo "docker-unit $(systemctl is-enabled docker.service)"; fi',
   'for folder do if [ -d "$folder" ]; then break; fi; done',
   'df -Pk "$folder" | awk \'NR == 2 {print "free", $4; print "used", $3}\'',
   'echo "memory $(awk \'$1 == "MemTotal:" {print $2}\' /proc/meminfo)"',
@@ -180,6 +184,7 @@ export function parseHostFacts(
   | 'listeningPorts'
   | 'addresses'
   | 'networks'
+  | 'isDockerDisabled'
 > {
   const facts = output.split('\n').map(line => line.split(' '));
   const value = (name: string) => facts.find(([each]) => each === name)?.[1];
@@ -195,6 +200,7 @@ export function parseHostFacts(
     name === 'address' && address !== undefined && !isLoopback(address) ? [address] : [],
   );
   return {
+    ...(value('docker-unit') === 'disabled' && {isDockerDisabled: true}),
     addresses: [...new Set(addresses)],
     networks: facts.flatMap(([name, network]) => (name === 'network' && network !== undefined ? [network] : [])),
     architecture: /^\w+$/.exec(value('architecture') ?? '')?.[0],

@@ -10,9 +10,8 @@ import {complain, say, write} from './keeper-log.ts';
 import {otherNodesLines, runningLines, servingLines} from './service-lines.ts';
 import {beginAction, finishAction} from './transition.ts';
 
-/** The keeper's pause between rounds (PG_AUTOCTL_KEEPER_SLEEP_TIME), and its network_partition_timeout, in milliseconds. */
+/** The keeper's pause between rounds (PG_AUTOCTL_KEEPER_SLEEP_TIME), in milliseconds. */
 const sleepTime = 1000;
-const partitionTimeout = 20_000;
 /** The extra time of a keeper round while PostgreSQL hangs: the keeper sends two or three queries, and waits 2 s for each. */
 const unanswered: readonly [number, number] = [4000, 6000];
 /** The number of failed starts of PostgreSQL after which the keeper reports it as not running. */
@@ -174,6 +173,7 @@ function withoutMonitor(simulation: Simulation, node: DataNode, state: KeeperFil
     return;
   }
   const [monitorAway, standbysAway] = [now - state.lastMonitorContact, now - state.lastSecondaryContact];
+  const partitionTimeout = simulation.nodeTimeouts.network_partition_timeout * 1000;
   if (state.lastSecondaryContact === 0 || Math.min(monitorAway, standbysAway) <= partitionTimeout) {
     complain(simulation, node, 'WARN', 'Checking for network partitions...');
     return;

@@ -5,9 +5,10 @@ import {streamsOf} from './wal.ts';
 
 /** PostgreSQL's wal_retrieve_retry_interval, in milliseconds. */
 const retryInterval = 5000;
-/** wal_sender_timeout as pg_auto_failover sets it, and wal_receiver_timeout. */
-const senderTimeout = 30_000;
+/** PostgreSQL's wal_receiver_timeout, in milliseconds. */
 const receiverTimeout = 60_000;
+
+const senderTimeout = ({nodeTimeouts}: Simulation): number => nodeTimeouts.wal_sender_timeout * 1000;
 
 /** Connects a standby to its upstream, or schedules a retry if that fails. Returns true when the standby is streaming. */
 export function connectStream(simulation: Simulation, node: DataNode): boolean {
@@ -57,17 +58,17 @@ export function leaveStream(simulation: Simulation, node: DataNode): void {
   const ghost = {...stream, stalledAt};
   node.postgres.ghost = ghost;
   // The WAL sender counts its timeout from the last message, not from when the standby gave up.
-  simulation.engine.after(Math.max(0, stalledAt + senderTimeout - simulation.engine.now()), () => {
+  simulation.engine.after(Math.max(0, stalledAt + senderTimeout(simulation) - simulation.engine.now()), () => {
     if (node.postgres.ghost === ghost) node.postgres.ghost = undefined;
   });
 }
 
 /** How many milliseconds a stopping PostgreSQL waits for its standbys. It waits for a disconnected one until the WAL sender times out. */
-export function untilSilentLeave({engine}: Simulation, upstream: DataNode): number {
+export function untilSilentLeave(simulation: Simulation, upstream: DataNode): number {
   const silences = upstream.group.nodes.map(({postgres}) => {
     const stream = postgres.stream ?? postgres.ghost;
     const silent = stream?.from === upstream && !stream.dropped ? stream.stalledAt : undefined;
-    return silent === undefined ? 0 : silent + senderTimeout - engine.now();
+    return silent === undefined ? 0 : silent + senderTimeout(simulation) - simulation.engine.now();
   });
   return upstream.postgres.running ? Math.max(0, ...silences) : 0;
 }
@@ -107,7 +108,7 @@ function stall(simulation: Simulation, node: DataNode): void {
   if (stream === undefined || stream.stalledAt !== undefined) return;
   const since = simulation.engine.now();
   stream.stalledAt = since;
-  simulation.engine.after(senderTimeout, () => {
+  simulation.engine.after(senderTimeout(simulation), () => {
     if (node.postgres.stream === stream && stream.stalledAt === since) stream.dropped = true;
   });
   simulation.engine.after(receiverTimeout, () => {

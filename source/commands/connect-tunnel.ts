@@ -1,0 +1,61 @@
+import {once} from 'node:events';
+import {assess} from '../cluster/assess.ts';
+import type {Snapshot} from '../cluster/snapshot.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {Framework} from '../connect/frameworks.ts';
+import {anyUser, type Handover, routerUrl} from '../connect/handover.ts';
+import {routedSetting} from '../connect/one-setting.ts';
+import {loopbackNotes} from '../connect/open-rule-notes.ts';
+import {openTunnel, type TunnelEnd, tunnelPort} from '../connect/tunnel.ts';
+import {streamIntoContainer} from '../monitor/connection/container-stream.ts';
+import {memoize} from '../scheduling/memoize.ts';
+import {safeLine} from '../text/safe-line.ts';
+import type {Collector} from '../watch/collector.ts';
+import type {CommandIo} from './io/command-io.ts';
+import {complain} from './io/endings.ts';
+
+const openMs = 15_000;
+
+/** `pgaf connect --tunnel`: runs until ctrl-C. Only the URL, or the setting of a framework, goes to standard output. */
+export async function runTunnel(
+  {configuration, collector, handover}: {configuration: ClusterConfiguration; collector: Collector; handover: Handover},
+  framework: Framework | undefined,
+  io: CommandIo,
+): Promise<number> {
+  const say = (...lines: readonly string[]) => io.stderr(`${lines.map(safeLine).join('\n')}\n`);
+  const primaryIn = memoize((snapshot: Snapshot) => primaryOf(configuration, collector, snapshot));
+  const primary = () => primaryIn(collector.snapshot());
+  const tunnel = await openTunnel(tunnelPort(configuration.name), {primary, subscribe: collector.subscribe, say});
+  if (!tunnel.ok) return complain(tunnel.problem, 1, io);
+  const {port, close} = tunnel.value;
+  // No certificate names this address. SSH has proved which host it is.
+  const login = {...handover, sslMode: handover.sslMode.startsWith('verify') ? 'require' : handover.sslMode};
+  const {database, user = anyUser, password} = login;
+  say(
+    `Host 127.0.0.1, port ${port}, database ${database}, user ${user}${password ? '. The URL has the password:' : ''}`,
+    '',
+  );
+  const lines = framework
+    ? routedSetting(framework, login, port).lines
+    : [routerUrl(login, '127.0.0.1', port, password)];
+  io.stdout(`${lines.map(safeLine).join('\n')}\n`);
+  say(
+    '',
+    ...loopbackNotes(collector.snapshot().hosts),
+    `The tunnel leads to the primary of ${configuration.name}, now ${primary()?.name ?? 'none'}. Ctrl-C closes it.`,
+  );
+  if (!io.signal.aborted) await once(io.signal, 'abort');
+  close();
+  return 0;
+}
+
+/** The way leads into the container, so it is the same with every network of Docker, and where sshd forbids forwarding. */
+function primaryOf({hosts}: ClusterConfiguration, collector: Collector, snapshot: Snapshot): TunnelEnd | undefined {
+  const {verdict, nodes} = assess(snapshot, Date.now());
+  const node = nodes.find(({name, writable}) => name === verdict.primary && writable !== false);
+  const configured = hosts.find(({name}) => name === node?.host);
+  const host = configured && collector.host(configured.name);
+  if (!node?.identified || node.container === null || configured?.node === undefined || !host) return undefined;
+  const server = {...configured.node, host, docker: configured.docker, container: node.container};
+  return {name: node.name, open: () => streamIntoContainer(server, openMs)};
+}
