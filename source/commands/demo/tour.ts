@@ -32,7 +32,7 @@ export function openTour({ask}: Pick<EmbeddedThread, 'ask'>, reopen: (scenario: 
     if (!answer.ok) return shown.notify(answer.problem.message, 'warning');
     tell(`${host}, the primary's VM, has lost its power. Watch the first line.`);
     stopWatching = store.subscribe(({assessment: {verdict: now}}) => {
-      if (now.writable !== true || now.primary === verdict.primary) return;
+      if (now.writable !== true || now.primary === null || now.primary === verdict.primary) return;
       stopWatching();
       timer = setTimeout(() => {
         // The pane of a small window has room only for the end of the explanation.
