@@ -34,7 +34,7 @@ export function tunedLines({tuned}: Framework, handover: Handover): readonly str
   return [
     "Or, without a router, start the application's container with",
     ...tuned.sysctls.flatMap((_, index, all) =>
-      index % 2 === 0 ? `  --sysctl ${all.slice(index, index + 2).join(' --sysctl ')}` : [],
+      index % 2 === 0 ? `--sysctl ${all.slice(index, index + 2).join(' --sysctl ')}` : [],
     ),
     'and use this URL. Without that, it hangs for 15 minutes or more on a dead VM.',
     tuned.setting(loginOf(handover)),
