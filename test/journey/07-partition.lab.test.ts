@@ -5,6 +5,9 @@ import {chapter} from './cast/chapter.ts';
 import {lab, printed, theConsole, typed} from './cast/person.ts';
 import {untilSettled} from './cast/servers.ts';
 
+/** The preferred standby is cut off first, so it has to fetch WAL from the other one. That restarts it. */
+const fastForwardSeconds = 10;
+
 chapter(
   'a network partition isolates the primary while clients still reach it: a failover, and no split-brain',
   async ({primary, standby, besideMonitor}) => {
@@ -20,7 +23,7 @@ chapter(
       await theConsole().waitFor(/^.* NO WRITES/);
       const gap = await longestGap(since);
       expect(gap).toMatchObject({oldPrimary: primary.name, newPrimary: standby.name});
-      expect.soft(gap.seconds).toBeLessThan(failoverSeconds);
+      expect.soft(gap.seconds).toBeLessThan(failoverSeconds + fastForwardSeconds);
       await expectAccounts(gap);
       await lab.fault('heal');
       await untilSettled();
