@@ -32,7 +32,7 @@ export function parseTypedHosts(line: string, folder: string): Outcome<readonly 
       command === 'vagrant ssh'
         ? 'type `vagrant ssh-config >>~/.ssh/config`, then give its names here'
         : 'give the address, user and key of the VM, or put commas between hosts';
-    return bad('configuration', `pgaf connects by itself, and cannot run \`${command}\`: ${how}`);
+    return bad('configuration', `pgaf has its own SSH client, and cannot run \`${command}\`: ${how}`);
   }
   const hosts: TypedHost[] = [];
   for (const part of listParts(words.value)) {
