@@ -6,6 +6,7 @@ import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {Situation, Step} from '../action.ts';
 import {isReachable, monitorOf, nodeNamed, nodePlaces} from '../checks/cluster-facts.ts';
 import {inContainer} from '../commands.ts';
+import {together} from '../run/together.ts';
 
 /** The outage of a server that has begun, and that pgaf has not ended. */
 export function openOutage({snapshot}: Situation, name: string): PlannedOutage | undefined {
@@ -42,13 +43,16 @@ function noteSteps(situation: Situation, title: string, outage: PlannedOutage): 
   const note = clusterNoteOf(situation.snapshot);
   const outages = [...note.outages.filter(({server}) => server !== outage.server), outage];
   const statements = noteStatements({...note, outages});
-  return nodePlaces(situation)
-    .filter(place => place.identified && isReachable(place) && current(place.host.postgres) !== undefined)
-    .map((place, index) => ({
+  const reached = nodePlaces(situation).filter(place => place.identified && isReachable(place));
+  const answering = reached.filter(({host}) => current(host.postgres) !== undefined);
+  // A switchover restarts every node, so for a moment none answers. They are back when these steps run.
+  const isRestarting = answering.length === 0;
+  return together(
+    (isRestarting ? reached : answering).map(place => ({
       ...inContainer(situation, place, psqlArgv({database: 'postgres', port: place.port, statements}), {PGUSER: ''}),
       title,
-      ...(index > 0 && {isWithPrevious: true}),
       // A server that forbids ALTER SYSTEM must not prevent the outage. Its alerts then stay on.
-      tolerates: [1, 3],
-    }));
+      tolerates: isRestarting ? [1, 2, 3] : [1, 3],
+    })),
+  );
 }

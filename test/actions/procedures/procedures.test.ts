@@ -4,6 +4,7 @@ import {outageEnd} from '../../../source/actions/maintenance/outage-end.ts';
 import {coldStart} from '../../../source/actions/procedures/cold-start.ts';
 import {coldStop} from '../../../source/actions/procedures/cold-stop.ts';
 import {rollingRestart} from '../../../source/actions/procedures/rolling-restart.ts';
+import {emptyNote} from '../../../source/cluster/readings/cluster-note.ts';
 import type {Container, HostSnapshot, MonitorNode, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {events} from '../../screens/fixtures/events.ts';
 import {at, container, host, monitorNode, monitorReading, postgresReading, snapshot} from '../../snapshots/snapshot.ts';
@@ -99,6 +100,15 @@ describe('ending a planned outage', () => {
     const of = snapshot({monitor: {value: monitorReading(nodes, {formation}), at, source: 'monitor'}, events: set});
     const {steps} = outageEnd.of({node: 'pg_node3'}).plan(situationOf(of));
     expect(steps.at(-1)?.argv.at(-1)).toContain(`set_formation_number_sync_standbys('default', ${expected})`);
+  });
+
+  it('notes its end also if no node answers while it is planned, as right after a switchover', () => {
+    const outage = {server: 'pg_node3', by: 'oncall', from: at, until: undefined, wasInQuorum: true, syncStandbys: 1};
+    const last = {value: postgresReading(1, {note: {...emptyNote, serial: 1, outages: [outage]}}), at};
+    const postgres = {error: {kind: 'timeout', message: 'timed out'}, at, source: 'psql', last} as const;
+    const of = cluster({nodes: {3: out}, hosts: {1: {postgres}, 2: {postgres}, 3: {postgres}}});
+    const {steps} = outageEnd.of({node: 'pg_node3'}).plan(situationOf(of));
+    expect(steps.filter(({title}) => title === 'note the end of the outage')).toHaveLength(3);
   });
 
   it('takes a node out of maintenance on the way', () => {
