@@ -112,9 +112,11 @@ function isAlike(finding: Finding, other: Finding): boolean {
 
 function healthOf({nodes, monitor, routers = []}: Assessment): string {
   const part = (well: number, all: number, noun: string) => `${well < all ? `${well} of ` : ''}${counted(all, noun)}`;
+  // A node whose reading is late may be known to be healthy from the monitor.
+  const up = nodes.filter(({condition, error, lsn}) => condition.level === 'good' || (error === null && lsn !== null));
   const routing = routers.filter(({state}) => state === 'running').length;
   const parts = [
-    part(nodes.filter(({error, lsn}) => error === null && lsn !== null).length, nodes.length, 'node'),
+    part(up.length, nodes.length, 'node'),
     ...(monitor?.condition.level === 'good' ? ['the monitor'] : []),
     ...(routers.length === 0 ? [] : [part(routing, routers.length, 'router')]),
   ];
