@@ -243,7 +243,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
     },
   },
   'router-down': {givesWayTo: {host: late}},
-  'router-disagrees': {},
+  'router-disagrees': {follows: {host: ['docker-route']}},
   'full-pool': onNode('commits-wait', 'lock-waits', 'slowdown', 'slow-writes', 'connections'),
   'pool-stopped': onNode('commits-wait', 'lock-waits', 'slow-writes', 'connections'),
   'router-without-password': {},
