@@ -165,7 +165,7 @@ export async function conductBootstrap(
     if (stop !== undefined)
       return {kind: 'failed', message: lastFirst([...messages, failure(stop.message).message]).join('\n')};
   }
-  // A schedule takes a backup after a restore by itself, and an archive has got its first one.
+  // After a restore, a schedule takes a backup automatically, and an archive already has one.
   const {schedule, archive} = work.configuration.backup ?? {};
   if (options.restore !== undefined && (schedule ?? archive) === undefined)
     later = [...later, 'take a backup, so that undo works: `pgaf backup`'];

@@ -12,7 +12,7 @@ export type Sight = {second: number; steps: readonly string[]; snapshot: Snapsho
 
 const restMs = 20_000;
 
-/** Plays a scenario in memory for so many simulated seconds, as fast as the caller reads. */
+/** Runs a scenario in memory for the given simulated time, without waiting in real time. */
 export function* watchScenario(scenario: Scenario, options: WorldOptions, seconds: number): Generator<Sight> {
   const world = createWorld({...options, begin: scenario.begin ?? 'settled', startAt: options.startAt - restMs});
   world.advance(restMs);
