@@ -295,7 +295,8 @@ fi
 # pg_autoctl cannot give initdb an option, but it accepts a PGDATA that is there. The other nodes copy the checksums from the first one.
 if [ ! -e "$PGDATA" ] && [ ! -f "$configuration" ] && is_without_nodes; then
   rm -rf "$PGDATA.initdb"
-  initdb --data-checksums --auth=trust --pgdata "$PGDATA.initdb" >/dev/null && is_without_nodes && mv "$PGDATA.initdb" "$PGDATA" && sync "$PGDATA/.."
+  initdb --data-checksums --auth=trust --pgdata "$PGDATA.initdb" >/dev/null && prepare_standby_signal "$PGDATA.initdb/postgresql.conf" &&
+    is_without_nodes && mv "$PGDATA.initdb" "$PGDATA" && sync "$PGDATA/.."
   rm -rf "$PGDATA.initdb"
 fi
 if [ -f "$unfinished" ] && [ "$(kept current_role)" = init ]; then

@@ -206,11 +206,13 @@ describe('the gate', () => {
     ['a later node no data', '1', undefined],
     ['no data to a node that another one has overtaken', '0 1', undefined],
   ])('gives %s', async (_, nodes, option) => {
-    program('initdb', 'mkdir "$4" && printf %s "$1" >"$4/option"');
+    program('initdb', 'mkdir "$4" && printf %s "$1" >"$4/option" && echo "port = 5432" >"$4/postgresql.conf"');
     monitorSays({nodes});
     expect(await run()).toMatch(/^became pg_autoctl create postgres /);
     const file = path.join(folder, 'data', 'option');
     expect(existsSync(file) ? readFileSync(file, 'utf8') : undefined).toBe(option);
+    if (option !== undefined)
+      expect(readFileSync(path.join(folder, 'data', 'postgresql.conf'), 'utf8')).toMatch(/^restore_command = .*\nport/);
     expect(existsSync(path.join(folder, 'data.initdb'))).toBe(false);
   });
 

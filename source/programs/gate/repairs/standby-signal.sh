@@ -6,8 +6,12 @@ lacks_restore_command() {
 
 # Right before PostgreSQL deletes that file itself, it asks restore_command for the history of a timeline that does not exist yet. Afterwards it asks only
 # for the history of its old timeline, which is in pg_wal unless that is the first.
+restore_line="restore_command = 'case %f in 00000001.history) ;; *.history) test -e pg_wal/%f -o -e recovery.signal || touch standby.signal ;; esac; exit 1' # For pgaf's repair standby-signal."
+
 keep_standby_signal() {
-  sed -i "/^include 'postgresql-auto-failover.conf'/a\\
-restore_command = 'case %f in 00000001.history) ;; *.history) test -e pg_wal/%f -o -e recovery.signal || touch standby.signal ;; esac; exit 1' # For pgaf's repair standby-signal." "$PGDATA/postgresql.conf" &&
+  sed -i "/^include 'postgresql-auto-failover.conf'/a $restore_line" "$PGDATA/postgresql.conf" &&
     report 'postgresql.conf now keeps standby.signal until a promotion'
 }
+
+# New data has the line before its first start, so that no server waits for a reload.
+prepare_standby_signal() { [ "${PGAF_REPAIRS:-on}" = off ] || { sed -i "1i $restore_line" "$1" && sync "$1"; }; }
