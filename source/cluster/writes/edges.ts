@@ -1,7 +1,7 @@
 import type {Assessed} from '../assess.ts';
 import {clusterNoteOf} from '../readings/cluster-note.ts';
 import type {OutageRecord} from './outage-record.ts';
-import {type Answer, aloneAt, askedFor, lastReportAt, type ReportedOutage} from './signs.ts';
+import {type Answer, aloneAt, askedFor, firstStandbyAt, lastReportAt, type ReportedOutage} from './signs.ts';
 
 // Dates the start and the end of an outage. What the observer has not seen comes from the facts of the servers.
 
@@ -14,7 +14,14 @@ export type OpenOutage = Omit<OutageRecord, 'until' | 'newPrimary'> & {
 };
 
 /** The last proof that a primary commits. `run` differs after each start, crash or promotion. */
-export type Proof = {host: string; node: string | null; provenAt: number; run?: number | undefined};
+export type Proof = {
+  host: string;
+  node: string | null;
+  provenAt: number;
+  run?: number | undefined;
+  /** When the watcher that held this proof stopped, if that was right afterwards. */
+  heldUntil?: number | undefined;
+};
 
 /** One assessment, with its signs. */
 export type Sight = {
@@ -68,6 +75,7 @@ export function startOf({proof, quietSince, countedUntil}: Known, sight: Sight, 
   }
   const {provenAt} = proof;
   if (sign >= provenAt - unstoredMs) return {from: sign, bound: 'about'};
+  if (proof.heldUntil !== undefined) return {from: Math.min(proof.heldUntil, latest), bound: 'about'};
   if (hasSeen || isWatcher) return {from: Math.min(provenAt + unstoredMs, (provenAt + latest) / 2), bound: 'about'};
   return isPresent && latest - provenAt > idleMs ? {from: latest, bound: 'least'} : {from: provenAt, bound: 'most'};
 }
@@ -89,7 +97,8 @@ export function endOf(open: OpenOutage, sight: Sight): OutageRecord & {until: nu
     reported !== undefined && reported.until > refused ? reported.until : aloneAt(assessed, at, refused);
   const proven = Math.max(refused, Math.min(writer?.at ?? at, reportedAt ?? at));
   // A promotion needs no standby. A primary that stays commits once it is open and has its standbys.
-  const followedAt = newPrimary === open.oldPrimary ? writer?.followedAt : undefined;
+  const connectedAt = newPrimary === open.oldPrimary ? writer?.followedAt : undefined;
+  const followedAt = connectedAt && Math.min(connectedAt, firstStandbyAt(assessed, at, refused) ?? connectedAt);
   const ready = Math.max(writer?.opened?.at ?? from, followedAt ?? from);
   const ended = (until: number, isDated: boolean) => {
     if (!isDated && open.bound === 'least') return {...outage, newPrimary, until: Math.round(lastSeen)};

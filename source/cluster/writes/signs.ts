@@ -90,6 +90,31 @@ export function aloneAt(assessed: Assessed, at: number, after: number): number |
   return event && event.at + shift;
 }
 
+/** pg_autoctl restarts a returning standby within this many milliseconds of its start. */
+const restartMs = 15_000;
+
+/**
+ * When a standby first ran after a moment, if it has restarted right afterwards. Its connection to the primary then shows only the second start, and the
+ * monitor's health check the first.
+ */
+export function firstStandbyAt(assessed: Assessed, at: number, after: number): number | undefined {
+  const monitor = monitorAt(assessed, at);
+  if (monitor === undefined) return undefined;
+  const shift = Math.round(monitor.at - monitor.serverTime);
+  const starts = new Map(
+    answersOf(assessed, at).flatMap(({host, isYes, opened}) => {
+      const name = assessed.assessment.nodes.find(each => each.host === host)?.name;
+      return isYes === true || opened === undefined ? [] : [[name, opened.at - shift] as const];
+    }),
+  );
+  const event = assessed.snapshot.events.find(each => {
+    const untilStart = (starts.get(each.nodeName) ?? each.at) - each.at;
+    const isBeforeStart = each.at + shift > after && untilStart > 0 && untilStart <= restartMs;
+    return isBeforeStart && each.description.includes('is marked as healthy');
+  });
+  return event && event.at + shift;
+}
+
 export type ReportedOutage = OutageRecord & {beganAt: number; until: number};
 
 /** The last outage that has ended according to the monitor's events. The monitor notices a failure late, so only a planned outage has its start. */

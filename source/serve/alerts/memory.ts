@@ -51,7 +51,13 @@ const watch = z.object({
     .optional(),
   countedUntil: z.number().optional(),
   proof: z
-    .object({host: z.string(), node: z.string().nullable(), provenAt: z.number(), run: z.number().optional()})
+    .object({
+      host: z.string(),
+      node: z.string().nullable(),
+      provenAt: z.number(),
+      run: z.number().optional(),
+      heldUntil: z.number().optional(),
+    })
     .optional(),
   quietSince: z.number().optional(),
   quietSeenAt: z.number().optional(),
@@ -145,6 +151,17 @@ export function afterPause(memory: Memory): Memory {
     return paused;
   const from = Math.max(watchedAt, gap.since ?? 0, gap.endedAt ?? 0);
   return {...paused, unwatched: {from, secondsBefore: gap.seconds}};
+}
+
+/** The proof of an idle cluster takes up to this long to be renewed, stored and copied to another watcher. */
+const renewalMs = 12_000;
+
+/** The memory of a watcher that ran until `at`, which is later than its last note. */
+export function asStopped(memory: Memory, at: number): Memory {
+  const {gap} = memory;
+  const proof = gap.watch?.proof;
+  if (proof === undefined || at < proof.provenAt || at - proof.provenAt > renewalMs) return memory;
+  return {...memory, watchedAt: at, gap: {...gap, watch: {...gap.watch, proof: {...proof, heldUntil: at}}}};
 }
 
 /** Notes that pgaf is watching. The note changes only every `everyMs`, because each change is written to disk. */

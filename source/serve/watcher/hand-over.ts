@@ -4,9 +4,10 @@ import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {replaceFile} from '../../config/own-files.ts';
 import {draftThread} from '../alerts/alert.ts';
 import {type Alerter, type AlerterEnvironment, openAlerter} from '../alerts/alerter.ts';
-import {emptyMemory} from '../alerts/memory.ts';
+import {asStopped, emptyMemory} from '../alerts/memory.ts';
 import {type AlertState, moveState, parseStateText, readState, syncSoon} from '../alerts/stored-state.ts';
 import {stateFileOf} from '../former-clusters.ts';
+import {openLastRun} from './last-run.ts';
 
 /** Passes the state of the messages from one watcher to the next, so that every alert is ended. */
 export type HandOver = {
@@ -18,7 +19,7 @@ export type HandOver = {
   savedAt(): number;
   /** Makes the last state of the leader that of this watcher. */
   takeOver(): void;
-  /** Delivers what is due. */
+  /** Delivers what is due, and notes that this watcher runs. */
   tick(): Promise<void>;
   close(): Promise<void>;
 };
@@ -34,6 +35,7 @@ export function openHandOver(
   const read = (file: string) => readState(file, new Map());
   const open = () => openAlerter({name, notify}, leftOver, {...environment, kept: new Map()});
   let leaving: Alerter | undefined = read(leftOver) && open();
+  const lastRun = openLastRun(join(stateFolder, 'watcher', 'running'), environment.now);
   let followed: string | undefined;
   let followedSavedAt: number | undefined;
   let formerLead: FormerLead | undefined;
@@ -64,10 +66,15 @@ export function openHandOver(
     savedAt: () => followedSavedAt ?? (read(own) ?? read(copy))?.savedAt.machine ?? 0,
     takeOver() {
       [followed, followedSavedAt] = [undefined, undefined];
-      const state = read(own) === undefined ? read(copy) : undefined;
-      if (state !== undefined) replaceFile(own, `${JSON.stringify(state)}\n`);
+      const state = read(own) ?? read(copy);
+      if (state === undefined) return;
+      const laterMs = Math.max(0, lastRun.endedAt - state.savedAt.machine);
+      const savedAt = {steady: state.savedAt.steady + laterMs, machine: state.savedAt.machine + laterMs};
+      const memory = laterMs === 0 ? state.memory : asStopped(state.memory, savedAt.steady);
+      replaceFile(own, `${JSON.stringify(memory === state.memory ? state : {...state, memory, savedAt})}\n`);
     },
     async tick() {
+      lastRun.note();
       const farewell = {
         title: `the watcher on ${leaderName} reports from now on`,
         reason:

@@ -6,7 +6,7 @@ import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {good} from '../../../source/outcome/outcome.ts';
 import type {Draft} from '../../../source/serve/alerts/alert.ts';
 import {decide} from '../../../source/serve/alerts/decide.ts';
-import {afterPause, asWatched, emptyMemory, memorySchema} from '../../../source/serve/alerts/memory.ts';
+import {afterPause, asStopped, asWatched, emptyMemory, memorySchema} from '../../../source/serve/alerts/memory.ts';
 import {publishedOf} from '../../../source/serve/alerts/write-gap.ts';
 import {runCommand} from '../../../source/simulator/model/command.ts';
 import {createObserver, type Observer, readingOf} from '../../../source/simulator/model/observer.ts';
@@ -161,4 +161,25 @@ test('a promotion does not date the end of an outage, because the node may have 
   }
   expect(memory.gap.records).toMatchObject([{bound: 'most'}]);
   expect(memory.gap.seconds).toBeGreaterThanOrEqual(seconds.filter(({writesPossible}) => !writesPossible).length);
+});
+
+test('an unseen power cut lasts from the end of the watcher to the first start of a standby that restarts', () => {
+  const steps = ['vm1', 'vm2', 'vm3'].flatMap(vm => [`12 poweroff ${vm}`, `20 poweron ${vm}`]);
+  const down = play(steps, 80).filter(({writesPossible}) => !writesPossible);
+  const back = (down.at(-1)?.second ?? 0) + 1;
+  const restarts = ['pg_node2', 'pg_node3'].flatMap(node => [`${back + 7} kill ${node}`, `${back + 8} start ${node}`]);
+  const seconds = play([...steps, ...restarts], back + 30);
+  const follow = (from: typeof emptyMemory, seen: typeof seconds) =>
+    seen.reduce((known, each) => decide(known, {...each, assessment: each}, each.now, 30, 'vm2').memory, from);
+  const stopped = asStopped(follow(emptyMemory, seconds.slice(0, 5)), down[0]?.now ?? 0);
+  // The simulated monitor checks too seldom to see the first start.
+  const backAt = seconds[back - 1]?.now ?? 0;
+  const check = {at: backAt, nodeName: 'pg_node2', description: 'Node 2 is marked as healthy by the monitor'};
+  const later = seconds.slice(-3).map(each => {
+    const events = each.snapshot.events.slice(-1).map(event => ({...event, ...check}));
+    return {...each, snapshot: {...each.snapshot, events}};
+  });
+  const {records} = follow(afterPause(stopped), later).gap;
+  expect(records).toMatchObject([{from: down[0]?.now, bound: 'about'}]);
+  expect(Math.abs((records?.[0]?.until ?? 0) - backAt)).toBeLessThanOrEqual(1000);
 });

@@ -1,6 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import type {Receiver} from '../../../source/config/receivers.ts';
+import {readState} from '../../../source/serve/alerts/stored-state.ts';
 import {stateFileOf} from '../../../source/serve/former-clusters.ts';
 import {openHandOver} from '../../../source/serve/watcher/hand-over.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
@@ -31,6 +32,23 @@ test('an alert that one watcher has begun, the next one ends', async () => {
   start(notify, {}, stateFileOf(stateFolder, 'orders'), 12).until(190);
   await vi.waitFor(() => expect(webhook.got.at(-1)?.kind).toBe('end'), patience);
   expect(new Set(webhook.got.map(({thread}) => thread)).size).toBe(1);
+});
+
+test.each([
+  ['right after its last note dates the outage', 6000, 6950],
+  ['long after it says nothing about writes', 60_000, undefined],
+])('a watcher that lost power %s', async (_, laterMs, heldMs) => {
+  const stateFolder = temporaryFolder();
+  const {until, skew, alerter, environment, file} = start([], {}, stateFileOf(stateFolder, 'orders'));
+  until(3);
+  await alerter.close();
+  const notedAt = environment.now();
+  skew(laterMs);
+  await openHandOver({name: 'orders'}, {...environment, stateFolder}).tick();
+  skew(600_000);
+  openHandOver({name: 'orders'}, {...environment, stateFolder}).takeOver();
+  expect(readState(file, new Map())?.memory.gap.watch?.proof).toEqual(expect.objectContaining({node: 'pg_node1'}));
+  expect(readState(file, new Map())?.memory.gap.watch?.proof?.heldUntil).toBe(heldMs && notedAt + heldMs);
 });
 
 test('a watcher that was cut off ends the thread that only it knows', async () => {

@@ -1,0 +1,28 @@
+import {readFileSync} from 'node:fs';
+import {replaceFile} from '../../config/own-files.ts';
+import {syncSoon} from '../alerts/stored-state.ts';
+
+const everyMs = 1900;
+
+/** Keeps on disk that this process runs. After a power failure of all VMs, nothing else tells when it began. `endedAt` is 0 without an earlier run. */
+export function openLastRun(file: string, now: () => number): {endedAt: number; note(): void} {
+  let notedAt = 0;
+  return {
+    endedAt: readTime(file),
+    note() {
+      if (Math.abs(now() - notedAt) < everyMs) return;
+      notedAt = now();
+      // On average, a process ends halfway to its next note.
+      replaceFile(file, `${notedAt + everyMs / 2}\n`);
+      syncSoon(file);
+    },
+  };
+}
+
+function readTime(file: string): number {
+  try {
+    return Number(readFileSync(file, 'utf8')) || 0;
+  } catch {
+    return 0;
+  }
+}
