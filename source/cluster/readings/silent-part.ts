@@ -1,4 +1,4 @@
-import {current, failed, latest, problemOf, type Sample} from '../sample.ts';
+import {current, failed, latest, problemOf} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 
 /** The part that does not answer when psql is silent. `unknown` means that it may be SSH, Docker or PostgreSQL. */
@@ -8,6 +8,8 @@ export type SilentPart = 'ssh' | 'postgres' | 'unknown';
 const outlivesMs = 2000;
 /** psql counts as silent after this time, even if its deadline has not passed. */
 const givenUpMs = 5000;
+/** A command that reports once may wait this long for other hosts. A psql that has answered its only question owes no answer meanwhile. */
+const singleLookMs = 15_000;
 /** SSH counts as silent after this many milliseconds without an answer. pgaf makes a round trip every 5 s. */
 const roundTripMs = 7500;
 
@@ -22,9 +24,11 @@ export function silentPart(host: HostSnapshot, now: number): SilentPart | undefi
   return now - (host.link?.at ?? now) > roundTripMs ? 'ssh' : 'unknown';
 }
 
-function isSilent(postgres: Sample<unknown> | undefined, now: number): boolean {
+function isSilent(postgres: HostSnapshot['postgres'], now: number): boolean {
   if (postgres === undefined) return false;
-  return 'error' in postgres ? postgres.error.kind === 'timeout' : now - postgres.at > givenUpMs;
+  if ('error' in postgres) return postgres.error.kind === 'timeout';
+  const wasAskedOnce = postgres.tookMs !== undefined && postgres.value.answersEverySeconds === undefined;
+  return now - postgres.at > (wasAskedOnce ? singleLookMs : givenUpMs);
 }
 
 /** Whether the last result of psql is older than the current SSH connection. pgaf is then asking psql again. */

@@ -90,6 +90,16 @@ test('psql is silent: nothing is blamed before Docker has answered or SSH has no
   });
 });
 
+test('a standby that has answered its only question is not silent while a command waits for other hosts', () => {
+  const {postgres, containers} = host(2);
+  const early = {
+    postgres: postgres && {...postgres, at: now - 11_000, tookMs: 3000},
+    containers: containers && {...containers, at: now - 11_000},
+    link: sample({connectedAt: now - 15_000, roundTripMs: 1}),
+  };
+  expect(codes(cluster({hosts: [host(1), host(2, early), host(3)]}))).toEqual([]);
+});
+
 test('SSH that hangs stays the cause when Docker has not answered in time either', () => {
   const containers = failedSample<readonly Container[]>('timeout', 'ubuntu24.04-1 did not start the command in time');
   const link = sample({connectedAt: now - 60_000, roundTripMs: 1}, {at: now - 12_000});
