@@ -149,16 +149,18 @@ export function readingPast({store, set, situation, host, audit, clock}: PastCon
     }
   }
 
-  let auditedState = '';
+  let audited = {news: '', turn: '', at: 0};
   /** The tab reads no logs. It has what the console has seen, and the audit log. It asks the VMs for that once a minute, and after a change. */
   const inTab = createThrottle(
     async () => {
       update();
       if (audit === undefined) return;
       const {snapshot} = situation();
-      const state = `${newsOf(snapshot)} ${snapshot.lockedBy} ${Math.floor(clock.now() / 60_000)}`;
-      const isDue = state !== auditedState;
-      auditedState = state;
+      const [news, at] = [newsOf(snapshot), clock.now()];
+      const turn = `${snapshot.lockedBy} ${Math.floor(at / 60_000)}`;
+      // A failover has dozens of events, and each question is a `docker exec` on every VM.
+      const isDue = turn !== audited.turn || (news !== audited.news && at - audited.at >= againMs);
+      if (isDue) audited = {news, turn, at};
       const piece = auditPiece(await audit(clock.now() - storySeconds * 1000, isDue ? host : undefined), snapshot);
       const entries = [...(heard.get('audit')?.audit ?? []), ...(piece.audit ?? [])];
       heard.set(
