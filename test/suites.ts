@@ -16,8 +16,7 @@ type Row = readonly [files: string, project: Exclude<Project, 'own-lab'>, comman
  * start in the order of the rows. A file without a command needs a place in parts.ts.
  */
 const rows: readonly Row[] = [
-  // On two slow cores, the last two chapters take 25 minutes, and would take CI to about its limit of 90.
-  ['journey/{0?,10}-*.lab', 'journey', 'test:lab'],
+  ['journey/*.lab', 'journey', 'test:lab'],
   ['journey/**/*.lab', 'journey'],
   ['upgrade/lifecycle.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
