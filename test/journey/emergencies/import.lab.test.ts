@@ -6,8 +6,8 @@ import {waitUntil} from '../../lab/wait.ts';
 import {failoverSeconds} from '../cast/accounts.ts';
 import {nextCommit} from '../cast/application.ts';
 import {chapter} from '../cast/chapter.ts';
-import {lab, minutes} from '../cast/person.ts';
-import {ask, power} from '../cast/servers.ts';
+import {lab, minutes, phone} from '../cast/person.ts';
+import {ask, power, untilSettled} from '../cast/servers.ts';
 
 /** Starts an import that outruns the primary's link, and waits until the monitor knows that both standbys are 100 MB behind. */
 async function fallBehind(primary: LabServer, monitor: LabServer): Promise<void> {
@@ -17,19 +17,21 @@ async function fallBehind(primary: LabServer, monitor: LabServer): Promise<void>
   await waitUntil('the standbys are 100 MB behind', minutes, async () => Number(await ask(monitor, lag)) > 100e6, 500);
 }
 
-const outages: number[] = [];
-
-for (const round of [1, 2, 3, 4, 5])
-  chapter(
-    `the primary's VM loses power during an import, and the failover needs no person: round ${round}`,
-    async ({primary, besideMonitor}) => {
-      await fallBehind(primary, {...lab.monitor, host: besideMonitor.host});
-      const offAt = Date.now();
-      await power('off', primary);
-      const {at, node} = await nextCommit();
-      outages.push((at - offAt) / 1000);
-      console.log(`  writes again ${outages.at(-1)} s after the power cut, on ${node}; median ${median(outages)} s`);
-      expect(node).not.toBe(primary.name);
-      expect(outages.at(-1)).toBeLessThan(failoverSeconds + 5);
-    },
-  );
+chapter("the primary's VM loses power during five imports, and no failover needs a person", async () => {
+  const outages: number[] = [];
+  while (outages.length < 5) {
+    const {primary, besideMonitor} = await untilSettled();
+    await fallBehind(primary, {...lab.monitor, host: besideMonitor.host});
+    const offAt = Date.now();
+    await power('off', primary);
+    const {at, node} = await nextCommit();
+    outages.push((at - offAt) / 1000);
+    console.log(`  writes again ${outages.at(-1)} s after the power cut, on ${node}; median ${median(outages)} s`);
+    expect(node).not.toBe(primary.name);
+    expect(outages.at(-1)).toBeLessThan(failoverSeconds + 5);
+    await lab.fault('heal');
+    await power('on', primary);
+  }
+  // So many outages count as flapping, so the alert stays urgent until writes have worked for two minutes.
+  await waitUntil('no alert is urgent', 3 * minutes, () => phone.open().every(({urgency}) => urgency !== 'urgent'));
+});

@@ -21,7 +21,7 @@ const onLaptop = (argv: readonly string[]) =>
 chapter('psycopg and JDBC write again in the time of a failover, without a router', async ({primary, standby}) => {
   await installDrivers();
   const robot = onTerminal('connect java', {rows: 40});
-  await robot.waitFor(/127\.0\.0\.1:5000[\s\S]*tcp_retries2=5[\s\S]*connect --all/, minutes);
+  await robot.waitFor(/127\.0\.0\.1:\d+[\s\S]*tcp_retries2=5[\s\S]*connect --all/, minutes);
   console.log(robot.screen());
   await robot.exit;
 

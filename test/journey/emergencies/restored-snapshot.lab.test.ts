@@ -1,10 +1,11 @@
 import {expect} from 'vitest';
 import type {LabServer} from '../../lab/lab.ts';
+import {expectNoOutage} from '../cast/accounts.ts';
 import {longestGap, nextCommit} from '../cast/application.ts';
 import {chapter} from '../cast/chapter.ts';
 import {confirmAction} from '../cast/keys.ts';
 import {attempt, backToTheTable, lab, minutes, pgaf, status, theConsole} from '../cast/person.ts';
-import {power, untilSettled} from '../cast/servers.ts';
+import {ask, power, untilSettled} from '../cast/servers.ts';
 
 /** Takes a snapshot, for which the VM is off for a while. */
 async function snapshotOf(server: LabServer): Promise<void> {
@@ -50,4 +51,16 @@ chapter("a former primary's VM is restored: it acknowledges nothing, and ! reclo
   expect.soft(await nextCommit()).toMatchObject({node: standby.name});
   await pressFix(`Re-clone ${primary.name}`);
   expect((await untilSettled()).primary).toEqual(standby);
+});
+
+chapter("a standby's VM is restored: writes continue, and it catches up", async ({primary, standby}) => {
+  const since = Date.now();
+  await snapshotOf(standby);
+  await ask(primary, "select pg_logical_emit_message(true, 'test', ''), pg_switch_wal(); checkpoint");
+  await restore(standby);
+  const {at} = await nextCommit();
+  const hasCaughtUp = () => ask(standby, `select pg_last_xact_replay_timestamp() > to_timestamp(${at / 1000})`);
+  await expect.poll(hasCaughtUp, {timeout: 2 * minutes, interval: 1000}).toBe('t');
+  expect((await untilSettled()).primary).toEqual(primary);
+  await expectNoOutage(since);
 });

@@ -19,13 +19,13 @@ async function titlesUntil(isOver: (seen: Status) => boolean | Promise<boolean>)
     titles.push(...findings.map(({title}) => title));
     return isOver(seen);
   };
-  await waitUntil('the slow part is over', 5 * minutes, look, 10_000);
+  await waitUntil('the slow part is over', 8 * minutes, look, 10_000);
   console.log([...new Set(titles)].map(title => `  ${title}`).join('\n'));
   return titles;
 }
 
 chapter('a clone over a slow link shows its progress, and ends as done', async ({primary, standby}) => {
-  await lab.fault('throttle', standby.host, '24');
+  await lab.fault('throttle', standby.host, '11');
   let hasEnded = false;
   const command = pgaf(`reclone ${standby.name} --yes`).finally(() => {
     hasEnded = true;
@@ -70,7 +70,7 @@ chapter('a crash recovery outlasts the budget of a start, and ends as done', asy
   const command = pgaf(`container start ${standby.name} --yes`);
   const slowPart = async () => {
     expect(await slowed).toMatchObject({exitCode: 0});
-    return titlesUntil(({nodes}) => nodes.some(({reportAgeSeconds}) => reportAgeSeconds > 140));
+    return titlesUntil(({nodes}) => nodes.some(({reportAgeSeconds}) => reportAgeSeconds > 180));
   };
   const [printed, titles] = await Promise.all([command, slowPart().finally(() => inVm(standby, speedUp))]);
   console.log(printed);
