@@ -1,10 +1,13 @@
+import {setTimeout as delay} from 'node:timers/promises';
 import type {Action, ActionKind, Parts, StepTools} from '../../actions/action.ts';
 import {available} from '../../actions/checks/availability.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {parseRate, type Rate} from '../../config/rate.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import type {Ask} from '../../ssh/ask.ts';
+import {awaitWatchersBackup} from '../watchers/await-backup.ts';
 import {outcomeLines} from './backup-text.ts';
 import {storeBackup, whileConnected} from './backup-work.ts';
 import {folderOf} from './newest-backup.ts';
@@ -111,4 +114,19 @@ export async function closingBackup(
       ? `A new backup is ${message.split('\n')[0]}.`
       : `The new backup has failed: ${message}. Type \`pgaf backup\`.`,
   ];
+}
+
+/** Waits for the backup that the watchers take after a restore. A failure is only reported. */
+export async function watchersBackup(
+  cluster: ClusterConfiguration,
+  snapshot: () => Snapshot,
+  perform: Parts['perform'],
+): Promise<string> {
+  const action = backupAction(cluster, {title: 'wait for a new backup on the VMs', meaning: []}, tools =>
+    awaitWatchersBackup(() => delay(1000).then(snapshot), tools),
+  );
+  const {kind, message} = await perform(action);
+  return kind === 'done'
+    ? message
+    : `Undo has no backup yet: ${message}. See \`pgaf backup list\`, or type \`pgaf backup\`.`;
 }

@@ -1,7 +1,7 @@
 import type {Action, ActionOutcome, Parts, StepTools} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {nothingChanged, resumes} from '../../actions/run/why-ended.ts';
-import {closingBackup} from '../../backup/work/backup-action.ts';
+import {closingBackup, watchersBackup} from '../../backup/work/backup-action.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import type {Ask} from '../../ssh/ask.ts';
@@ -169,6 +169,9 @@ export async function conductBootstrap(
   const {schedule, archive} = work.configuration.backup ?? {};
   if (options.restore !== undefined && (schedule ?? archive) === undefined)
     later = [...later, 'take a backup, so that undo works: `pgaf backup`'];
+  const isOnWatchers = schedule !== undefined && archive === undefined && work.configuration.bootstrap.watch === true;
+  if (options.restore !== undefined && isOnWatchers && !signal.aborted)
+    done.push(await watchersBackup(work.configuration, work.adapters.snapshot, perform));
   const lines = [...messages, ...backup, ...done];
   const all = lines.length === 0 ? ['nothing had to be changed'] : lines;
   return {kind: 'done', message: [...all, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n')};

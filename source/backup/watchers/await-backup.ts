@@ -1,0 +1,30 @@
+import type {StepTools} from '../../actions/action.ts';
+import {dataSince} from '../../cluster/readings/data-since.ts';
+import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import type {Snapshot} from '../../cluster/snapshot.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {fewNames} from '../../text/words.ts';
+
+/** Only the seconds in which no watcher works on a backup count. They cover one retry of the schedule. */
+const patienceSeconds = 90;
+
+/** Waits until a watcher has a backup of the cluster's present files. `nextSecond` returns the cluster as it is a second later. */
+export async function awaitWatchersBackup(
+  nextSecond: () => Promise<Snapshot>,
+  {note, signal}: Pick<StepTools, 'note' | 'signal'>,
+): Promise<Outcome<string>> {
+  let noted: string | undefined;
+  for (let idleSeconds = 0; idleSeconds < patienceSeconds; ) {
+    const snapshot = await nextSecond();
+    if (signal.aborted) return bad('cancelled', 'the wait was interrupted, and the watchers continue');
+    const since = dataSince(snapshot) ?? Number.POSITIVE_INFINITY;
+    const watchers = workingWatchers(snapshot.hosts);
+    const hosts = watchers.flatMap(({host, backup}) => ((backup?.at ?? 0) >= since ? host : []));
+    if (hosts.length > 0) return good(`A new backup is on ${fewNames(hosts)}.`);
+    const taker = watchers.find(({backupWork}) => backupWork === 'takes')?.host;
+    if (taker === undefined) idleSeconds += 1;
+    else if (taker !== noted) note(`the watcher on ${taker} takes it; the application can already write`);
+    noted = taker ?? noted;
+  }
+  return bad('timeout', 'the watchers have taken none');
+}
