@@ -1,6 +1,7 @@
 import type {Action, ActionOutcome, Parts} from '../../actions/action.ts';
 import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
 import {check} from '../../actions/checks/check.ts';
+import {firstHostAnswers} from '../../actions/checks/step-host.ts';
 import {hasPrimaryToFollow} from '../../actions/members/joining.ts';
 import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
 import {good, problemLine} from '../../outcome/outcome.ts';
@@ -55,6 +56,7 @@ export async function proposeReadmission(whole: ChangingWork, name: string | und
       ? []
       : ['Recreate the routers, which closes their connections once.']),
   ];
+  const planned = [...steps, hostStep(host, `create ${container}`, [])];
   const isReady = check('host', clearing.ok, `${host} answers`, '', {
     fault: clearing.ok ? '' : `${host}: ${problemLine(clearing.problem)}`,
   });
@@ -62,10 +64,13 @@ export async function proposeReadmission(whole: ChangingWork, name: string | und
     recoveryKind,
     {
       available: situation => allOf(mayChange(situation), monitorAnswers(situation)),
-      preflight: situation =>
-        [isReady, hasPrimaryToFollow(situation, undefined)].map(each => ({...each, absolute: true})),
+      preflight(situation) {
+        // The runner itself refuses a first host that it cannot reach.
+        const ofHost = firstHostAnswers(situation, planned).length > 0 ? [] : [isReady];
+        return [...ofHost, hasPrimaryToFollow(situation, undefined)].map(each => ({...each, absolute: true}));
+      },
       plan: situation => ({
-        ...stepwisePlan(situation, whole.cluster.name, [...steps, hostStep(host, `create ${container}`, [])]),
+        ...stepwisePlan(situation, whole.cluster.name, planned),
         meaning,
       }),
       verify: () => ({state: 'pending', waitingFor: 'its parts'}),

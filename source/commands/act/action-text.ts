@@ -30,7 +30,7 @@ export function detailedPlanLines(run: ActionRun, situation: Situation): readonl
     ...effectLines(run, situation),
     ...run.plan.steps.flatMap(step => [
       ...(step.title === undefined ? [] : [`  # ${step.title}`]),
-      `  on ${step.host}: ${shownCommand(step.argv)}`,
+      ...(step.argv.length === 0 ? [] : [`  on ${step.host}: ${shownCommand(step.argv)}`]),
     ]),
     ...checkLines(run.checks, 'pass'),
     ...doubtLines(run),
