@@ -10,7 +10,7 @@ const patienceSeconds = 90;
 
 /** Waits until a watcher has a backup of the cluster's present files. `nextSecond` returns the cluster as it is a second later. */
 export async function awaitWatchersBackup(
-  nextSecond: () => Promise<Snapshot>,
+  nextSecond: () => Promise<Pick<Snapshot, 'hosts'>>,
   {note, signal}: Pick<StepTools, 'note' | 'signal'>,
 ): Promise<Outcome<string>> {
   let noted: string | undefined;

@@ -119,7 +119,7 @@ export async function closingBackup(
 /** Waits for the backup that the watchers take after a restore. A failure is only reported. */
 export async function watchersBackup(
   cluster: ClusterConfiguration,
-  snapshot: () => Snapshot,
+  snapshot: () => Pick<Snapshot, 'hosts'>,
   perform: Parts['perform'],
 ): Promise<string> {
   const action = backupAction(cluster, {title: 'wait for a new backup on the VMs', meaning: []}, tools =>

@@ -18,7 +18,7 @@ async function awaited(statusAt: (second: number) => WatcherStatus) {
       const setup = current(host.nodeSetup);
       return {
         ...host,
-        nodeSetup: setup?.server && sample({...setup, server: {...setup.server, dataSince: restoredAt}}),
+        ...(setup?.server && {nodeSetup: sample({...setup, server: {...setup.server, dataSince: restoredAt}})}),
         watching: sample({ageSeconds: 0, ...(place === 0 && statusAt(seconds))}),
       };
     });
