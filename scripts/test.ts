@@ -39,6 +39,7 @@ if (hasAllPrograms)
     ['zsh', 'zsh'],
     ['busybox', 'busybox'],
     ['less', 'less'],
+    ['zstd', 'zstd'],
     ['pgbackrest', 'pgbackrest'],
     ['systemd-analyze', 'systemd'],
     ['shellcheck', 'shellcheck'],

@@ -1,18 +1,20 @@
 import * as z from 'zod';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
-/** The version of the layout of a backup's folder. pgaf does not touch a backup with a version that it does not know. */
-export const backupFormat = 2;
-
 /** The name of the file that describes a backup. It is in the backup's folder. */
 export const descriptionFile = 'backup.json';
 
-/** The files of a backup, in the order in which they are unpacked: PGDATA with its manifest, then the content of pg_wal. */
-export const dataFile = 'base.tar.gz';
-export const walFile = 'pg_wal.tar.gz';
+/**
+ * The files of a backup in each format, in the order in which they are unpacked: PGDATA with its manifest, then the content of pg_wal. pgaf does not
+ * touch a backup of a format that it does not know.
+ */
+export const filesOfFormat = {
+  1: ['base.tar', 'pg_wal.tar'],
+  2: ['base.tar.gz', 'pg_wal.tar.gz'],
+  3: ['base.tar.zst', 'pg_wal.tar.zst'],
+} as const;
 
-/** Format 1 has them without compression. */
-export const storedFileNames = [dataFile, walFile, 'base.tar', 'pg_wal.tar'] as const;
+export const storedFileNames = Object.values(filesOfFormat).flat();
 
 /** `bytes` and `sha256` are those of the file as it is stored. */
 const storedFile = z.object({
@@ -23,7 +25,7 @@ const storedFile = z.object({
 });
 
 const schema = z.object({
-  format: z.literal([1, backupFormat]),
+  format: z.literal([1, 2, 3]),
   cluster: z.string(),
   formation: z.string(),
   systemIdentifier: z.string(),

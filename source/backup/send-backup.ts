@@ -1,4 +1,5 @@
 import {createHash} from 'node:crypto';
+import {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
 import {setTimeout} from 'node:timers/promises';
 import {constants, createGzip} from 'node:zlib';
@@ -6,9 +7,10 @@ import {lastWords} from '../exec/node-session.ts';
 import {bad, errorText, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import type {HostConnection, ProcessEnd} from '../ssh/host-connection.ts';
 import {LineSplitter} from '../ssh/line-splitter.ts';
-import {checkedPipe} from '../text/checked-pipe.ts';
+import {decompressorOf} from './compression.ts';
 import {bytesOf, type StoredFile} from './description.ts';
 import type {StoredBackup} from './stored-backup.ts';
+import {lacksZstd} from './unpack-function.ts';
 import {bytesRead, nearTo, pipeArgv} from './watchers/pipe-backup.ts';
 import type {HostOf} from './watchers/watcher-backups.ts';
 import {readStoredFile} from './watchers/watcher-backups.ts';
@@ -34,30 +36,21 @@ type Received = {exitCode: number | null; stderr: string};
 const startDeadlineMs = 30_000;
 const chunkBytes = 1024 * 1024;
 
-/** For format 1. The quickest level costs less than ssh and Docker need for the bytes that it saves. Each chunk is flushed, so the receiver sees a slow transfer move. */
+/** For format 1, and for an image without zstd. The quickest level costs less than ssh and Docker need for the bytes that it saves. Each chunk is flushed, so the receiver sees a slow transfer move. */
 const compression = {level: constants.Z_BEST_SPEED, flush: constants.Z_SYNC_FLUSH, chunkSize: chunkBytes};
-
-/**
- * A shell function, `unpack FOLDER BYTES`, that unpacks both files of a backup from compressed standard input. The first tar gets exactly BYTES bytes,
- * because tar reads in blocks and would swallow the beginning of the second file.
- *
- * After a failover, a standby can have a WAL file of the old timeline that was never written. pg_verifybackup fails on it, so it is removed.
- */
-export const unpackFunction = `unpack() { mkdir -p "$1" && chmod 700 "$1" && ${checkedPipe(
-  'gzip -dc',
-  '{ head -c "$2" | { tar -xf - -C "$1" && cat >/dev/null; } && tar -xf - -C "$1/pg_wal" && cat >/dev/null; }',
-)} && for file in "$1"/pg_wal/????????????????????????; do ! cmp -s -n 8192 "$file" /dev/zero || rm "$file"; done; }`;
 
 /** `isDamaged` means that a file on this machine cannot be read, or that a file has changed since the backup was taken. */
 type Sent = Outcome<Received> & {isDamaged?: true};
 
-/** Streams a backup into a command. If the host of that command has a copy, no byte leaves it, unless this machine has to limit the rate. */
-export function sendBackup(backup: SentBackup, receiver: Receiver, options: SendOptions): Promise<Sent> {
+/** Streams a backup into a command. If the host of that command has a copy, no byte leaves it, unless this machine has to limit the rate or to convert it. */
+export async function sendBackup(backup: SentBackup, receiver: Receiver, options: SendOptions): Promise<Sent> {
   const {name, watcher, description} = nearTo(backup, receiver.host.name);
   const isThere = name !== undefined && watcher?.host === receiver.host.name && description.format > 1;
-  return isThere && options.bytesPerSecond === undefined
+  const sent = await (isThere && options.bytesPerSecond === undefined
     ? pipeOnHost({name, prefix: watcher.prefix, files: description.files}, receiver, options)
-    : sendFromHere(backup, receiver, options);
+    : sendFromHere(backup, receiver, options, description.format === 1 ? 'as gzip' : 'as stored'));
+  const needsGzip = sent.ok && sent.value.exitCode !== 0 && sent.value.stderr.includes(lacksZstd);
+  return needsGzip ? sendFromHere(backup, receiver, options, 'as gzip') : sent;
 }
 
 async function pipeOnHost(
@@ -100,6 +93,7 @@ async function sendFromHere(
   backup: SentBackup,
   {host, argv, afterLoss}: Receiver,
   {progress, signal, bytesPerSecond, before = '', hostOf}: SendOptions,
+  form: 'as stored' | 'as gzip',
 ): Promise<Sent> {
   const {folder, description} = backup;
   const opened = await host.session(argv, {deadlineMs: startDeadlineMs, signal, afterLoss});
@@ -115,29 +109,33 @@ async function sendFromHere(
   const totalBytes = bytesOf(description);
   const startedAt = performance.now();
   let sent = 0;
-  const chunks = async function* () {
-    for (const file of description.files) {
-      const hash = createHash('sha256');
-      for await (const chunk of readStoredFile(backup, file.name, {hostOf, signal})) {
-        if (signal.aborted || end?.problem !== undefined) return;
-        hash.update(chunk);
-        // The command has exited, perhaps because this file is damaged. The rest of the file is only read for its checksum.
-        if (end !== undefined) continue;
-        sent += (chunk.length * (file.unpackedBytes ?? file.bytes)) / file.bytes;
-        progress(Math.round(sent), totalBytes);
-        yield chunk;
-        const early =
-          bytesPerSecond === undefined ? 0 : (sent / bytesPerSecond) * 1000 - (performance.now() - startedAt);
-        if (early > 0) await setTimeout(early, undefined, {signal});
-      }
-      if (hash.digest('hex') !== file.sha256) throw new Damaged(file);
+  async function* chunksOf(file: StoredFile): AsyncGenerator<Buffer> {
+    const hash = createHash('sha256');
+    for await (const chunk of readStoredFile(backup, file.name, {hostOf, signal})) {
+      if (signal.aborted || end?.problem !== undefined) return;
+      hash.update(chunk);
+      // The command has exited, perhaps because this file is damaged. The rest of the file is only read for its checksum.
+      if (end !== undefined) continue;
+      sent += (chunk.length * (file.unpackedBytes ?? file.bytes)) / file.bytes;
+      progress(Math.round(sent), totalBytes);
+      yield chunk;
+      const early = bytesPerSecond === undefined ? 0 : (sent / bytesPerSecond) * 1000 - (performance.now() - startedAt);
+      if (early > 0) await setTimeout(early, undefined, {signal});
     }
-  };
+    if (hash.digest('hex') !== file.sha256) throw new Damaged(file);
+  }
+  async function* chunks(): AsyncGenerator<Buffer> {
+    for (const file of description.files) {
+      if (signal.aborted || end?.problem !== undefined) return;
+      const isConverted = form === 'as gzip' && description.format > 1;
+      yield* isConverted ? Readable.from(chunksOf(file)).compose(decompressorOf(file.name)) : chunksOf(file);
+    }
+  }
   let isDamaged = false;
   let damage: {ok: false; problem: Problem} | undefined;
   try {
     if (before !== '') session.stdin.write(before);
-    await (description.format === 1
+    await (form === 'as gzip'
       ? pipeline(chunks, createGzip(compression), session.stdin)
       : pipeline(chunks, session.stdin));
   } catch (error) {

@@ -11,7 +11,8 @@ import {checkedPipe} from '../text/checked-pipe.ts';
 import {lastComplaint} from '../text/last-complaint.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupSource} from './choose-source.ts';
-import {type BackupDescription, backupFormat, dataFile, walFile} from './description.ts';
+import {type Compression, compressionOn} from './compression.ts';
+import {type BackupDescription, filesOfFormat} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
 import type {Copied} from './sound-source.ts';
 import {segmentCount, type WalRange, walRangeIn} from './wal-range.ts';
@@ -39,6 +40,8 @@ export type BackupOrder = {
   progress(bytes: number, totalBytes: number): void;
 };
 
+type CopyOrder = BackupOrder & {compression: Compression};
+
 const shortDeadlineMs = 10_000;
 /** How long to wait for a standby to receive the WAL that the primary has written. */
 const receiveSeconds = 30;
@@ -60,7 +63,9 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
     const checked = possible.ok ? await order.check(facts) : possible;
     if (!checked.ok) return checked;
     const total = backupTotal(held.value);
-    const base = await copyBase(place.value, order, total, adapters);
+    const compression = await compressionOn(place.value, adapters.signal);
+    const [dataFile, walFile] = filesOfFormat[compression.format];
+    const base = await copyBase(place.value, {...order, compression}, total, adapters);
     if (!base.ok) return base;
     await total.settled();
     const range = walRangeIn(base.value.tail);
@@ -70,12 +75,19 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
     if (!end.ok) return end;
     const copied = base.value.unpackedBytes;
     const progress = (bytes: number, walBytes: number) => order.progress(copied + bytes, copied + walBytes);
-    const wal = await copyWal(place.value, {...order, progress}, range, end.value.lsn, facts.segmentBytes, adapters);
+    const wal = await copyWal(
+      place.value,
+      {...order, progress, compression},
+      range,
+      end.value.lsn,
+      facts.segmentBytes,
+      adapters,
+    );
     if (!wal.ok) return wal;
     progress(wal.value.unpackedBytes, wal.value.unpackedBytes);
     const {cluster, formation} = order;
     return good({
-      format: backupFormat,
+      format: compression.format,
       cluster,
       formation,
       systemIdentifier: facts.systemIdentifier,
@@ -106,7 +118,7 @@ function checkFacts({tablespaces}: ServerFacts): Outcome<void> {
 
 async function copyBase(
   place: NodePlace,
-  {folder, rate, progress}: BackupOrder,
+  {folder, rate, progress, compression}: CopyOrder,
   total: BackupTotal,
   {mark, signal}: BackupAdapters,
 ): Promise<Copied<WrittenFile>> {
@@ -114,15 +126,7 @@ async function copyBase(
   const checkpoint = place.node.role === 'standby' ? 'fast' : 'spread';
   const argv = [
     ...['pg_basebackup', '--pgdata=-', '--format=tar', '--wal-method=fetch', `--checkpoint=${checkpoint}`],
-    // A higher level is much slower, and the node shares its CPU with the backup.
-    ...[
-      '--compress=1',
-      '--manifest-checksums=CRC32C',
-      '--progress',
-      '--verbose',
-      '--no-password',
-      '--label=pgaf backup',
-    ],
+    ...['--manifest-checksums=CRC32C', '--progress', '--verbose', '--no-password', '--label=pgaf backup'],
     ...(rate === undefined ? [] : [`--max-rate=${rate}`]),
   ];
   let page: string | undefined;
@@ -135,9 +139,9 @@ async function copyBase(
   };
   const copied = await copy(
     place,
-    argv,
+    {name: 'pg_basebackup', argv: compression.baseBackup(argv)},
     `base${mark}`,
-    join(folder, dataFile),
+    join(folder, filesOfFormat[compression.format][0]),
     signal,
     bytes => progress(bytes, total.bytes()),
     hear,
@@ -148,10 +152,10 @@ async function copyBase(
 }
 
 /** Exit status 1 of tar is accepted: it means that a file changed while it was read, as the newest WAL file does. */
-const walScript =
+const walScript = ({filter}: Compression): string =>
   'cd "$PGDATA/pg_wal" && set -- $(ls | awk -v from="$1" -v to="$2" \'/\\.history$/ || ' +
   "(length($0) == 24 && substr($0, 9) >= from && substr($0, 9) <= to)') && " +
-  checkedPipe('{ tar -cf - "$@" || [ $? = 1 ]; }', 'gzip -1');
+  checkedPipe('{ tar -cf - "$@" || [ $? = 1 ]; }', filter);
 
 /**
  * Copies the WAL from the end of the base backup to the last commit. The base backup contains the earlier files. It may end exactly at the end of a
@@ -159,21 +163,22 @@ const walScript =
  */
 function copyWal(
   place: NodePlace,
-  {folder, progress}: BackupOrder,
+  {folder, progress, compression}: CopyOrder,
   range: WalRange,
   end: Lsn,
   segmentBytes: number,
   {mark, signal}: BackupAdapters,
 ): Promise<Outcome<WrittenFile>> {
   const names = [range.end - 1n, end].map(lsn => segmentName(lsn, segmentBytes));
-  const argv = ['sh', '-c', walScript, 'wal', ...names];
+  const argv = ['sh', '-c', walScript(compression), 'wal', ...names];
   const totalBytes = segmentCount(range.end - 1n, end, segmentBytes) * segmentBytes;
-  return copy(place, argv, `tail${mark}`, join(folder, walFile), signal, bytes => progress(bytes, totalBytes));
+  const path = join(folder, filesOfFormat[compression.format][1]);
+  return copy(place, {name: 'tar', argv}, `tail${mark}`, path, signal, bytes => progress(bytes, totalBytes));
 }
 
 async function copy(
   place: NodePlace,
-  argv: readonly string[],
+  {name, argv}: {name: string; argv: readonly string[]},
   mark: string,
   path: string,
   signal: AbortSignal,
@@ -196,7 +201,7 @@ async function copy(
       ? written
       : bad('command-failed', `the data from ${place.node.node} did not arrive whole: ${written.value.fault}`);
   const last = lastComplaint(words());
-  return bad('command-failed', `${argv[0]} in ${place.node.container} on ${place.host.name} failed: ${last}`, {
+  return bad('command-failed', `${name} in ${place.node.container} on ${place.host.name} failed: ${last}`, {
     remedy: 'run `pgaf backup` again; `pgaf status` shows whether the node is healthy',
     detail: words(),
   });

@@ -1,11 +1,11 @@
 import {createHash} from 'node:crypto';
 import {createWriteStream} from 'node:fs';
-import type {Readable} from 'node:stream';
+import type {Readable, Writable} from 'node:stream';
 import {finished, pipeline} from 'node:stream/promises';
-import {createGunzip, type Gunzip} from 'node:zlib';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
+import {decompressorOf} from './compression.ts';
 
-/** `tail` is the end of the unpacked content. `fault` says why the file is no whole gzip file. */
+/** `tail` is the end of the unpacked content. `fault` says why the file cannot be decompressed. */
 export type WrittenFile = {
   bytes: number;
   sha256: string;
@@ -16,7 +16,7 @@ export type WrittenFile = {
 
 const tailBytes = 8192;
 
-/** Writes a gzip stream into a new file that only its owner may read, and flushes it to disk. `progress` is called with the unpacked bytes so far. */
+/** Writes a compressed stream into a new file that only its owner may read, and flushes it to disk. `progress` is called with the unpacked bytes so far. */
 export async function writeStream(
   source: Readable,
   path: string,
@@ -25,7 +25,7 @@ export async function writeStream(
   const hash = createHash('sha256');
   let [bytes, unpackedBytes] = [0, 0];
   let tail = Buffer.alloc(0);
-  const unpacking = createGunzip({chunkSize: 256 * 1024}).on('data', (chunk: Buffer) => {
+  const unpacking = decompressorOf(path).on('data', (chunk: Buffer) => {
     unpackedBytes += chunk.length;
     tail = Buffer.concat([tail, chunk.subarray(-tailBytes)]).subarray(-tailBytes);
     progress(unpackedBytes);
@@ -57,7 +57,7 @@ export async function writeStream(
 }
 
 /** Resolves when a stream takes more, or never will. */
-function drained(stream: Gunzip): Promise<void> {
+function drained(stream: Writable): Promise<void> {
   return new Promise(resolve => {
     const goOn = () => {
       stream.off('drain', goOn).off('close', goOn);

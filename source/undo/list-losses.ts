@@ -1,5 +1,5 @@
 import {join} from 'node:path';
-import {dataBytes, dataFile} from '../backup/description.ts';
+import {dataBytes, filesOfFormat} from '../backup/description.ts';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {walFileName} from '../cluster/wal-files.ts';
 import {interrupted, readLines} from '../exec/program.ts';
@@ -71,7 +71,7 @@ async function sinceBackup(
   if (way.backup.watcher !== undefined || dataBytes(way.backup.description) > mostUnpackedBytes)
     return sinceOldestWal(work, way);
   const catalogs = new Catalogs(way.wal.major, files);
-  const archive = join(way.backup.folder, way.backup.description.files[0]?.name ?? dataFile);
+  const archive = join(way.backup.folder, filesOfFormat[way.backup.description.format][0]);
   const failure = await readBackupCatalogs(archive, catalogs, work.signal).catch(errorText);
   if (failure !== undefined) return bad('internal', `${archive} cannot be read: ${failure}`);
   const followed = catalogs.files.size;

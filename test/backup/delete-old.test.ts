@@ -91,7 +91,7 @@ test.each<[string, () => void]>([
   ['is of an earlier cluster with the same name', () => store(1, {systemIdentifier: '1'})],
   [
     'is of a later format',
-    () => writeFileSync(join(store(1), 'backup.json'), JSON.stringify({...described(1), format: 3})),
+    () => writeFileSync(join(store(1), 'backup.json'), JSON.stringify({...described(1), format: 4})),
   ],
   ['has a file of somebody else', () => writeFileSync(join(store(1), 'notes.txt'), '')],
   ['was taken while the clock was ahead', () => store(1, {startedAt: '2036-01-01T00:00:00.000Z'})],

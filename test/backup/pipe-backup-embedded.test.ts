@@ -6,7 +6,7 @@ import {PassThrough, Readable} from 'node:stream';
 import {buffer} from 'node:stream/consumers';
 import {gzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
-import {dataFile, walFile} from '../../source/backup/description.ts';
+import {filesOfFormat} from '../../source/backup/description.ts';
 import {sendBackup} from '../../source/backup/send-backup.ts';
 import {bytesRead} from '../../source/backup/watchers/pipe-backup.ts';
 import {watcherBackups} from '../../source/docker/watcher/watcher-volume.ts';
@@ -15,6 +15,8 @@ import type {HostConnection} from '../../source/ssh/host-connection.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 import {description} from './description.ts';
 import {mockHost} from './mock-host.ts';
+
+const [dataFile, walFile] = filesOfFormat[2];
 
 /** Sends a backup that vm1 and vm2 have to a script on vm2, which is this machine. `input` is all that pgaf has sent. */
 async function sent(script: string, spoil: (folder: string) => void = () => undefined) {

@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import {cpSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {gunzipSync, gzipSync} from 'node:zlib';
+import {zstdCompressSync, zstdDecompressSync} from 'node:zlib';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {parseDocument} from 'yaml';
 import {listBackups} from '../../source/backup/list-backups.ts';
@@ -88,7 +88,7 @@ test(
     const serve = startServe(temporaryFolder(), config);
     await serve.says(/Backup of \S+ from pg_node\d on vm\d, a standby/);
     const isCopied = () =>
-      readdirSync(folder, {recursive: true}).some(name => String(name).endsWith('.partial/base.tar.gz'));
+      readdirSync(folder, {recursive: true}).some(name => String(name).endsWith('.partial/base.tar.zst'));
     await waitUntil('the backup is being copied', minutes, isCopied);
     expect(await ended(start('switchover', '--yes'))).toMatchObject({exitCode: 0});
     expect(await stored()).toEqual([]);
@@ -148,14 +148,14 @@ async function damagedCopy(name: string, damage: 'on this disk' | 'on the way' |
     (await stored()).findLast(({trial}) => trial?.result === 'passed') ?? (await newest());
   const copy = join(folder, name);
   cpSync(original, copy, {recursive: true, filter: path => !path.endsWith('trial.json')});
-  const data = gunzipSync(readFileSync(join(copy, 'base.tar.gz')));
+  const data = zstdDecompressSync(readFileSync(join(copy, 'base.tar.zst')));
   // The content of a file follows the 512 bytes of its header.
   if (damage !== 'none') data[data.indexOf('global/1262\0') + 600] = 0x55;
-  const packed = gzipSync(data);
-  writeFileSync(join(copy, 'base.tar.gz'), packed);
+  const packed = zstdCompressSync(data);
+  writeFileSync(join(copy, 'base.tar.zst'), packed);
   const sha256 = createHash('sha256').update(packed).digest('hex');
   const files = description.files.map(file =>
-    damage !== 'on this disk' && file.name === 'base.tar.gz' ? {...file, sha256, bytes: packed.length} : file,
+    damage !== 'on this disk' && file.name === 'base.tar.zst' ? {...file, sha256, bytes: packed.length} : file,
   );
   const other = damage === 'none' ? {systemIdentifier: '1'} : {};
   writeFileSync(

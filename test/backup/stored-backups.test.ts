@@ -70,7 +70,7 @@ describe('a backup', () => {
 
   test('of a newer format is named and left alone', async () => {
     mkdirSync(join(folder, 'later'), {recursive: true});
-    writeFileSync(join(folder, 'later/backup.json'), JSON.stringify({...description, format: 3}));
+    writeFileSync(join(folder, 'later/backup.json'), JSON.stringify({...description, format: 4}));
     expect(await listBackups(folder)).toMatchObject({backups: [], unread: [expect.stringMatching(/later: format: /)]});
     expect(await findBackup('later', folder, 'orders', finder)).toMatchObject({
       ok: false,

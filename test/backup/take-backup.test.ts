@@ -2,7 +2,7 @@ import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {gunzipSync, gzipSync} from 'node:zlib';
+import {gunzipSync, gzipSync, zstdCompressSync} from 'node:zlib';
 import {describe, expect, onTestFinished, test, vi} from 'vitest';
 import {backupTotal} from '../../source/backup/backup-total.ts';
 import {foundByTrial} from '../../source/backup/check/read-data.ts';
@@ -11,6 +11,7 @@ import {bytesOf} from '../../source/backup/description.ts';
 import type {HeldWal} from '../../source/backup/held-wal.ts';
 import {fromSoundNode, knownDamage} from '../../source/backup/sound-source.ts';
 import {type BackupOrder, takeBackup} from '../../source/backup/take-backup.ts';
+import {lacksZstd} from '../../source/backup/unpack-function.ts';
 import type {DamagedNode} from '../../source/cluster/readings/backup-readings.ts';
 import type {ServingNode} from '../../source/exec/node-session.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
@@ -232,6 +233,20 @@ describe('checking a backup', () => {
     expect(verification).toEqual({kind: 'sound', host: 'vm2'});
     expect(String(gunzipSync(hosts.get('vm2')?.received() ?? ''))).toBe(`the data ${manifest}the newest WAL`);
     expect(hosts.get('vm2')?.commands.at(-1)).toMatch(/^docker run --rm -i --network none/);
+  });
+
+  test('converts a backup with zstd to gzip for an image that lacks zstd', async () => {
+    const files = [`the data ${manifest}`, 'the newest WAL'].map(text => zstdCompressSync(text));
+    const verifications = [{stdout: '', exitCode: 1, stderr: lacksZstd}, {stdout: ''}];
+    const {verification, hosts} = await verified((command, statement) => {
+      if (command.endsWith('zstd --version')) return {stdout: 'Zstandard CLI'};
+      if (command.includes('zstd -1')) return {stdout: files.shift() ?? ''};
+      return (command.includes('pg_verifybackup') && verifications.shift()) || healthyAnswer(command, statement);
+    });
+    expect([verification.kind, files, verifications]).toEqual(['sound', [], []]);
+    const received = hosts.get('vm2')?.received() ?? Buffer.alloc(0);
+    const converted = received.subarray(received.indexOf('1f8b08', 0, 'hex'));
+    expect(String(gunzipSync(converted))).toBe(`the data ${manifest}the newest WAL`);
   });
 
   test('says what pg_verifybackup has found', async () => {

@@ -6,7 +6,8 @@ import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {bytesOf, dataBytes} from '../description.ts';
 import {keptImageFor} from '../kept-version.ts';
-import {type SentBackup, sendBackup, unpackFunction} from '../send-backup.ts';
+import {type SentBackup, sendBackup} from '../send-backup.ts';
+import {unpackFunction} from '../unpack-function.ts';
 
 export type CheckAdapters = {
   host(name: string): HostConnection | undefined;

@@ -17,7 +17,7 @@ import {backupName, thisWriter} from '../backups-folder.ts';
 import {tryBackup} from '../check/try-backup.ts';
 import {type Verification, verifyBackup} from '../check/verify-backup.ts';
 import {type BackupSource, chooseSource} from '../choose-source.ts';
-import {dataFile} from '../description.ts';
+import {storedFileNames} from '../description.ts';
 import {watchFilling} from '../filling-disk.ts';
 import {markInUse} from '../in-use.ts';
 import {backupsOf, listBackups} from '../list-backups.ts';
@@ -106,7 +106,7 @@ export async function storeBackup(
     note(`Backup of ${cluster.name} from ${node.node} on ${node.host}, ${why}`);
     const disk = () => current(collector.snapshot().hosts.find(({name}) => name === node.host)?.nodeDisk);
     whyNodeIsFull = watchFilling(node.node, disk);
-    await rm(join(partial.folder, dataFile), {force: true});
+    for (const file of storedFileNames) await rm(join(partial.folder, file), {force: true});
     return takeBackup(
       {
         cluster: cluster.name,

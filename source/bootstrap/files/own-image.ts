@@ -78,7 +78,7 @@ RUN set -e; export DEBIAN_FRONTEND=noninteractive; \
     echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/pgaf.conf; \
     apt-get update; \
     apt-get install -y --no-install-recommends postgresql-$POSTGRES postgresql-$POSTGRES-auto-failover \
-      pg-auto-failover-cli pgbackrest haproxy locales openssl ca-certificates procps less nano vim-tiny; \
+      pg-auto-failover-cli pgbackrest zstd haproxy locales openssl ca-certificates procps less nano vim-tiny; \
     rm -rf /var/lib/apt/lists/* /etc/ssl/private/ssl-cert-snakeoil.key; \
     for each in en_US.UTF-8 $LOCALE; do localedef -i "$(echo "$each" | cut -d. -f1)" -f UTF-8 "$each"; done; \
     useradd --uid 1000 --gid postgres --home-dir /var/lib/postgres --create-home --shell /bin/bash docker

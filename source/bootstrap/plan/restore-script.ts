@@ -1,6 +1,6 @@
 import {fetchFunction} from '../../backup/archive/recovery.ts';
 import {askDatabasesFunction} from '../../backup/check/closed-server.ts';
-import {unpackFunction} from '../../backup/send-backup.ts';
+import {unpackFunction} from '../../backup/unpack-function.ts';
 import {noteParameter} from '../../cluster/readings/cluster-note.ts';
 
 /** A file beside PGDATA that names the backup from which the data was restored. */

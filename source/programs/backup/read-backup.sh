@@ -1,5 +1,5 @@
 # Prints the files of a backup. Arguments: its folder, and then each file with its SHA-256. Standard error gets the lines `read FILE BYTES` and
-# `changed FILE`. A file that has changed is followed by bytes that gzip refuses.
+# `changed FILE`. A file that has changed is followed by bytes that gzip and zstd refuse.
 cd "$1" || exit
 shift
 while [ $# -gt 0 ]; do

@@ -1,6 +1,6 @@
 import {createReadStream} from 'node:fs';
 import {pipeline} from 'node:stream/promises';
-import {createGunzip} from 'node:zlib';
+import {decompressorOf} from '../../backup/compression.ts';
 import {filesInTarball} from '../../logs/sources/tarball.ts';
 import type {Catalogs} from './catalogs.ts';
 import {pageBytes} from './record.ts';
@@ -51,9 +51,7 @@ async function filesIn(archive: string, names: ReadonlySet<string>, signal: Abor
       }
   }
   const source = createReadStream(archive, {highWaterMark: chunkBytes});
-  await (archive.endsWith('.gz')
-    ? pipeline(source, createGunzip({chunkSize: chunkBytes}), collect, {signal})
-    : pipeline(source, collect, {signal}));
+  await pipeline(source, decompressorOf(archive), collect, {signal});
   return files;
 }
 

@@ -69,7 +69,7 @@ test('a database of a sixth of the disk gets its backups without an alarm', pati
     create table page as select id, (select string_agg(md5(id || '-' || n) || repeat(' text', 6), '') from generate_series(1, 16) n) from generate_series(1, 335000) id`);
   const disk = Number(await on('vm1', 'df -B1 --output=size /var/lib/docker/volumes | tail -n 1'));
   expect(Number(await sql('select sum(pg_database_size(oid)) from pg_database'))).toBeGreaterThan(disk / 6);
-  const large = `find ${backups} -path '*Z/base.tar.gz' -size +50M -size -200M | wc -l`;
+  const large = `find ${backups} -path '*Z/base.tar.zst' -size +50M -size -200M | wc -l`;
   await soon(async () => Math.min(...(await onAll(large)).map(Number))).toBeGreaterThan(0);
   // The import itself fills the disk quickly, and outruns the WAL that the nodes keep. Those alarms are true.
   phone.got.length = 0;
@@ -80,7 +80,7 @@ test('a database of a sixth of the disk gets its backups without an alarm', pati
 });
 
 test('a backup continues when another watcher takes the lead', patience, async () => {
-  const taking = `docker exec shop_watcher grep -q '"lead".*"takes"' /tmp/status && find ${backups} -path '*.partial/base.tar.gz' -size -40M; true`;
+  const taking = `docker exec shop_watcher grep -q '"lead".*"takes"' /tmp/status && find ${backups} -path '*.partial/base.tar.zst' -size -40M; true`;
   let found: readonly string[] = [];
   await soon(async () => {
     found = await onAll(taking);
@@ -93,7 +93,7 @@ test('a backup continues when another watcher takes the lead', patience, async (
   await on(host, 'docker unpause shop_watcher');
   await soon(() => leads(host)).toBe('');
   await soon(() => on(host, `ls ${found.join('')} 2>/dev/null; true`)).toBe('');
-  expect(await on(host, `ls ${found.join('').replace('.partial', '')}`)).toContain('Z/base.tar.gz');
+  expect(await on(host, `ls ${found.join('').replace('.partial', '')}`)).toContain('Z/base.tar.zst');
 });
 
 test('an undo has its room, holds its backup, and keeps a payment from between the batches', patience, async () => {
