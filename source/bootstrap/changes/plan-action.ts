@@ -94,7 +94,8 @@ export function planAction(
       plan: situation => stepwisePlan(situation, cluster.name, steps),
       verify(_before, _now, results) {
         const progress = byExitStatus(results);
-        const message = `${cluster.nodes.length} nodes and their monitor are up`;
+        const {length} = cluster.nodes;
+        const message = `${length === 1 ? '1 node and its' : `${length} nodes and their`} monitor are up`;
         return progress.state === 'done' ? {...progress, message} : progress;
       },
       identity: () => '',

@@ -98,7 +98,9 @@ function hasStopped({proof}: WriteWatch, {assessed, answers}: Sight): boolean {
   const {writable, level, noWritesSeconds, isCreated} = assessed.assessment.verdict;
   if (isCreated === false || writable === true) return false;
   if (writable === false || (noWritesSeconds !== undefined && (level === 'changing' || level === 'down'))) return true;
-  return answers.some(({host, isYes}) => host === proof?.host && isYes === false);
+  // A command that starts while commits wait has never seen them work.
+  if (proof === undefined) return level === 'blocked';
+  return answers.some(({host, isYes}) => host === proof.host && isYes === false);
 }
 
 function begun(watch: WriteWatch, sight: Sight): OpenOutage {

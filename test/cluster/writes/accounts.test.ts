@@ -183,3 +183,12 @@ test('an unseen power cut lasts from the end of the watcher to the first start o
   expect(records).toMatchObject([{from: down[0]?.now, bound: 'about'}]);
   expect(Math.abs((records?.[0]?.until ?? 0) - backAt)).toBeLessThanOrEqual(1000);
 });
+
+test('a command that starts while the only survivor waits for a standby counts that time', () => {
+  const [first, ...later] = play(['2 poweroff vm2', '2 poweroff vm3'], 40, overSsh)
+    .slice(29)
+    .map(each => ({...each, assessment: each, docker: new Map()}));
+  if (first === undefined) throw new Error('there are seconds');
+  expect(first.verdict).toMatchObject({level: 'blocked', writable: null});
+  expect(later.map(measureWrites(first)).at(-1)).toEqual({withoutWritesSeconds: 10, withoutWritesBound: 'least'});
+});

@@ -17,7 +17,9 @@ async function continueWith(survivor: LabServer, lost: readonly LabServer[], los
   expect.soft(refused.exitCode).toBe(4);
   expect.soft(oneLine(refused.stderr)).toContain(loss);
 
-  console.log(`  ${/done after.*/.exec(oneLine(await pgaf('recover --vm-is-off --yes')))?.[0]}`);
+  const result = /done after.*/.exec(oneLine(await pgaf('recover --vm-is-off --yes')))?.[0];
+  console.log(`  ${result}`);
+  expect.soft(result).toContain('no writes for');
   expect(await nextCommit()).toMatchObject({node: survivor.name});
 
   await power('on', ...lost);
