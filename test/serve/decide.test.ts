@@ -269,6 +269,25 @@ test('a node that comes and goes is one incident', () => {
   expect(new Set(slow.map(({thread}) => thread)).size).toBe(1);
 });
 
+test.each([
+  [
+    'waits for steady writes if the primary stays',
+    ['205 kill pg_node2', '205 kill pg_node3', '215 start pg_node2'],
+    110,
+    135,
+  ],
+  ['comes at once after a failover', ['205 poweroff vm1'], 0, 13],
+])('the all-clear of a fifth outage in five minutes %s', (_, last, soonest, limit) => {
+  const earlier = [5, 55, 105, 155].flatMap(at =>
+    ['pg_node2', 'pg_node3'].flatMap(node => [`${at} kill ${node}`, `${at + 10} start ${node}`]),
+  );
+  const seconds = play([...earlier, ...last], 370, overSsh);
+  const down = seconds.findLast(({writesPossible}) => !writesPossible)?.second ?? 0;
+  const relief = messagesIn(seconds).find(({kind, second}) => kind === 'better' && second > down)?.second ?? 0;
+  expect(relief - down).toBeGreaterThanOrEqual(soonest);
+  expect(relief - down).toBeLessThanOrEqual(limit);
+});
+
 test('a node that fails again is told at once, if a later message has not named it', () => {
   const steps = ['5 poweroff vm2', '30 poweron vm2', '70 stop pg_node3', '100 start pg_node3', '130 poweroff vm2'];
   const sent = messagesIn(play(steps, 170, overSsh));

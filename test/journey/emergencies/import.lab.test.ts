@@ -6,7 +6,7 @@ import {waitUntil} from '../../lab/wait.ts';
 import {failoverSeconds} from '../cast/accounts.ts';
 import {nextCommit} from '../cast/application.ts';
 import {chapter} from '../cast/chapter.ts';
-import {lab, minutes, phone} from '../cast/person.ts';
+import {lab, minutes} from '../cast/person.ts';
 import {ask, power, untilSettled} from '../cast/servers.ts';
 
 /** Starts an import that outruns the primary's link, and waits until the monitor knows that both standbys are 100 MB behind. */
@@ -32,6 +32,4 @@ chapter("the primary's VM loses power during five imports, and no failover needs
     await lab.fault('heal');
     await power('on', primary);
   }
-  // So many outages count as flapping, so the alert stays urgent until writes have worked for two minutes.
-  await waitUntil('no alert is urgent', 3 * minutes, () => phone.open().every(({urgency}) => urgency !== 'urgent'));
 });

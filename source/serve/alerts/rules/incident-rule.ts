@@ -1,5 +1,6 @@
 import type {Finding} from '../../../cluster/assessment.ts';
 import {current} from '../../../cluster/sample.ts';
+import {hasMoved} from '../../../cluster/writes/outage-record.ts';
 import {duration} from '../../../text/duration.ts';
 import type {Draft} from '../alert.ts';
 import type {Stage} from '../conditions.ts';
@@ -33,7 +34,7 @@ const unseenOutageSeconds = 60;
 /** How long writes have to work, and how long the cluster has to be well, before a message says so. */
 const steady = {writes: 10, well: 60};
 const unsteady = {writes: 120, well: 900};
-/** Writes flap if they have stopped this often within this time. Only then does the alert that they work wait longer. */
+/** Writes flap if they have stopped this often within this time, on the same primary. Only then does the alert that they work wait longer. */
 const flapping = {times: 5, withinMs: 5 * 60_000};
 /** A problem that comes back within this time belongs to the same incident. */
 const relapseMs = 15 * 60_000;
@@ -83,7 +84,10 @@ export function incidentRule(memory: Memory, moment: Moment): RuleResult | undef
 }
 
 function isFlapping({gap: {records = []}}: Memory): boolean {
-  const failures = records.filter(({asked, from, until}) => !asked && (until ?? from) - from >= usual.outage * 1000);
+  const ofThisPrimary = records.slice(records.findLastIndex(hasMoved) + 1);
+  const failures = ofThisPrimary.filter(
+    ({asked, from, until}) => !asked && (until ?? from) - from >= usual.outage * 1000,
+  );
   const [first, last] = [failures.at(-flapping.times), failures.at(-1)];
   return first !== undefined && last !== undefined && last.from - first.from <= flapping.withinMs;
 }
