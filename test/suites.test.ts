@@ -79,13 +79,9 @@ test('an unknown file is refused', () => {
   expect(() => pathsOf('test', 'test/nowhere')).toThrow('No file of `npm run test` matches: test/nowhere');
 });
 
-test('every guarantee cites a test, and says so if CI does not run it', () => {
+test('every guarantee cites a test that CI runs', () => {
   const rows = /^\| failure .*\n.*\n((?:\|.*\n)+)/m.exec(read('docs/guarantees.md'))?.[1]?.trim().split('\n') ?? [];
   expect(rows).not.toEqual([]);
-  const [inCi, atNight] = [pathsOf('test:lab'), pathsOf('test:all')];
-  for (const row of rows) {
-    const [, name, nightly] = /\| `([^`]+)`(, nightly)? \|$/.exec(row) ?? [];
-    const path = `test/${name}.lab.test.ts`;
-    expect([atNight.includes(path), inCi.includes(path)], path).toEqual([true, nightly === undefined]);
-  }
+  const inCi = pathsOf('test:lab');
+  for (const row of rows) expect(inCi).toContain(`test/${/\| `([^`]+)` \|$/.exec(row)?.[1]}.lab.test.ts`);
 });
