@@ -109,7 +109,11 @@ export function joinProgress(now: Situation, place: ServerLocation): Progress {
   const node = nodeIn(now, place);
   const ended = isStopped(now, place) ? containerOfPlace(now, place)?.exitCode : undefined;
   if (ended !== undefined)
-    return {state: 'unchanged', message: `${place.container} has exited with status ${ended}: its log (l) says why`};
+    return {
+      state: 'unchanged',
+      message: `${place.container} has exited with status ${ended}: its log (l) says why`,
+      listedAt: now.snapshot.hosts.find(({name}) => name === place.host.name)?.containers?.at ?? now.now,
+    };
   if (node === undefined) return {state: 'pending', waitingFor: `${place.container} to register with the monitor`};
   const primary = primaryOf(reading, node.group);
   if (isSecondary(node) && node.timeline === primary?.timeline)
