@@ -130,6 +130,7 @@ export const parts: readonly Part[] = [
   {command: 'bench', name: 'watchers', minutes: 55, files: ['bootstrap/watchers/first-cluster.lab']},
   {command: 'bench', name: 'small-disk', minutes: 40, files: ['backup/watchers/small-disk.lab']},
   {command: 'bench', name: 'idle-cpu', minutes: 10, files: ['journey/benchmarks/idle-cpu.lab']},
+  {command: 'bench', name: 'backup-cpu', minutes: 10, files: ['journey/benchmarks/backup-cpu.lab']},
 ];
 
 /** Each night has all of `test:all`, and a seventh of the other parts. Sunday is 0. */
