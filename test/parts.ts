@@ -15,7 +15,7 @@ export const localPart: Part = {command: 'test:all', name: 'local', minutes: 26,
 
 export const parts: readonly Part[] = [
   localPart,
-  {command: 'test:all', name: 'journey', minutes: 30, files: ['journey/*.lab']},
+  {command: 'test:all', name: 'journey', minutes: 22, files: ['journey/*.lab']},
   {command: 'test:all', name: 'journey-17', minutes: 32, files: ['journey/*.lab'], journey: 'newest'},
   {
     command: 'test:all',
