@@ -8,7 +8,7 @@ export type SilentPart = 'ssh' | 'postgres' | 'unknown';
 const outlivesMs = 2000;
 /** psql counts as silent after this time, even if its deadline has not passed. */
 const givenUpMs = 5000;
-/** A command that reports once may wait this long for other hosts. A psql that has answered its only question owes no answer meanwhile. */
+/** `pgaf status` queries a node once, and may then wait this long for other hosts. The age of that reading is no timeout. */
 const singleLookMs = 15_000;
 /** SSH counts as silent after this many milliseconds without an answer. pgaf makes a round trip every 5 s. */
 const roundTripMs = 7500;

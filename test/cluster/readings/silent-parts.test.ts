@@ -90,7 +90,7 @@ test('psql is silent: nothing is blamed before Docker has answered or SSH has no
   });
 });
 
-test('a standby that has answered its only question is not silent while a command waits for other hosts', () => {
+test('a standby that was queried once does not time out while a command waits for other hosts', () => {
   const {postgres, containers} = host(2);
   const early = {
     postgres: postgres && {...postgres, at: now - 11_000, tookMs: 3000},

@@ -40,6 +40,7 @@ test('the CPU time of a verified backup, beside the native programs', {timeout: 
       await expect
         .poll(() => ask(node, `select pg_last_wal_replay_lsn() >= '${end}'; checkpoint`), {interval: 1000})
         .toBe('t');
+    // The sample of the idle cluster's CPU use, which is subtracted below.
     const idle = await costOf(() => sleep(20_000));
     const cpuOf = async (work: () => Promise<unknown>) => {
       const {cpuSeconds, seconds} = await costOf(work);
