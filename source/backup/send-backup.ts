@@ -1,5 +1,4 @@
 import {createHash} from 'node:crypto';
-import {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
 import {setTimeout} from 'node:timers/promises';
 import {constants, createGzip} from 'node:zlib';
@@ -124,11 +123,22 @@ async function sendFromHere(
     }
     if (hash.digest('hex') !== file.sha256) throw new Damaged(file);
   }
+  async function* decompressed(file: StoredFile): AsyncGenerator<Buffer> {
+    const decompressor = decompressorOf(file.name);
+    // A failed pipeline destroys the decompressor, so its reader gets the error.
+    void pipeline(chunksOf(file), decompressor).catch(() => undefined);
+    try {
+      yield* decompressor;
+    } catch (error) {
+      // After the command has ended, the decompressor lacks the rest of a sound file.
+      if (end === undefined || error instanceof Damaged) throw error;
+    }
+  }
   async function* chunks(): AsyncGenerator<Buffer> {
     for (const file of description.files) {
       if (signal.aborted || end?.problem !== undefined) return;
       const isConverted = form === 'as gzip' && description.format > 1;
-      yield* isConverted ? Readable.from(chunksOf(file)).compose(decompressorOf(file.name)) : chunksOf(file);
+      yield* isConverted ? decompressed(file) : chunksOf(file);
     }
   }
   let isDamaged = false;

@@ -1,4 +1,5 @@
 import {spawnSync} from 'node:child_process';
+import {randomBytes} from 'node:crypto';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -247,6 +248,21 @@ describe('checking a backup', () => {
     const received = hosts.get('vm2')?.received() ?? Buffer.alloc(0);
     const converted = received.subarray(received.indexOf('1f8b08', 0, 'hex'));
     expect(String(gunzipSync(converted))).toBe(`the data ${manifest}the newest WAL`);
+  });
+
+  test('a connection that is lost during that conversion does not count against the backup', async () => {
+    const files = [`${randomBytes(1e6).toString('hex')}${manifest}`, 'WAL'].map(text => zstdCompressSync(text));
+    const lost = bad('closed', 'the connection was lost').problem;
+    const verifications = [
+      {stdout: '', exitCode: 1, stderr: lacksZstd},
+      {stdout: '', lost},
+    ];
+    const {verification} = await verified((command, statement) => {
+      if (command.endsWith('zstd --version')) return {stdout: 'Zstandard CLI'};
+      if (command.includes('zstd -1')) return {stdout: files.shift() ?? ''};
+      return (command.includes('pg_verifybackup') && verifications.shift()) || healthyAnswer(command, statement);
+    });
+    expect(verification).toEqual({kind: 'not run', problem: lost});
   });
 
   test('says what pg_verifybackup has found', async () => {
