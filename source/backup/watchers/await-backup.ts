@@ -7,6 +7,8 @@ import {fewNames} from '../../text/words.ts';
 
 /** Only the seconds in which no watcher works on a backup count. They cover one retry of the schedule. */
 const patienceSeconds = 90;
+/** A watcher reports no progress, so a backup that hangs looks like a long one. */
+const longestSeconds = 3600;
 
 /** Waits until a watcher has a backup of the cluster's present files. `nextSecond` returns the cluster as it is a second later. */
 export async function awaitWatchersBackup(
@@ -14,7 +16,8 @@ export async function awaitWatchersBackup(
   {note, signal}: Pick<StepTools, 'note' | 'signal'>,
 ): Promise<Outcome<string>> {
   let noted: string | undefined;
-  for (let idleSeconds = 0; idleSeconds < patienceSeconds; ) {
+  for (let [seconds, idleSeconds] = [0, 0]; idleSeconds < patienceSeconds; seconds++) {
+    if (seconds === longestSeconds) return bad('timeout', `the watcher on ${noted} has not finished within an hour`);
     const snapshot = await nextSecond();
     if (signal.aborted) return bad('cancelled', 'the wait was interrupted, and the watchers continue');
     const since = dataSince(snapshot) ?? Number.POSITIVE_INFINITY;
@@ -23,8 +26,8 @@ export async function awaitWatchersBackup(
     if (hosts.length > 0) return good(`A new backup is on ${fewNames(hosts)}.`);
     const taker = watchers.find(({backupWork}) => backupWork === 'takes')?.host;
     if (taker === undefined) idleSeconds += 1;
-    else if (taker !== noted) note(`the watcher on ${taker} takes it; the application can already write`);
+    else if (taker !== noted) note(`the watcher on ${taker} takes it; the restore itself is complete`);
     noted = taker ?? noted;
   }
-  return bad('timeout', 'the watchers have taken none');
+  return bad('timeout', 'no watcher has reported one');
 }

@@ -28,11 +28,15 @@ async function awaited(statusAt: (second: number) => WatcherStatus) {
   return {...outcome, seconds};
 }
 
-test('a restore waits for as long as a watcher takes its backup', async () => {
+test('a restore waits while a watcher takes its backup', async () => {
   const outcome = await awaited(second => (second < 600 ? {backupWork: 'takes'} : {backup: backupAt(restoredAt + 1)}));
   expect(outcome).toEqual({ok: true, value: 'A new backup is on vm1.', seconds: 600});
 });
 
 test('a backup from before the restore does not count', async () => {
   expect(await awaited(() => ({backup: backupAt(restoredAt - 1)}))).toMatchObject({ok: false, seconds: 90});
+});
+
+test('the wait for a backup that hangs ends after an hour', async () => {
+  expect(await awaited(() => ({backupWork: 'takes'}))).toMatchObject({ok: false, seconds: 3600});
 });
