@@ -75,7 +75,8 @@ export function startOf({proof, quietSince, countedUntil}: Known, sight: Sight, 
   }
   const {provenAt} = proof;
   if (sign >= provenAt - unstoredMs) return {from: sign, bound: 'about'};
-  if (proof.heldUntil !== undefined) return {from: Math.min(proof.heldUntil, latest), bound: 'about'};
+  if (proof.heldUntil !== undefined && proof.heldUntil >= provenAt)
+    return {from: Math.min(proof.heldUntil, latest), bound: 'about'};
   if (hasSeen || isWatcher) return {from: Math.min(provenAt + unstoredMs, (provenAt + latest) / 2), bound: 'about'};
   return isPresent && latest - provenAt > idleMs ? {from: latest, bound: 'least'} : {from: provenAt, bound: 'most'};
 }
