@@ -85,7 +85,7 @@ export const parts: readonly Part[] = [
     command: 'test:soak',
     name: 'lost-vms',
     minutes: 75,
-    files: ['recovery/{other-losses,reboot}.lab', 'bootstrap/quick/{name-server,settings,two-nodes}.lab'],
+    files: ['recovery/{new-address,other-losses,reboot}.lab', 'bootstrap/quick/{name-server,settings,two-nodes}.lab'],
   },
   {
     command: 'test:soak',

@@ -26,6 +26,8 @@ const schema = z.object({
   root: z.string().optional(),
   /** The path of Compose 2, if the machines get it in addition to their own Compose. */
   compose: z.string().optional(),
+  /** The number of each machine that was replaced, and so has another address. */
+  replaced: z.array(z.number()).optional(),
 });
 
 export type ShapeName = (typeof shapeNames)[number];

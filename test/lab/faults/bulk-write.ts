@@ -1,4 +1,5 @@
 import type {Lab, LabServer} from '../lab.ts';
+import {waitUntil} from '../wait.ts';
 
 /** Starts one transaction on the primary whose WAL outruns its link, as an import does. It leaves no data behind. `heal` gives the link back. */
 export async function startBulkWrite(lab: Lab, {host, container, port}: LabServer, megabytes: number): Promise<void> {
@@ -18,4 +19,14 @@ export async function startBulkWrite(lab: Lab, {host, container, port}: LabServe
     '-c',
     sql,
   ]);
+}
+
+/** Starts a bulk write, and waits until the monitor knows that all standbys are 100 MB behind. */
+export async function outrunStandbys(lab: Lab, primary: LabServer, {host, container, port}: LabServer): Promise<void> {
+  await startBulkWrite(lab, primary, 140);
+  const lag = `select max(reportedlsn) filter (where goalstate = 'primary') - max(reportedlsn) filter (where goalstate <> 'primary')
+    from pgautofailover.node`;
+  const psql = ['psql', '-XAt', '-p', String(port), '-d', 'pg_auto_failover', '-c', lag];
+  const isBehind = async () => Number((await lab.dockerExec(host, container, psql)).stdout) > 100e6;
+  await waitUntil('the standbys are 100 MB behind', 60_000, isBehind, 500);
 }

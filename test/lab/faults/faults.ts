@@ -6,6 +6,7 @@ import {
   firstProcess,
   networkOf,
   replaceDisk,
+  replaceMachine,
   restoreSnapshot,
   runInside,
   takeSnapshot,
@@ -32,6 +33,7 @@ export const faults: readonly Fault[] = [
   {name: 'poweroff', parameters: 'HOST', effect: 'cuts the power of a machine', inject: powerOff},
   {name: 'poweron', parameters: 'HOST', effect: 'boots it again', inject: powerOn},
   {name: 'wipe', parameters: 'HOST', effect: 'cuts its power and gives it an empty disk', inject: wipe},
+  {name: 'replace', parameters: 'HOST', effect: 'the same, with new host keys and a new address', inject: replace},
   {name: 'snapshot', parameters: 'HOST', effect: 'cuts its power and copies its disk', inject: snapshot},
   {name: 'revert', parameters: 'HOST', effect: 'cuts its power and gives it that copy, once', inject: revert},
   {
@@ -107,6 +109,11 @@ async function powerOn(plan: Plan, host?: string): Promise<void> {
 async function wipe(plan: Plan, host?: string): Promise<void> {
   await powerOff(plan, host);
   await replaceDisk(plan, machineNamed(plan, host), await userKey(labDirectory(plan.name)));
+}
+
+async function replace(plan: Plan, host?: string): Promise<void> {
+  await powerOff(plan, host);
+  await replaceMachine(plan, machineNamed(plan, host), await userKey(labDirectory(plan.name)));
 }
 
 async function snapshot(plan: Plan, host?: string): Promise<void> {

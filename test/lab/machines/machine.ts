@@ -17,7 +17,7 @@ import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {type CommandOptions, type CommandResult, must, plainEnvironment, run} from '../command.ts';
 import {labDirectory, repositoryDirectory, stateDirectory} from '../places.ts';
-import {machinesOf, type Plan} from '../plan.ts';
+import {machinesOf, type Plan, writePlan} from '../plan.ts';
 import {accessTo, distantMachine, hostName, personsMachine, shapeOf} from '../shape.ts';
 import {waitUntil} from '../wait.ts';
 import {accountFiles} from './accounts.ts';
@@ -91,6 +91,14 @@ export async function cutPower(plan: Plan, index: number): Promise<void> {
 export async function replaceDisk(plan: Plan, index: number, authorizedKey: string): Promise<void> {
   rmSync(diskDirectory(plan, index), {recursive: true, force: true});
   await prepareDisk(plan, index, authorizedKey);
+}
+
+/** Gives a powered-off machine a fresh disk, new host keys and a new address. No known_hosts file learns of them. */
+export async function replaceMachine(plan: Plan, index: number, authorizedKey: string): Promise<void> {
+  plan.replaced = [...(plan.replaced ?? []), index];
+  writePlan(plan);
+  for (const folder of [diskDirectory, etcDirectory]) rmSync(folder(plan, index), {recursive: true, force: true});
+  await prepareMachine(plan, index, authorizedKey);
 }
 
 /** Copies the disk of a powered-off machine. The copy replaces an earlier one. */
@@ -194,7 +202,8 @@ export function anyMachineRuns(lab: string): boolean {
 
 /** The network of an existing lab. */
 export function networkOf(plan: Plan): Network {
-  return {lab: plan.name, number: plan.networkNumber, ...(plan.shape === 'ubuntu' && {distant: distantMachine})};
+  const {name, networkNumber, shape, replaced = []} = plan;
+  return {lab: name, number: networkNumber, replaced, ...(shape === 'ubuntu' && {distant: distantMachine})};
 }
 
 /** The path of a machine's boot log in the lab's folder. The logs of its sshd and dockerd are in its disk folder. */

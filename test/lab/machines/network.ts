@@ -2,7 +2,7 @@ import {existsSync} from 'node:fs';
 import {must, run} from '../command.ts';
 
 /** The network of a lab: 10.77.N.0/24 on a bridge of its own. With `distant`, that machine is in its upper half, and each half is a subnet. */
-export type Network = {lab: string; number: number; distant?: number};
+export type Network = {lab: string; number: number; distant?: number; replaced?: readonly number[]};
 
 /** The connection of one machine to the lab's network; `index` counts from 1. */
 type Port = {namespace: string; interface: string; address: string};
@@ -16,10 +16,11 @@ export function bridgeOf(network: Network): string {
 
 /** The name and address of a machine on the network, index 1 to 3. */
 export function portOf(network: Network, index: number): Port {
+  const replacements = network.replaced?.filter(each => each === index).length ?? 0;
   return {
     namespace: `pgaf-${network.lab}-vm${index}`,
     interface: `pgaf${network.number}-${index}`,
-    address: `10.77.${network.number}.${(index === network.distant ? 210 : 10) + index}`,
+    address: `10.77.${network.number}.${(index === network.distant ? 210 : 10) + 10 * replacements + index}`,
   };
 }
 
