@@ -199,7 +199,7 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
       localBackups: {damaged: [{node: 'pg_node2', at: 2, reason: 'checksum verification failed'}]},
     }),
   },
-  'no-checksums': {steps: [], seen: withSetup('vm1', {server: {hasChecksums: false}})},
+  'no-checksums': {steps: [], seen: withSetup('vm1', {hasChecksums: false})},
   'no-outside-copy': {
     steps: [],
     seen(snapshot) {

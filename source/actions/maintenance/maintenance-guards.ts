@@ -17,6 +17,7 @@ import {describe, electionGuards, monitorIsFresh} from '../checks/guards.ts';
 import {lastReport} from '../checks/node-fault.ts';
 import {isAlone} from '../checks/node-states.ts';
 import {steeredSuccessor} from '../primary/successor.ts';
+import {survivesRewind} from '../setup/checksum-guards.ts';
 import {wouldStart} from '../setup/setup-guards.ts';
 
 /** The checks before a node goes into maintenance. */
@@ -147,7 +148,8 @@ function failoverWithout(reading: MonitorReading, primary: MonitorNode | undefin
 }
 
 /** The checks before the maintenance of a node ends. */
-export function guardsOff(reading: MonitorReading, node: MonitorNode): readonly Check[] {
+export function guardsOff(situation: Situation, reading: MonitorReading, node: MonitorNode): readonly Check[] {
+  const primary = primaryOf(reading, node.group);
   return [
     check(
       'target',
@@ -164,6 +166,7 @@ export function guardsOff(reading: MonitorReading, node: MonitorNode): readonly 
       {fault: lastReport(node, 0), remedy: `start its container first: :container start ${typedWord(node.name)}`},
     ),
     hasPrimaryAgain(reading, node),
+    ...(primary === undefined || primary.timeline === node.timeline ? [] : survivesRewind(situation, node, [primary])),
   ];
 }
 

@@ -23,6 +23,7 @@ import {preparedChange} from '../primary/before-change.ts';
 import {anotherPrimary, lossOnTheWay} from '../primary/new-primary.ts';
 import {steeredSuccessor} from '../primary/successor.ts';
 import {handOver} from '../procedures/hand-over.ts';
+import {rewindCheck} from '../setup/checksum-guards.ts';
 import {startsNow} from '../setup/setup-guards.ts';
 import {guardsOff, guardsOn} from './maintenance-guards.ts';
 
@@ -65,6 +66,20 @@ export const maintenanceOn: ActionKind = {
     }),
 };
 
+/** The maintenance of a primary whose successor the monitor chooses. The node then has no rewind until its maintenance ends. */
+export function failoverIntoMaintenance(name: string): Action {
+  const action = maintenanceOn.of({node: name, options: ['allow-failover']});
+  const change = (situation: Situation) => steps(situation, action.request, 'enable', ['--allow-failover']);
+  return {
+    ...action,
+    preflight: situation => action.preflight(situation).filter(({id}) => id !== rewindCheck),
+    plan: situation => ({
+      ...action.plan(situation),
+      steps: preparedChange(situation, nodeNamed(situation, name), action, change(situation)),
+    }),
+  };
+}
+
 /** Ends maintenance: `pg_autoctl disable maintenance` in the node's container, or the monitor's function if the node's host is unreachable. */
 export const maintenanceOff: ActionKind = {
   id: 'maintenance-off',
@@ -86,7 +101,7 @@ export const maintenanceOff: ActionKind = {
     },
     preflight: situation =>
       withNode(situation, request.node, (reading, node) => [
-        ...guardsOff(reading, node),
+        ...guardsOff(situation, reading, node),
         ...startsNow(situation, node.name),
       ]),
     plan: situation => ({

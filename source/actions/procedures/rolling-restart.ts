@@ -11,8 +11,8 @@ import {withMonitor} from '../checks/guards.ts';
 import {formationIdentity} from '../checks/identity.ts';
 import {docker} from '../commands.ts';
 import {containerOfPlace} from '../members/leaving.ts';
+import {withChecksums} from './checksums.ts';
 import {withReboots} from './reboot.ts';
-
 import {type Restart, rollingGuards, rollingProgress, rollingSteps} from './rolling.ts';
 
 /**
@@ -21,7 +21,7 @@ import {type Restart, rollingGuards, rollingProgress, rollingSteps} from './roll
  */
 export const rollingRestart: ActionKind = {
   id: 'rolling-restart',
-  usage: 'rolling-restart [--reboot] [--since TIME]',
+  usage: 'rolling-restart [--reboot] [--checksums] [--since TIME]',
   title: 'Rolling restart',
   help: 'restart the containers of all nodes, or reboot their VMs, one after the other, the primary last',
   tier: 'service',
@@ -37,6 +37,7 @@ export const rollingRestart: ActionKind = {
       verify: (before, now) => rollingProgress(now, restartsOf(before, request)),
       identity: formationIdentity,
     };
+    if (request.options?.includes('checksums')) return withChecksums(restart);
     return request.options?.includes('reboot')
       ? withReboots(restart, situation => sinceOf(situation, request))
       : restart;

@@ -1,6 +1,6 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {typedWord} from '../../text/quoting.ts';
-import type {Check, Progress, Situation, Step} from '../action.ts';
+import type {Action, Check, Progress, Situation, Step} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {
   isInMaintenance,
@@ -102,21 +102,27 @@ export function rollingSteps(
 
 /** Done when every container was restarted and no node changes its state any more. Otherwise describes what is left to do. */
 export function rollingProgress(now: Situation, restarts: readonly Restart[]): Progress {
-  const reading = monitorOf(now);
-  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
+  if (monitorOf(now) === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
   const left = restarts.filter(each => !each.isRestarted(now));
   if (left.length > 0) return {state: 'unchanged', message: `not restarted: ${left.map(each => each.name).join(', ')}`};
+  const names = restarts.map(({name}) => name);
+  return areBack(now, names, `${restarts.length} containers were restarted`);
+}
+
+/** Done when these nodes serve again, and no node changes its state any more. The message begins with `result`. */
+export function areBack(now: Situation, names: readonly string[], result: string): Progress {
+  const reading = monitorOf(now);
+  if (reading === undefined) return {state: 'pending', waitingFor: 'the monitor to answer'};
   const [resting] = restingIn(reading);
   if (resting !== undefined) return {state: 'pending', waitingFor: `the end of the maintenance of ${resting.name}`};
   const behind = reading.nodes.find(
-    node =>
-      restarts.some(each => each.name === node.name) && !isSecondary(node) && primaryOf(reading, node.group) !== node,
+    node => names.includes(node.name) && !isSecondary(node) && primaryOf(reading, node.group) !== node,
   );
   if (behind !== undefined) return {state: 'pending', waitingFor: wordsOf(behind)};
   const primaries = groupsIn(reading).map(group => primaryOf(reading, group)?.name ?? 'no node');
   return both(nothingMoves(now), () => ({
     state: 'done',
-    message: `${restarts.length} containers were restarted; ${primaries.join(' and ')} ${primaries.length === 1 ? 'is the primary' : 'are the primaries'}`,
+    message: `${result}; ${primaries.join(' and ')} ${primaries.length === 1 ? 'is the primary' : 'are the primaries'}`,
   }));
 }
 
@@ -147,24 +153,37 @@ function stepsOfGroup(
 
 function restartSteps(situation: Situation, restart: Restart): readonly Step[] {
   const {name, command, isRestarted} = restart;
+  const until: Step['until'] = (before, now) => isBack(before, now, restart);
+  return inMaintenanceSteps(situation, name, {...command, until}, {isDone: isRestarted});
+}
+
+/** Runs a command on a node during its maintenance, which `leaving` begins. Without `isDone`, the command itself has to know whether it is needed. */
+export function inMaintenanceSteps(
+  situation: Situation,
+  name: string,
+  command: Step,
+  {
+    isDone = () => false,
+    leaving = maintenanceOn.of({node: name}),
+  }: {isDone?: (now: Situation) => boolean; leaving?: Action} = {},
+): readonly Step[] {
   const node = (now: Situation) => nodeNamed(now, name);
   const resting = (now: Situation) => node(now)?.reportedState === 'maintenance';
   return [
-    ...stepsOf(situation, maintenanceOn.of({node: name}), now => isRestarted(now) || resting(now)),
+    ...stepsOf(situation, leaving, now => isDone(now) || resting(now)),
     {
       ...command,
-      holds: isRestarted,
+      holds: isDone,
       preflight: now => [
         check('maintenance', resting(now), `${name} is in maintenance`, node(now)?.reportedState ?? '', {
           fault: `${name} is ${node(now)?.reportedState ?? 'not known to the monitor'}, not in maintenance`,
         }),
       ],
-      until: (before, now) => isBack(before, now, restart),
     },
     ...stepsOf(
       situation,
       maintenanceOff.of({node: name}),
-      now => isRestarted(now) && isServing(node(now)),
+      now => isDone(now) && isServing(node(now)),
       (_before, now) => both(follows(node(now)), () => both(standbysServe(now), () => nothingMoves(now))),
     ),
   ];

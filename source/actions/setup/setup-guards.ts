@@ -14,6 +14,7 @@ import {fewNames} from '../../text/words.ts';
 import type {Check, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';
 import {monitorHost, placeOf, standbysOf} from '../checks/cluster-facts.ts';
+import {survivesRewind} from './checksum-guards.ts';
 
 /** Whether any of these checks depends on a server's configuration files. Those files are then read again right before the change. */
 export function restsOnSetup(checks: readonly Check[]): boolean {
@@ -93,6 +94,7 @@ export function readyForElection(
       ? [check('setup-clients', true, title, 'same access and parameters')]
       : []),
     ...isLoaded(situation, primary.name),
+    ...survivesRewind(situation, primary, target === undefined ? standbysOf(reading, primary) : [target]),
   ];
 }
 

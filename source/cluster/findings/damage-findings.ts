@@ -37,7 +37,7 @@ function damagedNodes({snapshot, nodes, now}: Evidence): readonly Found[] {
 
 function missingChecksums({nodes}: Evidence): readonly Found[] {
   const namesWith = (hasChecksums: boolean) =>
-    nodes.flatMap(({name, host}) => (latest(host?.nodeSetup)?.value.server?.hasChecksums === hasChecksums ? name : []));
+    nodes.flatMap(({name, host}) => (latest(host?.nodeSetup)?.value.hasChecksums === hasChecksums ? name : []));
   const [off, on] = [namesWith(false), namesWith(true)];
   if (off.length === 0) return [];
   const isMixed = on.length > 0;
@@ -54,7 +54,7 @@ function missingChecksums({nodes}: Evidence): readonly Found[] {
           ? 'after a failover, pg_rewind would make the node without them unreadable'
           : 'if a disk changes a value, neither a query nor a backup notices it',
       ],
-      remedy: 'Turn them on while the cluster is stopped. :explain no-checksums shows how',
+      remedy: advice`At a quiet time, turn them on: ${inCase(actionMove('rolling-restart', undefined, {options: ['checksums']}))}`,
     },
   ];
 }
@@ -84,15 +84,14 @@ export const damageCodes = [
     meaning:
       'Without checksums, PostgreSQL returns a value that a disk has changed as if it were right. A test restore finds only damage to the structure of a table or an index.',
     effect:
-      'Writes work. To turn checksums on, pg_checksums rewrites every page while PostgreSQL is stopped. That takes about as long as a copy of the data.',
+      'Writes work. To turn checksums on, pg_checksums rewrites every page of one node after the other, each in maintenance. That takes about as long as a copy of the data, and has one switchover.',
     whatToDo: [
       'Take a backup: `pgaf backup`',
-      'Stop the cluster: `:cold stop`',
-      'On the host of every node: `docker run --rm --volumes-from CONTAINER --entrypoint pg_checksums IMAGE --enable --progress`',
-      'When each has printed "Checksums enabled in cluster": `:cold start`',
+      'Turn them on: `:rolling-restart --checksums`',
+      'With only one node: `:cold stop`, then on its host `docker run --rm --volumes-from CONTAINER --entrypoint pg_checksums IMAGE --enable`, then `:cold start`',
     ],
     avoid: [
-      'Do not turn them on for one node at a time. pg_rewind copies the setting without the checksums, and the rewound node cannot read its own pages',
+      'Do not switch over while only some nodes have them. pg_rewind copies the setting without the checksums, and the rewound node cannot read its own pages',
     ],
   },
 ] as const satisfies readonly ExplainedCode[];

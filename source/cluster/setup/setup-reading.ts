@@ -43,6 +43,8 @@ export type SetupReading = {
   timeline?: number;
   /** The newest timeline of which pg_wal has a segment. After a crash, the control file of a standby may not know it yet. */
   walTimeline?: number;
+  /** Whether the control file has data checksums on. */
+  hasChecksums?: boolean;
   /** The part of the setup that only a running server can report. Absent while PostgreSQL does not answer. */
   server?: ServerSetup;
 };
@@ -90,7 +92,6 @@ export type ServerSetup = {
   wal?: {oldestPosition: number; keptBytes: number};
   /** The value of max_slot_wal_keep_size, unless it has no limit. */
   slotLimitBytes?: number;
-  hasChecksums?: boolean;
   /** When this node got its data from initdb, a clone, a restore or an upgrade, in milliseconds since 1970. */
   dataSince?: number;
   /** The shapes of the errors that the server logged more than an hour ago, each with its highest count in a minute. */

@@ -64,10 +64,12 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
     examples: [
       ['pgaf rolling-restart'],
       ['pgaf rolling-restart --reboot', 'after updates of the VMs'],
+      ['pgaf rolling-restart --checksums', 'in a cluster that has no data checksums'],
       ['pgaf rolling-restart --since 30m', 'resume a restart from 30 minutes ago'],
     ],
     options: {
       reboot: 'reboot the VMs; where sudo needs a password, pgaf says what to type and waits',
+      checksums: 'turn on data checksums: pg_checksums rewrites one node after the other',
       since: 'leave out containers or VMs that were started after this time, such as 30m or 03:30',
     },
   },

@@ -39,7 +39,6 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     ...(version !== undefined && {software: {version, ...(installedAt !== undefined && {installedAt})}}),
     ...(oldestPosition !== undefined && {wal: {oldestPosition, keptBytes}}),
     ...(slotLimitBytes >= 0 && {slotLimitBytes}),
-    ...(typeof row.checksums === 'boolean' && {hasChecksums: row.checksums}),
     ...(dataSince !== undefined && {dataSince}),
     owner: text(row.owner) ?? '',
     parameters: Object.fromEntries([...all].filter(isKept)),

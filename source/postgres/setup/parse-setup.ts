@@ -54,6 +54,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(monitorReach === undefined ? {} : {monitorReach}),
     ...(timeline > 0 ? {timeline} : {}),
     ...(walTimeline > 0 ? {walTimeline} : {}),
+    ...(linesAbout('checksums').length > 0 && {hasChecksums: count('checksums') > 0}),
     ...(blocks > 0 ? {sharedMemoryBytes: block * blocks} : {}),
     ...(memory.totalBytes > 0 ? {memory} : {}),
     ...(certificate === undefined ? {} : {certificate}),

@@ -67,7 +67,6 @@ select jsonb_build_object(
   'wal_sender_timeout', (select setting::int from pg_settings where name = 'wal_sender_timeout'),
   'version', current_setting('server_version_num')::int,
   'installed_at', extract(epoch from (pg_stat_file('/var/lib/dpkg/status', true)).modification) * 1000,
-  'checksums', current_setting('data_checksums')::bool,
   'data_since', extract(epoch from (pg_stat_file('PG_VERSION', true)).change) * 1000,
   'slot_limit', pg_size_bytes(current_setting('max_slot_wal_keep_size', true)),
   'wal_kept', pg_size_bytes(current_setting('wal_keep_size', true)),

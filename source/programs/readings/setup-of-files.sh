@@ -11,7 +11,8 @@ for link in pg_tblspc/*; do
 done
 read -r program _ <postmaster.opts
 [ -x "$program" ] || program=$(command -v postgres)
-LC_ALL=C "${program%/*}/pg_controldata" -D "$data" | sed -n -E "s/^(Latest checkpoint's TimeLineID|Min recovery ending loc's timeline): */${SETUP_MARK} timeline /p"
+LC_ALL=C "${program%/*}/pg_controldata" -D "$data" | sed -n -E -e 's/^Data page checksum version: */${SETUP_MARK} checksums /p' \
+  -e "s/^(Latest checkpoint's TimeLineID|Min recovery ending loc's timeline): */${SETUP_MARK} timeline /p"
 LC_ALL=C ls -r pg_wal/ | sed -n -E '/^([0-9A-F]{8})[0-9A-F]{16}$/{s//${SETUP_MARK} wal-timeline \1/p;q;}'
 if [ -n "$program" ] && ! words=$("$program" -C port -D "$data" -c lc_messages=C -c log_line_prefix= -c log_destination=stderr -c log_error_verbosity=default -c log_min_messages=warning 2>&1); then
   printf '%s\n' "$words" | sed -n 's/^/${SETUP_MARK} refusal /p'

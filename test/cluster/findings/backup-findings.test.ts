@@ -1,9 +1,8 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {ArchiveBackups} from '../../../source/cluster/readings/backup-readings.ts';
-import type {ServerSetup} from '../../../source/cluster/setup/setup-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
-import {setupReading} from '../../snapshots/setup.ts';
+import {type SetupChanges, setupReading} from '../../snapshots/setup.ts';
 import {cluster, failedSample, now, sample} from '../example-cluster.ts';
 
 const day = 86_400_000;
@@ -68,11 +67,11 @@ test('a hole in the archive is a warning, also beside a recent backup', () => {
   });
 });
 
-function foundWith(servers: readonly Partial<ServerSetup>[], more: Partial<Snapshot> = {}) {
+function foundWith(setups: readonly SetupChanges[], more: Partial<Snapshot> = {}) {
   const plain = cluster({});
   const hosts = plain.hosts.map((host, index) => ({
     ...host,
-    nodeSetup: sample(setupReading(0, {server: servers[index] ?? servers[0] ?? {}})),
+    nodeSetup: sample(setupReading(0, setups[index] ?? setups[0] ?? {})),
   }));
   return assess({...plain, hosts, ...more}, now).findings;
 }
@@ -80,7 +79,7 @@ function foundWith(servers: readonly Partial<ServerSetup>[], more: Partial<Snaps
 test('a damaged node is a warning with its repair, until it has new data', () => {
   const localBackups = {damaged: [{node: 'pg_node2', at: now - day, reason: 'a wrong checksum'}]};
   const damage = (dataSince: number) =>
-    foundWith([{dataSince}], {localBackups}).filter(({code}) => code === 'damaged-node');
+    foundWith([{server: {dataSince}}], {localBackups}).filter(({code}) => code === 'damaged-node');
   expect(damage(now - 90 * day)).toMatchObject([{severity: 'warning', moves: [{action: 'reclone', node: 'pg_node2'}]}]);
   expect(damage(now)).toEqual([]);
 });
