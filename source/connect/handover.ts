@@ -169,7 +169,9 @@ function userNotes(
   );
   if (hidden.length > 0) return hidden;
   if (described !== undefined)
-    return [`No host has ${path}: \`pgaf apply --plan\` shows whether ${described.user} has to be created.`];
+    return [
+      `No host has ${path}, so pgaf does not know the password of ${described.user}. A restore may have kept it: \`pgaf change-application-password ask\` stores it again. For a new user, type \`pgaf apply\`.`,
+    ];
   const isOwn = hosts.some(({storage}) => storage?.isOwn);
   return [
     `${anyUser} stands for the user of your application: pgaf does not know it.`,
