@@ -194,6 +194,23 @@ describe('writes that run long without an error', () => {
     expect(first?.title).toBe('writes hang on pg_node1: they wait for the disk (WALSync)');
   });
 
+  test.each<[string, readonly number[], number, boolean]>([
+    ['both standbys are far behind', [20, 30], 9, false],
+    ['one standby keeps up', [20, 0.1], 9, true],
+    ['the standbys are only some seconds behind', [4, 5], 9, true],
+    ['no commit waits', [20, 30], 0, true],
+  ])('behind an import, while clients give up their commits: if %s', (_, lags, waitingForSyncRep, writable) => {
+    const replication = lags.map((flushLagSeconds, index) =>
+      replicationRow(index + 2, {flushLagSeconds, flushLagBytes: flushLagSeconds * 2 ** 21}),
+    );
+    const counted = {ended: 0, commits: 0, rollbacks: 0, time: 0, lsn: lsnOfPrimary()};
+    const work = {last: counted, compared: counted, shares: [1, 1] as const, ...wrote(1)};
+    const {verdict} = judged({primary: {postgres: sample(primaryReading({replication, waitingForSyncRep, work}))}});
+    expect(verdict.writable).toBe(writable);
+    if (!writable)
+      expect(verdict.summary).toBe('writes hang on pg_node1: they wait for standbys that are 40 MB behind');
+  });
+
   test('are `writes ?` while other writes commit', () => {
     expect(judged({slowWrites: slow(9)})).toMatchObject({verdict: {writable: null}, first: {code: 'slow-writes'}});
   });

@@ -1,7 +1,9 @@
 import {duration} from '../../text/duration.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Group} from '../analysis/group.ts';
+import {parseSynchronousStandbyNames} from '../analysis/synchronous.ts';
 import {servedBy} from '../application/served.ts';
+import type {PostgresReading} from '../snapshot.ts';
 
 /** What has become of the application's writes on the primary. An absent field is not known. */
 export type Commits = {
@@ -10,6 +12,8 @@ export type Commits = {
   quietSeconds?: number | undefined;
   /** For how many seconds the oldest write that still runs has run, if that is long. */
   runningSeconds?: number | undefined;
+  /** Set while commits wait because even the synchronous standby that they need is far behind. A commit that its client gives up still ends. */
+  backlog?: {seconds: number; bytes: number} | undefined;
   /** How many of the last transactions that wrote were rolled back: in a row from the newest, and as a fraction. */
   rolledBack: {inARow: number; fraction: number};
 };
@@ -28,11 +32,25 @@ export function commitsOf(evidence: Evidence, {primary, nodes}: Pick<Group, 'pri
     perSecond: work?.rates?.commits,
     quietSeconds: watched ?? (replayed.length === 0 ? undefined : Math.min(...replayed)),
     runningSeconds: slowWrites?.longestSeconds,
+    backlog: primary?.postgres && backlogOf(primary.postgres),
     rolledBack: {
       inARow: /^a*/.exec(outcomes)?.[0].length ?? 0,
       fraction: outcomes.length < fewestOutcomes ? 0 : outcomes.replaceAll(/[^a]/g, '').length / outcomes.length,
     },
   };
+}
+
+/** A commit that waits this many seconds has outlasted the timeout of most applications. */
+const backlogSeconds = 10;
+
+/** Standbys acknowledge WAL in its order, so every commit waits behind an import that has outrun them. */
+function backlogOf({waitingForSyncRep, replication, synchronousStandbyNames}: PostgresReading): Commits['backlog'] {
+  const {required = 0} = parseSynchronousStandbyNames(synchronousStandbyNames) ?? {};
+  const {flushLagSeconds: seconds = 0, flushLagBytes: bytes = 0} =
+    replication
+      .filter(({syncState}) => syncState === 'sync' || syncState === 'quorum')
+      .toSorted((one, other) => (one.flushLagBytes ?? 0) - (other.flushLagBytes ?? 0))[required - 1] ?? {};
+  return waitingForSyncRep > 0 && bytes > 0 && seconds >= backlogSeconds ? {seconds, bytes} : undefined;
 }
 
 /** The age of the last transaction that a standby has replayed. Its time is that of the primary's clock. A single reading has no other source. */

@@ -1,4 +1,5 @@
 import {duration} from '../../../text/duration.ts';
+import {size} from '../../../text/size.ts';
 import {counted} from '../../../text/words.ts';
 import type {NodeEvidence} from '../../analysis/evidence.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
@@ -23,8 +24,9 @@ const quietLimit = 5;
 export function slowWriteFindings(
   {node, clients: {slowWrites}}: Served,
   situation: GroupSituation,
-  {quietSeconds, perSecond}: Commits,
+  {quietSeconds, perSecond, backlog}: Commits,
 ): readonly Found[] {
+  if (backlog !== undefined) return [behindBacklog(node, backlog)];
   if (slowWrites === undefined || (node.postgres?.work?.rates?.walBytes ?? 0) >= busyWalBytes) return [];
   const {count, longestSeconds, holder, wait} = slowWrites;
   // This reading is some seconds old, and a standby may have come back since.
@@ -49,6 +51,18 @@ export function slowWriteFindings(
       remedy: remedyOf(node.name, slowWrites, situation),
     },
   ];
+}
+
+function behindBacklog({name}: NodeEvidence, {seconds, bytes}: NonNullable<Commits['backlog']>): Found {
+  return {
+    code: 'slow-writes',
+    node: name,
+    ...stopsAll,
+    title: `writes hang on ${name}: they wait for standbys that are ${size(bytes)} behind`,
+    evidence: [`${name} itself: WAL needs ${duration(seconds)} until a synchronous standby has it`],
+    remedy:
+      'Writes resume when a standby has caught up. Stop or slow down what writes so much WAL, such as an import: :sessions. Do not cancel waiting commits',
+  };
 }
 
 function waitWords({wait}: SlowWrites, {postgres}: NodeEvidence): string {
@@ -82,11 +96,12 @@ export const slowWriteCodes = [
     symptoms: ['commitsHang'],
     name: 'writes pile up on the primary',
     meaning:
-      'Several writes have run for more than 5 seconds, and the primary writes almost no WAL. They wait for no lock on a table or a row. The finding names what most of them wait for.',
+      'Several writes have run for more than 5 seconds, and the primary writes almost no WAL. They wait for no lock on a table or a row. The finding names what most of them wait for. It also comes when commits wait 10 seconds for standbys that an import has outrun.',
     effect: 'These writes wait. The first line says whether others get through.',
     whatToDo: [
       'See the statements: `:sessions`. A missing index, a slow trigger or a foreign server can hold them up',
       'If a forgotten session holds an advisory lock, end it: `K` on its row',
+      'If the standbys are behind, stop or slow down what writes the WAL, and wait',
       'If the disk of the primary hangs: `:switchover`',
     ],
     avoid: ['Do not start a switchover for a slow statement: it is as slow on a standby'],

@@ -32,7 +32,8 @@ export function slowdownFindings(evidence: Evidence, situation: GroupSituation):
     const isPrimary = node === group.primary;
     const {slowdown} = inPresentRole(evidence, node, isPrimary);
     if (load === undefined || slowdown === undefined || node.problem?.kind === 'postgres-down') return [];
-    const hangs = slowdown.of === 'write' && (commitsOf(evidence, group).quietSeconds ?? 0) >= hangSeconds;
+    const {quietSeconds = 0, backlog} = commitsOf(evidence, group);
+    const hangs = slowdown.of === 'write' && (quietSeconds >= hangSeconds || backlog !== undefined);
     const works = isWorking({wait: slowdown.rootWait, isCommitting: slowdown.isOfCommit});
     if (isPrimary && hangs && slowdown.wait !== 'pool' && !works) return [];
     // TCP also resends what goes to a machine that is off.
