@@ -41,6 +41,7 @@ const faultKinds = z.enum([
   ...pgafFaults,
   'stop with most WAL',
   'freeze pg_rewind',
+  'power cut before promotion',
   'stall monitor',
   'bulk write',
 ]);

@@ -129,6 +129,14 @@ function standbyIsClose(
   node: MonitorNode,
 ): readonly Check[] {
   if (primary === undefined) return [];
+  const diverged = situation.assessment.findings.find(({code, node: name}) => code === 'R28' && name === node.name);
+  if (diverged !== undefined && node.timeline === primary.timeline)
+    return [
+      check(`timeline-${node.name}`, false, `${node.name} has the primary's data`, diverged.title, {
+        fault: diverged.title,
+        remedy: `:reclone ${typedWord(node.name)} first`,
+      }),
+    ];
   return [
     check(
       `timeline-${node.name}`,

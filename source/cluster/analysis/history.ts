@@ -21,7 +21,13 @@ export type Outage = {
 };
 
 /** An outage that has ended. `to` is the new primary. `settled` has the nodes that have reached their roles; their later changes have another cause. */
-export type EndedOutage = Outage & {endedAt: number; to: string; settled: ReadonlySet<number>};
+export type EndedOutage = Outage & {
+  endedAt: number;
+  to: string;
+  settled: ReadonlySet<number>;
+  /** The old primary and its timeline, if the new one has continued that. pg_rewind then sees no fork. */
+  unrewound?: {id: number; timeline: number};
+};
 
 type NodeStates = {name: string; reported: ReplicationState; assigned: ReplicationState};
 
@@ -46,6 +52,7 @@ export function outagesOf(
 ): {outage: Outage | undefined; ended: readonly EndedOutage[]} {
   const states = new Map<number, NodeStates>();
   let writer: {id: number; name: string} | undefined;
+  let lastWriter: {id: number; timeline: number} | undefined;
   let unhealthySince: number | undefined;
   let outage: Outage | undefined;
   const ended: EndedOutage[] = [];
@@ -59,8 +66,17 @@ export function outagesOf(
     if (next !== undefined) {
       if (outage !== undefined) {
         settled = new Set();
-        ended.push({...outage, endedAt: event.at, to: next.name, settled});
+        const isUnrewound =
+          next.id === event.nodeId && lastWriter?.id !== next.id && lastWriter?.timeline === event.timeline;
+        ended.push({
+          ...outage,
+          endedAt: event.at,
+          to: next.name,
+          settled,
+          ...(isUnrewound && lastWriter && {unrewound: lastWriter}),
+        });
       }
+      if (next.id === event.nodeId) lastWriter = {id: next.id, timeline: event.timeline};
       if (event.reportedState === event.assignedState && ['primary', 'secondary'].includes(event.reportedState))
         settled.add(event.nodeId);
       if (next.id !== writer?.id) unhealthySince = undefined;

@@ -65,6 +65,7 @@ postgres_is_ready() { grep -qs '^ready *$' "$PGDATA/postmaster.pid"; }
 # These run in process 1 itself, which has to stop PostgreSQL when the container stops.
 repair_before_start() {
   run_repair standby-signal lacks_restore_command keep_standby_signal
+  run_repair standby-signal has_lost_standby_signal put_back_standby_signal
   run_repair missed-rewind has_missed_rewind return_to_demoted
   run_repair old-restartpoint is_standby_with_old_timeline record_timeline
 }

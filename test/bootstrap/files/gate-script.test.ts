@@ -266,6 +266,18 @@ describe('the gate', () => {
     expect(readFileSync(path.join(folder, 'heard'), 'utf8')).toBe('runs\nstops\n');
   });
 
+  test.each([
+    ['prepare_promotion', 'in archive recovery', true],
+    ['fast_forward', 'shut down in recovery', true],
+    ['prepare_promotion', 'in production', false],
+    ['primary', 'in crash recovery', false],
+  ])('in the state %s and %s, standby.signal is put back: %s', async (role, state, isPutBack) => {
+    withTimelines(role, [], false);
+    program('pg_controldata', `echo "Database cluster state:               ${state}"`);
+    expect(await run()).toMatch(/became pg_autoctl run\n$/);
+    expect(existsSync(path.join(folder, 'data/standby.signal'))).toBe(isPutBack);
+  });
+
   test('starts pg_autoctl also if PostgreSQL fails in that replay', async () => {
     withTimelines('secondary', ['00000004']);
     program('postgres', 'exit 1');

@@ -1,3 +1,4 @@
+import {primaryOf} from '../../lab/clients/witness.ts';
 import {startBulkWrite} from '../../lab/faults/bulk-write.ts';
 import {faultsInPlace} from '../../lab/faults/faults-in-place.ts';
 import {stopWithMostWal} from '../../lab/faults/stale-timeline.ts';
@@ -41,6 +42,19 @@ const freezeRewind: Fault = async (cluster, {host, container}) => {
   if (exitCode !== 0) throw new Error(`no pg_rewind has copied files on ${host}`);
 };
 
+/** Loses the primary while a standby lacks WAL, and cuts the power of that standby when it has fetched the WAL and pg_autoctl has deleted standby.signal. */
+const cutBeforePromotion: Fault = async ({lab, ask}, {host, container}) => {
+  const primary = await primaryOf(lab);
+  await lab.fault('partition', primary.host, host);
+  await ask(primary, "select pg_logical_emit_message(true, '', ''), txid_current()");
+  await lab.fault('poweroff', primary.host);
+  const script =
+    'while [ -e "$PGDATA/standby.signal" ]; do sleep 0.02; done; pkill -STOP -f "pg_autoctl: node activ[e]"; sleep 0.3; sync -f "$PGDATA"';
+  const {exitCode} = await lab.dockerExec(host, container, ['timeout', '60', 'sh', '-c', script], {timeout: 90_000});
+  if (exitCode !== 0) throw new Error(`${container} was not about to be promoted`);
+  await lab.fault('poweroff', host);
+};
+
 /** A fault whose victim is gone already does nothing. None of them destroys data on a disk. */
 export const faults: Readonly<Record<FaultKind, Fault>> = {
   'power cut': ({lab}, {host}) => lab.fault('poweroff', host),
@@ -52,6 +66,7 @@ export const faults: Readonly<Record<FaultKind, Fault>> = {
   'stop with most WAL': ({lab}, victim) => stopWithMostWal(lab, victim),
   'freeze PostgreSQL': signalling('-STOP -x postgres'),
   'freeze pg_rewind': freezeRewind,
+  'power cut before promotion': cutBeforePromotion,
   'kill pg_autoctl': signalling('-KILL -x pg_autoctl'),
   'freeze pg_autoctl': signalling('-STOP -x pg_autoctl'),
   'stall monitor': ({lab}) => stallMonitor(lab),

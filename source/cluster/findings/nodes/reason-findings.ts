@@ -100,7 +100,7 @@ export const reasonCodes = [
     symptoms: ['standbyBehind'],
     name: 'the data of a standby has diverged from the primary',
     meaning:
-      'The standby has WAL that the primary never had, usually because it was the primary before. It cannot follow with this data.',
+      'The standby has WAL that the primary never had, usually because it was the primary before. It cannot follow with this data. If it was replaced without a new timeline, it may even stream, and still lack commits.',
     effect: 'Writes continue on the primary. Commits that only this standby has are lost with the new copy.',
     whatToDo: ['Save what only this node has, if you need it', 'Copy the data of the primary again: `:reclone NODE`'],
     avoid: ['Do not promote this standby'],

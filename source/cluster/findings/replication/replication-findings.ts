@@ -29,6 +29,7 @@ export function replicationFindings(evidence: Evidence, situation: GroupSituatio
     ...stuckSettings(evidence, situation),
     ...asynchronous(evidence, situation),
     ...timelines(evidence, situation),
+    ...missedFork(situation),
     ...lagFindings(evidence, situation),
     ...pausedReplay(evidence, situation),
     ...primaryInRecovery(evidence, situation),
@@ -155,6 +156,24 @@ function timelines(evidence: Evidence, {group, change}: GroupSituation): readonl
       } satisfies Found,
     ];
   });
+}
+
+/** R28: after a promotion without a new timeline, the old primary streams as if it were healthy, with other rows than the primary. */
+function missedFork({group: {primary, nodes}, history}: GroupSituation): readonly Found[] {
+  const {unrewound, to} = history.lastOutage ?? {};
+  const old = nodes.find(({row}) => row?.id === unrewound?.id && row?.assignedState !== 'dropped');
+  if (unrewound === undefined || old === undefined || primary?.name !== to) return [];
+  if (primary?.postgres?.timeline !== unrewound.timeline) return [];
+  return [
+    {
+      code: 'R28',
+      severity: 'warning',
+      node: old.name,
+      title: `${old.name} may lack commits: ${to} has replaced it without a new timeline`,
+      evidence: [`both were the primary on timeline ${unrewound.timeline}, so pg_rewind has not rewound ${old.name}`],
+      remedy: advice`Do not promote it. Copy its data from the primary again: ${actionMove('reclone', old.name)}`,
+    },
+  ];
 }
 
 /** Reports a paused replay. fast_forward leaves recovery_target_lsn set, and resuming at a target promotes the node (recovery_target_action). */

@@ -15,3 +15,14 @@ keep_standby_signal() {
 
 # New data has the line before its first start, so that no server waits for a reload.
 prepare_standby_signal() { [ "${PGAF_REPAIRS:-on}" = off ] || { sed -i "1i $restore_line" "$1" && sync "$1"; }; }
+
+# A power cut or a restart between that deletion and the promotion has the same effect. The control file then still says that this is a standby.
+has_lost_standby_signal() {
+  [ ! -e "$PGDATA/standby.signal" ] && kept current_role | grep -qxE 'fast_forward|prepare_promotion' &&
+    LC_ALL=C pg_controldata "$PGDATA" | grep -qE '^Database cluster state: *(in archive|shut down in) recovery'
+}
+
+put_back_standby_signal() {
+  touch "$PGDATA/standby.signal" && sync "$PGDATA/standby.signal" "$PGDATA" &&
+    report 'this node starts as a standby, so that its promotion begins a new timeline'
+}
