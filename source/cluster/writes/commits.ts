@@ -50,7 +50,7 @@ function backlogOf({waitingForSyncRep, replication, synchronousStandbyNames}: Po
     replication
       .filter(({syncState}) => syncState === 'sync' || syncState === 'quorum')
       .toSorted((one, other) => (one.flushLagBytes ?? 0) - (other.flushLagBytes ?? 0))[required - 1] ?? {};
-  return waitingForSyncRep > 0 && bytes > 0 && seconds >= backlogSeconds ? {seconds, bytes} : undefined;
+  return waitingForSyncRep > 0 && bytes >= followingBytes && seconds >= backlogSeconds ? {seconds, bytes} : undefined;
 }
 
 /** The age of the last transaction that a standby has replayed. Its time is that of the primary's clock. A single reading has no other source. */

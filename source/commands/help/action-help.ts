@@ -65,7 +65,6 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
       ['pgaf rolling-restart'],
       ['pgaf rolling-restart --reboot', 'after updates of the VMs'],
       ['pgaf rolling-restart --checksums', 'in a cluster that has no data checksums'],
-      ['pgaf rolling-restart --since 30m', 'resume a restart from 30 minutes ago'],
     ],
     options: {
       reboot: 'reboot the VMs; where sudo needs a password, pgaf says what to type and waits',

@@ -269,6 +269,8 @@ describe('the gate', () => {
   test.each([
     ['prepare_promotion', 'in archive recovery', true],
     ['fast_forward', 'shut down in recovery', true],
+    ['report_lsn', 'shut down in recovery', true],
+    ['report_lsn', 'shut down', false],
     ['prepare_promotion', 'in production', false],
     ['primary', 'in crash recovery', false],
   ])('in the state %s and %s, standby.signal is put back: %s', async (role, state, isPutBack) => {

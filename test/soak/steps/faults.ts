@@ -48,8 +48,8 @@ const cutBeforePromotion: Fault = async ({lab, ask}, {host, container}) => {
   await lab.fault('partition', primary.host, host);
   await ask(primary, "select pg_logical_emit_message(true, '', ''), txid_current()");
   await lab.fault('poweroff', primary.host);
-  const script =
-    'while [ -e "$PGDATA/standby.signal" ]; do sleep 0.02; done; pkill -STOP -f "pg_autoctl: node activ[e]"; sleep 0.3; sync -f "$PGDATA"';
+  const script = `until pg_autoctl show file --state --contents --json | grep -q 'current_role.*fast_forward'; do sleep 0.05; done
+    while [ -e "$PGDATA/standby.signal" ]; do sleep 0.02; done; pkill -STOP -f "pg_autoctl: node activ[e]"; sync -f "$PGDATA"`;
   const {exitCode} = await lab.dockerExec(host, container, ['timeout', '60', 'sh', '-c', script], {timeout: 90_000});
   if (exitCode !== 0) throw new Error(`${container} was not about to be promoted`);
   await lab.fault('poweroff', host);

@@ -61,7 +61,7 @@ function behindBacklog({name}: NodeEvidence, {seconds, bytes}: NonNullable<Commi
     title: `writes hang on ${name}: they wait for standbys that are ${size(bytes)} behind`,
     evidence: [`${name} itself: WAL needs ${duration(seconds)} until a synchronous standby has it`],
     remedy:
-      'Writes resume when a standby has caught up. Stop or slow down what writes so much WAL, such as an import: :sessions. Do not cancel waiting commits',
+      'Writes resume when a standby has caught up. Stop or slow down the import or migration that writes the WAL: :sessions. Do not cancel waiting commits',
   };
 }
 

@@ -16,13 +16,14 @@ keep_standby_signal() {
 # New data has the line before its first start, so that no server waits for a reload.
 prepare_standby_signal() { [ "${PGAF_REPAIRS:-on}" = off ] || { sed -i "1i $restore_line" "$1" && sync "$1"; }; }
 
-# A power cut or a restart between that deletion and the promotion has the same effect. The control file then still says that this is a standby.
+# A power cut between that deletion and the promotion has the same effect. So has one while pg_autoctl restarts a standby, for which it also deletes the file.
 has_lost_standby_signal() {
-  [ ! -e "$PGDATA/standby.signal" ] && kept current_role | grep -qxE 'fast_forward|prepare_promotion' &&
+  [ ! -e "$PGDATA/standby.signal" ] && [ ! -e "$PGDATA/recovery.signal" ] &&
+    kept current_role | grep -qxE 'secondary|catchingup|report_lsn|join_secondary|fast_forward|prepare_promotion' &&
     LC_ALL=C pg_controldata "$PGDATA" | grep -qE '^Database cluster state: *(in archive|shut down in) recovery'
 }
 
 put_back_standby_signal() {
   touch "$PGDATA/standby.signal" && sync "$PGDATA/standby.signal" "$PGDATA" &&
-    report 'this node starts as a standby, so that its promotion begins a new timeline'
+    report 'standby.signal is back, so that this standby does not start as a primary'
 }
