@@ -41,13 +41,17 @@ test('a survivor replaces a lost VM by an empty one with a new address and a new
     return stdout.replaceAll(/\s+/g, ' ');
   }
   const file = '.config/pgaf/clusters/shop/pgaf.yaml';
-  expect(await advice()).toContain(file);
+  expect(await advice()).toContain('clusterAddress');
+  expect((await typed(`${pgaf} config check`, survivor.host)).stdout).toContain(file);
   await onSurvivor(`sed -i 's/\\b${oldAddress}\\b/${addressNow()}/' ${file}`);
   // ssh stores the host key before the login fails.
   const unasked = 'ssh -o BatchMode=yes -o StrictHostKeyChecking=accept-new';
   await typed(`${commandIn(await advice(), 'ssh').replace('ssh', unasked)} true`, survivor.host);
   await output(`echo '${await onSurvivor(commandIn(await advice(), 'grep'))}' >>.ssh/authorized_keys`, lost.host);
   console.log(await onSurvivor(`${pgaf} replace-node ${lost.name} --yes 2>&1`));
+  const early = await typed(`${pgaf} promote ${lost.name} --dry-run 2>&1`, lost.host);
+  expect(early.stdout).toContain('would not follow');
+  await onSurvivor(`${pgaf} apply --rolling --yes`);
 
   const withNewAddress = startWriters(cluster());
   try {

@@ -1,15 +1,17 @@
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {anotherPrimary} from '../../source/actions/primary/new-primary.ts';
+import {promotion} from '../../source/actions/primary/promotion.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {statusText} from '../../source/commands/status/status-text.ts';
 import {parseRouterStatus} from '../../source/docker/router/router-status.ts';
 import {ClusterScreen} from '../../source/screens/cluster/cluster-screen.tsx';
-import {cluster, monitorNode, monitorReading, now, sample} from '../cluster/example-cluster.ts';
+import {cluster, container, monitorNode, monitorReading, now, sample} from '../cluster/example-cluster.ts';
 import {show} from '../screens/fixtures/show.tsx';
 import {consoleState} from '../screens/fixtures/states.ts';
 import {usualRouting, withRouters} from '../snapshots/routers.ts';
+import {setupReading} from '../snapshots/setup.ts';
 
 const routed = (others: Parameters<typeof withRouters>[0] = {}, snapshot = cluster({})) =>
   withRouters(others)(snapshot);
@@ -57,6 +59,20 @@ test.each([
 ] as const)('a router that is %j is %s', (router, code, writable, remedy) => {
   const {findings, verdict} = assess(routed({vm2: router}), now);
   expect([findings[0], verdict.writable]).toMatchObject([{code, remedy}, writable]);
+});
+
+test.each([
+  ['newer', 1, 'degraded', ['warn']],
+  ['older', -1, 'healthy', []],
+])('a router that gets no answer from a streaming standby that is %s than it', (_, sign, level, results) => {
+  const plain = routed({vm1: seeing('pg_node2', 'silent')});
+  const startedAt = container('pg_node1').startedAt ?? 0;
+  const nodeSetup = sample(setupReading(startedAt, {server: {dataSince: startedAt + sign * 1000}}));
+  const snapshot = {...plain, hosts: plain.hosts.map((host, index) => (index === 1 ? {...host, nodeSetup} : host))};
+  const assessment = assess(snapshot, now);
+  const checks = promotion.of({node: 'pg_node2'}).preflight({snapshot, assessment, now, docker: new Map()});
+  expect(assessment.verdict.level).toBe(level);
+  expect(checks.filter(({id}) => id === 'routers').map(({result}) => result)).toEqual(results);
 });
 
 test('a router has some seconds to follow a new primary, and an old answer is not shown', () => {

@@ -4,7 +4,7 @@ import {duration} from '../../text/duration.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
 import type {Check, Situation} from '../action.ts';
-import {staysAwayFromMonitor} from '../primary/successor.ts';
+import {routersFollow, staysAwayFromMonitor} from '../primary/successor.ts';
 import {readyForElection} from '../setup/setup-guards.ts';
 import {check, warning, worstChecksFirst} from './check.ts';
 import {
@@ -233,6 +233,7 @@ export function electionGuards(
       ? [someoneCanBePromoted(reading, primary), ...choiceIsCertain(reading, primary)]
       : [targetCanBePromoted(target)]),
     ...staysAwayFromMonitor(situation, reading, primary, target),
+    ...routersFollow(situation, reading, primary, target),
     ...readyForElection(situation, reading, primary, {target}),
     ...clientsOfPrimary(situation, primary),
     ...directClients(situation, primary),

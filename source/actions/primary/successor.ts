@@ -63,6 +63,19 @@ export function staysAwayFromMonitor(
   ];
 }
 
+/** Warns if a router would not find the next primary. It must not fail, because the rolling change that renews the routers may switch over. */
+export function routersFollow(
+  {assessment}: Situation,
+  reading: MonitorReading,
+  primary: MonitorNode | undefined,
+  target: MonitorNode | undefined,
+): readonly Check[] {
+  const names = (target ? [target] : bestCandidates(reading, primary)).map(({name}) => name);
+  const blind = assessment.findings.find(({code, node}) => code === 'router-disagrees' && names.includes(node ?? ''));
+  if (blind === undefined) return [];
+  return [warning('routers', false, 'every router knows the next primary', blind.title, {fault: blind.title, remedy: blind.remedy})];
+}
+
 export function promotionStep(situation: Situation, name: string): Step | undefined {
   const {formation} = situation.snapshot.cluster;
   const call = `perform_promotion(${literal(formation)}, ${literal(name)})`;

@@ -1,8 +1,9 @@
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {ProblemKind} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
-import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
+import {type HostSurvey, problemOn} from '../survey/host/facts.ts';
 import {lostNodes, nodeOf} from '../survey/membership.ts';
 import {failedCheck, type HostCheck, passed} from './host-check.ts';
 
@@ -26,12 +27,14 @@ export function lostNodeChecks(
         `\`pgaf replace-node ${typedWord(container)}\` removes its registration and creates it again with a copy of the primary's data`,
       );
     });
-  return replace === undefined ? unasked : [...unasked, ...replacementCheck(cluster, lost, monitor, replace)];
+  return replace === undefined ? unasked : [...unasked, ...replacementCheck(cluster, surveys, monitor, replace)];
 }
+
+const nobodyThere: readonly ProblemKind[] = ['name-unknown', 'timeout', 'unreachable'];
 
 function replacementCheck(
   cluster: DesiredCluster,
-  lost: readonly DesiredNode[],
+  surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
   replace: string,
 ): readonly HostCheck[] {
@@ -44,9 +47,17 @@ function replacementCheck(
       failedCheck(cluster.monitor.host, id, title, `the configuration has no node ${replace}`, `it has ${nodes}`),
     ];
   }
-  if (lost.includes(node)) return [passed(node.host, id, title, 'it is registered, and its data is gone')];
+  if (lostNodes(cluster, surveys, monitor).includes(node)) return [passed(node.host, id, title, 'it is registered, and its data is gone')];
   if (nodeOf(monitor, replace) === undefined)
     return [passed(node.host, id, title, 'it is no longer registered: it joins')];
+  const problem = surveys.flatMap(survey => (survey.host === node.host && problemOn(survey)) || [])[0];
+  if (problem !== undefined) {
+    const remedy = `if the new VM has another address, write it into \`address\` and \`clusterAddress\` of ${node.host}; \`pgaf config check\` names the file`;
+    // A VM that answers at all has its own failed check, which says how to get in.
+    return nobodyThere.includes(problem.kind)
+      ? [failedCheck(node.host, id, title, `${replace} needs a VM at the address of ${node.host}`, remedy)]
+      : [];
+  }
   return [
     failedCheck(
       node.host,

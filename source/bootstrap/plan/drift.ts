@@ -5,7 +5,7 @@ import {type DesiredCluster, databasesOf} from '../files/desired-cluster.ts';
 import {trustedLoopbackIn} from '../files/host-based-access.ts';
 import type {HostSurvey, Stray} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
-import {nodeOf} from '../survey/membership.ts';
+import {isGone, nodeOf} from '../survey/membership.ts';
 import {neverStarted} from '../survey/never-started.ts';
 import {abandonedParameters} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
@@ -88,12 +88,14 @@ function movedNodes(
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
 ): readonly string[] {
-  return cluster.nodes.flatMap(({host, container, address, port}) => {
+  return cluster.nodes.flatMap(node => {
+    const {host, container, address, port} = node;
     const found = nodeOf(monitor, container);
     const existing = surveys.find(survey => survey.host === host)?.containers.get(container);
     // If only the address differs and a bootstrap created the container, the plan changes the address in place.
     const isMended = isOwn(cluster, existing) && existing?.registration !== undefined;
-    if (neverStarted(cluster, surveys, monitor).includes(container)) return [];
+    // A lost node registers again when it is replaced.
+    if (isGone(surveys, node) || neverStarted(cluster, surveys, monitor).includes(container)) return [];
     if (found === undefined || (found.port === port && (found.host === address || isMended))) return [];
     const was = `${found.host}:${found.port}`;
     // The node registers its own new address, and the other nodes then follow automatically.

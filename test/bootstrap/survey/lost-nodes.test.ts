@@ -2,6 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {lostNodeChecks} from '../../../source/bootstrap/checks/lost-node-checks.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {lostNodes} from '../../../source/bootstrap/survey/membership.ts';
+import type {ProblemKind} from '../../../source/outcome/outcome.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 import {bareHost, hosts, madeHost, orders} from '../fixtures.ts';
 
@@ -45,6 +46,14 @@ describe('a node whose data is gone', () => {
     expect(lostNodeChecks(orders, surveys, reading, 'pg_node1')).toEqual([
       expect.objectContaining({result: 'fail', remedy: 'to copy its data again: `pgaf reclone pg_node1`'}),
     ]);
+  });
+
+  test.each<[ProblemKind, readonly unknown[]]>([
+    ['unreachable', [expect.stringContaining('clusterAddress')]],
+    ['authentication', []],
+  ])('is not said to have data if its host has the problem %s', (kind, remedies) => {
+    const surveys = surveysWith(bareHost('vm1', {docker: undefined, unreachable: {kind, message: ''}}));
+    expect(lostNodeChecks(orders, surveys, reading, 'pg_node1').map(({remedy}) => remedy)).toEqual(remedies);
   });
 
   test('that the monitor has forgotten already just joins', () => {

@@ -1,4 +1,4 @@
-import type {Evidence} from '../../analysis/evidence.ts';
+import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {assessRouter, containerOfRouter, routerReading} from '../../analysis/routers.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {inPresentRole} from '../../application/present-role.ts';
@@ -17,9 +17,7 @@ import {poolFindings} from './pool-findings.ts';
 export function routerFindings(evidence: Evidence, [situation]: readonly GroupSituation[]): readonly Found[] {
   const primary = situation?.group.primary;
   const isSettled = primary?.proof.writable === true && inPresentRole(evidence, primary, true).isRouted;
-  const registered = evidence.nodes.flatMap(({row}) =>
-    row === undefined || row.assignedState === 'dropped' ? [] : row.name,
-  );
+  const registered = evidence.nodes.filter(({row}) => row !== undefined && row.assignedState !== 'dropped');
   const routers = evidence.snapshot.hosts.flatMap(host => {
     const router = assessRouter(host, evidence);
     return router === undefined ? [] : [{host, router}];
@@ -37,7 +35,7 @@ export function routerFindings(evidence: Evidence, [situation]: readonly GroupSi
       const reading = router.state === 'running' ? routerReading(host, evidence.now) : undefined;
       if (reading === undefined || !isSettled || isOut) return [];
       return reading.writes === primary.name
-        ? [...poolFindings(router, primary.name), ...blindFindings(router, reading, registered)]
+        ? [...poolFindings(router, primary.name), ...blindFindings({host, router}, reading, registered)]
         : [wrongFinding(router, reading, primary.name)];
     }),
     ...(missing.length === 0 || registered.length === 0 ? [] : [missingFinding(missing)]),
@@ -133,23 +131,33 @@ function wrongFinding(router: RouterAssessment, reading: RouterReading, primary:
 
 /** Reports a router that could not follow a failover to one of the standbys. */
 function blindFindings(
-  router: RouterAssessment,
+  {host, router}: {host: HostSnapshot; router: RouterAssessment},
   {nodes}: RouterReading,
-  registered: readonly string[],
+  registered: readonly NodeEvidence[],
 ): readonly Found[] {
-  const stateOf = (node: string) => nodes.find(({name}) => name === node)?.state;
-  const node = registered.find(name => stateOf(name) === undefined || stateOf(name) === 'refused');
-  if (node === undefined) return [];
+  const startedAt = containerOfRouter(host)?.startedAt ?? Number.POSITIVE_INFINITY;
+  const [blind] = registered.flatMap(node => {
+    const state = nodes.find(({name}) => name === node.row?.name)?.state;
+    // A router knows the addresses from its start. A standby that is newer may be on another VM, under the same name.
+    const isNewer = (current(node.host?.nodeSetup)?.server?.dataSince ?? 0) > startedAt;
+    const hasMoved = state === 'silent' && isNewer && node.postgres?.receiverStatus === 'streaming' && (node.stateAge ?? 0) >= 15;
+    return state === undefined || state === 'refused' || hasMoved ? {node: node.name, state} : [];
+  });
+  if (blind === undefined) return [];
+  const {node, state = 'unknown'} = blind;
+  const why: Readonly<Record<string, string>> = {
+    unknown: 'it does not know that node',
+    refused: 'that node refuses the login of its check',
+    silent: 'it gets no answer from that node, which is newer than the router and may have another address',
+  };
   return [
     {
       code: 'router-disagrees',
       severity: 'warning',
-      node: null,
+      node,
       title: `the router on ${router.host} would not follow a failover to ${node}`,
-      evidence: [
-        stateOf(node) === undefined ? 'it does not know that node' : 'that node refuses the login of its check',
-      ],
-      remedy: remedyFor(router, node, stateOf(node)),
+      evidence: [why[state] ?? state],
+      remedy: remedyFor(router, node, state === 'refused' ? state : undefined),
     },
   ];
 }
