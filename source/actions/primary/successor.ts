@@ -73,7 +73,12 @@ export function routersFollow(
   const names = (target ? [target] : bestCandidates(reading, primary)).map(({name}) => name);
   const blind = assessment.findings.find(({code, node}) => code === 'router-disagrees' && names.includes(node ?? ''));
   if (blind === undefined) return [];
-  return [warning('routers', false, 'every router knows the next primary', blind.title, {fault: blind.title, remedy: blind.remedy})];
+  return [
+    warning('routers', false, 'every router knows the next primary', blind.title, {
+      fault: blind.title,
+      remedy: blind.remedy,
+    }),
+  ];
 }
 
 export function promotionStep(situation: Situation, name: string): Step | undefined {

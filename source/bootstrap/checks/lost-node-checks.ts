@@ -47,7 +47,8 @@ function replacementCheck(
       failedCheck(cluster.monitor.host, id, title, `the configuration has no node ${replace}`, `it has ${nodes}`),
     ];
   }
-  if (lostNodes(cluster, surveys, monitor).includes(node)) return [passed(node.host, id, title, 'it is registered, and its data is gone')];
+  if (lostNodes(cluster, surveys, monitor).includes(node))
+    return [passed(node.host, id, title, 'it is registered, and its data is gone')];
   if (nodeOf(monitor, replace) === undefined)
     return [passed(node.host, id, title, 'it is no longer registered: it joins')];
   const problem = surveys.flatMap(survey => (survey.host === node.host && problemOn(survey)) || [])[0];

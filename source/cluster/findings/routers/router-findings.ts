@@ -140,7 +140,8 @@ function blindFindings(
     const state = nodes.find(({name}) => name === node.row?.name)?.state;
     // A router knows the addresses from its start. A standby that is newer may be on another VM, under the same name.
     const isNewer = (current(node.host?.nodeSetup)?.server?.dataSince ?? 0) > startedAt;
-    const hasMoved = state === 'silent' && isNewer && node.postgres?.receiverStatus === 'streaming' && (node.stateAge ?? 0) >= 15;
+    const hasMoved =
+      state === 'silent' && isNewer && node.postgres?.receiverStatus === 'streaming' && (node.stateAge ?? 0) >= 15;
     return state === undefined || state === 'refused' || hasMoved ? {node: node.name, state} : [];
   });
   if (blind === undefined) return [];
