@@ -199,7 +199,16 @@ export const situations: Readonly<Record<FindingCode, Staged>> = {
       localBackups: {damaged: [{node: 'pg_node2', at: 2, reason: 'checksum verification failed'}]},
     }),
   },
-  'no-checksums': {steps: [], seen: withSetup('vm1', {hasChecksums: false})},
+  'no-checksums': {
+    steps: [],
+    // pg_checksums runs in the maintenance of the node.
+    seen: snapshot =>
+      withSetup('vm1', {
+        hasChecksums: snapshot.events.some(
+          each => each.nodeName === 'pg_node1' && each.reportedState === 'maintenance',
+        ),
+      })(snapshot),
+  },
   'no-outside-copy': {
     steps: [],
     seen(snapshot) {

@@ -2,7 +2,7 @@ import {spawnSync} from 'node:child_process';
 import {chmodSync, mkdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {describe, expect, test} from 'vitest';
-import {enableChecksumsScript} from '../../source/actions/procedures/checksums.ts';
+import {enableChecksumsScript} from '../../source/postgres/enable-checksums.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 

@@ -19,7 +19,8 @@ test('a survivor replaces a lost VM by an empty one with a new address and a new
 }, async () => {
   const {lab, ask} = cluster();
   const survivor = await primaryOf(lab);
-  const lost = lab.nodes.find(node => node !== survivor && node !== besideMonitor()) ?? expect.unreachable();
+  const lost =
+    lab.nodes.find(({host}) => ![survivor.host, besideMonitor().host].includes(host)) ?? expect.unreachable();
   const addressNow = () => lab.hosts().find(({name}) => name === lost.host)?.address;
   const onSurvivor = (command: string) => output(command, survivor.host);
   const oldAddress = addressNow();

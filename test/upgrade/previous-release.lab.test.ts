@@ -1,15 +1,17 @@
 import {expect, test} from 'vitest';
 import {gateScript} from '../../source/bootstrap/files/gate-script.ts';
 import {gatePath} from '../../source/cluster/readings/own-container.ts';
+import {enableChecksumsScript} from '../../source/postgres/enable-checksums.ts';
 import {startTimes} from '../bootstrap/quick/quick-lab.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
+import {outrunStandbys} from '../lab/faults/bulk-write.ts';
 import {publish, startMirror} from '../lab/machines/own-mirror.ts';
 import {patience, recoveryLab} from '../recovery/recovery-lab.ts';
 import {lostRows} from '../soak/promises/of-cluster.ts';
 
 // One story, in order. The previous release creates a cluster with routers, pools, watchers and an archive, and this pgaf takes it over.
 const previousRelease = 'd1d867d9';
-const {cluster, writers, status, type, besideMonitor, untilRecorded, recover, expectWhole} =
+const {cluster, writers, status, type, commitOn, besideMonitor, untilRecorded, recover, expectWhole} =
   recoveryLab(previousRelease);
 const limits = {timeout: patience};
 
@@ -23,14 +25,63 @@ test('its state and its audit log are read, and its backup serves an undo', limi
   expect(await sql('select count(*) from sold')).toBe('500');
 });
 
-test('apply restarts no PostgreSQL', limits, async () => {
+const slotLimit = 'show max_slot_wal_keep_size';
+
+test('apply limits the replication slots, and restarts no PostgreSQL', limits, async () => {
+  expect(await sql(slotLimit)).toBe('-1');
   const before = await startTimes(cluster().lab);
   expect(before).not.toContain('');
   await type('apply', '--yes');
   expect(await startTimes(cluster().lab)).toEqual(before);
+  for (const node of cluster().lab.nodes) expect(await cluster().ask(node, slotLimit)).toMatch(/^\d+[MG]B$/);
 });
 
-test('update gives every server a new image and this start script, and loses no row', limits, async () => {
+test('after apply --rolling, it fails over during an import, and loses no row', limits, async () => {
+  const {lab} = cluster();
+  expect((await status()).findings).toContainEqual(expect.objectContaining({code: 'old-start-script'}));
+  await type('apply', '--rolling', '--yes');
+  await expectWhole();
+  const primary = await primaryOf(lab);
+  await outrunStandbys(lab, primary, lab.monitor);
+  const offAt = Date.now();
+  await lab.fault('poweroff', primary.host);
+  const {at} = await commitOn(node => node !== primary.name);
+  console.log(`writes again ${(at - offAt) / 1000} s after the power cut`);
+  await lab.fault('heal');
+  await lab.fault('poweron', primary.host);
+  await expectWhole();
+});
+
+test('a rolling change turns on data checksums, and no switchover runs while the nodes differ', limits, async () => {
+  const {lab, ask, pgaf} = cluster();
+  const onAll = () => Promise.all(lab.nodes.map(node => ask(node, 'show data_checksums')));
+  expect(await onAll()).toEqual(['off', 'off', 'off']);
+  const primary = await primaryOf(lab);
+  const first = lab.nodes.find(({name}) => name !== primary.name) ?? expect.unreachable();
+  // As after a run that was interrupted behind its first node.
+  await type('maintenance', 'on', first.name, '--yes');
+  await lab.dockerExec(first.host, first.container, ['sh', '-c', enableChecksumsScript]);
+  await type('maintenance', 'off', first.name, '--yes');
+  expect(await pgaf('promote', first.name, '--yes')).toMatchObject({
+    exitCode: 4,
+    stderr: expect.stringContaining('--checksums'),
+  });
+
+  await type('rolling-restart', '--checksums', '--yes');
+  expect(await onAll()).toEqual(['on', 'on', 'on']);
+  for (const {host, container} of lab.nodes) {
+    const readAll = [
+      'sh',
+      '-c',
+      'pg_basebackup --pgdata=- --format=tar --wal-method=none --checkpoint=fast >/dev/null',
+    ];
+    expect(await lab.dockerExec(host, container, readAll)).toMatchObject({exitCode: 0});
+  }
+  await expectWhole();
+  expect((await status()).findings).not.toContainEqual(expect.objectContaining({code: 'no-checksums'}));
+});
+
+test('update gives every server a new image, and loses no row', limits, async () => {
   const {lab, done} = cluster();
   await startMirror(lab);
   await publish(lab, '999', ':');

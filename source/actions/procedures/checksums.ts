@@ -1,7 +1,6 @@
 import type {MonitorNode} from '../../cluster/snapshot.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
-import {dataScript} from '../../docker/data-directory.ts';
-import {programText} from '../../programs/program-text.ts';
+import {enableChecksumsScript} from '../../postgres/enable-checksums.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Action, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';
@@ -10,8 +9,6 @@ import {inContainer} from '../commands.ts';
 import {failoverIntoMaintenance} from '../maintenance/maintenance.ts';
 import {lastSetupOf, rewindCheck} from '../setup/checksum-guards.ts';
 import {areBack, inMaintenanceSteps} from './rolling.ts';
-
-export const enableChecksumsScript = `${dataScript}\n${programText('upgrade/enable-checksums.sh')}`;
 
 /**
  * Turns a rolling restart into one that runs pg_checksums on each node in maintenance. The primary comes last, and goes straight into maintenance: after

@@ -7,6 +7,7 @@ import {psqlSessionScript, shellScript} from '../../exec/container-exec.ts';
 import {endScript} from '../../exec/end-remains.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
+import {enableChecksumsScript} from '../../postgres/enable-checksums.ts';
 import {countersScript} from '../../postgres/load/counters-query.ts';
 import {ownerMark} from '../../postgres/owner-only.ts';
 import {psqlScript} from '../../postgres/postgres.ts';
@@ -86,6 +87,8 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
     if (script === notedRestartScript) return start(['pg_autoctl', ...parameters.slice(2)]);
     // A simulated container has no health check that restarts pg_autoctl.
     if (script === holdRestartScript) return 0;
+    // A simulated node has data checksums from its start.
+    if (script === enableChecksumsScript) return 0;
     if (script === shellScript) {
       const prompt: ShellPrompt = (...given) =>
         `[${parameters[1] ?? ''} ${roleWord(place)}] ${containerPrompt(...given)}`;

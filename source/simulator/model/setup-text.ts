@@ -31,6 +31,7 @@ export function setupText(world: World, host: string, container: string): string
     `data ${dataDirectory}`,
     `user ${userId}`,
     'shm 4096 524288',
+    'checksums 1',
     ...(server ? [`server ${JSON.stringify(server)}`, 'autoctl restarted 0 0 0'] : []),
     'end',
   ];
