@@ -105,7 +105,13 @@ const faults: Readonly<Record<string, Fault>> = {
     },
     signals: '-TERM 1\n',
   },
-  'isolated-primary': {stage: alone('echo timeout expired')},
+  'isolated-primary': {
+    stage(container) {
+      freshKeeper(container);
+      alone('echo timeout expired')(container);
+    },
+    signals: '76\n',
+  },
   'stale-timeline': {stage: freshKeeper, checks: 2, signals: '77\n'},
 };
 
@@ -143,6 +149,21 @@ test('a primary that was isolated opens again, also while the repairs are off', 
   expect(timeline(container.check(1, {PGAF_REPAIRS: 'off'}).log)).toEqual([
     expect.stringContaining('no longer kept read-only'),
   ]);
+});
+
+test.each([
+  ['no VM answers', 'echo timeout expired', true, ''],
+  ['a recovery has replaced it', 'echo t', true, '-TERM 1\n'],
+  ['the VM of a standby answers', 'echo Connection refused', true, '76\n'],
+  ['a person has accepted commits without a standby', 'echo timeout expired', false, '76\n'],
+])('a closed primary opens its port only for a standby or a person: %s', (_, answer, isMarked, signals) => {
+  const container = stagedContainer();
+  freshKeeper(container);
+  alone(answer)(container);
+  container.write(`.config/pg_autoctl${container.data}/pg_autoctl.cfg`, 'listen_addresses = 127.0.0.2\n');
+  container.write('data/postgresql.auto.conf', isMarked ? "pgaf.isolated_at = '0/3000148'\n" : '');
+  container.write('.pgaf-members', 'pg_node1|vm1|1|secondary|secondary|1|f\n');
+  expect(container.check(1, {PGAF_REPAIRS: 'off'}).signals).toBe(signals);
 });
 
 test.each([
@@ -281,10 +302,15 @@ test('the manual lists every repair', () => {
   );
 });
 
+test('no part of the script replaces a function of another part', () => {
+  const names = gateScript.match(/^\w+(?=\(\))/gm) ?? [];
+  expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+});
+
 test('a changed script has a new revision, or running clusters would not get it', () => {
   const commands = gateScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([5, '061fb9c3e4a8']);
+  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([6, '45208eee79fd']);
 });
 
 test.each([

@@ -50,13 +50,13 @@ export type Blocked = {
   /** Unregistered nodes that may still acknowledge commits. If there are any, blocked commits are likely but not proven. */
   unless: readonly GroupNode[];
   source: 'node' | 'monitor';
-  /** The primary refuses writes, so no commit gets as far as waiting. */
-  isReadOnly?: true;
+  /** How the primary refuses writes, so that no commit gets as far as waiting. */
+  refusal?: 'is read-only' | 'is closed to clients';
 };
 
 /** Describes that commits are waiting on a node, or that the next commit will wait. */
-export function waitingWords({waiting, isReadOnly}: Blocked, name: string): string {
-  if (isReadOnly) return `${name} is read-only`;
+export function waitingWords({waiting, refusal}: Blocked, name: string): string {
+  if (refusal !== undefined) return `${name} ${refusal}`;
   if (waiting === 0) return `the next commit on ${name} will wait`;
   return waiting === 1 ? `1 commit on ${name} is waiting` : `${waiting} commits on ${name} are waiting`;
 }
@@ -136,8 +136,10 @@ function isClosedWithoutStandby({primary, synchronous}: Group): boolean {
 
 function blockedOf(group: Group): Blocked | undefined {
   const {primary, synchronous} = group;
-  if (isClosedWithoutStandby(group))
-    return {...noWaiting, required: synchronous?.required ?? 1, source: 'node', isReadOnly: true};
+  if (isClosedWithoutStandby(group)) {
+    const refusal = primary?.row?.health === 'bad' ? 'is closed to clients' : 'is read-only';
+    return {...noWaiting, required: synchronous?.required ?? 1, source: 'node', refusal};
+  }
   if (primary === undefined || primary.proof.writable !== true) return undefined;
   if (synchronous !== undefined) {
     const {required, live, waiting, stalledSeconds} = synchronous;

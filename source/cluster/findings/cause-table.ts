@@ -227,7 +227,7 @@ export const causeTable: Readonly<Record<RowName, Row>> = {
   R47: {},
   R23: onNode('long-work', 'R25', 'R28', ...ofLog),
   R39: {},
-  R26: onNode('long-work', 'R23', 'R41'),
+  R26: onNode('long-work', 'R23', 'R41', 'commits-wait'),
   R46: {},
   'not-streaming': onNode('docker-route', 'R11', 'cut-off', 'R25', 'R26', 'R28', 'R46', ...ofLog),
   R34: onNode('hung-keeper', 'long-work', 'R12', 'R23', 'R41', ...ofLog),

@@ -8,7 +8,7 @@ export const gatePath = '/pgaf/gate.sh';
  * The revision of the start script. It is a number and not a hash, so that an older pgaf does not call a newer script outdated. A script without
  * one has the revision 0.
  */
-export const gateRevision = 5;
+export const gateRevision = 6;
 
 /** Whether the revision that was read in a container is older than that of this pgaf. */
 export function isOutdatedGate(revision: number | undefined): boolean {

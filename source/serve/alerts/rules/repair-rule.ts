@@ -10,7 +10,7 @@ const acts: ReadonlyMap<string, string> = new Map([
   ['forked-winner', 'promoted the node with the newest commits, because an election was stuck'],
   ['shifted-priority', 'restored a candidate priority that a switchover had changed'],
   ['missed-rewind', 'set its node back to demoted, so that pg_rewind runs'],
-  ['isolated-primary', 'closed its connections and is read-only, because it reaches no other VM'],
+  ['isolated-primary', 'closed its connections and its port, because it reaches no other VM'],
 ]);
 
 /** These are usual after a start, or part of a failover that has its own alert. Unless one fails, only the timeline has it. */
