@@ -54,6 +54,7 @@ export const parts: readonly Part[] = [
   },
   {command: 'test:all', name: 'foreign', minutes: 26, files: ['lab/foreign.lab', 'contract/contract.lab']},
   {command: 'test:soak', name: 'emergencies', minutes: 50, files: ['journey/emergencies/*.lab']},
+  {command: 'test:soak', name: 'disasters', minutes: 35, files: ['journey/disasters/*.lab']},
   {command: 'test:soak', name: 'new-episodes', minutes: 68, files: ['soak/one-hour.lab']},
   {
     command: 'test:soak',
@@ -130,7 +131,8 @@ export const parts: readonly Part[] = [
   {command: 'bench', name: 'watchers', minutes: 55, files: ['bootstrap/watchers/first-cluster.lab']},
   {command: 'bench', name: 'small-disk', minutes: 40, files: ['backup/watchers/small-disk.lab']},
   {command: 'bench', name: 'idle-cpu', minutes: 10, files: ['journey/benchmarks/idle-cpu.lab']},
-  {command: 'bench', name: 'backup-cpu', minutes: 10, files: ['journey/benchmarks/backup-cpu.lab']},
+  {command: 'bench', name: 'backup-cpu', minutes: 15, files: ['journey/benchmarks/backup-cpu.lab']},
+  {command: 'bench', name: 'large-database', minutes: 55, files: ['journey/benchmarks/large-database.lab']},
 ];
 
 /** Each night has all of `test:all`, and a seventh of the other parts. Sunday is 0. */

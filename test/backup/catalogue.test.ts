@@ -12,7 +12,8 @@ import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {workFor} from '../../source/commands/bootstrap/bootstrap-work.ts';
 import {mistakenBackupWord} from '../../source/commands/command-line/backup-words.ts';
 import {bad} from '../../source/outcome/outcome.ts';
-import {backupsWithoutWal} from '../../source/undo/find-ways.ts';
+import {backupsWithoutWal, reachOf} from '../../source/undo/find-ways.ts';
+import {archiveDoubt, backedUpCheck} from '../../source/upgrade/upgrade-guards.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
 import {host} from '../snapshots/snapshot.ts';
 import {description, failedTrial} from './description.ts';
@@ -89,6 +90,13 @@ describe.each<[string, Places, number | undefined, RegExp]>([
     expect(backupsWithoutWal(backups, [], description)[0]?.name).toBe(days && nameOf(days));
   });
 
+  test('`upgrade` accepts it only if it is of the last day', async () => {
+    const {cluster, hostOf} = dayNinety(places);
+    const work = {configuration: cluster, collector: {host: hostOf}, situation: () => ({now: now - 1000})};
+    const {result} = await backedUpCheck({work, found: {cluster: {}}}, description);
+    expect(result).toBe(days === 1 ? 'pass' : 'fail');
+  });
+
   test('the findings do not count the empty one, and undo still starts from it', async () => {
     const [{days: here = undefined} = {}] = places.laptop ?? [];
     const known = await newestKnown(dayNinety(places).cluster);
@@ -98,16 +106,32 @@ describe.each<[string, Places, number | undefined, RegExp]>([
   });
 });
 
-test('`restore` takes an archive as the latest, and by the name that `backup list` shows', async () => {
-  const {cluster} = dayNinety({laptop: [{days: 1}]});
-  const archived = {...cluster, backup: {...cluster.backup, archive: {folder: '/mnt/archive'}}};
-  for (const [restore, stanza] of [
-    ['latest', undefined],
-    ['orders-20261220-104100', 'orders-20261220-104100'],
-  ]) {
-    const work = await workFor(archived, {...noChoices, restore}, assert.fail);
-    expect(work).toMatchObject({value: {backup: {id: expect.stringContaining('archive'), stanza}}});
-  }
+describe('the newest backup is in the archive', () => {
+  const at = Date.parse(startOf(0.5));
+  const stanza = {name: 'orders-20261220-104100', major: 15, backups: [{label: '20261220-104100F', at, bytes: 1e6}]};
+
+  test('`restore` takes it as the latest, and by the name that `backup list` shows', async () => {
+    const {cluster, list} = dayNinety({laptop: [{days: 1}]});
+    const [, row] = backupLines((await list()).backups, now, {window: {...stanza, until: now}});
+    const archived = {...cluster, backup: {...cluster.backup, archive: {folder: '/mnt/archive'}}};
+    for (const [restore, name] of [
+      ['latest', undefined],
+      [row.split(' ')[0], stanza.name],
+    ]) {
+      const work = await workFor(archived, {...noChoices, restore}, assert.fail);
+      expect(work).toMatchObject({value: {backup: {id: expect.stringContaining('archive'), stanza: name}}});
+    }
+  });
+
+  test('`undo` reaches back to it', () => {
+    expect(reachOf({local: [], archived: {stanza}})).toBe(at);
+  });
+
+  test('`upgrade` accepts it, unless it has failed its test restore', () => {
+    const archive = {newestAt: at, wal: {hole: null, waitingSeconds: 0}};
+    expect(archiveDoubt(archive, undefined)).toBeUndefined();
+    expect(archiveDoubt(archive, {...failedTrial, triedAt: startOf(0)})).toContain('failed its test restore');
+  });
 });
 
 test("a watcher's backup does not fail its test restore because the connection to its VM is lost", async () => {

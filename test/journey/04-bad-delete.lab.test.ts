@@ -1,11 +1,11 @@
 import {expect} from 'vitest';
-import {waitUntil} from '../lab/wait.ts';
 import {expectNoOutage} from './cast/accounts.ts';
+import {scheduleBackup, untilBackedUp} from './cast/backups.ts';
 import {chapter} from './cast/chapter.ts';
 import {sql} from './cast/first-cluster.ts';
 import {confirmAction, pressOn} from './cast/keys.ts';
-import {lab, minutes, output, pgaf} from './cast/person.ts';
-import {ask, inWatcher} from './cast/servers.ts';
+import {minutes, output} from './cast/person.ts';
+import {ask} from './cast/servers.ts';
 
 const checksums = ['customer', 'coupon']
   .map(table => `select count(*), md5(string_agg(${table}::text, '' order by id)) from ${table};`)
@@ -13,14 +13,8 @@ const checksums = ['customer', 'coupon']
 
 chapter('a scheduled backup with the data reaches every VM', async () => {
   const since = Date.now();
-  const time = new Date(since + minutes);
-  await output(`sed -i 's/schedule: [^,]*,/schedule: ${time.getMinutes()} ${time.getHours()} * * *,/' pgaf.yaml`);
-  await pgaf('apply --yes');
-  const hasData = async (node: (typeof lab.nodes)[number]) => {
-    const descriptions = await inWatcher(node, 'cat ~/backups/*Z/backup.json');
-    return [...descriptions.matchAll(/"unpackedBytes": *(\d+)/g)].some(([, bytes]) => Number(bytes) > 200e6);
-  };
-  for (const node of lab.nodes) await waitUntil(`${node.host} has the backup`, 5 * minutes, () => hasData(node), 2000);
+  const {files} = await untilBackedUp(await scheduleBackup());
+  expect(files[0].unpackedBytes).toBeGreaterThan(200e6);
   await expectNoOutage(since);
 });
 

@@ -1,22 +1,10 @@
 import {expect} from 'vitest';
 import {mountSharedFolder} from '../backup/shared-folder.ts';
-import {planOf} from '../lab/lab.ts';
-import {loadImage} from '../lab/load-image.ts';
-import {prepareImage, savedImage} from '../lab/machines/image.ts';
-import {waitUntil} from '../lab/wait.ts';
 import {commits, nextCommit} from './cast/application.ts';
 import {chapter} from './cast/chapter.ts';
-import {lab, minutes, output, pgaf, typed} from './cast/person.ts';
-import {ask, missingRows, power, untilSettled} from './cast/servers.ts';
-
-/** The bootstrap has shown that pgaf builds the image and copies it, which takes three minutes. */
-async function provideImage(): Promise<void> {
-  const hosts = lab.nodes.map(({host}) => host);
-  for (const host of hosts)
-    await waitUntil(`Docker runs on ${host}`, minutes, async () => (await typed('docker ps', host)).exitCode === 0);
-  const {suite} = planOf(lab.name);
-  await loadImage(lab, await savedImage(await prepareImage(suite, () => undefined), lab.image), hosts);
-}
+import {replaceAllVms} from './cast/empty-vms.ts';
+import {lab, minutes, output, pgaf} from './cast/person.ts';
+import {ask, missingRows, untilSettled} from './cast/servers.ts';
 
 chapter(
   'all VMs are lost for good, and the WAL archive restores all but the last minute',
@@ -28,10 +16,8 @@ chapter(
     const {at: afterBackup} = await nextCommit();
     await nextCommit('router', afterBackup + minutes + 5000);
     const lostAt = Date.now();
-    await Promise.all(lab.nodes.map(({host}) => lab.fault('wipe', host)));
-    await power('on', ...lab.nodes);
+    await replaceAllVms();
     await mountSharedFolder(lab);
-    await provideImage();
     // The restored cluster has timelines of its own, so the application's log begins again.
     const promised = commits.splice(0).filter(({at}) => at < lostAt - minutes);
 

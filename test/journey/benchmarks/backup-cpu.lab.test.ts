@@ -3,9 +3,10 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {expect, test} from 'vitest';
 import type {LabServer} from '../../lab/lab.ts';
 import {closeRobots} from '../../robot/driver/robot.ts';
+import {scheduleBackup, untilBackedUp} from '../cast/backups.ts';
 import {bootstrapOnce} from '../cast/first-cluster.ts';
-import {lab, minutes, pgaf} from '../cast/person.ts';
-import {ask, untilSettled} from '../cast/servers.ts';
+import {lab, minutes, output, pgaf} from '../cast/person.ts';
+import {ask, untilReplayed, untilSettled} from '../cast/servers.ts';
 
 const native = `cd "$(mktemp -d -p ~)" && trap 'rm -r "$PWD"' EXIT
   pg_basebackup --pgdata=. --format=tar --wal-method=fetch --checkpoint=fast --compress=zstd:1
@@ -24,7 +25,12 @@ async function costOf(work: () => Promise<unknown>): Promise<{cpuSeconds: number
   return {cpuSeconds: (busyMs() - before) / 1000, seconds: (Date.now() - startedAt) / 1000};
 }
 
-test('the CPU time of a verified backup, beside the native programs', {timeout: 45 * minutes}, async () => {
+/** All that the laptop has sent and received. */
+async function laptopMegabytes(): Promise<number> {
+  return Number(await output("awk '$1 ~ /^eth/ { sum += $2 + $10 } END { print sum / 1e6 }' /proc/net/dev"));
+}
+
+test('the CPU time of a verified backup, and the traffic of an undo', {timeout: 45 * minutes}, async () => {
   await bootstrapOnce();
   await closeRobots();
   const {primary, standby} = await untilSettled();
@@ -35,11 +41,7 @@ test('the CPU time of a verified backup, beside the native programs', {timeout: 
   try {
     const rows = 'select id, repeat(md5(id::text), 6) || gen_random_uuid() as body from generate_series(1, 3000000) id';
     expect(await ask(primary, `create table ballast with (autovacuum_enabled = off) as ${rows}; checkpoint`)).toBe('');
-    const end = await ask(primary, 'select pg_current_wal_lsn()');
-    for (const node of lab.nodes.filter(each => each !== primary))
-      await expect
-        .poll(() => ask(node, `select pg_last_wal_replay_lsn() >= '${end}'; checkpoint`), {interval: 1000})
-        .toBe('t');
+    await untilReplayed(primary);
     // The sample of the idle cluster's CPU use, which is subtracted below.
     const idle = await costOf(() => sleep(20_000));
     const cpuOf = async (work: () => Promise<unknown>) => {
@@ -54,6 +56,20 @@ test('the CPU time of a verified backup, beside the native programs', {timeout: 
         `${size}, round ${round}: pgaf ${own.toFixed(1)} s, native ${theirs.toFixed(1)} s, ratio ${(own / theirs).toFixed(2)}`,
       );
     }
+
+    await watchers('start');
+    await ask(primary, 'create table precious as select generate_series(1, 1000) as id');
+    await output('rm -r measured');
+    const {files} = await untilBackedUp(await scheduleBackup());
+    const at = new Date().toISOString();
+    await ask(primary, 'delete from precious');
+    const before = await laptopMegabytes();
+    await pgaf(`undo --at ${at} --database orders --table precious --yes`);
+    const moved = (await laptopMegabytes()) - before;
+    expect(await ask(primary, 'select count(*) from precious; drop table precious')).toBe('1000');
+    console.log(
+      `undo from a backup of ${(files[0].bytes / 1e6).toFixed(0)} MB: ${moved.toFixed(1)} MB to and from the laptop`,
+    );
   } finally {
     await ask(primary, 'drop table ballast');
     await watchers('start');

@@ -10,8 +10,12 @@ import {missingRows, type Roles, untilOneWatcherLeads, untilSettled} from './ser
 let whole: Promise<Roles> | undefined;
 
 /** A test on the cluster in use, which it creates if it runs alone. Afterwards the VMs return, and the cluster must become whole without help. */
-export function chapter(title: string, play: (roles: Roles) => Promise<void>, {testAlerts = 0} = {}): void {
-  test(title, {timeout: 30 * minutes}, async () => {
+export function chapter(
+  title: string,
+  play: (roles: Roles) => Promise<void>,
+  {testAlerts = 0, timeout = 30 * minutes} = {},
+): void {
+  test(title, {timeout}, async () => {
     whole ??= bootstrapOnce().then(importOnce).then(startApplication).then(expectWhole);
     const roles = await whole;
     const alertsBefore = phone.got.length;

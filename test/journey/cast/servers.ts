@@ -78,3 +78,26 @@ export async function untilFenced({host, container}: LabServer): Promise<void> {
   const isFenced = async () => (await lab.dockerExec(host, container, ['sh', '-c', script])).exitCode === 0;
   await waitUntil(`${container} is fenced`, 3 * minutes, isFenced, 1000);
 }
+
+/** Waits until the standbys have replayed the present WAL, and written it to their files. */
+export async function untilReplayed(primary: LabServer): Promise<void> {
+  const end = await ask(primary, 'select pg_current_wal_lsn()');
+  for (const node of lab.nodes.filter(each => each !== primary)) {
+    const hasReplayed = async () => (await ask(node, `select pg_last_wal_replay_lsn() >= '${end}'`)) === 't';
+    await waitUntil(`${node.name} has replayed the WAL`, 10 * minutes, hasReplayed, 1000);
+    await ask(node, 'checkpoint');
+  }
+}
+
+/** Ends the spread checkpoint with which a clone begins, because that can take minutes. */
+export async function whileHastening<T>(primary: LabServer, cloning: Promise<T>): Promise<T> {
+  const hasten = "select 'checkpoint' from pg_stat_progress_basebackup where backup_total is null \\gexec";
+  let hasEnded = false;
+  const [result] = await Promise.all([
+    cloning.finally(() => {
+      hasEnded = true;
+    }),
+    waitUntil('the clone ends', 30 * minutes, () => ask(primary, hasten).then(() => hasEnded), 2000),
+  ]);
+  return result;
+}

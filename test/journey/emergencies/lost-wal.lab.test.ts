@@ -3,7 +3,7 @@ import type {LabServer} from '../../lab/lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {chapter} from '../cast/chapter.ts';
 import {lab, minutes, pgaf, status} from '../cast/person.ts';
-import {ask} from '../cast/servers.ts';
+import {ask, whileHastening} from '../cast/servers.ts';
 
 const limits = "select current_setting('wal_keep_size'), current_setting('max_slot_wal_keep_size')";
 const onAll = (statements: string) => Promise.all(lab.nodes.map(node => ask(node, statements)));
@@ -45,8 +45,6 @@ chapter('a lost standby fills no disk, and the limits follow a disk that has gro
   } finally {
     await lab.fault('start', standby.container);
   }
-  const reclone = () => pgaf(`reclone ${standby.name} --yes`);
-  const hasten = "select 'checkpoint' from pg_stat_progress_basebackup where backup_total is null \\gexec";
   try {
     const isOpen = async () => (await ask(standby, 'select pg_is_in_recovery()')) === 't';
     await waitUntil('the standby runs', 2 * minutes, isOpen);
@@ -57,14 +55,7 @@ chapter('a lost standby fills no disk, and the limits follow a disk that has gro
     const running = "select reportedstate || ' ' || reportedpgisrunning from pgautofailover.node where nodename =";
     expect(await ask(lab.monitor, `${running} '${besideMonitor.name}'`)).toBe('secondary true');
   } finally {
-    let hasEnded = false;
-    const recloned = reclone().finally(() => {
-      hasEnded = true;
-    });
-    await Promise.all([
-      recloned,
-      waitUntil('the reclone ends', 5 * minutes, () => ask(primary, hasten).then(() => hasEnded), 2000),
-    ]);
+    await whileHastening(primary, pgaf(`reclone ${standby.name} --yes`));
     console.log(await pgaf('apply --yes'));
   }
   expect(await onAll(limits)).toEqual([budgeted, budgeted, budgeted]);

@@ -5,13 +5,13 @@ import {type Lab, planOf} from '../lab.ts';
 import {createDiskImage, untilUnmounted} from './disk-images.ts';
 import {diskDirectory} from './machine.ts';
 
-/** Gives each machine a file system for its volumes, or enlarges it. A power cut loses what was not synced to it. */
+/** Gives each machine a file system for its volumes, or enlarges the one that has them. A power cut loses what was not synced to it. */
 export async function giveDisks(lab: Lab, size: string): Promise<void> {
   await Promise.all(
     lab.hosts().map(async ({name}, index) => {
       await lab.fault('poweroff', name);
       const folder = diskDirectory(planOf(lab.name), index + 1);
-      const image = join(folder, 'volumes.img');
+      const image = [join(folder, 'system.img')].find(existsSync) ?? join(folder, 'volumes.img');
       if (existsSync(image)) {
         await untilUnmounted(folder);
         await run(['e2fsck', '-fy', image]);

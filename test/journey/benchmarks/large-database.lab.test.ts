@@ -1,0 +1,77 @@
+import {statfsSync} from 'node:fs';
+import {expect} from 'vitest';
+import {run} from '../../lab/command.ts';
+import {giveDisks} from '../../lab/machines/own-disks.ts';
+import {waitUntil} from '../../lab/wait.ts';
+import {longestGap} from '../cast/application.ts';
+import {scheduleBackup, untilBackedUp} from '../cast/backups.ts';
+import {chapter} from '../cast/chapter.ts';
+import {lab, minutes, output, pgaf} from '../cast/person.ts';
+import {ask, type Roles, untilReplayed, untilSettled, whileHastening} from '../cast/servers.ts';
+
+/** Three nodes, the two copies of an undo, the backups and the WAL need this many times the data, with a reserve. */
+const timesTheData = 9.5;
+
+async function growTo(gigabytes: number, {primary}: Roles): Promise<number> {
+  const size = async () => Number(await ask(primary, "select pg_database_size('orders') / 1e9"));
+  await ask(primary, 'create table if not exists ballast (id bigserial primary key, body text)');
+  while ((await size()) < gigabytes) {
+    const rows = 'select repeat(md5(random()::text), 6) || gen_random_uuid() from generate_series(1, 1000000)';
+    expect(await ask(primary, `insert into ballast (body) ${rows}`)).toBe('');
+    await untilReplayed(primary);
+  }
+  await ask(primary, 'vacuum ballast; checkpoint');
+  await untilReplayed(primary);
+  return size();
+}
+
+/** Prints the time of a step, the most memory of the processes that match, and the application's longest wait. */
+async function measure(step: string, pattern: string, work: () => Promise<unknown>): Promise<void> {
+  // The disks are sparse files.
+  for (const {host} of lab.nodes) await lab.exec(host, ['fstrim', '/var/lib/docker']);
+  const since = Date.now();
+  let [seconds, kilobytes] = [0, 0];
+  const sample = async () => {
+    const {stdout} = await run(['sh', '-c', 'ps -o rss= -p "$(pgrep -d , -f "$1")"', 'sample', pattern]);
+    kilobytes = Math.max(kilobytes, ...stdout.split('\n').map(Number));
+    return seconds > 0;
+  };
+  const timed = work().finally(() => {
+    seconds = (Date.now() - since) / 1000;
+  });
+  await Promise.all([timed, waitUntil(`${step} ends`, 40 * minutes, sample, 2000)]);
+  const gap = await longestGap(since);
+  console.log(
+    `${step}: ${seconds.toFixed(0)} s, pgaf ${(kilobytes / 1024).toFixed(0)} MB, a write waited ${gap.seconds} s`,
+  );
+}
+
+async function play(): Promise<void> {
+  await giveDisks(lab, '64G');
+  const roles = await untilSettled();
+  const {primary, standby} = roles;
+  const {bavail, bsize} = statfsSync(lab.directory);
+  const largest = Math.min(10, (bavail * bsize) / 1e9 / timesTheData);
+  await output('rm -rf .local/share/pgaf/backups');
+  for (const wanted of [1, largest]) {
+    const size = `${(await growTo(wanted, roles)).toFixed(1)} GB`;
+    const after = await scheduleBackup();
+    await measure(`${size}, backup on all VMs`, 'node.* serv[e]', async () => {
+      const {startedAt, verifiedAt} = await untilBackedUp(after, 30 * minutes);
+      console.log(`${size}, verified after ${(Date.parse(verifiedAt) - Date.parse(startedAt)) / 1000} s`);
+    });
+    await measure(`${size}, test restore`, 'js backup tr[y]', () => pgaf('backup try'));
+    const at = new Date().toISOString();
+    await ask(primary, 'delete from customer where id > 10000');
+    await measure(`${size}, undo`, 'js und[o]', () => pgaf(`undo --at ${at} --database orders --table customer --yes`));
+    expect(await ask(primary, 'select count(*) from customer')).toBe('50000');
+    await measure(`${size}, reclone`, 'js reclon[e]', () =>
+      whileHastening(primary, pgaf(`reclone ${standby.name} --yes`)),
+    );
+  }
+  await ask(primary, 'drop table ballast');
+}
+
+chapter('backup, test restore, undo and reclone beside a writer, with 1 GB and with the most that fits', play, {
+  timeout: 80 * minutes,
+});
