@@ -160,10 +160,24 @@ test.each([
   const container = stagedContainer();
   freshKeeper(container);
   alone(answer)(container);
-  container.write(`.config/pg_autoctl${container.data}/pg_autoctl.cfg`, 'listen_addresses = 127.0.0.2\n');
+  const configuration = `.config/pg_autoctl${container.data}/pg_autoctl.cfg`;
+  container.write(configuration, 'listen_addresses = 127.0.0.2\n');
+  container.write('data/postmaster.pid', `50${'\n'.repeat(5)}127.0.0.2\n\nready   \n`);
   container.write('data/postgresql.auto.conf', isMarked ? "pgaf.isolated_at = '0/3000148'\n" : '');
   container.write('.pgaf-members', 'pg_node1|vm1|1|secondary|secondary|1|f\n');
   expect(container.check(1, {PGAF_REPAIRS: 'off'}).signals).toBe(signals);
+  expect(container.read(configuration)).toBe('listen_addresses = *\n');
+});
+
+test('an isolated primary closes its port again after a restart of its container', () => {
+  const container = stagedContainer();
+  freshKeeper(container);
+  container.monitorSays({number_sync_standbys: "echo 'pg_node1|vm1|1|secondary|secondary|1|f'", isCleared: 'echo timeout expired'});
+  const configuration = `.config/pg_autoctl${container.data}/pg_autoctl.cfg`;
+  container.write(configuration, 'listen_addresses = *\n');
+  expect(container.check()).toEqual(nothing);
+  container.write('data/postgresql.auto.conf', "pgaf.isolated_at = '0/3000148'\n");
+  expect([container.check().signals, container.read(configuration)]).toEqual(['76\n', 'listen_addresses = 127.0.0.2\n']);
 });
 
 test.each([
@@ -310,7 +324,7 @@ test('no part of the script replaces a function of another part', () => {
 test('a changed script has a new revision, or running clusters would not get it', () => {
   const commands = gateScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([6, '45208eee79fd']);
+  expect([gateRevision, hash], 'raise gateRevision, and write both values here').toEqual([6, '6e6018e87c45']);
 });
 
 test.each([

@@ -55,6 +55,6 @@ fence_in_health_check() {
     kill -TERM 1
     pg_ctl stop --silent --mode immediate
   else
-    repair isolated-primary holds_waiting_clients close_to_clients
+    repair isolated-primary is_open_while_isolated close_to_clients
   fi
 }

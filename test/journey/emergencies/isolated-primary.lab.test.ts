@@ -14,8 +14,9 @@ async function pinnedTo(node: LabServer, primary: LabServer) {
   return (statement: string) => typed(`psql -X '${url}' -c "${statement}"`);
 }
 
-async function untilClosed(client: Awaited<ReturnType<typeof pinnedTo>>): Promise<void> {
-  const isClosed = async () => (await client('select 1')).stderr.includes('Connection refused');
+async function untilClosed(node: LabServer): Promise<void> {
+  // The port is also closed for a moment in every restart.
+  const isClosed = async () => (await ask(node, 'show listen_addresses')) === '127.0.0.2';
   await waitUntil('the primary has closed its port', 2 * minutes, isClosed, 1000);
 }
 
@@ -29,11 +30,12 @@ chapter('a primary that is isolated with its monitor serves no client until a st
 
   expect(await save()).toMatchObject({exitCode: 2});
   expect(await save()).toMatchObject({exitCode: 2});
-  await untilClosed(client);
+  await untilClosed(isolated);
+  const first = async () => (await status()).findings[0];
+  await expect.poll(first).toMatchObject({code: 'R03', title: expect.stringContaining('is closed to clients')});
   const {verdict, findings} = await status();
-  console.log((await attempt('status')).stdout, (await attempt('triage')).stdout);
+  console.log((await attempt('status')).stdout);
   expect.soft(verdict).toMatchObject({writable: false});
-  expect.soft(findings[0]).toMatchObject({code: 'R03', title: expect.stringContaining('is closed to clients')});
   expect.soft(findings.filter(({code}: {code: string}) => ['read-only', 'R26'].includes(code))).toEqual([]);
   expect((await client('select 1')).stderr).toContain('Connection refused');
   expect(commits.filter(({sentAt}) => sentAt > isolatedAt)).toEqual([]);
@@ -50,10 +52,10 @@ chapter(
   'both standbys are lost, and the closed primary opens when a person accepts commits without them',
   async roles => {
     const {besideMonitor} = roles;
-    const client = await pinnedTo(besideMonitor, roles.primary);
+    await pinnedTo(besideMonitor, roles.primary);
     const lost = lab.nodes.filter(node => node !== besideMonitor);
     await power('off', ...lost);
-    await untilClosed(client);
+    await untilClosed(besideMonitor);
     console.log((await attempt('status')).stdout);
     expect.soft((await status()).findings[0].remedy).toContain('sync-standbys 0');
     console.log(await pgaf('set sync-standbys 0 --yes'));
@@ -66,10 +68,10 @@ chapter(
 
 chapter('both standbys are lost for good, and the closed primary continues with recover', async roles => {
   const {besideMonitor} = roles;
-  const client = await pinnedTo(besideMonitor, roles.primary);
+  await pinnedTo(besideMonitor, roles.primary);
   const lost = lab.nodes.filter(node => node !== besideMonitor);
   await power('off', ...lost);
-  await untilClosed(client);
+  await untilClosed(besideMonitor);
   console.log(await pgaf('recover --vm-is-off --yes'));
   expect(await nextCommit()).toMatchObject({node: besideMonitor.name});
   await power('on', ...lost);

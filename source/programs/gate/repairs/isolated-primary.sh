@@ -10,38 +10,47 @@ ask_own_node() { timeout 10 psql -p "$PGAF_PORT" -d postgres -X -A -t -q -v ON_E
 no_vm_answers() { ! echo "$answers" | grep -qvE 'timeout expired|No route to host|unreachable'; }
 
 holds_waiting_clients() {
-  no_vm_answers && ask_own_node 2>/dev/null <<'SQL' | grep -q '^[1-9]'
+  ask_own_node 2>/dev/null <<'SQL' | grep -q '^[1-9]'
 select count(*) from pg_stat_activity where wait_event = 'SyncRep' and client_addr is not null
    and query_start < now() - interval '30 s' and not exists (select from pg_stat_replication)
 SQL
 }
 
-# Only a new start of pg_autoctl's service postgres reads the setting. Its fast shutdown ends all sessions at once, and acknowledges no waiting commit.
-restart_listening_on() {
-  pg_autoctl config set postgresql.listen_addresses "$1" >/dev/null || return
-  if pg_autoctl_has_started; then find_keeper && kill "$(sed -n 's/ postgres$//p' "$pidfile")"; fi
-}
-
-close_to_clients() {
-  ask_own_node >/dev/null <<'SQL' && restart_listening_on $closed_address &&
--- include ./close-to-clients.sql
-SQL
-    report 'this primary reaches no other VM: it has closed all connections and its port until a standby is back'
-}
-
 # The mark is in the same file as the setting, so a copy of the data has both.
 has_unreplicated_commits() { grep -qs '^pgaf.isolated_at ' "$PGDATA/postgresql.auto.conf"; }
 
-has_closed_port() { grep -qsxF -e $closed_address -e "listen_addresses = $closed_address" "$PGDATA/postmaster.pid" "$configuration"; }
+has_closed_port() { grep -qsxF $closed_address "$PGDATA/postmaster.pid"; }
+
+# A restart of the container opens the port.
+is_open_while_isolated() {
+  no_vm_answers && postgres_is_ready && ! has_closed_port && { has_unreplicated_commits || holds_waiting_clients; }
+}
+
+# `pg_autoctl config set` would make pg_autoctl write its old value back.
+replace_listen_address() {
+  ! grep -qx "listen_addresses = $1" "$configuration" || sed -i "s/^listen_addresses = .*/listen_addresses = $2/" "$configuration"
+}
+
+# A new start of pg_autoctl's service postgres reads the address. Its fast shutdown ends all sessions at once, and acknowledges no waiting commit.
+restart_postgres() { find_keeper && kill "$(sed -n 's/ postgres$//p' "$pidfile")"; }
+
+close_to_clients() {
+  ask_own_node >/dev/null <<'SQL' || return
+-- include ./close-to-clients.sql
+SQL
+  replace_listen_address '.*' $closed_address && restart_postgres &&
+    report 'this primary reaches no other VM: it has closed all connections and its port until a standby is back'
+}
 
 # This also runs while the repairs are off.
 reopen_to_clients() {
+  replace_listen_address $closed_address '*'
   if has_unreplicated_commits && ask_own_node 2>/dev/null <<'SQL' | grep -q reopened; then
 -- include ./reopen-to-clients.sql
 SQL
     say 'repair isolated-primary: the isolation has ended, and this node is no longer kept read-only'
   fi
-  has_closed_port || return 0
+  has_closed_port && postgres_is_ready || return 0
   if has_unreplicated_commits && { is_replaced || no_vm_answers; }; then return; fi
-  restart_listening_on '*' && say 'repair isolated-primary: PostgreSQL restarts, and opens its port again'
+  restart_postgres && say 'repair isolated-primary: PostgreSQL restarts, and opens its port again'
 }
