@@ -42,7 +42,9 @@ export function primaryTakesSettings(situation: Situation, primary: MonitorNode 
     return check('primary', false, title, fault, {fault});
   }
   const stable = primary.reportedState === primary.assignedState;
-  const sound = stable && primary.health === 'good' && primary.postgresRunning && reportsNow(situation, primary);
+  // An isolated primary has closed its port, and a setting is the way to open it.
+  const isClosed = postgresOf(situation, primary.name)?.readOnly === true;
+  const sound = stable && (primary.health === 'good' || isClosed) && primary.postgresRunning && reportsNow(situation, primary);
   const age = monitorAge(situation);
   return check(
     'primary',

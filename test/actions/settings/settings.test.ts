@@ -186,6 +186,13 @@ describe('guards of number-sync-standbys', () => {
       [],
       ['asynchronous'],
     ],
+    [
+      'R03: 0 on a primary that has closed its port',
+      zero,
+      {nodes: {1: {health: 'bad'}, 2: dead(60), 3: dead(60)}, streaming: [], postgres: {readOnly: true}},
+      [],
+      ['asynchronous'],
+    ],
     ['R30: cut off, unseen by the monitor', zero, {streaming: [2]}, ['counted-pg_node3'], ['asynchronous']],
     [
       'R30: cut off and in maintenance',

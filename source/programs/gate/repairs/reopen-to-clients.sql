@@ -8,5 +8,6 @@ select pg_is_in_recovery() or current_setting('synchronous_standby_names') = ''
 set pgaf.isolated_at = '0/0';
 alter system reset default_transaction_read_only;
 alter system reset pgaf.isolated_at;
-select 'reopened' from pg_reload_conf();
+-- With a closed port, a restart follows. Nobody must see a writable primary before that.
+select 'reopened', case when current_setting('listen_addresses') <> :'closed' then pg_reload_conf() end;
 \endif
