@@ -1,5 +1,4 @@
-import type {WatcherStatus} from '../cluster/readings/watcher-reading.ts';
-import {latest} from '../cluster/sample.ts';
+import {newestOnWatchers, type WatcherStatus} from '../cluster/readings/watcher-reading.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
 import {poll} from '../scheduling/poller.ts';
@@ -41,8 +40,7 @@ export function watchBackups(
     see(snapshot) {
       // Only a backup distinguishes hosts that have lost the cluster from new hosts.
       if (!hasBegun && isNothingCreated(snapshot)) poller.refresh();
-      const all = snapshot.hosts.flatMap(({watching}) => latest(watching)?.value.backup ?? []);
-      const newest = all.toSorted((one, other) => one.stamp.localeCompare(other.stamp)).at(-1);
+      const newest = newestOnWatchers(snapshot.hosts);
       if (newest?.stamp === ofWatchers?.stamp) return;
       ofWatchers = newest;
       report();

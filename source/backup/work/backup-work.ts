@@ -102,7 +102,8 @@ export async function storeBackup(
   });
   let hasRoom: Promise<Outcome<void>> | undefined;
   async function copyFrom(node: ServingNode) {
-    const why = node.role === 'standby' ? 'a standby' : 'the primary, because no standby is healthy';
+    const lack = from.role === 'standby' ? 'the standbys are damaged' : 'no standby is healthy';
+    const why = node.role === 'standby' ? 'a standby' : `the primary, because ${lack}`;
     note(`Backup of ${cluster.name} from ${node.node} on ${node.host}, ${why}`);
     const disk = () => current(collector.snapshot().hosts.find(({name}) => name === node.host)?.nodeDisk);
     whyNodeIsFull = watchFilling(node.node, disk);

@@ -4,6 +4,7 @@ import {counted} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
+import {knownBackups} from '../readings/watcher-reading.ts';
 import {archivingPrimary} from '../readings/archiving-primary.ts';
 import {oldBackupSeconds} from '../readings/backup-readings.ts';
 import {dataSince} from '../readings/data-since.ts';
@@ -86,7 +87,7 @@ function endingUndo({snapshot}: Evidence): readonly Found[] {
 }
 
 function failedTrial({snapshot}: Evidence): readonly Found[] {
-  const failed = snapshot.localBackups?.failed;
+  const failed = knownBackups(snapshot)?.failed;
   if (failed === undefined) return [];
   return [
     {

@@ -3,6 +3,7 @@ import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
+import {knownBackups} from '../readings/watcher-reading.ts';
 import {actionMove, advice, inCase} from '../remedies/remedy.ts';
 import {latest} from '../sample.ts';
 
@@ -14,7 +15,7 @@ export function damageFindings(evidence: Evidence): readonly Found[] {
 function damagedNodes({snapshot, nodes, now}: Evidence): readonly Found[] {
   const damaged = nodes.flatMap(({name, host, postgres}) => {
     const since = latest(host?.nodeSetup)?.value.server?.dataSince ?? Number.POSITIVE_INFINITY;
-    const record = snapshot.localBackups?.damaged?.find(({node, at}) => node === name && at > since);
+    const record = knownBackups(snapshot)?.damaged?.find(({node, at}) => node === name && at > since);
     return record === undefined ? [] : {...record, isPrimary: postgres?.inRecovery === false};
   });
   const isPrimaryDamaged = damaged.some(({isPrimary}) => isPrimary);
