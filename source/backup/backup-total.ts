@@ -3,11 +3,12 @@ import {LineSplitter} from '../ssh/line-splitter.ts';
 import type {HeldWal} from './held-wal.ts';
 import {segmentCount} from './wal-range.ts';
 
-/** Estimates the final size of a backup while the backup runs. */
+/** Estimates the final size of a backup while the backup runs, and knows how much is copied. */
 export type BackupTotal = {
   /** Receives a chunk of the standard error of `pg_basebackup --progress --verbose`. */
   hear(chunk: Buffer): void;
   bytes(): number;
+  copiedBytes(): number;
   /** Resolves when the estimate has no query running, so that the connection is free for other queries. */
   settled(): Promise<void>;
 };
@@ -21,6 +22,7 @@ const positionStatement =
  */
 export function backupTotal({facts, ask}: HeldWal): BackupTotal {
   let dataBytes = facts.bytes;
+  let copiedBytes = 0;
   let start: Lsn | undefined;
   let segments = 1;
   let asking: Promise<void> | undefined;
@@ -34,6 +36,7 @@ export function backupTotal({facts, ask}: HeldWal): BackupTotal {
     for (const line of all) {
       start ??= parseLsn(/write-ahead log start point: (\S+)/.exec(line)?.[1]);
       const [, done, total] = /^ *(\d+)\/(\d+) kB/.exec(line) ?? [];
+      if (done !== undefined) copiedBytes = Number(done) * 1024;
       // Ignore the last progress report, in which pg_basebackup adds the WAL to both the done bytes and the total.
       if (Number(done) < Number(total)) dataBytes = Number(total) * 1024;
     }
@@ -42,6 +45,7 @@ export function backupTotal({facts, ask}: HeldWal): BackupTotal {
   return {
     hear: chunk => lines.push(chunk),
     bytes: () => dataBytes + (segments + 1) * facts.segmentBytes,
+    copiedBytes: () => copiedBytes,
     settled: async () => asking,
   };
 }

@@ -8,10 +8,10 @@ import {bad, good, type Outcome} from '../outcome/outcome.ts';
 export type BackupSource = {from: ServingNode; primary: ServingNode | undefined; others: readonly ServingNode[]};
 
 /**
- * Chooses the healthy standby with the least lag. A tie goes to the standby that is least likely to be promoted during the backup. The primary is
+ * Chooses the healthy standby on the host `near`, or else the one with the least lag. A tie goes to the standby that is least likely to be promoted during the backup. The primary is
  * chosen only if there is no healthy standby.
  */
-export function chooseSource(snapshot: Snapshot, {nodes}: Assessment): Outcome<BackupSource> {
+export function chooseSource(snapshot: Snapshot, {nodes}: Assessment, near?: string): Outcome<BackupSource> {
   const groups = new Set(nodes.flatMap(({group}) => group ?? []));
   if (groups.size > 1)
     return bad('configuration', `the formation has ${groups.size} groups, and pgaf can only back up one`, {
@@ -26,7 +26,10 @@ export function chooseSource(snapshot: Snapshot, {nodes}: Assessment): Outcome<B
     return [{place, node, reading}];
   });
   const primary = found.find(({place, node}) => place.role === 'primary' && node.writable !== false)?.place;
-  const standbys = found.filter(({node, reading}) => isHealthyStandby(node, reading)).sort(byLag);
+  const distance = ({place}: Found) => Number(place.host !== near);
+  const standbys = found
+    .filter(({node, reading}) => isHealthyStandby(node, reading))
+    .sort((one, other) => distance(one) - distance(other) || byLag(one, other));
   const [best, ...others] = standbys.map(({place}) => place);
   const from = best ?? primary;
   if (from !== undefined) return good({from, primary, others});

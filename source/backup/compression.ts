@@ -1,20 +1,20 @@
 import {PassThrough, type Transform} from 'node:stream';
 import zlib from 'node:zlib';
 import {connectedArgv, type NodePlace} from '../exec/node-session.ts';
-import {checkedPipe} from '../text/checked-pipe.ts';
 
-/** How a node compresses a backup. `filter` is a shell command, and `baseBackup` turns the argv of pg_basebackup into one with compressed output. */
-export type Compression = {format: 2 | 3; filter: string; baseBackup(argv: readonly string[]): readonly string[]};
+/** How a node compresses a backup. `filter` is a shell command, in which dd reports the size without compression. */
+export type Compression = {format: 2 | 3; filter: string};
 
-// A higher level is much slower, and the node shares its CPU with the backup.
-const gzip: Compression = {format: 2, filter: 'gzip -1', baseBackup: argv => [...argv, '--compress=1']};
+// A higher level is much slower, and the node shares its CPU with the backup. pg_basebackup itself has zstd only from PostgreSQL 15 on.
+const gzip: Compression = {format: 2, filter: '{ dd bs=1M | gzip -1; }'};
+const zstd: Compression = {format: 3, filter: '{ dd bs=1M | zstd -1q; }'};
 
-/** pg_basebackup itself has zstd only from PostgreSQL 15 on. */
-const zstd: Compression = {
-  format: 3,
-  filter: 'zstd -1q',
-  baseBackup: argv => ['sh', '-c', checkedPipe('"$@"', zstd.filter), 'sh', ...argv],
-};
+/** Separates the report of the filter from the other error output. */
+export function filterReport(stderr: string): {unpackedBytes: number | undefined; rest: string} {
+  const bytes = /^(\d+) bytes\b/m.exec(stderr)?.[1];
+  const rest = stderr.replaceAll(/^\d+(\+\d+ records| bytes\b).*\n?/gm, '').trim();
+  return {unpackedBytes: bytes === undefined ? undefined : Number(bytes), rest};
+}
 
 /** zstd, if both the node's image and this Node.js have it. Node.js has it from 22.15 on. */
 export async function compressionOn(place: NodePlace, signal: AbortSignal): Promise<Compression> {

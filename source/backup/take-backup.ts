@@ -2,7 +2,7 @@ import {join} from 'node:path';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {segmentName} from '../cluster/wal-files.ts';
 import type {ServingNode} from '../exec/node-session.ts';
-import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openConnected} from '../exec/node-session.ts';
+import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openMarked} from '../exec/node-session.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
@@ -11,12 +11,14 @@ import {checkedPipe} from '../text/checked-pipe.ts';
 import {lastComplaint} from '../text/last-complaint.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupSource} from './choose-source.ts';
-import {type Compression, compressionOn} from './compression.ts';
-import {type BackupDescription, filesOfFormat} from './description.ts';
+import {type Compression, compressionOn, filterReport} from './compression.ts';
+import {type BackupDescription, bytesOf, filesOfFormat, type StoredFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
 import type {Copied} from './sound-source.ts';
-import {segmentCount, type WalRange, walRangeIn} from './wal-range.ts';
-import {type WrittenFile, writeStream} from './write-stream.ts';
+import type {StoredBackup} from './stored-backup.ts';
+import {type WalRange, walRangeIn} from './wal-range.ts';
+import {pipeWriter} from './watchers/pipe-backup.ts';
+import {streamWriter} from './write-stream.ts';
 
 type BackupAdapters = {
   host(name: string): HostConnection | undefined;
@@ -33,6 +35,8 @@ export type BackupOrder = {
   source: BackupSource;
   /** The empty folder into which the backup is written. */
   folder: string;
+  /** Set if this process is a watcher. */
+  watcher?: StoredBackup['watcher'];
   /** The rate limit, in the notation of `pg_basebackup --max-rate`. */
   rate: string | undefined;
   /** Checks the facts about the server before anything is copied. A problem aborts the backup. */
@@ -46,9 +50,12 @@ const shortDeadlineMs = 10_000;
 /** How long to wait for a standby to receive the WAL that the primary has written. */
 const receiveSeconds = 30;
 
+/** The timeline on which the base backup of a standby has ended. */
+const timelineStatement = 'select min_recovery_end_timeline from pg_control_recovery()';
+
 /**
  * Copies PGDATA with its WAL into a folder of this machine: first a base backup by pg_basebackup, then the WAL that was written until its end. So the
- * backup has every commit that was acknowledged until then. Nothing is written or left on the host.
+ * backup has every commit that was acknowledged until then. Nothing else is written or left on the host.
  */
 export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): Promise<Copied<BackupDescription>> {
   const startedAt = adapters.now();
@@ -64,27 +71,21 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
     if (!checked.ok) return checked;
     const total = backupTotal(held.value);
     const compression = await compressionOn(place.value, adapters.signal);
-    const [dataFile, walFile] = filesOfFormat[compression.format];
     const base = await copyBase(place.value, {...order, compression}, total, adapters);
     if (!base.ok) return base;
     await total.settled();
-    const range = walRangeIn(base.value.tail);
-    if (range === undefined)
+    const {file, range} = base.value;
+    const timeline = from.role === 'standby' ? await held.value.ask(timelineStatement) : good(`${range.timeline}`);
+    if (!timeline.ok) return timeline;
+    if (Number(timeline.value) !== range.timeline)
       return bad('command-failed', 'the primary changed during the backup', {remedy: 'run `pgaf backup` again'});
     const end = await endOfCommits(held.value, place.value, primary, range, adapters);
     if (!end.ok) return end;
-    const copied = base.value.unpackedBytes;
-    const progress = (bytes: number, walBytes: number) => order.progress(copied + bytes, copied + walBytes);
-    const wal = await copyWal(
-      place.value,
-      {...order, progress, compression},
-      range,
-      end.value.lsn,
-      facts.segmentBytes,
-      adapters,
-    );
+    const segments = [range.end - 1n, end.value.lsn].map(lsn => segmentName(lsn, facts.segmentBytes));
+    const wal = await copyWal(place.value, {...order, compression}, segments, adapters);
     if (!wal.ok) return wal;
-    progress(wal.value.unpackedBytes, wal.value.unpackedBytes);
+    const files = [file, wal.value];
+    order.progress(bytesOf({files}), bytesOf({files}));
     const {cluster, formation} = order;
     return good({
       format: compression.format,
@@ -98,10 +99,7 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
       completeUntil: end.value.askedAt?.toISOString() ?? null,
       wal: {timeline: range.timeline, start: formatLsn(range.start), end: formatLsn(end.value.lsn)},
       databaseBytes: facts.bytes,
-      files: [
-        {name: dataFile, bytes: base.value.bytes, sha256: base.value.sha256, unpackedBytes: base.value.unpackedBytes},
-        {name: walFile, bytes: wal.value.bytes, sha256: wal.value.sha256, unpackedBytes: wal.value.unpackedBytes},
-      ],
+      files,
       verifiedAt: null,
     });
   } finally {
@@ -118,10 +116,11 @@ function checkFacts({tablespaces}: ServerFacts): Outcome<void> {
 
 async function copyBase(
   place: NodePlace,
-  {folder, rate, progress, compression}: CopyOrder,
+  order: CopyOrder,
   total: BackupTotal,
   {mark, signal}: BackupAdapters,
-): Promise<Copied<WrittenFile>> {
+): Promise<Copied<{file: StoredFile; range: WalRange}>> {
+  const {rate, progress, compression} = order;
   // An immediate checkpoint costs a standby only some writes. On a primary the checkpoint is spread out like its regular ones.
   const checkpoint = place.node.role === 'standby' ? 'fast' : 'spread';
   const argv = [
@@ -130,25 +129,35 @@ async function copyBase(
     ...(rate === undefined ? [] : [`--max-rate=${rate}`]),
   ];
   let page: string | undefined;
+  let positions = '';
   const lines = new LineSplitter(all => {
-    for (const line of all) page ??= /checksum verification failed in file .*/.exec(line)?.[0];
+    for (const line of all) {
+      page ??= /checksum verification failed in file .*/.exec(line)?.[0];
+      if (line.includes('write-ahead log')) positions += `${line}\n`;
+    }
   });
   const hear = (chunk: Buffer) => {
     total.hear(chunk);
     lines.push(chunk);
+    progress(total.copiedBytes(), total.bytes());
   };
+  const program = {name: 'pg_basebackup', argv: ['sh', '-c', checkedPipe('"$@"', compression.filter), 'sh', ...argv]};
   const copied = await copy(
     place,
-    {name: 'pg_basebackup', argv: compression.baseBackup(argv)},
-    `base${mark}`,
-    join(folder, filesOfFormat[compression.format][0]),
-    signal,
-    bytes => progress(bytes, total.bytes()),
+    program,
+    order,
+    filesOfFormat[compression.format][0],
+    {mark: `base${mark}`, signal},
     hear,
   );
   // The server may write its warning in another language, or not at all.
-  const isDamaged = !copied.ok && copied.problem.detail?.includes('checksum error occurred') === true;
-  return isDamaged ? {...copied, damage: page ?? 'pg_basebackup has read a page with a wrong checksum'} : copied;
+  if (!copied.ok && copied.problem.detail?.includes('checksum error occurred') === true)
+    return {...copied, damage: page ?? 'pg_basebackup has read a page with a wrong checksum'};
+  if (!copied.ok) return copied;
+  const range = walRangeIn(positions);
+  return range === undefined
+    ? bad('command-failed', 'pg_basebackup did not say which WAL the backup needs')
+    : good({file: copied.value, range});
 }
 
 /** Exit status 1 of tar is accepted: it means that a file changed while it was read, as the newest WAL file does. */
@@ -163,47 +172,42 @@ const walScript = ({filter}: Compression): string =>
  */
 function copyWal(
   place: NodePlace,
-  {folder, progress, compression}: CopyOrder,
-  range: WalRange,
-  end: Lsn,
-  segmentBytes: number,
+  order: CopyOrder,
+  segments: readonly string[],
   {mark, signal}: BackupAdapters,
-): Promise<Outcome<WrittenFile>> {
-  const names = [range.end - 1n, end].map(lsn => segmentName(lsn, segmentBytes));
-  const argv = ['sh', '-c', walScript(compression), 'wal', ...names];
-  const totalBytes = segmentCount(range.end - 1n, end, segmentBytes) * segmentBytes;
-  const path = join(folder, filesOfFormat[compression.format][1]);
-  return copy(place, {name: 'tar', argv}, `tail${mark}`, path, signal, bytes => progress(bytes, totalBytes));
+): Promise<Outcome<StoredFile>> {
+  const program = {name: 'tar', argv: ['sh', '-c', walScript(order.compression), 'wal', ...segments]};
+  return copy(place, program, order, filesOfFormat[order.compression.format][1], {mark: `tail${mark}`, signal});
 }
 
 async function copy(
   place: NodePlace,
   {name, argv}: {name: string; argv: readonly string[]},
-  mark: string,
-  path: string,
-  signal: AbortSignal,
-  progress: (bytes: number) => void,
+  {folder, watcher}: BackupOrder,
+  file: StoredFile['name'],
+  {mark, signal}: Pick<BackupAdapters, 'mark' | 'signal'>,
   hear: (stderr: Buffer) => void = () => undefined,
-): Promise<Outcome<WrittenFile>> {
-  const opened = await openConnected(place, argv, mark, signal);
+): Promise<Outcome<StoredFile>> {
+  const path = join(folder, file);
+  const writer = watcher?.host === place.host.name ? pipeWriter(watcher.prefix, path) : streamWriter(path);
+  const opened = await openMarked(place, writer.argv(connectedArgv(place, argv, mark)), mark, signal);
   if (!opened.ok) return opened;
   const session = opened.value;
   const words = lastWords(session.stderr);
   session.stderr.on('data', hear);
-  const written = await writeStream(session.stdout, path, progress);
+  const written = await writer.receive(session.stdout);
   if (!written.ok) session.close();
   const {exitCode, problem} = await session.ended;
   if (signal.aborted) return bad('cancelled', 'the backup was interrupted');
   if (!written.ok) return written;
   if (problem !== undefined) return {ok: false, problem};
-  if (exitCode === 0)
-    return written.value.fault === undefined
-      ? written
-      : bad('command-failed', `the data from ${place.node.node} did not arrive whole: ${written.value.fault}`);
-  const last = lastComplaint(words());
-  return bad('command-failed', `${name} in ${place.node.container} on ${place.host.name} failed: ${last}`, {
+  const {unpackedBytes, rest} = filterReport(words());
+  if (exitCode === 0 && written.value !== undefined && unpackedBytes !== undefined)
+    return good({name: file, ...written.value, unpackedBytes});
+  const reason = exitCode === 0 ? 'the size of its output is not known' : lastComplaint(rest);
+  return bad('command-failed', `${name} in ${place.node.container} on ${place.host.name} failed: ${reason}`, {
     remedy: 'run `pgaf backup` again; `pgaf status` shows whether the node is healthy',
-    detail: words(),
+    detail: rest,
   });
 }
 

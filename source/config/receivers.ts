@@ -97,7 +97,7 @@ export async function readSecret(secret: Secret, variables: Variables): Promise<
       return bad('configuration', `${placeName(secret)} has quotes or brackets around its value: remove them`);
     // A secret with spaces, control characters or non-ASCII characters would break the header of an HTTP request.
     if (/[^\x21-\x7e]/.test(value))
-      return bad('configuration', `${placeName(secret)} has more than one word of ASCII in it`);
+      return bad('configuration', `${placeName(secret)} has a space or a character that is not ASCII in its value`);
     return good(value);
   } catch (error) {
     // The text of the error has the path in it.

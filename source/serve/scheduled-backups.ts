@@ -49,7 +49,13 @@ export function scheduleBackups(
   const {signal} = closing;
   const folder = folderOf(cluster);
   const rate = rateText === undefined ? undefined : parseRate(rateText);
-  const common = {cluster, rate: rate?.ok ? rate.value : undefined, note: log, transferred: () => undefined};
+  const common = {
+    cluster,
+    rate: rate?.ok ? rate.value : undefined,
+    note: log,
+    transferred: () => undefined,
+    watcher: watcher?.place,
+  };
   async function attempt<T>(run: (work: BackupWork) => Promise<Outcome<T>>): Promise<Attempt<T>> {
     await afterFailover(
       () => present()?.assessment.verdict,

@@ -2,6 +2,7 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {assert, describe, expect, onTestFinished, test} from 'vitest';
+import type {Window} from '../../source/backup/archive/stanza.ts';
 import {tryBackup} from '../../source/backup/check/try-backup.ts';
 import {findBackup} from '../../source/backup/find-backup.ts';
 import type {TestRestore} from '../../source/backup/test-restore.ts';
@@ -93,7 +94,7 @@ describe.each<[string, Places, number | undefined, RegExp]>([
   test('`upgrade` accepts it only if it is of the last day', async () => {
     const {cluster, hostOf} = dayNinety(places);
     const work = {configuration: cluster, collector: {host: hostOf}, situation: () => ({now: now - 1000})};
-    const {result} = await backedUpCheck({work, found: {cluster: {}}}, description);
+    const {result} = await backedUpCheck({work, found: {cluster: {}}} as never, description as never);
     expect(result).toBe(days === 1 ? 'pass' : 'fail');
   });
 
@@ -108,11 +109,12 @@ describe.each<[string, Places, number | undefined, RegExp]>([
 
 describe('the newest backup is in the archive', () => {
   const at = Date.parse(startOf(0.5));
-  const stanza = {name: 'orders-20261220-104100', major: 15, backups: [{label: '20261220-104100F', at, bytes: 1e6}]};
+  const backups = [{label: '20261220-104100F', at, bytes: 1e6}];
+  const stanza = {name: 'orders-20261220-104100', major: 15, backups, until: now} as unknown as Window;
 
   test('`restore` takes it as the latest, and by the name that `backup list` shows', async () => {
     const {cluster, list} = dayNinety({laptop: [{days: 1}]});
-    const [, row] = backupLines((await list()).backups, now, {window: {...stanza, until: now}});
+    const [, row = ''] = backupLines((await list()).backups, now, {window: stanza, trial: undefined});
     const archived = {...cluster, backup: {...cluster.backup, archive: {folder: '/mnt/archive'}}};
     for (const [restore, name] of [
       ['latest', undefined],
@@ -124,11 +126,11 @@ describe('the newest backup is in the archive', () => {
   });
 
   test('`undo` reaches back to it', () => {
-    expect(reachOf({local: [], archived: {stanza}})).toBe(at);
+    expect(reachOf({local: [], archived: {stanza}} as never)).toBe(at);
   });
 
   test('`upgrade` accepts it, unless it has failed its test restore', () => {
-    const archive = {newestAt: at, wal: {hole: null, waitingSeconds: 0}};
+    const archive = {tool: 'pgbackrest', stanza: '', status: 'ok', newestAt: at, wal: {hole: null, waitingSeconds: 0}} as const;
     expect(archiveDoubt(archive, undefined)).toBeUndefined();
     expect(archiveDoubt(archive, {...failedTrial, triedAt: startOf(0)})).toContain('failed its test restore');
   });

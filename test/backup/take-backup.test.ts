@@ -1,6 +1,6 @@
 import {spawnSync} from 'node:child_process';
 import {randomBytes} from 'node:crypto';
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {gunzipSync, gzipSync, zstdCompressSync} from 'node:zlib';
@@ -31,14 +31,23 @@ const facts = {
   tablespaces: 0,
   segmentBytes: 16_777_216,
 };
-const manifest = '"WAL-Ranges": [\n{ "Timeline": 3, "Start-LSN": "0/2000028", "End-LSN": "0/3000060" }\n],\n';
+const positions =
+  'pg_basebackup: write-ahead log start point: 0/2000028 on timeline 3\npg_basebackup: write-ahead log end point: 0/3000060\n';
+
+/** The answer of a command whose output the node compresses. */
+function compressed(content: string | Buffer, compress: (content: string | Buffer) => Buffer = gzipSync, messages = positions): Answer {
+  const report = `0+1 records in\n0+1 records out\n${content.length} bytes copied, 0.1 s, 1 kB/s\n`;
+  return {stdout: compress(content), stderr: `${messages}${report}`};
+}
 
 /** What the programs of a healthy cluster print; a test changes some of it. */
 function healthyAnswer(command: string, statement = ''): Answer {
   if (command.includes('stat -c %u')) return {stdout: '999 999 /var/lib/postgres/pgaf\n'};
   if (command.includes('pg_current_wal_flush_lsn')) return {stdout: '0/5000000\n'};
-  if (command.includes('pg_basebackup')) return {stdout: gzipSync(`the data ${manifest}`)};
-  if (command.includes('tar -cf')) return {stdout: gzipSync('the newest WAL')};
+  if (command.includes('pg_basebackup')) return compressed('the data ');
+  if (command.includes('tar -cf')) return compressed('the newest WAL');
+  if (statement.includes('pg_control_recovery')) return {stdout: '3\n'};
+  if (statement.includes('pg_last_wal_replay_lsn')) return {stdout: '0/3000060\n'};
   if (statement.includes('pg_create_physical_replication_slot')) return {stdout: `${JSON.stringify(facts)}\n`};
   if (statement.includes('pg_last_wal_receive_lsn')) return {stdout: '0/5000100\n'};
   if (command.includes('inspect')) return {stdout: 'sha256:1\n'};
@@ -84,7 +93,7 @@ describe('taking a backup', () => {
         verifiedAt: null,
       },
     });
-    expect(String(gunzipSync(readFileSync(join(folder, 'base.tar.gz'))))).toBe(`the data ${manifest}`);
+    expect(String(gunzipSync(readFileSync(join(folder, 'base.tar.gz'))))).toBe('the data ');
     expect(openSessions()).toBe(0);
   });
 
@@ -112,12 +121,25 @@ describe('taking a backup', () => {
   });
 
   test('copies a WAL file also when the base backup ends where the next one begins, which is not there yet', async () => {
-    const full = manifest.replace('0/3000060', '0/3000000');
+    const full = positions.replace('0/3000060', '0/3000000');
     const {adapters, order, commandsOn} = stage((command, statement) =>
-      command.includes('pg_basebackup') ? {stdout: gzipSync(full)} : healthyAnswer(command, statement),
+      command.includes('pg_basebackup') ? compressed('', gzipSync, full) : healthyAnswer(command, statement),
     );
     await takeBackup(order, adapters);
     expect(commandsOn('vm2').find(each => each.includes('tar -cf'))).toMatch(/wal 0000000000000002 0000000000000005$/);
+  });
+
+  test.each([
+    ['vm2', {bytes: 5, sha256: 'a'.repeat(64)}, []],
+    ['vm3', {bytes: gzipSync('the data ').length}, ['base.tar.gz', 'pg_wal.tar.gz']],
+  ])('a watcher on %s carries the data only if the standby is on another VM', async (host, stored, written) => {
+    const {folder, adapters, order} = stage((command, statement) => ({
+      ...healthyAnswer(command, statement),
+      ...(command.includes('sha256sum') && {stdout: `${'a'.repeat(64)}  -\n5\n`}),
+    }));
+    const taken = await takeBackup({...order, watcher: {host, prefix: ['env']}}, adapters);
+    expect(taken).toMatchObject({value: {files: [{...stored, unpackedBytes: 9}, {unpackedBytes: 14}]}});
+    expect(readdirSync(folder)).toEqual(written);
   });
 
   test('ends when PostgreSQL does not answer', async () => {
@@ -161,12 +183,16 @@ describe('taking a backup', () => {
   test.each<[string, Answer, RegExp]>([
     [
       'the words of pg_basebackup',
-      {stdout: 'half', exitCode: 1, stderr: 'could not read\n'},
+      {...compressed('half', gzipSync, 'could not read\n'), exitCode: 1},
       /pg_basebackup .*could not read/,
     ],
     ['a lost connection', {stdout: 'half', lost: {kind: 'closed', message: 'vm2 is gone'}}, /vm2 is gone/],
-    ['a change of the primary', {stdout: gzipSync('no range')}, /the primary changed/],
-    ['a stream that breaks off', {stdout: gzipSync(manifest).subarray(0, -9)}, /did not arrive whole/],
+    [
+      'a change of the primary',
+      compressed('', gzipSync, positions.replace('timeline 3', 'timeline 2')),
+      /the primary changed/,
+    ],
+    ['an unknown size', {stdout: gzipSync(''), stderr: positions}, /size of its output/],
   ])('fails with %s', async (_what, answer, message) => {
     const {adapters, order, openSessions} = stage((command, statement) =>
       command.includes('pg_basebackup') ? answer : healthyAnswer(command, statement),
@@ -226,32 +252,32 @@ describe('checking a backup', () => {
     const taken = await takeBackup(order, adapters);
     if (!taken.ok) throw new Error(taken.problem.message);
     const more = {...adapters, bytesPerSecond: undefined, progress: () => undefined};
-    return {verification: await verifyBackup(folder, taken.value, [standby, primary], more), hosts};
+    return {verification: await verifyBackup({folder, description: taken.value}, [standby, primary], more), hosts};
   }
 
   test('sends both files to pg_verifybackup in a container that is removed', async () => {
     const {verification, hosts} = await verified(healthyAnswer);
     expect(verification).toEqual({kind: 'sound', host: 'vm2'});
-    expect(String(gunzipSync(hosts.get('vm2')?.received() ?? ''))).toBe(`the data ${manifest}the newest WAL`);
+    expect(String(gunzipSync(hosts.get('vm2')?.received() ?? ''))).toBe('the data the newest WAL');
     expect(hosts.get('vm2')?.commands.at(-1)).toMatch(/^docker run --rm -i --network none/);
   });
 
   test('converts a backup with zstd to gzip for an image that lacks zstd', async () => {
-    const files = [`the data ${manifest}`, 'the newest WAL'].map(text => zstdCompressSync(text));
+    const files = ['the data ', 'the newest WAL'].map(text => compressed(text, zstdCompressSync));
     const verifications = [{stdout: '', exitCode: 1, stderr: lacksZstd}, {stdout: ''}];
     const {verification, hosts} = await verified((command, statement) => {
       if (command.endsWith('zstd --version')) return {stdout: 'Zstandard CLI'};
-      if (command.includes('zstd -1')) return {stdout: files.shift() ?? ''};
+      if (command.includes('zstd -1')) return files.shift() ?? {stdout: ''};
       return (command.includes('pg_verifybackup') && verifications.shift()) || healthyAnswer(command, statement);
     });
     expect([verification.kind, files, verifications]).toEqual(['sound', [], []]);
     const received = hosts.get('vm2')?.received() ?? Buffer.alloc(0);
     const converted = received.subarray(received.indexOf('1f8b08', 0, 'hex'));
-    expect(String(gunzipSync(converted))).toBe(`the data ${manifest}the newest WAL`);
+    expect(String(gunzipSync(converted))).toBe('the data the newest WAL');
   });
 
   test('a connection that is lost during that conversion does not count against the backup', async () => {
-    const files = [`${randomBytes(1e6).toString('hex')}${manifest}`, 'WAL'].map(text => zstdCompressSync(text));
+    const files = [randomBytes(1e6).toString('hex'), 'WAL'].map(text => compressed(text, zstdCompressSync));
     const lost = bad('closed', 'the connection was lost').problem;
     const verifications = [
       {stdout: '', exitCode: 1, stderr: lacksZstd},
@@ -259,7 +285,7 @@ describe('checking a backup', () => {
     ];
     const {verification} = await verified((command, statement) => {
       if (command.endsWith('zstd --version')) return {stdout: 'Zstandard CLI'};
-      if (command.includes('zstd -1')) return {stdout: files.shift() ?? ''};
+      if (command.includes('zstd -1')) return files.shift() ?? {stdout: ''};
       return (command.includes('pg_verifybackup') && verifications.shift()) || healthyAnswer(command, statement);
     });
     expect(verification).toEqual({kind: 'not run', problem: lost});
@@ -279,7 +305,7 @@ describe('checking a backup', () => {
     const {verification, hosts} = await verified((command, statement) => {
       if (command.includes('pg_verifybackup')) return {stdout: '', lost: {kind: 'internal', message: 'vm2 is gone'}};
       if (command.includes('pg_basebackup'))
-        return {stdout: gzipSync(Buffer.concat([Buffer.alloc(size), Buffer.from(manifest)]), {level: 0})};
+        return compressed(Buffer.alloc(size), content => gzipSync(content, {level: 0}));
       return healthyAnswer(command, statement);
     });
     expect(verification).toMatchObject({kind: 'not run', problem: {message: 'vm2 is gone'}});
@@ -313,7 +339,7 @@ describe('checking a backup', () => {
       return connection && {...connection, run};
     };
     const more = {host, signal: ending.signal, bytesPerSecond: undefined, progress: () => undefined};
-    const checking = verifyBackup(folder, description, [standby, primary], {...adapters, ...more});
+    const checking = verifyBackup({folder, description}, [standby, primary], {...adapters, ...more});
     ending.abort();
     expect(await checking).toMatchObject({kind: 'not run', problem: {message: 'interrupted'}});
   });

@@ -172,12 +172,18 @@ test.each([
 test('an isolated primary closes its port again after a restart of its container', () => {
   const container = stagedContainer();
   freshKeeper(container);
-  container.monitorSays({number_sync_standbys: "echo 'pg_node1|vm1|1|secondary|secondary|1|f'", isCleared: 'echo timeout expired'});
+  container.monitorSays({
+    number_sync_standbys: "echo 'pg_node1|vm1|1|secondary|secondary|1|f'",
+    isCleared: 'echo timeout expired',
+  });
   const configuration = `.config/pg_autoctl${container.data}/pg_autoctl.cfg`;
   container.write(configuration, 'listen_addresses = *\n');
   expect(container.check()).toEqual(nothing);
   container.write('data/postgresql.auto.conf', "pgaf.isolated_at = '0/3000148'\n");
-  expect([container.check().signals, container.read(configuration)]).toEqual(['76\n', 'listen_addresses = 127.0.0.2\n']);
+  expect([container.check().signals, container.read(configuration)]).toEqual([
+    '76\n',
+    'listen_addresses = 127.0.0.2\n',
+  ]);
 });
 
 test.each([

@@ -44,7 +44,8 @@ export function primaryTakesSettings(situation: Situation, primary: MonitorNode 
   const stable = primary.reportedState === primary.assignedState;
   // An isolated primary has closed its port, and a setting is the way to open it.
   const isClosed = postgresOf(situation, primary.name)?.readOnly === true;
-  const sound = stable && (primary.health === 'good' || isClosed) && primary.postgresRunning && reportsNow(situation, primary);
+  const sound =
+    stable && (primary.health === 'good' || isClosed) && primary.postgresRunning && reportsNow(situation, primary);
   const age = monitorAge(situation);
   return check(
     'primary',

@@ -1,7 +1,7 @@
 import type {ServingNode} from '../../exec/node-session.ts';
 import {copyFolder} from '../../exec/temporary-container.ts';
 import {bad, type Problem} from '../../outcome/outcome.ts';
-import type {BackupDescription} from '../description.ts';
+import type {SentBackup} from '../send-backup.ts';
 import {type CheckAdapters, checkInContainer, faultStatus} from './check-in-container.ts';
 
 /** `sound` means that pg_verifybackup found no fault. `not run` means that no host has room for the unpacked files, or no host answers. */
@@ -14,13 +14,12 @@ exit 1`;
 
 /** Checks a stored backup with pg_verifybackup, which up to PostgreSQL 17 needs the files unpacked. */
 export async function verifyBackup(
-  folder: string,
-  description: BackupDescription,
+  backup: SentBackup,
   candidates: readonly ServingNode[],
   adapters: CheckAdapters,
 ): Promise<Verification> {
   const check = {name: 'verify', script: verifyScript, fault};
-  const end = await checkInContainer({folder, description}, candidates, check, adapters);
+  const end = await checkInContainer(backup, candidates, check, adapters);
   return end.kind === 'sound' ? {kind: 'sound', host: end.host} : end;
 }
 

@@ -1,6 +1,6 @@
 import {randomBytes} from 'node:crypto';
 import {rm} from 'node:fs/promises';
-import {join} from 'node:path';
+import {basename, join} from 'node:path';
 import type {StepTools} from '../../actions/action.ts';
 import {assess} from '../../cluster/assess.ts';
 import {current} from '../../cluster/sample.ts';
@@ -29,7 +29,13 @@ import {type TestRestore, trialFile} from '../test-restore.ts';
 import {markOnWatcher} from '../watchers/watcher-backups.ts';
 
 /** The dependencies that the backup commands and the backup schedule need to take or test a backup. */
-export type BackupWork = StepTools & {cluster: ClusterConfiguration; collector: Collector; rate: Rate | undefined};
+export type BackupWork = StepTools & {
+  cluster: ClusterConfiguration;
+  collector: Collector;
+  rate: Rate | undefined;
+  /** Set if this process is a watcher. The data then stays out of pgaf, as long as the node on its VM is a healthy standby. */
+  watcher?: StoredBackup['watcher'];
+};
 
 /** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
 const firstReadingMs = 60_000;
@@ -49,9 +55,10 @@ export async function whileConnected<T>(
   }
 }
 
-export function sourceOf({collector, signal}: BackupWork): Outcome<BackupSource> {
+export function sourceOf({collector, signal, watcher}: BackupWork): Outcome<BackupSource> {
   const snapshot = collector.snapshot();
-  return signal.aborted ? bad('cancelled', 'it was interrupted') : chooseSource(snapshot, assess(snapshot, Date.now()));
+  if (signal.aborted) return bad('cancelled', 'it was interrupted');
+  return chooseSource(snapshot, assess(snapshot, Date.now()), watcher?.host);
 }
 
 export function adaptersOf({cluster, collector, signal, rate}: BackupWork) {
@@ -78,7 +85,7 @@ export async function storeBackup(
     make: bytes => roomFor(parent, bytes),
   },
 ): Promise<Outcome<{backup: StoredBackup; verification: Verification}>> {
-  const {cluster, collector, rate, note} = work;
+  const {cluster, collector, rate, note, watcher} = work;
   const source = sourceOf(work);
   if (!source.ok) return source;
   const writer = thisWriter();
@@ -114,6 +121,7 @@ export async function storeBackup(
         formation: cluster.formation,
         source: {...nodes, from: node},
         folder: partial.folder,
+        watcher,
         rate: rate?.text,
         progress: progressOf(work, 'copied'),
         check: ({bytes}) => (hasRoom ??= room.make(bytes)),
@@ -129,7 +137,12 @@ export async function storeBackup(
     });
     if (!taken.ok) return {ok: false, problem: whyFull() ?? taken.problem};
     const checking = {...adapters, progress: progressOf(work, 'sent to be verified')};
-    const verification = await verifyBackup(partial.folder, taken.value, [from, ...others], checking);
+    const stored = {folder: partial.folder, name: basename(partial.folder), description: taken.value};
+    const verification = await verifyBackup(
+      {...stored, ...(watcher && {copies: [watcher]})},
+      [from, ...others],
+      checking,
+    );
     if (verification.kind === 'damaged') return {ok: false, problem: verification.problem};
     const verifiedAt = verification.kind === 'sound' ? new Date().toISOString() : null;
     const marks = {
@@ -171,7 +184,8 @@ export async function runTrial(work: BackupWork, backup: StoredBackup): Promise<
     ? await markOnWatcher(backup.name, backup.watcher, {hostOf: work.collector.host, signal: work.signal}, work.note)
     : await markInUse(backup.folder, thisWriter(), work.note);
   try {
-    return await tryBackup(backup, [from, ...others], {...adaptersOf(work), progress: progressOf(work, 'sent')});
+    const tried = {...(work.watcher && {copies: [work.watcher]}), ...backup};
+    return await tryBackup(tried, [from, ...others], {...adaptersOf(work), progress: progressOf(work, 'sent')});
   } finally {
     await release();
   }

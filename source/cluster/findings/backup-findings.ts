@@ -4,12 +4,11 @@ import {counted} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
-import {knownBackups} from '../readings/watcher-reading.ts';
 import {archivingPrimary} from '../readings/archiving-primary.ts';
 import {oldBackupSeconds} from '../readings/backup-readings.ts';
 import {dataSince} from '../readings/data-since.ts';
 import {undoReach} from '../readings/undo-reach.ts';
-import {workingWatchers} from '../readings/watcher-reading.ts';
+import {knownBackups, workingWatchers} from '../readings/watcher-reading.ts';
 import {latest, problemOf} from '../sample.ts';
 
 /** The age limit for a pgBackRest backup is one day longer, because many users take one backup a week. */

@@ -1,5 +1,4 @@
 import {current, latest, type Sample} from '../sample.ts';
-import type {Snapshot} from '../snapshot.ts';
 import type {Published} from '../writes/outage-record.ts';
 import type {LocalBackups} from './backup-readings.ts';
 
@@ -49,13 +48,15 @@ export type WatcherReading = WatcherStatus & {ageSeconds: number};
 export const hungSeconds = 30;
 
 /** The newest backup that a watcher has reported. */
-export function newestOnWatchers(hosts: readonly {watching?: Sample<WatcherReading> | undefined}[]): WatcherStatus['backup'] {
+export function newestOnWatchers(
+  hosts: readonly {watching?: Sample<WatcherReading> | undefined}[],
+): WatcherStatus['backup'] {
   const all = hosts.flatMap(({watching}) => latest(watching)?.value.backup ?? []);
   return all.toSorted((one, other) => one.stamp.localeCompare(other.stamp)).at(-1);
 }
 
 /** Only the console and `pgaf serve` read the backups on their own machine. Every other command has the word of the watchers. */
-export function knownBackups({localBackups, hosts}: Pick<Snapshot, 'localBackups' | 'hosts'>): LocalBackups | undefined {
+export function knownBackups({localBackups, hosts}: {localBackups?: LocalBackups | undefined; hosts: Parameters<typeof newestOnWatchers>[0]}): LocalBackups | undefined {
   return localBackups ?? newestOnWatchers(hosts)?.local;
 }
 

@@ -12,6 +12,7 @@ import {recordTrial} from '../../backup/work/backup-work.ts';
 import {folderOf, newestKnown} from '../../backup/work/newest-backup.ts';
 import type {WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {dockerExec} from '../../docker/container-command.ts';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {poll} from '../../scheduling/poller.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
@@ -21,6 +22,7 @@ import type {Peer, Peers} from './peers.ts';
 /** `free` also waits until this watcher has copied the newest backup. */
 export type SharedBackups = Pick<BackupTurns, 'take' | 'free' | 'close'> & {
   room: RoomKeeper;
+  place: StoredBackup['watcher'];
   status(): Pick<WatcherStatus, 'backup' | 'backupWork' | 'room'>;
 };
 
@@ -29,6 +31,7 @@ const [lookMs, afterFailureMs] = [5000, 60_000];
 /** Copies the newest backup of another watcher, and keeps the backups of this one from filling its disk. */
 export function shareBackups(
   cluster: ClusterConfiguration,
+  own: string,
   peers: Peers,
   {log, now, elapsed}: {log(line: string): void; now(): number; elapsed(): number},
 ): SharedBackups {
@@ -82,8 +85,11 @@ export function shareBackups(
     restMs: ({ok}) => (ok ? lookMs : afterFailureMs),
     deliver: ended => (ended.ok ? undefined : log(ended.problem.message)),
   });
+  const {docker, watcher: container} = cluster.hosts.find(({name}) => name === own) ?? {};
   return {
     room,
+    place:
+      docker && container ? {host: own, prefix: dockerExec(docker, container, [], {interactive: true})} : undefined,
     // The others hear of the new backup before they hear that the work has ended.
     take: work => turns.take(signal => work(signal).finally(lookHere)),
     async free(signal) {

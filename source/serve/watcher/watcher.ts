@@ -41,7 +41,7 @@ export function startWatcher(
   const ssh = cluster.hosts.find(({name}) => name === own)?.ssh;
   const peers = openPeers(cluster, own, elapsed);
   const handOver = openHandOver(cluster, environment);
-  const backups = shareBackups(cluster, peers, environment);
+  const backups = shareBackups(cluster, own, peers, environment);
   const startedAt = elapsed();
   let term: Term | undefined;
   let [aloneAt, followedAt, sharedAt] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, startedAt];

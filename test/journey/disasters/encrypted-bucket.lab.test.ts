@@ -16,7 +16,7 @@ async function play(): Promise<void> {
   await s3.trust();
   const secrets = (passphrase: string) =>
     output(`echo 'export KEY=${s3.keys.key} SECRET=${s3.keys.secret} PASSPHRASE="${passphrase}"' >>.profile`);
-  await secrets('correct horse battery staple');
+  await secrets('correct-horse-battery-staple');
   const names = {key: {environment: 'KEY'}, secret: {environment: 'SECRET'}, passphrase: {environment: 'PASSPHRASE'}};
   await output(`sed -i 's|backup: { *|&archive: ${JSON.stringify({s3: {...s3.settings, ...names}})}, |' pgaf.yaml`);
   console.log(await pgaf('apply --rolling --yes'));
@@ -37,11 +37,11 @@ async function play(): Promise<void> {
   // The new laptop has only the configuration, the secrets and SSH access.
   await output('rm -rf .local .config/pgaf .cache');
   const promised = commits.splice(0).filter(({at}) => at <= archivedAt);
-  await secrets('a wrong passphrase of equal use');
+  await secrets('another-horse-battery-staple');
   const refused = await attempt('restore latest --keep-password --yes 2>&1');
   console.log(refused.stdout);
   expect.soft(refused).toMatchObject({exitCode: 4, stdout: expect.stringContaining('passphrase')});
-  await secrets('correct horse battery staple');
+  await secrets('correct-horse-battery-staple');
   console.log(await pgaf('restore latest --keep-password --yes'));
   const restored = await untilSettled();
   expect(await missingRows(restored.primary, promised)).toBe('0');
