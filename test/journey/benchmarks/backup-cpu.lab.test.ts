@@ -1,6 +1,6 @@
 import {cpus} from 'node:os';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test} from 'vitest';
 import type {LabServer} from '../../lab/lab.ts';
 import {closeRobots} from '../../robot/driver/robot.ts';
 import {scheduleBackup, untilBackedUp} from '../cast/backups.ts';
@@ -17,12 +17,14 @@ async function inNode({host, container, port}: LabServer, script: string): Promi
   expect(await lab.dockerExec(host, container, argv, {timeout: 15 * minutes})).toMatchObject({exitCode: 0});
 }
 
-/** The CPU time of the whole machine, so that SSH and Docker count too. */
-async function costOf(work: () => Promise<unknown>): Promise<{cpuSeconds: number; seconds: number}> {
+/** Records the CPU time of the whole machine, so that SSH and Docker count too. The returned function gives the seconds between two times. */
+function recordCpu(): (from: number, until: number) => number {
+  const samples: {at: number; busyMs: number}[] = [];
   const busyMs = () => cpus().reduce((sum, {times: {user, nice, sys}}) => sum + user + nice + sys, 0);
-  const [before, startedAt] = [busyMs(), Date.now()];
-  await work();
-  return {cpuSeconds: (busyMs() - before) / 1000, seconds: (Date.now() - startedAt) / 1000};
+  const timer = setInterval(() => samples.push({at: Date.now(), busyMs: busyMs()}), 100);
+  onTestFinished(() => clearInterval(timer));
+  const busyAt = (time: number) => samples.find(({at}) => at >= time)?.busyMs ?? busyMs();
+  return (from, until) => (busyAt(until) - busyAt(from)) / 1000;
 }
 
 /** All that the laptop has sent and received. */
@@ -34,44 +36,44 @@ test('the CPU time of a verified backup, and the traffic of an undo', {timeout: 
   await bootstrapOnce();
   await closeRobots();
   const {primary, standby} = await untilSettled();
-  // Their extra backups would run beside the measurement.
-  const watchers = (verb: string) =>
-    Promise.all(lab.nodes.map(({host}) => lab.exec(host, ['docker', verb, 'orders_watcher'])));
-  await watchers('stop');
-  try {
-    const rows = 'select id, repeat(md5(id::text), 6) || gen_random_uuid() as body from generate_series(1, 3000000) id';
-    expect(await ask(primary, `create table ballast with (autovacuum_enabled = off) as ${rows}; checkpoint`)).toBe('');
-    await untilReplayed(primary);
-    // The sample of the idle cluster's CPU use, which is subtracted below.
-    const idle = await costOf(() => sleep(20_000));
-    const cpuOf = async (work: () => Promise<unknown>) => {
-      const {cpuSeconds, seconds} = await costOf(work);
-      return cpuSeconds - (seconds * idle.cpuSeconds) / idle.seconds;
-    };
-    const size = await ask(primary, 'select pg_size_pretty(sum(pg_database_size(oid))) from pg_database');
-    for (const round of [1, 2, 3]) {
-      const theirs = await cpuOf(() => inNode(standby, native));
-      const own = await cpuOf(async () => expect(await pgaf('backup measured')).toMatch(/pg_verifybackup/));
-      console.log(
-        `${size}, round ${round}: pgaf ${own.toFixed(1)} s, native ${theirs.toFixed(1)} s, ratio ${(own / theirs).toFixed(2)}`,
-      );
-    }
+  onTestFinished(async () => void (await ask(primary, 'drop table ballast, precious')));
+  const rows = 'select id, repeat(md5(id::text), 6) || gen_random_uuid() as body from generate_series(1, 3000000) id';
+  const tables = `create table ballast with (autovacuum_enabled = off) as ${rows};
+    create table precious as select generate_series(1, 1000) as id; checkpoint`;
+  expect(await ask(primary, tables)).toBe('');
+  await untilReplayed(primary);
+  console.log(await ask(primary, 'select pg_size_pretty(sum(pg_database_size(oid))) from pg_database'));
 
-    await watchers('start');
-    await ask(primary, 'create table precious as select generate_series(1, 1000) as id');
-    await output('rm -r measured');
-    const {files} = await untilBackedUp(await scheduleBackup());
-    const at = new Date().toISOString();
-    await ask(primary, 'delete from precious');
-    const before = await laptopMegabytes();
-    await pgaf(`undo --at ${at} --database orders --table precious --yes`);
-    const moved = (await laptopMegabytes()) - before;
-    expect(await ask(primary, 'select count(*) from precious; drop table precious')).toBe('1000');
-    console.log(
-      `undo from a backup of ${(files[0].bytes / 1e6).toFixed(0)} MB: ${moved.toFixed(1)} MB to and from the laptop`,
-    );
-  } finally {
-    await ask(primary, 'drop table ballast');
-    await watchers('start');
-  }
+  const cpuBetween = recordCpu();
+  const idleMs = 20_000;
+  const due = Math.ceil((Date.now() + minutes) / minutes) * minutes;
+  const after = await scheduleBackup(new Date(due));
+  await sleep(due - Date.now());
+  // The idle cluster's share is subtracted from each figure.
+  const idle = cpuBetween(due - idleMs, due) / idleMs;
+  const cost = (from: number, until = Date.now()) => cpuBetween(from, until) - idle * (until - from);
+  const {files, verifiedAt} = await untilBackedUp(after);
+  const scheduled = cost(due, Date.parse(verifiedAt));
+
+  const at = new Date().toISOString();
+  await ask(primary, 'delete from precious');
+  const before = await laptopMegabytes();
+  await pgaf(`undo --at ${at} --database orders --table precious --yes`);
+  const moved = (await laptopMegabytes()) - before;
+  expect(await ask(primary, 'select count(*) from precious')).toBe('1000');
+  console.log(`undo from a backup of ${(files[0].bytes / 1e6).toFixed(0)} MB: ${moved.toFixed(1)} MB over the laptop`);
+
+  const costOf = async (work: () => Promise<unknown>) => {
+    const from = Date.now();
+    await work();
+    return cost(from);
+  };
+  const natives = [];
+  for (let round = 0; round < 3; round += 1) natives.push(await costOf(() => inNode(standby, native)));
+  const median = natives.toSorted((one, other) => one - other)[1] ?? 0;
+  const toLaptop = await costOf(async () => expect(await pgaf('backup measured')).toMatch(/pg_verifybackup/));
+  await output('rm -r measured');
+  console.log(`native programs: ${natives.map(each => each.toFixed(1)).join(', ')} s`);
+  for (const [name, seconds] of Object.entries({scheduled, 'to the laptop': toLaptop}))
+    console.log(`${name}: ${seconds.toFixed(1)} s, ${(seconds / median).toFixed(2)} times the median`);
 });

@@ -8,10 +8,9 @@ export async function backupsOn(node: LabServer): Promise<string[]> {
   return (await inWatcher(node, 'cd ~/backups && ls -d *Z')).split('\n').filter(Boolean);
 }
 
-/** Moves the nightly backup to the next minute. Returns a name that only later backups exceed. */
-export async function scheduleBackup(): Promise<string> {
+/** Moves the nightly backup to a time, by default the next minute. Returns a name that only later backups exceed. */
+export async function scheduleBackup(time = new Date(Date.now() + minutes)): Promise<string> {
   const now = new Date();
-  const time = new Date(now.getTime() + minutes);
   await output(`sed -i 's/schedule: [^,]*,/schedule: ${time.getMinutes()} ${time.getHours()} * * *,/' pgaf.yaml`);
   await pgaf('apply --yes');
   return now.toISOString().replaceAll(/:|\.\d+/g, '');
