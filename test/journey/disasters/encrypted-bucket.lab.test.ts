@@ -19,7 +19,7 @@ async function play(): Promise<void> {
   await secrets('correct-horse-battery-staple');
   const names = {key: {environment: 'KEY'}, secret: {environment: 'SECRET'}, passphrase: {environment: 'PASSPHRASE'}};
   await output(`sed -i 's|backup: { *|&archive: ${JSON.stringify({s3: {...s3.settings, ...names}})}, |' pgaf.yaml`);
-  console.log(await pgaf('apply --rolling --yes'));
+  await pgaf('apply --rolling --yes');
   const {primary} = await untilSettled();
   const {at: archivedAt} = await nextCommit();
   const segment = await ask(primary, 'select pg_walfile_name(pg_switch_wal())');
@@ -29,8 +29,8 @@ async function play(): Promise<void> {
   expect.soft(await pgaf('backup list')).toContain('the archive, PostgreSQL');
   expect.soft((await attempt('teardown orders --dry-run 2>&1')).stdout).toMatch(/archive/);
   expect.soft(await pgaf('archive try')).toContain('has passed its test restore');
-  // The manifest of a backup is not compressed, and names every file.
-  expect(await run(['grep', '-rl', 'pg_data/base', `${lab.directory}/s3/data`])).toMatchObject({stdout: ''});
+  // The manifest of a backup is not compressed, so it would show in a plain archive.
+  expect(await run(['grep', '-rlF', '[backup:target]', `${lab.directory}/s3/data`])).toMatchObject({stdout: ''});
 
   await replaceAllVms();
   await s3.trust();
