@@ -63,6 +63,13 @@ test('a repository that cannot be read is a problem, not an empty archive', () =
   expect(parseStanzas(info('orders', [], status))).toMatchObject({problem: {message: expect.stringMatching(/403$/)}});
 });
 
+test.each([
+  ['[{"cipher":"aes-256-cbc","repo":[{"status":{"code":99,"message":"[FormatError] line 1: \x01', /passphrase is wrong/],
+  ['[{"name":"\x01"}]', /did not describe/],
+])('an answer that is no JSON is not an empty archive: %j', (output, message) => {
+  expect(parseStanzas(output)).toMatchObject({problem: {message: expect.stringMatching(message)}});
+});
+
 test('no answer of pgBackRest makes its parser throw', () => {
   fc.assert(
     fc.property(fc.array(fc.jsonValue()), value => typeof parseStanzas(JSON.stringify(value)).ok === 'boolean'),

@@ -84,6 +84,15 @@ test('a damaged node is a warning with its repair, until it has new data', () =>
   expect(damage(now)).toEqual([]);
 });
 
+test('a command that reads no backups itself has the damage from the watchers', () => {
+  const local = {damaged: [{node: 'pg_node2', at: now - day, reason: 'a wrong checksum'}]};
+  const plain = cluster({});
+  const watching = sample({ageSeconds: 1, backup: {at: now - day, stamp: '', local}});
+  const nodeSetup = sample(setupReading(0, {server: {dataSince: now - 90 * day}}));
+  const {findings} = assess({...plain, hosts: plain.hosts.map(host => ({...host, watching, nodeSetup}))}, now);
+  expect(findings).toContainEqual(expect.objectContaining({code: 'damaged-node', node: 'pg_node2'}));
+});
+
 test.each([
   [[true], undefined],
   [[false], 'info'],
