@@ -83,6 +83,12 @@ test('a power cut is told at once with cause and remedy, again when writes are b
   expect(new Set(sent.map(({thread}) => thread)).size).toBe(1);
 });
 
+test('a node that has recovered and then fails in another way gets an alert, although the incident is still open', () => {
+  const sent = messagesIn(play(['5 stop pg_node2', '50 start pg_node2', '100 poweroff vm2'], 150, overSsh));
+  expect(kinds(sent)).toEqual(['begin', 'worse']);
+  expect(sent[1]).toMatchObject({title: expect.stringMatching(/vm2|pg_node2/)});
+});
+
 test('a failover is reported at once, and becomes urgent only if it takes too long, also after a restart', () => {
   const urgent = (options: Options) => messagesIn(powerCut, options).filter(({urgency}) => urgency === 'urgent');
   expect(messagesIn(powerCut, {urgentAfter: 30})[0]).toMatchObject({urgency: 'normal', second: urgent({})[0]?.second});

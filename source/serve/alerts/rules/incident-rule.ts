@@ -117,11 +117,12 @@ function addedTroubles(
   {isPlanned, toldAt}: Incident,
   {assessed, at}: Moment,
 ): readonly Finding[] {
-  const known = Object.values(troubles).flatMap(({told, node}) => (told === 'incident' ? (node ?? []) : []));
+  // If the cluster has been well since the last message, this is a new failure.
+  const isNew = (began.degraded ?? toldAt) > toldAt;
+  const newMs = isNew ? degradedSeconds * 1000 : 10_000;
+  const known = Object.values(troubles).flatMap(({told, node}) => (told === 'incident' && !isNew ? (node ?? []) : []));
   // A node in maintenance may be stopped, and nobody needs a message about that.
   const consequenceMs = isPlanned ? Number.POSITIVE_INFINITY : 300_000;
-  // If the cluster has been well since the last message, this is a new failure.
-  const newMs = (began.degraded ?? toldAt) > toldAt ? degradedSeconds * 1000 : 10_000;
   const waitMs = ({node, severity}: Finding) =>
     node === null || !known.includes(node) ? newMs : severity === 'critical' ? 30_000 : consequenceMs;
   return unreported(troubles, assessed.assessment, ({since}, finding) => at - since >= waitMs(finding));
