@@ -46,8 +46,11 @@ test('the CPU time of a verified backup, and the traffic of an undo', {timeout: 
 
   const cpuBetween = recordCpu();
   const idleMs = 20_000;
-  const due = Math.ceil((Date.now() + minutes) / minutes) * minutes;
+  // The first change of the schedule may also copy a newer pgaf to the VMs.
+  await scheduleBackup(new Date(Date.now() + 600 * minutes));
+  const due = Math.ceil((Date.now() + 1.5 * minutes) / minutes) * minutes;
   const after = await scheduleBackup(new Date(due));
+  expect(Date.now(), 'the idle time begins after `apply`').toBeLessThan(due - idleMs);
   await sleep(due - Date.now());
   // The idle cluster's share is subtracted from each figure.
   const idle = cpuBetween(due - idleMs, due) / idleMs;
