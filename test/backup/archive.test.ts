@@ -64,7 +64,10 @@ test('a repository that cannot be read is a problem, not an empty archive', () =
 });
 
 test.each([
-  ['[{"cipher":"aes-256-cbc","repo":[{"status":{"code":99,"message":"[FormatError] line 1: \x01', /passphrase is wrong/],
+  [
+    '[{"cipher":"aes-256-cbc","repo":[{"status":{"code":99,"message":"[FormatError] line 1: \x01',
+    /passphrase is wrong/,
+  ],
   ['[{"name":"\x01"}]', /did not describe/],
 ])('an answer that is no JSON is not an empty archive: %j', (output, message) => {
   expect(parseStanzas(output)).toMatchObject({problem: {message: expect.stringMatching(message)}});

@@ -130,7 +130,13 @@ describe('the newest backup is in the archive', () => {
   });
 
   test('`upgrade` accepts it, unless it has failed its test restore', () => {
-    const archive = {tool: 'pgbackrest', stanza: '', status: 'ok', newestAt: at, wal: {hole: null, waitingSeconds: 0}} as const;
+    const archive = {
+      tool: 'pgbackrest',
+      stanza: '',
+      status: 'ok',
+      newestAt: at,
+      wal: {hole: null, waitingSeconds: 0},
+    } as const;
     expect(archiveDoubt(archive, undefined)).toBeUndefined();
     expect(archiveDoubt(archive, {...failedTrial, triedAt: startOf(0)})).toContain('failed its test restore');
   });

@@ -35,7 +35,11 @@ const positions =
   'pg_basebackup: write-ahead log start point: 0/2000028 on timeline 3\npg_basebackup: write-ahead log end point: 0/3000060\n';
 
 /** The answer of a command whose output the node compresses. */
-function compressed(content: string | Buffer, compress: (content: string | Buffer) => Buffer = gzipSync, messages = positions): Answer {
+function compressed(
+  content: string | Buffer,
+  compress: (content: string | Buffer) => Buffer = gzipSync,
+  messages = positions,
+): Answer {
   const report = `0+1 records in\n0+1 records out\n${content.length} bytes copied, 0.1 s, 1 kB/s\n`;
   return {stdout: compress(content), stderr: `${messages}${report}`};
 }

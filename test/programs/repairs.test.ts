@@ -323,7 +323,7 @@ test('the manual lists every repair', () => {
 });
 
 test('no part of the script replaces a function of another part', () => {
-  const names = gateScript.match(/^\w+(?=\(\))/gm) ?? [];
+  const names = [...(gateScript.match(/^\w+(?=\(\))/gm) ?? [])];
   expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
 });
 

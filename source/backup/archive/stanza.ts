@@ -41,12 +41,15 @@ const unreadStatus = 99;
 export function parseStanzas(output: string): Outcome<readonly Stanza[]> {
   // pgBackRest quotes what it has decrypted, so its answer may be no JSON.
   if (/"cipher":"aes.*(CryptoError|FormatError)/s.test(output))
-    return bad('configuration', 'pgBackRest cannot decrypt the archive: the passphrase is wrong, or a file is damaged', {
-      remedy: 'check the value of `backup.archive.s3.passphrase`',
-    });
+    return bad(
+      'configuration',
+      'pgBackRest cannot decrypt the archive: the passphrase is wrong, or a file is damaged',
+      {
+        remedy: 'check the value of `backup.archive.s3.passphrase`',
+      },
+    );
   const answer = parseJson(output.split('\n').find(line => line.startsWith('[')) ?? '');
-  if (!Array.isArray(answer))
-    return bad('command-failed', 'pgBackRest did not describe the archive', {detail: output});
+  if (!Array.isArray(answer)) return bad('command-failed', 'pgBackRest did not describe the archive', {detail: output});
   const all = records(answer);
   const statuses = all.flatMap(({repo}) => records(repo).map(({status}) => record(status)));
   const unread = statuses.find(({code}) => code === unreadStatus);

@@ -56,7 +56,13 @@ export function newestOnWatchers(
 }
 
 /** Only the console and `pgaf serve` read the backups on their own machine. Every other command has the word of the watchers. */
-export function knownBackups({localBackups, hosts}: {localBackups?: LocalBackups | undefined; hosts: Parameters<typeof newestOnWatchers>[0]}): LocalBackups | undefined {
+export function knownBackups({
+  localBackups,
+  hosts,
+}: {
+  localBackups?: LocalBackups | undefined;
+  hosts: Parameters<typeof newestOnWatchers>[0];
+}): LocalBackups | undefined {
   return localBackups ?? newestOnWatchers(hosts)?.local;
 }
 

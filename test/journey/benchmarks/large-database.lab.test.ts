@@ -1,5 +1,5 @@
 import {statfsSync} from 'node:fs';
-import {expect} from 'vitest';
+import {beforeAll, expect} from 'vitest';
 import {run} from '../../lab/command.ts';
 import {giveDisks} from '../../lab/machines/own-disks.ts';
 import {waitUntil} from '../../lab/wait.ts';
@@ -7,7 +7,7 @@ import {longestGap} from '../cast/application.ts';
 import {scheduleBackup, untilBackedUp} from '../cast/backups.ts';
 import {chapter} from '../cast/chapter.ts';
 import {lab, minutes, output, pgaf} from '../cast/person.ts';
-import {ask, type Roles, untilReplayed, untilSettled, whileHastening} from '../cast/servers.ts';
+import {ask, type Roles, untilReplayed, whileHastening} from '../cast/servers.ts';
 
 /** Three nodes, the two copies of an undo, the backups and the WAL need this many times the data, with a reserve. */
 const timesTheData = 9.5;
@@ -46,9 +46,7 @@ async function measure(step: string, pattern: string, work: () => Promise<unknow
   );
 }
 
-async function play(): Promise<void> {
-  await giveDisks(lab, '64G');
-  const roles = await untilSettled();
+async function play(roles: Roles): Promise<void> {
   const {primary, standby} = roles;
   const {bavail, bsize} = statfsSync(lab.directory);
   const largest = Math.min(10, (bavail * bsize) / 1e9 / timesTheData);
@@ -71,6 +69,9 @@ async function play(): Promise<void> {
   }
   await ask(primary, 'drop table ballast');
 }
+
+// This restarts the laptop too, so it comes before the application starts.
+beforeAll(() => giveDisks(lab, '64G'), 10 * minutes);
 
 chapter('backup, test restore, undo and reclone beside a writer, with 1 GB and with the most that fits', play, {
   timeout: 80 * minutes,

@@ -12,7 +12,7 @@ if (weed === undefined) process.stderr.write('The test with S3 needs `weed` of S
 
 async function play(): Promise<void> {
   const s3 = await startS3(lab);
-  onTestFinished(s3.stop);
+  onTestFinished(() => void s3.stop());
   await s3.trust();
   const secrets = (passphrase: string) =>
     output(`echo 'export KEY=${s3.keys.key} SECRET=${s3.keys.secret} PASSPHRASE="${passphrase}"' >>.profile`);
