@@ -15,5 +15,8 @@ test('a switchover from the keyboard, and the promotion in the log of the new pr
   robot.press('esc');
   await robot.waitFor(/pg_node2 +primary/);
   robot.press('j', 'l');
-  await robot.waitFor(/prepare_promotion/);
+  await robot.waitFor('current state is now "primary"');
+  // The promotion may have scrolled away by now.
+  robot.type('/prepare_pro\r');
+  await robot.waitFor(/INFO .*prepare_promotion/);
 });
