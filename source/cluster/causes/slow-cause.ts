@@ -22,6 +22,8 @@ export type Takers = Record<'processor' | 'disk', readonly NamedTaker[]>;
 const muchWalBytes = 2_000_000;
 /** A process that uses less of a resource does not starve PostgreSQL. */
 const noteworthy = {processor: 0.4, disk: 5_000_000};
+/** A CPU that no other process uses does not become this many times slower. */
+const slowestMachine = 50;
 
 /** The calls, blocks and WAL of a second that can use up a small machine or its network. */
 const heavyWork: readonly (readonly [measure: Measure, least: number])[] = [
@@ -84,7 +86,10 @@ function causeByWaits({statements}: NodeLoad, slowdown: Slowdown, takers: Takers
   const isAlone = most !== undefined && share(most) >= total(statements, share) * 0.8;
   // If others do their work in the usual time, the machine is not the cause.
   const areOthersWell = statements.some(({usual, now}) => usual !== undefined && usual.ms > 5 && now.ms < 2 * usual.ms);
-  if (isAlone && (resource === undefined || areOthersWell || most.usual === undefined))
+  // Its blocks are counted only when a call ends, and no call may have ended yet.
+  const isBeyondMachine =
+    resource === 'processor' && most?.change?.kind === 'waits' && most.change.times >= slowestMachine;
+  if (isAlone && (resource === undefined || areOthersWell || isBeyondMachine || most.usual === undefined))
     return {kind: 'statement', statement: most};
   return resource === undefined ? {kind: 'unknown', statement: most} : {kind: resource, taker: undefined};
 }
