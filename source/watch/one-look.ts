@@ -1,5 +1,5 @@
 import {assess} from '../cluster/assess.ts';
-import {namedObject} from '../cluster/causes/named-object.ts';
+import {awaitsLook} from '../cluster/causes/named-object.ts';
 import {current} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {withinMs} from '../scheduling/timer.ts';
@@ -37,9 +37,7 @@ export async function takeOneLook(
   const snapshot = collector.snapshot();
   const {level, isCreated} = assess(snapshot, now()).verdict;
   const isReached = snapshot.hosts.some(({link}) => current(link) !== undefined);
-  // The table that an error names may show that the error is a fault.
-  const isLooking = snapshot.hosts.some(host => host.objectLook === undefined && namedObject(host) !== undefined);
-  if ((level !== 'healthy' || isLooking) && isCreated !== false && isReached && leftMs() > 2 * apartMs)
+  if ((level !== 'healthy' || awaitsLook(snapshot)) && isCreated !== false && isReached && leftMs() > 2 * apartMs)
     await withinMs(collector.lookAgain?.(apartMs) ?? Promise.resolve(), leftMs());
   if (rates !== undefined) await withinMs(rates, leftMs());
   const isUndecided = () => hasAged(collector.snapshot(), now());

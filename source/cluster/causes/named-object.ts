@@ -4,7 +4,7 @@ import {goesOn, isExpected, isOfServer, type LoggedError, violatedIndex} from '.
 import {tablesIn} from '../load/statement-text.ts';
 import type {NamedObject, ObjectLook, TableLook} from '../readings/object-look.ts';
 import {current, latest, problemOf} from '../sample.ts';
-import type {HostSnapshot} from '../snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 
 export const anyDataFile = 'PG_VERSION';
 /** A look explains no outage of a server that has still answered this long after it. */
@@ -68,6 +68,11 @@ export function namedObject({
       }),
   ];
   return table && {kind: 'table', ...table};
+}
+
+/** Whether an object is named, and the look at it has not arrived. It may show a fault, or the cause of one. */
+export function awaitsLook({hosts}: Snapshot): boolean {
+  return hosts.some(host => host.objectLook === undefined && namedObject(host) !== undefined);
 }
 
 /** The table or the index that an error names, as in SQL. Of the errors that applications expect, only a duplicate key can have its cause there. */

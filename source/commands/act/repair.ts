@@ -1,6 +1,7 @@
 import type {Situation} from '../../actions/action.ts';
 import {actionKinds} from '../../actions/registry.ts';
 import type {Finding} from '../../cluster/assessment.ts';
+import {awaitsLook} from '../../cluster/causes/named-object.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -40,6 +41,8 @@ export async function repair(
       waitFor(collector, hasLogs, logMs),
       waitFor(collector, hasTimelines, timelineMs),
     ]);
+    // The log may have named an object just now.
+    if (awaitsLook(collector.snapshot())) await withinMs(collector.lookAgain?.(0) ?? Promise.resolve(), logMs);
     return chooseRepair(situation(), code, options.yes && !options.dryRun);
   };
   return act(cluster, {choose}, options, io, record);

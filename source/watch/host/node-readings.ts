@@ -1,3 +1,4 @@
+import {hearsItsPrimary} from '../../cluster/analysis/machine-loss.ts';
 import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
 import {withReplayPace} from '../../cluster/readings/replay-pace.ts';
 import {withWork} from '../../cluster/readings/work-rates.ts';
@@ -7,7 +8,7 @@ import {watchDisk} from '../../docker/container-disk.ts';
 import {identify} from '../../docker/identify.ts';
 import {watchPostgres} from '../../postgres/postgres.ts';
 import {readNodeOnce} from '../../postgres/read-node.ts';
-import {isInTrouble, watchServerErrors} from '../../postgres/server-errors.ts';
+import {watchServerErrors} from '../../postgres/server-errors.ts';
 import {watchSetup} from '../../postgres/setup/watch-setup.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {type HostPlace, type HostReading, type HostWatch, monitorOn, nodeOn} from './host-reading.ts';
@@ -96,9 +97,10 @@ export const nodeOnce = ofNode(
   },
 );
 
-/** A single look takes seconds at a standby that does not stream. Without a psql that keeps answering, its VM would then seem to be gone. */
+/** A single look takes seconds at a standby that does not hear its primary. Without a psql that keeps answering, its VM would then seem to be gone. */
 function hasLostPrimary({postgres: sample}: Partial<HostSnapshot>): boolean {
-  return sample !== undefined && current(sample) !== undefined && isInTrouble(sample);
+  const reading = current(sample);
+  return reading?.inRecovery === true && !hearsItsPrimary(reading);
 }
 
 export const postgres = ofNode(
