@@ -31,8 +31,14 @@ test('an error that a pool keeps sending lowers the verdict, and a single one do
   const {verdict, findings} = judged(...repeated('shop/shop', 'query_wait_timeout'));
   expect([verdict.level, verdict.writable, findings[0]?.code]).toEqual(['degraded', null, 'pool-errors']);
   expect(findings[0]?.evidence[0]).toContain('6 times in the last 7 s, for the role shop in the database shop');
+  expect(findings[0]?.evidence[0]).toContain(', from 10.0.5.7: FATAL');
   expect(judged(line(29, 'shop/shop', 'query_wait_timeout')).verdict.level).toBe('healthy');
   expect(judged(...repeated('admin/admin', 'no such database: admin')).verdict.level).toBe('healthy');
+});
+
+test('a startup parameter that the pool refuses belongs to the role', () => {
+  const {findings} = judged(...repeated('(nodb)/(nouser)', 'unsupported startup parameter: search_path'));
+  expect(findings[0]?.remedy).toMatch(/^Remove this parameter.*ALTER ROLE/);
 });
 
 test('the name of a role that does not exist is not kept, and neither is the value of a setting', () => {

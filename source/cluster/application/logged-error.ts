@@ -3,6 +3,8 @@ export type LoggedError = {
   /** The role and the database are absent unless log_line_prefix has them. */
   role?: string;
   database?: string;
+  /** Only a pool logs the address of its client. */
+  address?: string;
   severity: 'ERROR' | 'FATAL' | 'PANIC' | 'LOG';
   text: string;
   /** The text without its numbers. Errors of the same shape are counted together. */

@@ -21,7 +21,8 @@ awk -v ports="$ports" '$4 == "01" && $2 !~ /0300007F:/ { split($2, here, ":"); s
 exec "$@" 2>&1`;
 
 /** PgBouncer logs its own errors, and each that it sends to a client. Docker writes the time before it. */
-const poolError = /^(\S+) (?:.*? WARNING C-\S+ (.*?)\/(.*?)@\S+ pooler error:|[^[\n]*\[\d+\] (?:ERROR|FATAL)) (.*)$/gm;
+const poolError =
+  /^(\S+) (?:.*? WARNING C-\S+ (.*?)\/(.*?)@(\S+) pooler error:|[^[\n]*\[\d+\] (?:ERROR|FATAL)) (.*)$/gm;
 
 const refusedLogin = /^(\S+) warning: refused a login from (?:::ffff:)?([\da-f.:]+),/gm;
 
@@ -37,9 +38,10 @@ export function parseRouterTraffic(output: string): RouterTraffic | undefined {
     }),
   );
   const entries = [...output.matchAll(poolError)].flatMap(
-    ([, time = '', database = '(nodb)', role = '(nouser)', text = '']) => {
+    ([, time = '', database = '(nodb)', role = '(nouser)', place = '', text = '']) => {
       const agoSeconds = Math.max(0, now - Math.floor(Date.parse(time) / 1000));
-      return Number.isFinite(agoSeconds) ? {agoSeconds, database, role, text: withoutValue(text)} : [];
+      const address = /^\[?([\da-f.:]+?)\]?:\d+$/.exec(place)?.[1];
+      return Number.isFinite(agoSeconds) ? {agoSeconds, database, role, address, text: withoutValue(text)} : [];
     },
   );
   const shapes = Map.groupBy(entries, ({text}) => text.slice(0, 100).replaceAll(/\d[\da-f]*/g, ''));
@@ -66,10 +68,10 @@ function withoutValue(text: string): string {
   return maskPasswords(text).replace(/=.*/, '=…').slice(0, 300);
 }
 
-type Entry = {agoSeconds: number; database: string; role: string; text: string};
+type Entry = {agoSeconds: number; database: string; role: string; address: string | undefined; text: string};
 
 function errorOf(shape: string, entries: readonly Entry[]): LoggedError {
-  const {agoSeconds = 0, database = '(nodb)', role = '(nouser)', text = ''} = entries.at(-1) ?? {};
+  const {agoSeconds = 0, database = '(nodb)', role = '(nouser)', address, text = ''} = entries.at(-1) ?? {};
   return {
     severity: 'FATAL',
     text,
@@ -77,6 +79,7 @@ function errorOf(shape: string, entries: readonly Entry[]): LoggedError {
     // A name of no role may be a misplaced password.
     ...(role !== '(nouser)' && text !== 'no such user' && {role}),
     ...(database !== '(nodb)' && {database}),
+    ...(address !== undefined && {address}),
     isOfWrite: false,
     count: entries.length,
     lastMinute: entries.length,

@@ -173,8 +173,9 @@ export function errorEvidence(server: string, error: LoggedError): readonly stri
       ? `${duration(agoSeconds)} ago`
       : `${counted(count, 'time')} in the last ${duration(firstAgoSeconds + 1)}`;
   const whose = role === undefined && database === undefined ? '' : `, for ${partyWords(error)}`;
+  const from = error.address === undefined ? '' : `, from ${error.address}`;
   return [
-    `log of ${server}, ${when}${whose}: ${[severity, sqlState ?? []].flat().join(' ')}: ${text}`,
+    `log of ${server}, ${when}${whose}${from}: ${[severity, sqlState ?? []].flat().join(' ')}: ${text}`,
     ...(statement === undefined ? [] : [`statement: ${statement}`]),
     ...(detail === undefined ? [] : [`detail: ${detail}`]),
     ...(hint === undefined ? [] : [`hint: ${hint}`]),

@@ -138,9 +138,15 @@ function errorFindings(
       evidence: errorEvidence(`the pool on ${host.name}`, error),
       remedy: isOfLogin(error)
         ? advice`If this is the application, give it the name and the password of its role. The pool admits no superuser. The log names the client, ${log}`
-        : advice`Correct what this error names. Port ${host.router?.port ?? ''} works without the pool. The log names the clients, ${log}`,
+        : advice`${correction(error)}. Port ${host.router?.port ?? ''} works without the pool. The log names the clients, ${log}`,
     },
   ];
+}
+
+function correction({text}: LoggedError): string {
+  return text.startsWith('unsupported startup parameter')
+    ? "Remove this parameter from the application's connection settings, and set it with ALTER ROLE … SET"
+    : 'Correct what this error names';
 }
 
 function isOfLogin({text}: LoggedError): boolean {
