@@ -1,8 +1,8 @@
 import type {Assessment, Verdict} from '../cluster/assessment.ts';
 import {codeNamed} from '../cluster/codes/codes.ts';
-import {type Fact, isUnusual} from '../cluster/facts/fact.ts';
+import type {Fact} from '../cluster/facts/fact.ts';
 import {clusterFacts} from '../cluster/facts/facts.ts';
-import {workFigures} from '../cluster/facts/figures.ts';
+import {isAllUsual, workFigures} from '../cluster/facts/figures.ts';
 import {factor} from '../cluster/load/load-words.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {findingLines} from '../cluster/verdict/finding-text.ts';
@@ -30,7 +30,8 @@ export function verdictLines(snapshot: Snapshot, assessment: Assessment, now: nu
   const {verdict, findings} = assessment;
   const {cluster} = snapshot;
   const facts = clusterFacts(snapshot, now);
-  const figures = workFigures(snapshot, now).map(
+  const measured = workFigures(snapshot, now);
+  const figures = measured.map(
     each => `${factor(each.now)} ${each.name}${each.usual === null ? '' : ` (usually ${factor(each.usual)})`}`,
   );
   const leading = leadingFindings(assessment);
@@ -45,7 +46,7 @@ export function verdictLines(snapshot: Snapshot, assessment: Assessment, now: nu
     writableAnswer(verdict),
     summary,
     ...next,
-    ...(isNothingWrong(assessment) && !facts.some(isUnusual) ? [checkedWords] : []),
+    ...(isNothingWrong(assessment) && isAllUsual(facts, measured) ? [checkedWords] : []),
     ...findingLines(findings.slice(0, leading)),
     ...(facts.length === 0 ? [] : ['', ...facts.map(factLine)]),
     ...(figures.length === 0 ? [] : [`${'work'.padEnd(factLabelWidth)}${figures.join(', ')}`]),

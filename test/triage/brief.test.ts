@@ -52,6 +52,13 @@ test('"No problem" does not stand above an unusual fact', () => {
   expect(screenText(snapshot, now)).toMatch(/HEALTHY[\s\S]*not everything is as usual[\s\S]*134 in a minute/);
 });
 
+test('"No problem" does not stand above a figure that has risen, and the errors behind it are named', () => {
+  const errors = [loggedError('duplicate key value violates unique constraint "a"', {count: 60, lastMinute: 60})];
+  const seldom = sample({setupStamp: '', clients: {only: {}, errors}});
+  const snapshot = cluster({hosts: [host(1, {seldom, nodeSetup: sample(setupReading(0))}), host(2), host(3)]});
+  expect(screenText(snapshot, now)).toMatch(/not everything is as usual[\s\S]*60 in a minute/);
+});
+
 test.each([
   ['a container that retries', '172.17.0.2', 8, 'degraded'],
   ['a single try', '172.17.0.2', 1, 'healthy'],

@@ -12,7 +12,6 @@ import {poolQueueOf} from '../readings/router-reading.ts';
 import {current} from '../sample.ts';
 import {culpritName} from '../sessions/culprit.ts';
 import {clientWords} from '../sessions/session.ts';
-import {localSource} from '../setup/open-rules.ts';
 import {commitsOf} from '../writes/commits.ts';
 import {degree, type Fact, largest} from './fact.ts';
 
@@ -54,7 +53,7 @@ export function clientFacts({snapshot}: Evidence, served: readonly Served[]): re
   const read = served.filter(({node, clients}) => clients === current(node.host?.seldom)?.clients);
   if (read.length === 0) return [];
   const none = `none is connected${read.length < served.length ? ` to ${fewNames(read.map(({node}) => node.name))}` : ''}`;
-  const routers = [localSource, ...served.flatMap(({clients}) => clients.routers ?? clients.pools ?? [])];
+  const routers = served.flatMap(({clients}) => clients.routers ?? clients.pools ?? []);
   const nodes = served.flatMap(({node, clients: {sessions = []}}) => {
     const [most] = sessions;
     if (most === undefined) return [];

@@ -5,6 +5,7 @@ import {latest} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 import {commitsOf} from '../writes/commits.ts';
 import {errorsPerMinute} from './error-facts.ts';
+import {type Fact, isUnusual} from './fact.ts';
 
 /** A measure of the application's work. `usual` is null until pgaf has watched for a while. */
 export type Figure = {
@@ -19,12 +20,16 @@ export function workFigures(snapshot: Snapshot, now: number): readonly Figure[] 
   const group = groupsOf(evidence).find(({primary}) => primary?.postgres !== undefined);
   if (group?.primary === undefined) return [];
   const {host} = group.primary;
-  const {rates, usualRates, usualCommits, writeMs, usualWriteMs} = loadOf(host, now) ?? {};
+  const {rates, usualRates, commits, usualCommits, writeMs, usualWriteMs} = loadOf(host, now) ?? {};
   const {server} = latest(host?.nodeSetup)?.value ?? {};
   const usualErrors = server && Object.values(server.usualErrors ?? {}).reduce((sum, count) => sum + count, 0);
   const {perSecond, rolledBack} = commitsOf(evidence, group);
+  const ended = commits ?? perSecond;
+  // The rate counts transaction IDs, less the rollbacks that the statistics show. Reads hide those there.
+  const share = Math.max(...(group.primary.postgres?.work?.shares ?? [1]));
+  const unseen = share === 0 ? 1 : Math.min(1, (1 - rolledBack.fraction) / share);
   const all = [
-    ['commits/s', perSecond, usualCommits],
+    ['commits/s', ended && ended * unseen, usualCommits],
     ['writes/s', rates?.writes, usualRates?.writes],
     ['reads/s', rates?.reads, usualRates?.reads],
     ['ms/write', writeMs || undefined, usualWriteMs],
@@ -32,4 +37,18 @@ export function workFigures(snapshot: Snapshot, now: number): readonly Figure[] 
     ['% rollbacks', rolledBack.fraction > 0 ? 100 * rolledBack.fraction : undefined, undefined],
   ] as const;
   return all.flatMap(([name, value, usual = null]) => (value === undefined ? [] : {name, now: value, usual}));
+}
+
+/** A figure stands out if it is this many times its usual value, or that part of it, and if the difference is not tiny. */
+const notable = {times: 3, difference: 3, milliseconds: 20};
+
+export function trendOf({name, now, usual}: Figure): '↑' | '↓' | '' {
+  const least = name === 'ms/write' ? notable.milliseconds : notable.difference;
+  if (usual === null || Math.abs(now - usual) < least) return '';
+  return now >= notable.times * usual ? '↑' : now * notable.times <= usual ? '↓' : '';
+}
+
+/** Whether pgaf may say that it has found no problem. */
+export function isAllUsual(facts: readonly Fact[], figures: readonly Figure[]): boolean {
+  return !facts.some(isUnusual) && figures.every(each => trendOf(each) === '');
 }

@@ -2,7 +2,7 @@ import {type LoadMemory, withChanges} from './load-memory.ts';
 import {sumOfWaits} from './load-readings.ts';
 import type {NodeLoad, StatementLoad} from './node-load.ts';
 import {type Elsewhere, losesPackets, resentPartOf} from './packet-loss.ts';
-import {floodIn, multipliedIn, ratesOf} from './rates.ts';
+import {commitsIn, floodIn, multipliedIn, ratesOf} from './rates.ts';
 import {isSuspect, slowdownIn} from './slowdown.ts';
 import {clientName, meanWaits, slowMs, statementLoads, type Window} from './statement-loads.ts';
 import {stoppedWrites} from './stopped-writes.ts';
@@ -74,6 +74,7 @@ export function judgeLoad(
     latest: sumOfWaits([meanWaits(newest?.groups ?? [], 1), {pool: newest?.pool.clients ?? 0}]),
     busy: tally.server.busy / Math.max(1, moments.length),
     usualBusy: isKnown(usual) ? usual.tally.server.busy / usual.tally.server.samples : undefined,
+    commits: commitsIn(window),
     usualCommits: isKnown(usual)
       ? Number((usual.tally.server.commits / usual.tally.server.samples).toPrecision(2))
       : undefined,

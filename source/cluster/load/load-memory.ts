@@ -42,6 +42,7 @@ export function withMoment(before: LoadMemory, reading: PostgresReading, pool: P
     groups: (activity?.busyGroups ?? []).map(group => withId(group, memory.counters?.texts)),
     commits: work?.rates?.commits ?? 0,
     walBytes: work?.rates?.walBytes ?? 0,
+    lacksRates: work?.rates === undefined,
     pool,
     writeLag: quickest?.writeLagSeconds ?? 0,
     flushLag: quickest?.flushLagSeconds ?? 0,

@@ -10,7 +10,8 @@ export type NodeLoad = {
   /** The mean number of busy sessions. */
   busy: number;
   usualBusy?: number | undefined;
-  /** The usual commits of a second. */
+  /** The commits of a second, over the same samples and usually. */
+  commits?: number | undefined;
   usualCommits?: number | undefined;
   rates?: Rates | undefined;
   usualRates?: Rates | undefined;

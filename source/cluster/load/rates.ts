@@ -23,6 +23,12 @@ export function ratesOf(
   return {reads: perSecond(reads), writes: perSecond(writes), seconds: Math.round(seconds)};
 }
 
+export function commitsIn({moments}: Window): number | undefined {
+  const rated = moments.filter(({lacksRates}) => lacksRates !== true);
+  const sum = rated.reduce((total, {commits}) => total + commits, 0);
+  return rated.length === 0 ? undefined : Number((sum / rated.length).toPrecision(2));
+}
+
 /** A flood has this many statements in a second, and this many times as many as usual. */
 const flooding = {perSecond: 100, times: 5};
 /** The commits are those of this many samples. */

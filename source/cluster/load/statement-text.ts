@@ -22,9 +22,11 @@ export function isWrite(text: string): boolean {
   );
 }
 
-/** Whether a statement only frames the work of others, as BEGIN and a pool's DISCARD do. */
+/** Whether a statement only frames the work of others, as BEGIN does, and all that a pool runs to reset a session. */
 export function isFraming(text: string): boolean {
-  return /^(?:begin|start|discard|deallocate|set|reset|show)\b/i.test(text);
+  return /^(?:begin|start|discard|deallocate|set|reset|show|close|unlisten|select (?:pg_catalog\.)?pg_advisory_unlock_all)\b/i.test(
+    text,
+  );
 }
 
 /** The command of a statement that changes the schema, the statistics or a setting, such as `DROP INDEX`. Undefined for any other statement. */

@@ -6,6 +6,8 @@ export type Moment = {
   groups: readonly BusyGroup[];
   commits: number;
   walBytes: number;
+  /** The first samples of a server have none. */
+  lacksRates?: boolean;
   pool: PoolQueue;
   writeLag: number;
   flushLag: number;

@@ -1,3 +1,5 @@
+import {localSource} from '../setup/open-rules.ts';
+
 /** A row of pg_stat_activity, or as much of it as the title of a server process shows. */
 export type ServerSession = {
   pid: number;
@@ -82,7 +84,7 @@ export function clientWords({
   address,
 }: Partial<Record<'role' | 'application' | 'address', string | undefined>>): string {
   const program = application === undefined || application === '' ? '' : ` (${application})`;
-  return `${role || 'PostgreSQL'}${program}${address === undefined ? '' : ` from ${address}`}`;
+  return `${role || 'PostgreSQL'}${program}${address === undefined ? '' : ` from ${address === localSource ? 'a router' : address}`}`;
 }
 
 /** Whether two sessions have the same client and state. Sessions from a process list also need the same title, which selects them for a signal. */

@@ -1,4 +1,4 @@
-import type {Figure} from '../../cluster/facts/figures.ts';
+import {type Figure, trendOf} from '../../cluster/facts/figures.ts';
 import {type BusyGroup, isIdle} from '../../cluster/load/load-readings.ts';
 import {factor} from '../../cluster/load/load-words.ts';
 import type {LockQueue} from '../../cluster/sessions/lock-queue.ts';
@@ -70,15 +70,6 @@ export function queueItems({root, barrier, waiters}: LockQueue, columns: number)
       limit,
     ),
   );
-}
-
-/** A figure stands out if it is this many times its usual value, or that part of it, and if the difference is not tiny. */
-const notable = {times: 3, difference: 3, milliseconds: 20};
-
-function trendOf({name, now, usual}: Figure): '↑' | '↓' | '' {
-  const least = name === 'ms/write' ? notable.milliseconds : notable.difference;
-  if (usual === null || Math.abs(now - usual) < least) return '';
-  return now >= notable.times * usual ? '↑' : now * notable.times <= usual ? '↓' : '';
 }
 
 /** The rows of a table with a column for each figure: the names, the present values, and the usual ones if any is known. */

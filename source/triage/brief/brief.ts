@@ -1,8 +1,8 @@
 import type {Assessed} from '../../cluster/assess.ts';
 import type {Assessment, Finding, Verdict} from '../../cluster/assessment.ts';
-import {type Fact, isUnusual, standsOut} from '../../cluster/facts/fact.ts';
+import {type Fact, standsOut} from '../../cluster/facts/fact.ts';
 import {clusterFacts} from '../../cluster/facts/facts.ts';
-import {type Figure, workFigures} from '../../cluster/facts/figures.ts';
+import {type Figure, isAllUsual, trendOf, workFigures} from '../../cluster/facts/figures.ts';
 import {current} from '../../cluster/sample.ts';
 import {type LockQueue, lockQueueOf} from '../../cluster/sessions/lock-queue.ts';
 import {duration} from '../../text/duration.ts';
@@ -49,24 +49,24 @@ export function briefOf({snapshot, assessment, now}: Assessed): Brief {
     return quoted !== undefined && [summary, ...cause].some(line => line.includes(quoted));
   };
   const isRepeated = (fact: Fact) =>
+    cause.includes(fact.text) ||
     isQuoted(fact) ||
     (queue !== undefined && fact.node === finding?.node && ['wait', 'transaction', 'statement'].includes(fact.kind)) ||
     (fact.kind === 'commits' && figures.some(({name}) => name === 'commits/s'));
+  const hasMoreErrors = figures.some(each => each.name === 'errors/min' && trendOf(each) === '↑');
+  const shownAnyway = finding !== undefined ? ofApplication : hasMoreErrors ? [...ofCalm, 'errors'] : ofCalm;
   const next =
     countdown === undefined || summary.includes(countdown.text) ? undefined : `Next, automatically: ${countdown.text}`;
   return {
     answer: answerOf(verdict),
     headline: headlineOf(verdict),
-    outlook: isNothingWrong(assessment) ? (facts.some(isUnusual) ? unusualWords : checkedWords) : next,
+    outlook: isNothingWrong(assessment) ? (isAllUsual(facts, figures) ? checkedWords : unusualWords) : next,
     finding,
     cause,
     queue,
     fix: finding === undefined ? [] : fixSteps(finding, alike),
     others: findings.filter(each => each !== finding && !alike.includes(each) && each.severity !== 'info'),
-    facts: facts.filter(
-      fact =>
-        (standsOut(fact) || (finding === undefined ? ofCalm : ofApplication).includes(fact.kind)) && !isRepeated(fact),
-    ),
+    facts: facts.filter(fact => (standsOut(fact) || shownAnyway.includes(fact.kind)) && !isRepeated(fact)),
     figures,
     health: healthOf(assessment),
   };

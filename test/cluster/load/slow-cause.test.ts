@@ -1,6 +1,8 @@
 import {expect, test} from 'vitest';
+import {resetStatements} from '../../../source/bootstrap/files/router/pool-files.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Slowdown, StatementLoad} from '../../../source/cluster/load/node-load.ts';
+import {isFraming} from '../../../source/cluster/load/statement-text.ts';
 import type {Taker} from '../../../source/cluster/readings/takers.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import {withoutClientText} from '../../../source/cluster/secrets/client-text.ts';
@@ -25,6 +27,10 @@ test('a dropped index is the verdict within 20 s, with its statement and its cha
     'shop (orders-api) from 10.0.0.50 runs: update orders set paid = ? where customer = ?',
     'just before, shop ran DROP INDEX: drop index orders_customer',
   ]);
+});
+
+test("a pool's reset of a session is no work of the application", () => {
+  expect(resetStatements.filter(each => each !== 'commit' && !isFraming(each))).toEqual([]);
 });
 
 test('a recording has the same finding, and a message has no statement', () => {
@@ -113,6 +119,10 @@ test.each<[string, Parameters<typeof findingWith>, string | undefined]>([
   ],
 ])('the finding says "%s", and offers only what helps (%#)', (words, facts, offered) => {
   expect(findingWith(...facts)).toEqual([words, offered]);
+});
+
+test('a statement that alone computes 80 times as long is the cause, although no call of it has been counted', () => {
+  expect(findingWith({})[0]).toBe('one statement of shop takes 80 times as long');
 });
 
 test('a VM that is off is no loss of packets, and a server that has stopped is not slow', () => {

@@ -21,7 +21,7 @@ export const poolOpenFiles = 4 * mostRouterClients;
  * Runs after each transaction, so that the next client finds nothing of the session. PgBouncer hands a connection on even if this fails, unless a
  * transaction stays open. So this is not DISCARD ALL, which cannot run in one, and which a client's own `statement_timeout` can cancel.
  */
-const resetStatements = [
+export const resetStatements = [
   'begin',
   'reset all',
   'set session authorization default',
