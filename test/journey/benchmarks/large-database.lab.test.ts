@@ -25,25 +25,36 @@ async function growTo(gigabytes: number, {primary}: Roles): Promise<number> {
   return size();
 }
 
-/** Prints the time of a step, the most memory of the processes that match, and the application's longest wait. */
-async function measure(step: string, pattern: string, work: () => Promise<unknown>): Promise<void> {
+/** The age in seconds and the resident megabytes of each pgaf, except for the console. */
+async function processes(): Promise<readonly {age: number; megabytes: number}[]> {
+  const {stdout} = await run(['ps', '-C', 'pgaf', '-o', 'tty=,etimes=,rss=']);
+  return [...stdout.matchAll(/^\? +(\d+) +(\d+)$/gm)].map(([, age, rss]) => ({
+    age: Number(age),
+    megabytes: Number(rss) / 1024,
+  }));
+}
+
+/** Prints the time of a step, the most memory of its command and of a watcher, and the application's longest wait. */
+async function measure(step: string, work: () => Promise<unknown>): Promise<void> {
   // The disks are sparse files.
   for (const {host} of lab.nodes) await lab.exec(host, ['fstrim', '/var/lib/docker']);
   const since = Date.now();
-  let [seconds, kilobytes] = [0, 0];
+  let seconds = 0;
+  const most = {command: 0, watcher: 0};
   const sample = async () => {
-    const {stdout} = await run(['sh', '-c', 'ps -o rss= -p "$(pgrep -d , -f "$1")"', 'sample', pattern]);
-    kilobytes = Math.max(kilobytes, ...stdout.split('\n').map(Number));
+    for (const {age, megabytes} of await processes()) {
+      const kind = age <= (Date.now() - since) / 1000 + 1 ? 'command' : 'watcher';
+      most[kind] = Math.max(most[kind], Math.round(megabytes));
+    }
     return seconds > 0;
   };
   const timed = work().finally(() => {
     seconds = (Date.now() - since) / 1000;
   });
   await Promise.all([timed, waitUntil(`${step} ends`, 40 * minutes, sample, 2000)]);
+  expect(most.watcher).toBeGreaterThan(0);
   const gap = await longestGap(since);
-  console.log(
-    `${step}: ${seconds.toFixed(0)} s, pgaf ${(kilobytes / 1024).toFixed(0)} MB, a write waited ${gap.seconds} s`,
-  );
+  console.log(`${step}: ${seconds.toFixed(0)} s, MB of ${JSON.stringify(most)}, a write waited ${gap.seconds} s`);
 }
 
 async function play(roles: Roles): Promise<void> {
@@ -54,18 +65,16 @@ async function play(roles: Roles): Promise<void> {
   for (const wanted of [1, largest]) {
     const size = `${(await growTo(wanted, roles)).toFixed(1)} GB`;
     const after = await scheduleBackup();
-    await measure(`${size}, backup on all VMs`, 'node.* serv[e]', async () => {
+    await measure(`${size}, backup on all VMs`, async () => {
       const {startedAt, verifiedAt} = await untilBackedUp(after, 30 * minutes);
       console.log(`${size}, verified after ${(Date.parse(verifiedAt) - Date.parse(startedAt)) / 1000} s`);
     });
-    await measure(`${size}, test restore`, 'js backup tr[y]', () => pgaf('backup try'));
+    await measure(`${size}, test restore`, () => pgaf('backup try'));
     const at = new Date().toISOString();
     await ask(primary, 'delete from customer where id > 10000');
-    await measure(`${size}, undo`, 'js und[o]', () => pgaf(`undo --at ${at} --database orders --table customer --yes`));
+    await measure(`${size}, undo`, () => pgaf(`undo --at ${at} --database orders --table customer --yes`));
     expect(await ask(primary, 'select count(*) from customer')).toBe('50000');
-    await measure(`${size}, reclone`, 'js reclon[e]', () =>
-      whileHastening(primary, pgaf(`reclone ${standby.name} --yes`)),
-    );
+    await measure(`${size}, reclone`, () => whileHastening(primary, pgaf(`reclone ${standby.name} --yes`)));
   }
   await ask(primary, 'drop table ballast');
 }
