@@ -13,7 +13,7 @@ import {
 } from '../snapshots/snapshot.ts';
 
 /** How often a cluster is read again, within this many seconds. */
-async function secondLooks(snapshot: Snapshot, seconds = 15): Promise<number> {
+async function secondLooks(snapshot: Snapshot, seconds = 15, time = now): Promise<number> {
   let looks = 0;
   const collector = {
     snapshot: () => snapshot,
@@ -23,7 +23,7 @@ async function secondLooks(snapshot: Snapshot, seconds = 15): Promise<number> {
       looks += 1;
     },
   };
-  await takeOneLook(collector, seconds * 1000, () => now);
+  await takeOneLook(collector, seconds * 1000, () => time);
   return looks;
 }
 
@@ -31,6 +31,16 @@ const unwell = cluster({hosts: [host(1), hostWithStoppedNode(2), host(3)]});
 
 test('a cluster that does not look healthy is read a second time, and a healthy one is not', async () => {
   expect([await secondLooks(unwell), await secondLooks(cluster({}))]).toEqual([1, 0]);
+});
+
+test('a standby that does not hear its primary gets a second look, for the route to that address', async () => {
+  const silentFor = (receiverSilentSeconds: number) => {
+    const value = postgresReading(2, {receiverHost: '10.0.0.1', receiverSilentSeconds});
+    const standby = healthyHost(2, {postgres: {value, at, source: 'psql'}});
+    return {...healthySnapshot(), hosts: [healthyHost(1), standby, healthyHost(3)]};
+  };
+  expect(assess(silentFor(25), at).verdict.level).toBe('healthy');
+  expect([await secondLooks(silentFor(25), 15, at), await secondLooks(silentFor(5), 15, at)]).toEqual([1, 0]);
 });
 
 test('there is no second look without time for it, or without a host that answers', async () => {
