@@ -20,6 +20,7 @@ const alternatives = new RegExp(String.raw`(?<=^ *|\bin |;; |',' *)${pattern}(?:
 /** The other pipes: the file, the words after the pipe, and why a failure before it does no harm. */
 const judged: readonly (readonly [file: string, after: string, reason: string])[] = [
   ['source/text/checked-pipe.ts', '', 'it fails if either side fails'],
+  ['source/backup/compression.ts', '', 'a dd that is killed reports no size, and the backup then fails'],
   ['source/backup/unpack-function.ts', '$program', 'it refuses a stream that ends early'],
   ['source/backup/unpack-function.ts', '{ tar', 'if head ends early, the second tar finds no archive'],
   ['source/backup/watchers/pipe-backup.ts', '$', 'the reader reports its failure beside the pipe'],
