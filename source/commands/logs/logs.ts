@@ -15,6 +15,7 @@ import {fileInput, streamInput} from '../../logs/saved/saved-log.ts';
 import {logLevels} from '../../logs/severity.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
 import {bad, good, type Problem} from '../../outcome/outcome.ts';
+import {untilAborted} from '../../scheduling/timer.ts';
 import {firstLink, type HostConnection} from '../../ssh/host-connection.ts';
 import {openHost} from '../../ssh/keep-connected.ts';
 import {isLightByEnvironment} from '../../terminal/background.ts';
@@ -90,9 +91,11 @@ export async function logs(
     all.push(dockerLogInput(options), ...(container === host.router?.container ? [] : [postgresLogInput(options)]));
   }
   try {
+    const links = [...hosts.values()].map(({connection}) => firstLink(connection));
+    const patience = untilAborted(Promise.race(links), io.signal).then(() => io.sleep(laterAnswerMs));
     await Promise.all(
-      [...hosts.values()].map(async host => {
-        await Promise.race([firstLink(host.connection), io.sleep(firstAnswerMs)]);
+      [...hosts.values()].map(async (host, index) => {
+        await Promise.race([links[index], patience]);
         host.offsetMs = await clockOffset(host.connection, clock.now);
       }),
     );
@@ -249,13 +252,13 @@ function shownNames(inputs: readonly LogInput[]): ReadonlyMap<LogInput, string> 
   return new Map(inputs.map(input => [input, safeLine(shown(input))]));
 }
 
-/** How long to wait for a host that drops packets. */
-const firstAnswerMs = 3700;
+/** How long to wait for a host that drops packets. It counts from the first host's answer, because all of them are late on a slow line. */
+const laterAnswerMs = 3700;
 
 function awayProblem(connection: HostConnection): {host: string; problem: Problem} | undefined {
   const link = connection.link();
   if (current(link) !== undefined) return undefined;
-  const {problem} = bad('timeout', `no answer within ${firstAnswerMs / 1000} s`);
+  const {problem} = bad('timeout', `no answer within ${laterAnswerMs / 1000} s`);
   return {host: connection.name, problem: problemOf(link) ?? problem};
 }
 

@@ -1,8 +1,10 @@
-import {writeFileSync} from 'node:fs';
+import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
+import {afterAll, beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
+import {parse, stringify} from 'yaml';
 import type {CommandIo} from '../../../source/commands/io/command-io.ts';
 import {logs} from '../../../source/commands/logs/logs.ts';
+import {openSlowLine} from '../../ssh/slow-line.ts';
 import {type ClusterWithFile, openClusterWithFile} from '../cluster-with-file.ts';
 
 type Flags = Parameters<typeof logs>[1];
@@ -58,6 +60,25 @@ describe('pgaf logs', () => {
     );
     const times = entries.map(({at}) => Date.parse(at));
     expect(times).toEqual(times.toSorted((a, b) => a - b));
+  });
+
+  test('waits for hosts that all need seconds to connect', async () => {
+    const file = parse(readFileSync(cluster.config, 'utf8'));
+    const knownHostsFile = join(cluster.folder, 'far_known_hosts');
+    let knownHosts = readFileSync(file.clusters[0].hosts[0].knownHostsFile[0], 'utf8');
+    for (const [index, {ssh}] of cluster.thread.configuration.hosts.entries()) {
+      const {settings, close} = await openSlowLine(ssh, 1000);
+      onTestFinished(close);
+      file.clusters[0].hosts[index].port = settings.port;
+      knownHosts = knownHosts.replaceAll(`]:${ssh.port} `, `]:${settings.port} `);
+      file.clusters[0].hosts[index].knownHostsFile = knownHostsFile;
+    }
+    const config = join(cluster.folder, 'far.yaml');
+    writeFileSync(config, stringify(file));
+    writeFileSync(knownHostsFile, knownHosts);
+    const {status, stderr, entries} = await run(['pg_node1', 'pg_node2'], {config, tail: 1});
+    expect([status, stderr]).toEqual([0, '']);
+    expect(entries.map(({source}) => source)).toEqual(expect.arrayContaining(['pg_node1', 'pg_node2']));
   });
 
   test('has the named containers, the newest lines, and what matches', async () => {
