@@ -13,7 +13,7 @@ describe.skipIf(programs === undefined)('the statements of the start script, on 
   let own: pg.Client;
   let close: () => Promise<void>;
   beforeAll(async () => {
-    ({primary: server, close} = await startPrimary(programs ?? '', login));
+    ({primary: server, close} = await startPrimary(programs ?? '', login, 'wal_keep_size = 64MB'));
     own = await server.client();
   });
   afterAll(async () => {
@@ -23,7 +23,7 @@ describe.skipIf(programs === undefined)('the statements of the start script, on 
 
   async function runFile(name: string, before = ''): Promise<string> {
     const options = ['-XAtq', '-v', 'ON_ERROR_STOP=1', '-h', own.host, '-p', String(server.port), '-U', 'shop'];
-    const running = promisify(execFile)(`${programs}/psql`, options);
+    const running = promisify(execFile)(`${programs}/psql`, [...options, '-v', 'closed=127.0.0.2']);
     running.child.stdin?.end(
       `${before};\n${programText(`gate/repairs/${name}.sql`).replace(/pgautofailover\.(?=node|event)/g, '')}`,
     );
@@ -102,13 +102,16 @@ describe.skipIf(programs === undefined)('the statements of the start script, on 
     const second = save();
     await expect.poll(() => waiting('transactionid')).toBe(1);
 
-    expect(await runFile('close-to-clients')).toBe('2');
+    await runFile('close-to-clients');
+    // The start script then restarts PostgreSQL with a fast shutdown.
+    server = await (await server.stop())();
+    own = await server.client();
     expect([await first, await second]).not.toContain('saved');
     expect(await runFile('reopen-to-clients')).toBe('');
     expect(await save()).toBe('25006');
 
     await startStandby();
-    await expect.poll(() => runFile('reopen-to-clients')).toBe('reopened');
+    await expect.poll(() => runFile('reopen-to-clients')).toBe('reopened|t');
     await expect.poll(save).toBe('saved');
     expect(await value("select count(*)::int from pg_file_settings where name ~ 'isolated|read_only'")).toBe(0);
   });
