@@ -113,7 +113,9 @@ function continued(open: OpenOutage, {countedUntil}: WriteWatch, {assessed, at, 
   const {noWritesSeconds, level, change} = verdict;
   // A standby may report its last commit only after the outage was noticed, so the start can move to a slightly later time.
   const stoppedAt = noWritesSeconds === undefined ? open.from : at - noWritesSeconds * 1000;
-  const moves = open.bound === 'about' && stoppedAt <= (open.certainAt ?? at) && stoppedAt - open.from < watchedMs;
+  const hasCommitted = answers.some(({committedAt = open.from}) => committedAt > open.from);
+  const moves =
+    hasCommitted && open.bound === 'about' && stoppedAt <= (open.certainAt ?? at) && stoppedAt - open.from < watchedMs;
   const from = moves ? Math.max(open.from, stoppedAt) : open.from;
   const certainAt = open.certainAt ?? (verdict.writable === false || level === 'blocked' ? at : undefined);
   const refusals = answers.flatMap(answer => (answer.isYes === false ? [[answer.host, answer.at] as const] : []));
