@@ -104,6 +104,8 @@ export type Finding = {
   group?: number;
   /** The problem stops all or some writes of the application, even if a node accepts writes. */
   stops?: 'all' | 'some';
+  /** For how long it has stopped all writes, if that is known. */
+  stoppedSeconds?: number;
   /** Tells apart the causes of findings with the same code and node. It is compared, and never shown. */
   cause?: string;
   /** The session at the root of the queue for a lock that the finding is about. */

@@ -102,19 +102,6 @@ test.each<[string, string, Seen]>([
   expect(verdict).toMatchObject({level: 'down', writable: false, summary: first?.title});
 });
 
-test.each([
-  ['since the last commit', 24, 24],
-  ['only since the first statement began to wait, if the application was idle before', 9000, 30],
-  ['for no stated time while other writes commit', 1, undefined],
-])('behind a lock, writes have stopped %s', (_case, quietSeconds, expected) => {
-  const {serverTime, currentLsn} = primaryReading();
-  const last = {ended: 0, commits: 0, rollbacks: 0, time: 0, lsn: currentLsn ?? expect.unreachable()};
-  const writing = {since: 0, lastAt: serverTime - quietSeconds * 1000, longestPauseMs: 0};
-  const work = {last, compared: last, shares: [1, 1] as const, writing};
-  const {verdict} = judged({activity: {lockWaits: {count: 17, longestSeconds: 30}}, blocker, reading: {work}});
-  expect([verdict.writable, verdict.noWritesSeconds]).toEqual([false, expected]);
-});
-
 test.each([5, 1])('of %i writes behind an advisory lock, none is ended for the lock timeouts of others', count => {
   const holder = {...blocker, state: 'idle'};
   const {first} = judged({

@@ -74,6 +74,15 @@ const holder = busy({pid: 99, application: 'migrate', wait: 'client'});
 const queue = busy({count: 8, event: 'Lock:advisory', holder});
 const refusal = message('read-only', 'cannot execute INSERT in a read-only transaction', {lastMinute: 300});
 
+test('behind a lock, writes have stopped since most of the queue began to wait', () => {
+  const queued = {event: 'Lock:relation', holder};
+  const busyGroups = [busy({...queued, pid: 8, count: 1, seconds: 900}), busy({...queued, count: 16, seconds: 24})];
+  const lockWaits = {count: 17, longestSeconds: 900};
+  const activity = {oldestTransactionSeconds: 900, baseBackups: 0, lockWaits, busyGroups};
+  const hosts = [host(1, {postgres: sample(primaryReading({activity}))}), host(2), host(3)];
+  expect(assess(cluster({hosts}), now).verdict).toMatchObject({writable: false, noWritesSeconds: 24});
+});
+
 describe('the facts', () => {
   test('a single error and a short wait raise no alarm, and are shown', () => {
     const error = loggedError('division by zero', {count: 1, lastMinute: 1, busySeconds: 1, role: 'shop'});

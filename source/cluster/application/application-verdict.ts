@@ -11,7 +11,8 @@ export function forApplication(verdict: Verdict, findings: readonly Finding[]): 
     verdict.level === 'unknown' && finding?.code === 'server-error' && finding.node === verdict.primary;
   if (finding === undefined || (isExplained && !isOwnError)) return verdict;
   const withFinding = {...verdict, summary: finding.title, sinceSeconds: null};
+  const length = finding.stoppedSeconds === undefined ? {} : {noWritesSeconds: finding.stoppedSeconds};
   return finding.stops === 'all'
-    ? {...withFinding, level: 'down', writable: false, toleratesFailures: 0}
+    ? {...length, ...withFinding, level: 'down', writable: false, toleratesFailures: 0}
     : {...withFinding, level: 'degraded', writable: null};
 }

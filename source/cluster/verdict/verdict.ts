@@ -41,8 +41,6 @@ export function verdictOf(
 }
 
 function withCommits(verdict: Verdict, commits: Commits): Verdict {
-  if (verdict.level === 'down' && verdict.writable === false && commits.stalledSeconds !== undefined)
-    return {noWritesSeconds: commits.stalledSeconds, ...verdict};
   const words = verdict.writable === true ? commitsWords(commits) : undefined;
   return words === undefined ? verdict : {...verdict, commits: words};
 }

@@ -12,8 +12,6 @@ export type Commits = {
   quietSeconds?: number | undefined;
   /** For how many seconds the oldest write that still runs has run, if that is long. */
   runningSeconds?: number | undefined;
-  /** For how many seconds statements have waited while nothing was committed. The time in which the application was only idle does not count. */
-  stalledSeconds?: number | undefined;
   /** Set while commits wait because even the synchronous standby that they need is far behind. A commit that its client gives up still ends. */
   backlog?: {seconds: number; bytes: number} | undefined;
   /** How many of the last transactions that wrote were rolled back: in a row from the newest, and as a fraction. */
@@ -24,21 +22,15 @@ export type Commits = {
 const followingBytes = 1_048_576;
 /** Fewer transactions give no fraction. */
 const fewestOutcomes = 8;
-/** A shorter pause between two commits is no stall. */
-const shortestStallSeconds = 5;
 
 export function commitsOf(evidence: Evidence, {primary, nodes}: Pick<Group, 'primary' | 'nodes'>): Commits {
   const {outcomes = '', slowWrites} = primary === undefined ? {} : servedBy(evidence, primary).clients;
-  const {work, activity, serverTime = 0} = primary?.postgres ?? {};
+  const {work, serverTime = 0} = primary?.postgres ?? {};
   const watched = work?.writing === undefined ? undefined : (serverTime - work.writing.lastAt) / 1000;
   const replayed = nodes.flatMap(node => (primary === undefined ? [] : lastReplayed(node, primary)));
-  const quietSeconds = watched ?? (replayed.length === 0 ? undefined : Math.min(...replayed));
-  const waitedSeconds = Math.max(slowWrites?.longestSeconds ?? 0, activity?.lockWaits?.longestSeconds ?? 0);
-  const stalledSeconds = Math.min(quietSeconds ?? 0, waitedSeconds);
   return {
     perSecond: work?.rates?.commits,
-    quietSeconds,
-    stalledSeconds: stalledSeconds < shortestStallSeconds ? undefined : stalledSeconds,
+    quietSeconds: watched ?? (replayed.length === 0 ? undefined : Math.min(...replayed)),
     runningSeconds: slowWrites?.longestSeconds,
     backlog: primary?.postgres && backlogOf(primary.postgres),
     rolledBack: {

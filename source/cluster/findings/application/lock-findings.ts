@@ -27,12 +27,15 @@ export function lockFindings(served: Served): readonly Found[] {
   const queue = lockQueueOf(node.postgres);
   const cancel = cancelBarrier(node.name, queue);
   const holder = cancel === undefined ? (blocker?.kind === 'session' ? blocker : undefined) : queue?.root;
+  // One statement may have waited long before the others. The last commit would not tell, because autovacuum commits too.
+  const stoppedSeconds = queue?.waiters[0]?.seconds;
+  const harm = {...stopsAll, ...(stoppedSeconds !== undefined && {stoppedSeconds})};
   return [
     {
       code: 'lock-waits',
       node: node.name,
       ...(holder && {cause: `${holder.role} ${holder.application}`, lockHolder: holder.pid}),
-      ...(count >= manyWaits ? stopsAll : writers > 0 ? stopsSome : {severity: 'info'}),
+      ...(count >= manyWaits ? harm : writers > 0 ? stopsSome : {severity: 'info'}),
       title: `${count === 1 ? '1 statement waits' : `${count} statements wait`} for a lock on ${node.name}, the longest for up to ${duration(longestSeconds)}`,
       evidence: [
         ...(blocker === undefined ? [] : [`${node.name} itself: ${blockerWords(blocker)}`]),
