@@ -97,7 +97,9 @@ describe('ssh', () => {
 
   test('a port where nothing listens, beside a host that works: 1', async () => {
     const {lines, exitCode} = await check({...first, port: 2222}, third);
-    expect(lines).toContain(`vm1 (${vm1?.address}:2222) refused the connection: nothing listens on port 2222`);
+    expect(lines).toContain(
+      `vm1 (${vm1?.address}:2222) refused the connection: nothing listens on port 2222, or a firewall rejects it`,
+    );
     expect(
       lines.some(line => /^vm3 {2}psql in pg_node3, port 5432 {2}ok {2}a (standby|primary), timeline \d+$/.test(line)),
     ).toBe(true);
