@@ -14,6 +14,9 @@ const states = (situation: Situation) =>
     ?.nodes.map(node => `${node.reportedState}/${node.assignedState}`)
     .join(' ');
 
+/** For a test that has to act before the monitor gives up a standby. */
+const slow = 3;
+
 describe('settings on the embedded cluster', () => {
   it.each<[string, ActionKind, Request, (situation: Situation) => unknown, unknown, unknown]>([
     [
@@ -83,7 +86,7 @@ describe('settings on the embedded cluster', () => {
   });
 
   it('R04: forced too early the primary is stuck, and its present priority set again frees it', async () => {
-    const {world, operator} = await clusterWithOperator();
+    const {world, operator} = await clusterWithOperator({}, slow);
     world.faults.kill('pg_node2');
     world.faults.kill('pg_node3');
     await operator.sees('no standby streams', now => streaming(now) === 0);
@@ -120,7 +123,7 @@ describe('settings on the embedded cluster', () => {
   });
 
   it('R30: a standby that is cut off goes into maintenance first, then number-sync-standbys 0 frees the writes', async () => {
-    const {world, operator} = await clusterWithOperator();
+    const {world, operator} = await clusterWithOperator({}, slow);
     world.faults.kill('pg_node3');
     world.faults.partition('vm1', 'vm2');
     await operator.sees('no standby streams', now => streaming(now) === 0);
