@@ -152,6 +152,9 @@ describe('a cluster that is written to all the time', () => {
       expect(await lab.monitorQuery('select number_sync_standbys from pgautofailover.formation')).toEqual([
         {number_sync_standbys: 1},
       ]);
+      expect(await lab.monitorQuery('select nodename from pgautofailover.node where candidatepriority = 10')).toEqual([
+        {nodename: 'pg_node3'},
+      ]);
       expect(await pgaf(lab.configFile, 'bootstrap', '--yes')).toMatchObject({
         exitCode: 0,
         stderr: expect.stringContaining('Nothing to do'),

@@ -9,6 +9,7 @@ import {type BootstrapWork, type Inspection, inspectEveryHost} from '../apply/in
 import type {HostCheck} from '../checks/host-check.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
 import {type BootstrapStep, titleOf} from '../plan/step.ts';
+import {withPlannedNodes} from '../survey/read-back.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 export const bootstrapKind: Omit<ActionKind, 'of'> = {
@@ -42,13 +43,14 @@ export function planAction(
 ): PlanAction {
   let left = plan;
   let isPullRefused = false;
+  const configuration = withPlannedNodes(work.configuration, cluster);
 
   const checkAgain = (title: string, then: (found: BootstrapPlan) => ReturnType<NonNullable<Step['work']>>): Step => ({
     host: cluster.monitor.host,
     argv: [],
     title,
     async work(tools) {
-      const found = await inspectEveryHost(work, tools);
+      const found = await inspectEveryHost({...work, configuration}, tools);
       if (!found.ok) return found;
       left = found.value.plan;
       return then(left);

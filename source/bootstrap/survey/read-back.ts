@@ -15,6 +15,7 @@ import {certificatesIn} from '../files/certificates.ts';
 import {home, isFileOf} from '../files/compose-file.ts';
 import {type ComposeService, recordOf, serviceIn} from '../files/compose-services.ts';
 import {shmSizeOn} from '../files/container-memory.ts';
+import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {extensionsInFile, withoutExtensionParameters} from '../files/extensions.ts';
 import {accessIn, isRouterLine, linesIn} from '../files/host-based-access.ts';
 import {routerKey} from '../files/router/cluster-routers.ts';
@@ -82,6 +83,21 @@ export function readBack(
     };
   });
   return {...configuration, bootstrap: {...bootstrap, parameters: withoutExtensionParameters(bootstrap)}, hosts};
+}
+
+/**
+ * Fixes the priority and the quorum of each node to what a plan has found. A node registers with a rebuilt monitor with pg_autoctl's defaults, and a
+ * later survey would read those back as the wanted values.
+ */
+export function withPlannedNodes(configuration: ClusterConfiguration, {nodes}: DesiredCluster): ClusterConfiguration {
+  if (configuration.omits?.includes('bootstrap') !== true) return configuration;
+  const hosts = configuration.hosts.map(host => {
+    const planned = nodes.find(node => node.host === host.name);
+    if (planned === undefined || host.node === undefined) return host;
+    const {candidatePriority, replicationQuorum} = planned;
+    return {...host, node: {...host.node, candidatePriority, replicationQuorum}};
+  });
+  return {...configuration, hosts};
 }
 
 /** The `storage` setting for the volume or folder that a container uses. Empty for the default volume. */
