@@ -22,6 +22,20 @@ export function inContainer(
   return role === 'monitor' ? step : {...step, proof: now => containerProof(situation, now, place)};
 }
 
+/**
+ * A step that runs statements on a node, with the role that pgaf reads it with. The container's environment may name an application's role, and a
+ * standby has no role for its own user if another one has created the primary.
+ */
+export function sqlOnNode(
+  situation: Situation,
+  place: ServerLocation,
+  statements: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+): Step {
+  const psql = psqlArgv({database: 'postgres', port: place.port, statements});
+  return inContainer(situation, place, psql, {PGUSER: latest(place.host.postgres)?.value.user ?? '', ...environment});
+}
+
 /** The user that runs psql and pg_autoctl in a container. The last known value is used while Docker does not answer. */
 export function ownerIn({host, container}: ServerLocation): Container['owner'] {
   return latest(host.containers)?.value.find(each => each.name === container)?.owner;

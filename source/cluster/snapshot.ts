@@ -301,6 +301,8 @@ export type MonitorMessage = {at: number; text: string};
 /** One reading of psql inside a data node's container. */
 export type PostgresReading = {
   inRecovery: boolean;
+  /** The role that pgaf has logged in with. */
+  user?: string;
   /** `default_transaction_read_only` of the whole server. It is on while a promoted standby waits for the old primary to stop. */
   readOnly: boolean;
   timeline: number;

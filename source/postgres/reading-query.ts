@@ -24,6 +24,7 @@ select case when s.source not in ('global', 'database', 'user', 'database user')
 const query = `
 select '${answerMark} ' || $1 || ' ' || json_build_object(
   'in_recovery', r.in_recovery,
+  'user', current_user,
   'read_only', case when not current_setting('default_transaction_read_only')::bool then 'off' else (${readOnlyOfServer}) end,
   'timeline', case when not r.in_recovery then ('x' || substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8))::bit(32)::int
                    else greatest((select received_tli from pg_stat_wal_receiver), (select timeline_id from pg_control_checkpoint())) end,

@@ -19,6 +19,7 @@ function parseReading(row: JsonObject): PostgresReading {
   const receiver = record(row.receiver);
   const receiverSilentSeconds = number(receiver.silent);
   const openedAt = number(row.opened_at);
+  const user = text(row.user);
   const note = parseClusterNote(text(row.note));
   const replication = Array.isArray(row.replication) ? row.replication : [];
   const counters = record(row.transactions);
@@ -26,6 +27,7 @@ function parseReading(row: JsonObject): PostgresReading {
   const slots = Array.isArray(row.slots) ? row.slots : [];
   return {
     inRecovery: row.in_recovery === true,
+    ...(user !== undefined && {user}),
     readOnly: row.read_only === 'on',
     timeline: number(row.timeline) ?? 0,
     systemIdentifier: text(row.system_identifier),

@@ -2,10 +2,9 @@ import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {clusterNoteOf, type PlannedOutage} from '../../cluster/readings/cluster-note.ts';
 import {current} from '../../cluster/sample.ts';
 import {noteStatements} from '../../postgres/note-statements.ts';
-import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {Situation, Step} from '../action.ts';
 import {isReachable, monitorOf, nodeNamed, nodePlaces} from '../checks/cluster-facts.ts';
-import {inContainer} from '../commands.ts';
+import {sqlOnNode} from '../commands.ts';
 import {together} from '../run/together.ts';
 
 /** The outage of a server that has begun, and that pgaf has not ended. */
@@ -49,7 +48,7 @@ function noteSteps(situation: Situation, title: string, outage: PlannedOutage): 
   const isRestarting = answering.length === 0;
   return together(
     (isRestarting ? reached : answering).map(place => ({
-      ...inContainer(situation, place, psqlArgv({database: 'postgres', port: place.port, statements}), {PGUSER: ''}),
+      ...sqlOnNode(situation, place, statements),
       title,
       // A server that forbids ALTER SYSTEM must not prevent the outage. Its alerts then stay on.
       tolerates: isRestarting ? [1, 2, 3] : [1, 3],

@@ -1,11 +1,10 @@
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode} from '../../cluster/snapshot.ts';
-import {psqlArgv} from '../../postgres/psql-command.ts';
 import {announcement} from '../../postgres/router-signals.ts';
 import type {Action, Situation, Step} from '../action.ts';
 import {isInMaintenance, monitorOf, placeOf, type ServerLocation, standbysOf} from '../checks/cluster-facts.ts';
 import {containerProof} from '../checks/container-proof.ts';
-import {inContainer} from '../commands.ts';
+import {sqlOnNode} from '../commands.ts';
 import {withoutSetup} from '../setup/setup-guards.ts';
 
 /** After this many seconds, the action continues without the checkpoint. */
@@ -64,11 +63,8 @@ function psqlStep(
   role: 'primary' | 'standby',
   statements: readonly string[],
 ): Step {
-  const psql = psqlArgv({database: 'postgres', port: place.port, statements});
-  // The container's environment may name an application's role, which may not do this.
-  const step = inContainer(situation, place, psql, {PGUSER: '', PGCONNECT_TIMEOUT: '5'});
   return {
-    ...step,
+    ...sqlOnNode(situation, place, statements, {PGCONNECT_TIMEOUT: '5'}),
     proof: now => containerProof(situation, now, place, role),
     prepares: true,
     deadlineSeconds: checkpointSeconds + 20,

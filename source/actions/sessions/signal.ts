@@ -6,7 +6,6 @@ import {
   type SessionsReading,
   waitsForStandby,
 } from '../../cluster/sessions/session.ts';
-import {psqlArgv} from '../../postgres/psql-command.ts';
 import {terminateScript} from '../../postgres/sessions/process-list.ts';
 import {
   isIdleSince,
@@ -20,7 +19,7 @@ import type {Action, ActionKind, Check, Progress, Request, Situation, Step} from
 import {allOf, containerIsReachable, mayChange} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';
 import {placeOf} from '../checks/cluster-facts.ts';
-import {inContainer} from '../commands.ts';
+import {inContainer, sqlOnNode} from '../commands.ts';
 import {byExitStatus} from '../run/by-exit-status.ts';
 import {meaningForGroup, meaningForOne, sessionChecks} from './signal-words.ts';
 
@@ -224,8 +223,7 @@ function stepOf(
   if (place === undefined) return undefined;
   if (reading.source === 'server') {
     const statement = signalStatement(choice.signal, choice.condition(reading, first));
-    const psql = psqlArgv({database: 'postgres', port: place.port, statements: [statement]});
-    return {...inContainer(situation, place, psql, {PGUSER: ''}), statement};
+    return {...sqlOnNode(situation, place, [statement]), statement};
   }
   const [pids, newest] = choice.isGroup ? ['[0-9]*', reading.readAt] : [String(first.pid), first.began];
   const client = ` ${first.role} ${first.database} ${first.address}`;
