@@ -7,7 +7,7 @@ import type {PostgresView} from '../model/world.ts';
 export function nodeReading(view: PostgresView): Record<string, unknown> {
   return {
     in_recovery: view.inRecovery,
-    user: 'docker',
+    user: view.user,
     read_only: view.readOnly ? 'on' : 'off',
     timeline: view.timeline,
     system_identifier: view.systemIdentifier ?? null,

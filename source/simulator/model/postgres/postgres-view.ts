@@ -32,6 +32,7 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
   const replicationSlots = slotsOf(simulation, node);
   return {
     inRecovery: postgres.standby,
+    user: 'docker',
     readOnly: postgres.readOnly,
     timeline: postgres.branch.timeline,
     systemIdentifier: postgres.systemIdentifier,
