@@ -86,6 +86,8 @@ async function confirmed(robot: Robot, {remedy}: ShownFinding, start: () => Prom
   // The dialog of a signal opens only after the sessions have been read again.
   if (/:(terminate|cancel) /.test(remedy)) await robot.waitFor(/^ (Termination of|Cancel in) |Your score/m);
   await robot.idle();
+  // On a busy machine, the console can be silent for a while before it has read the key.
+  if (isFirstScreen(robot.screen())) await seconds(robot, 2);
   // No dialog opened, because the action is no longer needed.
   if (isOver(robot.screen())) return;
   await readDialog(robot);
