@@ -32,7 +32,7 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
   const replicationSlots = slotsOf(simulation, node);
   return {
     inRecovery: postgres.standby,
-    user: 'docker',
+    user: 'postgres',
     readOnly: postgres.readOnly,
     timeline: postgres.branch.timeline,
     systemIdentifier: postgres.systemIdentifier,
