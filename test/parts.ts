@@ -20,7 +20,7 @@ export const parts: readonly Part[] = [
   {
     command: 'test:all',
     name: 'upgrades',
-    minutes: 33,
+    minutes: 26,
     files: [
       'monitor/monitor.lab',
       'upgrade/proof.lab',
@@ -34,7 +34,7 @@ export const parts: readonly Part[] = [
   {
     command: 'test:all',
     name: 'operations',
-    minutes: 26,
+    minutes: 11,
     files: [
       'commands/status/status.lab',
       'commands/{config/config-check,status/problems}.lab',
@@ -45,14 +45,14 @@ export const parts: readonly Part[] = [
       'actions/sessions/sessions.lab',
     ],
   },
-  {command: 'test:all', name: 'routers-s3', minutes: 32, files: ['router/router.lab', 'backup/s3-15.lab']},
+  {command: 'test:all', name: 'routers-s3', minutes: 12, files: ['router/router.lab', 'backup/s3-15.lab']},
   {
     command: 'test:all',
     name: 'layouts',
-    minutes: 34,
+    minutes: 13,
     files: ['lab/two.lab', 'bootstrap/rebuild.lab', 'recovery/move-monitor.lab'],
   },
-  {command: 'test:all', name: 'foreign', minutes: 26, files: ['lab/foreign.lab', 'contract/contract.lab']},
+  {command: 'test:all', name: 'foreign', minutes: 13, files: ['lab/foreign.lab', 'contract/contract.lab']},
   {command: 'test:soak', name: 'emergencies', minutes: 50, files: ['journey/emergencies/*.lab']},
   {command: 'test:soak', name: 'disasters', minutes: 35, files: ['journey/disasters/*.lab']},
   {command: 'test:soak', name: 'new-episodes', minutes: 68, files: ['soak/one-hour.lab']},
