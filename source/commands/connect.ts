@@ -1,4 +1,4 @@
-import {newestAnywhere} from '../backup/work/every-backup.ts';
+import {newestAnywhere} from '../backup/tasks/every-backup.ts';
 import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
 import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
 import {latest} from '../cluster/sample.ts';

@@ -1,9 +1,9 @@
 import type {Attempt, ScheduleWork} from '../backup/schedule/run-schedule.ts';
 import type {Scheduled} from '../backup/stored-backup.ts';
+import {archiveTrialFolder, readArchive, runArchiveTrial, storeInArchive} from '../backup/tasks/archive-work.ts';
+import {trialLine} from '../backup/tasks/backup-text.ts';
+import {type BackupWork, recordTrial} from '../backup/tasks/backup-work.ts';
 import {readTrial} from '../backup/test-restore.ts';
-import {archiveTrialFolder, readArchive, runArchiveTrial, storeInArchive} from '../backup/work/archive-work.ts';
-import {trialLine} from '../backup/work/backup-text.ts';
-import {type BackupWork, recordTrial} from '../backup/work/backup-work.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 

@@ -3,7 +3,7 @@ import {readStanzas, type Stanza} from '../backup/archive/stanza.ts';
 import {majorOf} from '../backup/kept-version.ts';
 import {isEmpty, type Listed} from '../backup/list-backups.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
-import {everyBackup} from '../backup/work/every-backup.ts';
+import {everyBackup} from '../backup/tasks/every-backup.ts';
 import type {ServingNode} from '../exec/node-session.ts';
 import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';

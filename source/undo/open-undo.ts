@@ -1,5 +1,5 @@
 import type {StepTools} from '../actions/action.ts';
-import {folderOf} from '../backup/work/newest-backup.ts';
+import {folderOf} from '../backup/tasks/newest-backup.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {interrupted} from '../exec/program.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {backupLines} from '../../source/backup/work/backup-text.ts';
+import {backupLines} from '../../source/backup/tasks/backup-text.ts';
 import {description, failedTrial, passedTrial} from './description.ts';
 
 test('the list of backups says how old and how large each is, and whether it was verified', () => {

@@ -16,7 +16,7 @@ import {backupName, backupsFolder} from '../../source/backup/backups-folder.ts';
 import {findBackup} from '../../source/backup/find-backup.ts';
 import {listBackups, newestBackup} from '../../source/backup/list-backups.ts';
 import {beginPartial, removeLeftovers, roomFor} from '../../source/backup/partial-backup.ts';
-import {newestKnown} from '../../source/backup/work/newest-backup.ts';
+import {newestKnown} from '../../source/backup/tasks/newest-backup.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {listCommand} from '../../source/commands/backup/backup.ts';
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';

@@ -1,7 +1,7 @@
 import type {Action, ActionOutcome, Parts, StepTools} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {nothingChanged, resumes} from '../../actions/run/why-ended.ts';
-import {closingBackup, watchersBackup} from '../../backup/work/backup-action.ts';
+import {closingBackup, watchersBackup} from '../../backup/tasks/backup-action.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import type {Ask} from '../../ssh/ask.ts';

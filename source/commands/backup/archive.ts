@@ -1,14 +1,14 @@
 import {type Window, windowText} from '../../backup/archive/stanza.ts';
-import {readTrial} from '../../backup/test-restore.ts';
 import {
   archiveTrialFolder,
   listArchive,
   readArchive,
   runArchiveTrial,
   storeInArchive,
-} from '../../backup/work/archive-work.ts';
-import {type ListedArchive, trialCell, trialLine} from '../../backup/work/backup-text.ts';
-import {recordTrial, whileConnected} from '../../backup/work/backup-work.ts';
+} from '../../backup/tasks/archive-work.ts';
+import {type ListedArchive, trialCell, trialLine} from '../../backup/tasks/backup-text.ts';
+import {recordTrial, whileConnected} from '../../backup/tasks/backup-work.ts';
+import {readTrial} from '../../backup/test-restore.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {jsonText} from '../../text/json.ts';

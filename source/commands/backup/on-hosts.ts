@@ -1,7 +1,7 @@
 import {openAction} from '../../actions/run/action-run.ts';
 import {thisOperator} from '../../audit/operator.ts';
-import {backupAction, rateOf} from '../../backup/work/backup-action.ts';
-import {type BackupWork, whileConnected} from '../../backup/work/backup-work.ts';
+import {backupAction, rateOf} from '../../backup/tasks/backup-action.ts';
+import {type BackupWork, whileConnected} from '../../backup/tasks/backup-work.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {bad, errorText, good} from '../../outcome/outcome.ts';

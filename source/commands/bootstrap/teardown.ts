@@ -1,6 +1,6 @@
 import type {Action} from '../../actions/action.ts';
 import {confirmationOf, openAction, refusalReason, refusedRun} from '../../actions/run/action-run.ts';
-import {newestAnywhere} from '../../backup/work/every-backup.ts';
+import {newestAnywhere} from '../../backup/tasks/every-backup.ts';
 import {type Copies, leftLines, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {type Remains, remainsOn} from '../../bootstrap/survey/host/remains.ts';

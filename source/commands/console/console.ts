@@ -128,7 +128,7 @@ export async function openConsole(
     copy: text => terminal.screen.copy(text),
     // Look for local backups only for a real cluster, because a simulated one needs none.
     ...(options.time === undefined
-      ? {lastBackup: async doubt => (await import('../../backup/work/newest-backup.ts')).newestKnown(cluster, doubt)}
+      ? {lastBackup: async doubt => (await import('../../backup/tasks/newest-backup.ts')).newestKnown(cluster, doubt)}
       : {time: options.time}),
     ...(options.alerting === undefined ? {} : {alerting: options.alerting}),
     ...(options.savedLogs === undefined ? {} : {savedLogs: options.savedLogs}),

@@ -64,7 +64,7 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
           return bad('configuration', `the console cannot do that: type pgaf backup ${words[0]} in a shell`);
         const read = readWords(['backup', ...words], commands.backup, commands.backup.options);
         if (!read.ok) return read;
-        const {backupInConsole} = await import('../../backup/work/backup-action.ts');
+        const {backupInConsole} = await import('../../backup/tasks/backup-action.ts');
         return backupInConsole(cluster, {directory: read.value.operands[0], rate: read.value.flags.rate}, ask);
       },
     },

@@ -1,4 +1,4 @@
-import {newestKnown} from '../../backup/work/newest-backup.ts';
+import {newestKnown} from '../../backup/tasks/newest-backup.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {stateFolder} from '../../config/own-files.ts';
 import type {Companion, ServiceEnvironment} from '../../serve/service.ts';

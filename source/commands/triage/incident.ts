@@ -1,4 +1,4 @@
-import {withFormerBackup} from '../../backup/work/newest-backup.ts';
+import {withFormerBackup} from '../../backup/tasks/newest-backup.ts';
 import {assess} from '../../cluster/assess.ts';
 import type {Assessment} from '../../cluster/assessment.ts';
 import {current} from '../../cluster/sample.ts';

@@ -1,6 +1,6 @@
 import type {ActionOutcome, Parts, Step} from '../../actions/action.ts';
 import {monitorOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
-import {closingBackup} from '../../backup/work/backup-action.ts';
+import {closingBackup} from '../../backup/tasks/backup-action.ts';
 import {imageOfRouter} from '../../bootstrap/files/router/cluster-routers.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
 import {fewNames} from '../../text/words.ts';
