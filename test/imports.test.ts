@@ -18,7 +18,7 @@ test.each([
   ['billing/invoice.ts', ''],
   ['commands/main.ts', "await import(\n  '../billing/invoice.ts'\n);"],
   ['screens/undo/list.tsx', "import type {\n  Loss,\n} from '../../undo/loss.ts';"],
-  ['backup/work/newest.ts', "export {text} from '../../connect/last-backup.ts';"],
+  ['backup/tasks/newest.ts', "export {text} from '../../connect/last-backup.ts';"],
   ['bootstrap/survey/host/host.ts', "import '../../plan/plan.ts';"],
   ['cluster/assess.ts', "import {readFileSync} from 'node:fs';"],
   ['console/store.ts', "import {Box} from 'ink';"],

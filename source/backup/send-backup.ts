@@ -52,6 +52,19 @@ export async function sendBackup(backup: SentBackup, receiver: Receiver, options
   return needsGzip ? sendFromHere(backup, receiver, options, 'as gzip') : sent;
 }
 
+/** Runs a receiver that reads the backup itself. */
+export async function runReceiver({host, argv, afterLoss}: Receiver, signal: AbortSignal): Promise<Sent> {
+  const opened = await host.session(argv, {deadlineMs: startDeadlineMs, signal, afterLoss});
+  if (!opened.ok) return opened;
+  const session = opened.value;
+  session.stdout.resume();
+  session.stdin.end();
+  const words = lastWords(session.stderr);
+  const {exitCode, problem} = await session.ended;
+  if (signal.aborted) return bad('cancelled', 'it was interrupted');
+  return problem === undefined ? good({exitCode, stderr: words()}) : {ok: false, problem};
+}
+
 async function pipeOnHost(
   backup: Parameters<typeof pipeArgv>[0],
   {host, argv, afterLoss}: Receiver,

@@ -1,24 +1,20 @@
-import {join} from 'node:path';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {segmentName} from '../cluster/wal-files.ts';
 import type {ServingNode} from '../exec/node-session.ts';
-import {connectedArgv, lastWords, type NodePlace, nodePlaceOf, openMarked} from '../exec/node-session.ts';
+import {connectedArgv, type NodePlace, nodePlaceOf} from '../exec/node-session.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {LineSplitter} from '../ssh/line-splitter.ts';
-import {checkedPipe} from '../text/checked-pipe.ts';
-import {lastComplaint} from '../text/last-complaint.ts';
 import {type BackupTotal, backupTotal} from './backup-total.ts';
 import type {BackupSource} from './choose-source.ts';
-import {type Compression, compressionOn, filterReport} from './compression.ts';
+import {type Compression, compressionOn} from './compression.ts';
+import {copyDirectly, copyThroughPgaf} from './copy-file.ts';
 import {type BackupDescription, bytesOf, filesOfFormat, type StoredFile} from './description.ts';
 import {type HeldWal, holdWal, type ServerFacts} from './held-wal.ts';
 import type {Copied} from './sound-source.ts';
-import type {StoredBackup} from './stored-backup.ts';
 import {type WalRange, walRangeIn} from './wal-range.ts';
-import {pipeWriter} from './watchers/pipe-backup.ts';
-import {streamWriter} from './write-stream.ts';
+import type {OwnWatcher} from './watchers/direct-copy.ts';
 
 type BackupAdapters = {
   host(name: string): HostConnection | undefined;
@@ -36,12 +32,13 @@ export type BackupOrder = {
   /** The empty folder into which the backup is written. */
   folder: string;
   /** Set if this process is a watcher. */
-  watcher?: StoredBackup['watcher'];
+  watcher?: OwnWatcher | undefined;
   /** The rate limit, in the notation of `pg_basebackup --max-rate`. */
   rate: string | undefined;
   /** Checks the facts about the server before anything is copied. A problem aborts the backup. */
   check(facts: ServerFacts): Promise<Outcome<void>>;
   progress(bytes: number, totalBytes: number): void;
+  note(line: string): void;
 };
 
 type CopyOrder = BackupOrder & {compression: Compression};
@@ -120,7 +117,7 @@ async function copyBase(
   total: BackupTotal,
   {mark, signal}: BackupAdapters,
 ): Promise<Copied<{file: StoredFile; range: WalRange}>> {
-  const {rate, progress, compression} = order;
+  const {rate, progress, compression, folder, watcher, note} = order;
   // An immediate checkpoint costs a standby only some writes. On a primary the checkpoint is spread out like its regular ones.
   const checkpoint = place.node.role === 'standby' ? 'fast' : 'spread';
   const argv = [
@@ -141,15 +138,22 @@ async function copyBase(
     lines.push(chunk);
     progress(total.copiedBytes(), total.bytes());
   };
-  const program = {name: 'pg_basebackup', argv: ['sh', '-c', checkedPipe('"$@"', compression.filter), 'sh', ...argv]};
-  const copied = await copy(
-    place,
-    program,
-    order,
-    filesOfFormat[compression.format][0],
-    {mark: `base${mark}`, signal},
+  const file = filesOfFormat[compression.format][0];
+  const copy = {
+    program: 'pg_basebackup',
+    argv,
+    filter: compression.filter,
+    folder,
+    file,
+    mark: `base${mark}`,
+    signal,
     hear,
-  );
+  };
+  const direct = watcher?.host === place.host.name ? await copyDirectly(place, watcher, copy) : undefined;
+  // Somebody may have closed the loopback in pg_hba.conf. The node's socket needs no password.
+  const isUnstarted = direct?.ok === false && positions === '' && !signal.aborted;
+  if (isUnstarted) note(`The backup goes through pgaf, which takes more CPU time, because ${direct.problem.message}`);
+  const copied = direct === undefined || isUnstarted ? await copyThroughPgaf(place, copy) : direct;
   // The server may write its warning in another language, or not at all.
   if (!copied.ok && copied.problem.detail?.includes('checksum error occurred') === true)
     return {...copied, damage: page ?? 'pg_basebackup has read a page with a wrong checksum'};
@@ -161,10 +165,10 @@ async function copyBase(
 }
 
 /** Exit status 1 of tar is accepted: it means that a file changed while it was read, as the newest WAL file does. */
-const walScript = ({filter}: Compression): string =>
+const walScript =
   'cd "$PGDATA/pg_wal" && set -- $(ls | awk -v from="$1" -v to="$2" \'/\\.history$/ || ' +
   "(length($0) == 24 && substr($0, 9) >= from && substr($0, 9) <= to)') && " +
-  checkedPipe('{ tar -cf - "$@" || [ $? = 1 ]; }', filter);
+  '{ tar -cf - "$@" || [ $? = 1 ]; }';
 
 /**
  * Copies the WAL from the end of the base backup to the last commit. The base backup contains the earlier files. It may end exactly at the end of a
@@ -172,43 +176,13 @@ const walScript = ({filter}: Compression): string =>
  */
 function copyWal(
   place: NodePlace,
-  order: CopyOrder,
+  {folder, compression: {filter, format}}: CopyOrder,
   segments: readonly string[],
   {mark, signal}: BackupAdapters,
 ): Promise<Outcome<StoredFile>> {
-  const program = {name: 'tar', argv: ['sh', '-c', walScript(order.compression), 'wal', ...segments]};
-  return copy(place, program, order, filesOfFormat[order.compression.format][1], {mark: `tail${mark}`, signal});
-}
-
-async function copy(
-  place: NodePlace,
-  {name, argv}: {name: string; argv: readonly string[]},
-  {folder, watcher}: BackupOrder,
-  file: StoredFile['name'],
-  {mark, signal}: Pick<BackupAdapters, 'mark' | 'signal'>,
-  hear: (stderr: Buffer) => void = () => undefined,
-): Promise<Outcome<StoredFile>> {
-  const path = join(folder, file);
-  const writer = watcher?.host === place.host.name ? pipeWriter(watcher.prefix, path) : streamWriter(path);
-  const opened = await openMarked(place, writer.argv(connectedArgv(place, argv, mark)), mark, signal);
-  if (!opened.ok) return opened;
-  const session = opened.value;
-  const words = lastWords(session.stderr);
-  session.stderr.on('data', hear);
-  const written = await writer.receive(session.stdout);
-  if (!written.ok) session.close();
-  const {exitCode, problem} = await session.ended;
-  if (signal.aborted) return bad('cancelled', 'the backup was interrupted');
-  if (!written.ok) return written;
-  if (problem !== undefined) return {ok: false, problem};
-  const {unpackedBytes, rest} = filterReport(words());
-  if (exitCode === 0 && written.value !== undefined && unpackedBytes !== undefined)
-    return good({name: file, ...written.value, unpackedBytes});
-  const reason = exitCode === 0 ? 'the size of its output is not known' : lastComplaint(rest);
-  return bad('command-failed', `${name} in ${place.node.container} on ${place.host.name} failed: ${reason}`, {
-    remedy: 'run `pgaf backup` again; `pgaf status` shows whether the node is healthy',
-    detail: rest,
-  });
+  const argv = ['sh', '-c', walScript, 'wal', ...segments];
+  const file = filesOfFormat[format][1];
+  return copyThroughPgaf(place, {program: 'tar', argv, filter, folder, file, mark: `tail${mark}`, signal});
 }
 
 type EndOfCommits = {lsn: Lsn; askedAt: Date | undefined};

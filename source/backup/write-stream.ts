@@ -6,18 +6,8 @@ import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
 export type WrittenFile = {bytes: number; sha256: string};
 
-/** Stores what a command prints, in a new file that only its owner may read. `receive` gets the standard output of `argv`. */
-export type FileWriter = {
-  argv(command: readonly string[]): readonly string[];
-  receive(stdout: Readable): Promise<Outcome<WrittenFile | undefined>>;
-};
-
-/** For a file on this machine. */
-export function streamWriter(path: string): FileWriter {
-  return {argv: command => command, receive: stdout => writeStream(stdout, path)};
-}
-
-async function writeStream(source: Readable, path: string): Promise<Outcome<WrittenFile>> {
+/** Stores a stream in a new file of this machine that only its owner may read. */
+export async function writeStream(source: Readable, path: string): Promise<Outcome<WrittenFile>> {
   const hash = createHash('sha256');
   let bytes = 0;
   try {

@@ -52,16 +52,12 @@ export function connectedArgv(
   return dockerExec(docker, node.container, ['sh', '-c', connectScript, 'sh', ...argv], {
     interactive: true,
     owner,
-    environment: {
-      ...(mark === '' ? {} : {[markVariable]: mark}),
-      PGUSER: '',
-      PGPORT: String(node.port),
-      PGDATABASE: 'postgres',
-      PGAPPNAME: 'pgaf backup',
-      PGCONNECT_TIMEOUT: '5',
-      LC_ALL: 'C',
-    },
+    environment: {...(mark === '' ? {} : {[markVariable]: mark}), PGUSER: '', ...clientEnvironment(node)},
   });
+}
+
+export function clientEnvironment({port}: Pick<ServingNode, 'port'>): Readonly<Record<string, string>> {
+  return {PGPORT: String(port), PGDATABASE: 'postgres', PGAPPNAME: 'pgaf backup', PGCONNECT_TIMEOUT: '5', LC_ALL: 'C'};
 }
 
 /** Starts a PostgreSQL client in a node's container. No process remains in the container if the connection is lost or pgaf ends. */

@@ -13,6 +13,24 @@ const shortDeadlineMs = 30_000;
 /** A shell condition: less than a twentieth of the container's disk is free. */
 export const isDiskLow = `df -Pk /tmp | awk 'NR == 2 && $4 * 20 < $3 + $4 { print "low" }' | grep -q low`;
 
+type ContainerPlace = {host: HostConnection; docker: readonly string[]; container: string};
+
+async function askDocker(
+  {host, docker, container}: ContainerPlace,
+  argv: readonly string[],
+  signal: AbortSignal,
+): Promise<Outcome<string>> {
+  const ran = await host.run([...docker, ...argv], {deadlineMs: shortDeadlineMs, signal});
+  if (!ran.ok) return ran;
+  const {exitCode, stdout, stderr} = ran.value;
+  if (exitCode === 0) return good(stdout.trim());
+  return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
+}
+
+export function imageOf(place: ContainerPlace, signal: AbortSignal): Promise<Outcome<string>> {
+  return askDocker(place, ['inspect', '--format', '{{.Image}}', place.container], signal);
+}
+
 /** Returns the given image or that of a node's container, if the node's host has room for a copy of `bytes`. */
 export async function imageWithRoom(
   host: HostConnection,
@@ -21,16 +39,14 @@ export async function imageWithRoom(
   {bytes, image: other}: {bytes: number; image?: string | undefined},
   signal: AbortSignal,
 ): Promise<Outcome<string>> {
-  const run = async (argv: readonly string[]): Promise<Outcome<string>> => {
-    const ran = await host.run([...docker, ...argv], {deadlineMs: shortDeadlineMs, signal});
-    if (!ran.ok) return ran;
-    const {exitCode, stdout, stderr} = ran.value;
-    if (exitCode === 0) return good(stdout.trim());
-    return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
-  };
-  const image = other === undefined ? await run(['inspect', '--format', '{{.Image}}', container]) : good(other);
+  const place = {host, docker, container};
+  const image = other === undefined ? await imageOf(place, signal) : good(other);
   if (!image.ok) return image;
-  const disk = await run(dockerRun([], image.value, ['df', '-Pk', '/tmp'], {options: ['--volume', '/tmp']}));
+  const disk = await askDocker(
+    place,
+    dockerRun([], image.value, ['df', '-Pk', '/tmp'], {options: ['--volume', '/tmp']}),
+    signal,
+  );
   if (!disk.ok) return disk;
   const [, , used = 0, free = 0] = (disk.value.split('\n').at(-1) ?? '').split(/\s+/).map(word => Number(word) * 1024);
   const spare = (used + free) * freeParts.temporary;

@@ -5,7 +5,14 @@ import {processRuns} from '../backup/partial-backup.ts';
 import {deleteOld} from '../backup/schedule/delete-old.ts';
 import {type Attempt, runSchedule, type ScheduleWork} from '../backup/schedule/run-schedule.ts';
 import {outcomeLines, trialLine} from '../backup/tasks/backup-text.ts';
-import {type BackupWork, recordTrial, runTrial, storeBackup, whileConnected} from '../backup/tasks/backup-work.ts';
+import {
+  type BackupWork,
+  recordTrial,
+  runTrial,
+  storeBackup,
+  whileConnected,
+  withOwnConnections,
+} from '../backup/tasks/backup-work.ts';
 import {folderOf} from '../backup/tasks/newest-backup.ts';
 import {nextBytes} from '../backup/watchers/leave-room.ts';
 import {assess} from '../cluster/assess.ts';
@@ -32,7 +39,7 @@ const sleep: ScheduleWork['sleep'] = (milliseconds, until) =>
  * it only begins no further work.
  */
 export function scheduleBackups(
-  {configuration: cluster, alarm, log, present}: Pick<ServedCluster, 'configuration' | 'alarm' | 'log' | 'present'>,
+  {configuration: cluster, alarm, log, present, lend}: Omit<ServedCluster, 'correct' | 'outages'>,
   watcher?: SharedBackups,
 ): {close(): Promise<void>} | undefined {
   // Without backups, an archive would keep its WAL for ever.
@@ -61,15 +68,21 @@ export function scheduleBackups(
       () => present()?.assessment.verdict,
       milliseconds => sleep(milliseconds, signal),
     );
-    const connected = (until: AbortSignal) =>
-      whileConnected(cluster, {ask: askNobody, signal: until}, async (collector): Promise<Attempt<T>> => {
+    const connected = (until: AbortSignal) => {
+      const work = async (collector: BackupWork['collector']): Promise<Attempt<T>> => {
         const verdict = () => assess(collector.snapshot(), Date.now()).verdict;
         const {primary} = verdict();
         const ended = await run({...common, collector, signal: until});
         return ended.ok
           ? ended
           : {...ended, isChanging: verdict().level === 'changing' || verdict().primary !== primary};
-      }).catch(error => bad('internal', errorText(error)));
+      };
+      // Reading the cluster afresh takes seconds of CPU time. It also waits longer for a slow standby, which matters only in trouble.
+      const ended =
+        lend(readings => withOwnConnections(cluster, readings, work)) ??
+        whileConnected(cluster, {ask: askNobody, signal: until}, work);
+      return ended.catch(error => bad('internal', errorText(error)));
+    };
     return watcher === undefined || signal.aborted ? connected(signal) : watcher.take(connected);
   }
 

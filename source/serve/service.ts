@@ -21,6 +21,7 @@ export type ServedCluster = {
   present(): Assessed | undefined;
   /** Notifies the receivers of a problem outside the verdict, such as a failed backup. `undefined` means that the topic's problem is over. */
   alarm(topic: string, problem: Problem | undefined): void;
+  lend: ClusterWatch['lend'];
   correct: Alerter['correct'];
   outages: Alerter['outages'];
   /** Prints a line about this cluster to the log of the service. */
@@ -177,6 +178,7 @@ function serveCluster(
   const served: ServedCluster = {
     configuration,
     present: () => present,
+    lend: watch.lend,
     alarm: alerter.alarm,
     correct: alerter.correct,
     outages: alerter.outages,

@@ -7,7 +7,7 @@ import {roundSeconds} from '../scheduling/poll-schedule.ts';
 import {createThrottle} from '../scheduling/throttle.ts';
 import {snapshotOfMonitor} from '../watch/cluster-summary.ts';
 import {collect} from '../watch/collect.ts';
-import type {Collector, CollectorEnvironment} from '../watch/collector.ts';
+import type {Collector, CollectorEnvironment, Readings} from '../watch/collector.ts';
 import {answerMs} from '../watch/settled.ts';
 import {stageOf} from './alerts/conditions.ts';
 
@@ -25,6 +25,8 @@ export type WatchEnvironment = Omit<
 export type ClusterWatch = {
   /** The service calls this once a second, with a number that counts up. With `mayRest`, a cluster that is well is polled less often. */
   tick(second: number, mayRest: boolean): void;
+  /** Runs a task with the readings of this watch, which go on until it has ended, even after `close`. Undefined unless the cluster is well. */
+  lend<T>(task: (readings: Readings) => Promise<T>): Promise<T> | undefined;
   close(): Promise<void>;
 };
 
@@ -51,6 +53,7 @@ export function watchCluster(
   /** The second in which the current polling round began. Undefined while the cluster is not idle. */
   let round: number | undefined;
   let closed = false;
+  let tasks = 0;
 
   const assessing = createThrottle(
     () => {
@@ -98,6 +101,10 @@ export function watchCluster(
     assessing.request();
   }
 
+  async function closeIfUnused(): Promise<void> {
+    if (closed && tasks === 0) await collector?.close();
+  }
+
   void begin();
   return {
     tick(second, mayRest) {
@@ -107,11 +114,21 @@ export function watchCluster(
       else if (phase === 0) round = second;
       if (round === undefined || phase === roundSeconds - 1) assessing.request();
     },
+    lend(task) {
+      if (collector === undefined || snapshotOf === undefined || !isWell || closed) return undefined;
+      tasks += 1;
+      return task(collector).finally(() => {
+        tasks -= 1;
+        return closeIfUnused();
+      });
+    },
     async close() {
       closed = true;
       clearTimeout(timer);
       assessing.stop();
-      await collector?.close();
+      // No tick begins another round.
+      wake();
+      await closeIfUnused();
     },
   };
 }

@@ -65,6 +65,9 @@ export type Collector = {
   close(): Promise<void>;
 };
 
+/** What a task needs to follow the cluster. */
+export type Readings = Pick<Collector, 'snapshot' | 'subscribe'>;
+
 export type CollectorEnvironment = AdapterClock & {
   ask: Ask;
   readOnly: boolean;

@@ -1,6 +1,6 @@
 import {spawnSync} from 'node:child_process';
 import {createHash} from 'node:crypto';
-import {mkdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {PassThrough, Readable} from 'node:stream';
 import {buffer} from 'node:stream/consumers';
@@ -8,7 +8,7 @@ import {gzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
 import {filesOfFormat} from '../../source/backup/description.ts';
 import {sendBackup} from '../../source/backup/send-backup.ts';
-import {bytesRead, pipeWriter} from '../../source/backup/watchers/pipe-backup.ts';
+import {bytesRead} from '../../source/backup/watchers/pipe-backup.ts';
 import {watcherBackups} from '../../source/docker/watcher/watcher-volume.ts';
 import {good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
@@ -83,18 +83,4 @@ test('a file that cannot be read fails, and says nothing about the other copies'
     ok: false,
     problem: {kind: 'internal', message: expect.stringContaining('one on vm2 cannot be read')},
   });
-});
-
-test.each([
-  ['printf data', 0],
-  ['printf data; exit 3', 1],
-])('the output of `%s` goes into a private file on the same host, and the status is %i', async (script, status) => {
-  const path = join(temporaryFolder(), "it's a file");
-  const writer = pipeWriter(['env'], path);
-  const [program = '', ...words] = writer.argv(['sh', '-c', script]);
-  const ran = spawnSync(program, words);
-  const sha256 = createHash('sha256').update('data').digest('hex');
-  expect(await writer.receive(Readable.from([ran.stdout]))).toEqual(good({bytes: 4, sha256}));
-  expect([ran.status, readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual([status, 'data', 0o600]);
-  expect(spawnSync(program, words).status, 'an existing file stays').not.toBe(0);
 });

@@ -24,6 +24,7 @@ const node = (id: number, role: ServingNode['role']): ServingNode => ({
   ...{node: `pg_node${id}`, host: `vm${id}`, container: `pg_node${id}`, port: 5432, role},
 });
 const [primary, standby] = [node(1, 'primary'), node(2, 'standby')];
+const watcherOn = (host: string) => ({host, prefix: ['env'], volume: 'watcher', user: 1000});
 const facts = {
   systemIdentifier: '7000000000000000001',
   version: '15.18',
@@ -76,6 +77,7 @@ function stage(answer: typeof healthyAnswer = healthyAnswer) {
     source: {from: standby, primary, others: []},
     check: async () => good(undefined),
     progress: () => undefined,
+    note: () => undefined,
   };
   const commandsOn = (host: string) => hosts.get(host)?.commands ?? [];
   const openSessions = () => [...hosts.values()].reduce((sum, host) => sum + host.open(), 0);
@@ -134,17 +136,35 @@ describe('taking a backup', () => {
   });
 
   test.each([
-    ['vm2', {bytes: 5, sha256: 'a'.repeat(64)}, []],
+    ['vm2', {bytes: 5, sha256: 'a'.repeat(64)}, ['pg_wal.tar.gz']],
     ['vm3', {bytes: gzipSync('the data ').length}, ['base.tar.gz', 'pg_wal.tar.gz']],
   ])('a watcher on %s carries the data only if the standby is on another VM', async (host, stored, written) => {
     const {folder, adapters, order} = stage((command, statement) => ({
       ...healthyAnswer(command, statement),
       ...(command.includes('sha256sum') && {stdout: `${'a'.repeat(64)}  -\n5\n`}),
     }));
-    const taken = await takeBackup({...order, watcher: {host, prefix: ['env']}}, adapters);
+    const taken = await takeBackup({...order, watcher: watcherOn(host)}, adapters);
     expect(taken).toMatchObject({value: {files: [{...stored, unpackedBytes: 9}, {unpackedBytes: 14}]}});
     expect(readdirSync(folder)).toEqual(written);
   });
+
+  test.each([
+    ['a refused login', 'pg_basebackup: error: no pg_hba.conf entry', true],
+    ['a failure during the copy', `${positions}pg_basebackup: error: could not read COPY data`, false],
+  ])(
+    "after %s, a watcher removes its container, and uses the node's socket only if nothing was copied",
+    async (_what, stderr, isRepeated) => {
+      const {adapters, order, commandsOn} = stage((command, statement) =>
+        command.includes('--volumes-from') ? {stdout: '', stderr, exitCode: 1} : healthyAnswer(command, statement),
+      );
+      const note = vi.fn();
+      expect(await takeBackup({...order, note, watcher: watcherOn('vm2')}, adapters)).toMatchObject({ok: isRepeated});
+      expect(commandsOn('vm2')).toContain('docker rm --force pgaf-copy-baseabc');
+      expect(note.mock.calls).toEqual(
+        isRepeated ? [[expect.stringMatching(/through pgaf.*no pg_hba.conf entry/)]] : [],
+      );
+    },
+  );
 
   test('ends when PostgreSQL does not answer', async () => {
     vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']});
@@ -251,11 +271,11 @@ describe('a node with a wrong checksum', () => {
 });
 
 describe('checking a backup', () => {
-  async function verified(answer: typeof healthyAnswer) {
+  async function verified(answer: typeof healthyAnswer, writer?: ReturnType<typeof watcherOn>) {
     const {folder, adapters, order, hosts} = stage(answer);
     const taken = await takeBackup(order, adapters);
     if (!taken.ok) throw new Error(taken.problem.message);
-    const more = {...adapters, bytesPerSecond: undefined, progress: () => undefined};
+    const more = {...adapters, writer, bytesPerSecond: undefined, progress: () => undefined};
     return {verification: await verifyBackup({folder, description: taken.value}, [standby, primary], more), hosts};
   }
 
@@ -264,6 +284,16 @@ describe('checking a backup', () => {
     expect(verification).toEqual({kind: 'sound', host: 'vm2'});
     expect(String(gunzipSync(hosts.get('vm2')?.received() ?? ''))).toBe('the data the newest WAL');
     expect(hosts.get('vm2')?.commands.at(-1)).toMatch(/^docker run --rm -i --network none/);
+  });
+
+  test.each([
+    ['vm2', true],
+    ['vm3', false],
+  ])('the container mounts the backup of a watcher on %s only if that is its own host', async (host, isMounted) => {
+    const {verification, hosts} = await verified(healthyAnswer, watcherOn(host));
+    expect(verification).toEqual({kind: 'sound', host: 'vm2'});
+    expect(hosts.get('vm2')?.commands.at(-1)?.includes('--volume watcher:/watcher:ro')).toBe(isMounted);
+    expect(hosts.get('vm2')?.received().length === 0).toBe(isMounted);
   });
 
   test('converts a backup with zstd to gzip for an image that lacks zstd', async () => {

@@ -6,7 +6,9 @@ import {watchCluster} from '../../source/serve/watch-cluster.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {manyClusters} from '../simulator/many-clusters.ts';
 
-test('a cluster at rest is polled once a round, and every second again after a power cut', async () => {
+const patience = {timeout: 120_000, interval: 250};
+
+async function watched() {
   const {config, play} = await manyClusters(1);
   const cluster = await loadConfiguredCluster({config});
   if (!cluster.ok) throw new Error(cluster.problem.message);
@@ -14,7 +16,11 @@ test('a cluster at rest is polled once a round, and every second again after a p
   const environment = {now: Date.now, random: Math.random, ask: askNobody, withNames: async () => good(cluster.value)};
   const watch = watchCluster(cluster.value, environment, look => looks.push(look));
   onTestFinished(watch.close);
-  const patience = {timeout: 120_000, interval: 250};
+  return {watch, looks, play};
+}
+
+test('a cluster at rest is polled once a round, and every second again after a power cut', async () => {
+  const {watch, looks, play} = await watched();
   const polledAt = () => [looks.at(-1)?.snapshot.monitor?.at, looks.at(-1)?.snapshot.hosts[1]?.postgres?.at];
   const seconds = (...numbers: number[]) => numbers.map(second => watch.tick(second, true));
 
@@ -32,4 +38,28 @@ test('a cluster at rest is polled once a round, and every second again after a p
     expect(looks.at(-1)?.assessment.verdict).toMatchObject({level: 'changing', writable: false});
     for (const at of polledAt()) expect(Date.now() - (at ?? 0)).toBeLessThan(2000);
   }, patience);
+  expect(
+    watch.lend(async () => undefined),
+    'a backup reads a cluster in trouble afresh',
+  ).toBeUndefined();
+});
+
+test('a backup keeps getting readings after its watcher has stopped leading', async () => {
+  const {watch, looks} = await watched();
+  expect(
+    watch.lend(async () => undefined),
+    'nothing is read yet',
+  ).toBeUndefined();
+  await vi.waitFor(() => {
+    for (const second of [0, 1, 2]) watch.tick(second, true);
+    expect(looks.length).toBeGreaterThan(10);
+    expect(looks.at(-1)?.assessment.verdict.level).toBe('healthy');
+  }, patience);
+  const ended = await watch.lend(async ({snapshot}) => {
+    await watch.close();
+    const closedAt = Date.now();
+    await vi.waitFor(() => expect(snapshot().hosts[1]?.postgres?.at).toBeGreaterThan(closedAt + 1500), patience);
+    return 'stored';
+  });
+  expect([ended, watch.lend(async () => undefined)]).toEqual(['stored', undefined]);
 });

@@ -6,8 +6,9 @@ import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {bytesOf, dataBytes} from '../description.ts';
 import {keptImageFor} from '../kept-version.ts';
-import {type SentBackup, sendBackup} from '../send-backup.ts';
-import {unpackFunction} from '../unpack-function.ts';
+import {runReceiver, type SentBackup, sendBackup} from '../send-backup.ts';
+import {unpackFolderFunction, unpackFunction} from '../unpack-function.ts';
+import {mountedFolder, type OwnWatcher} from '../watchers/direct-copy.ts';
 
 export type CheckAdapters = {
   host(name: string): HostConnection | undefined;
@@ -17,6 +18,8 @@ export type CheckAdapters = {
   signal: AbortSignal;
   bytesPerSecond: number | undefined;
   progress(bytes: number, totalBytes: number): void;
+  /** The watcher that has just written the backup. A container on its host reads the files from its volume, without their SHA-256. */
+  writer?: OwnWatcher | undefined;
 };
 
 /** A script that examines the unpacked backup in `copyFolder`. It exits with `faultStatus` if the backup is damaged. */
@@ -41,13 +44,14 @@ export type CheckEnd =
 export const faultStatus = 10;
 
 /**
- * The first process of the container. Arguments: the size of the first file, a script, and its arguments. It unpacks the backup and runs the script.
+ * The first process of the container. Arguments: the last one of `unpack`, a script, and its arguments. It unpacks the backup and runs the script.
  * It gives up when less than a twentieth of the disk is free. It also gives up when nothing has arrived for five minutes, because sshd may need hours
- * to notice a lost connection.
+ * to notice a lost connection. It deletes the copy itself, or the kernel would write all of it to disk when Docker unmounts the container.
  */
-const guardScript = `
-${unpackFunction}
-bytes=$1 script=$2
+const guardScript = (unpack: string): string =>
+  `
+${unpack}
+source=$1 script=$2
 shift 2
 trap 'exit 1' TERM
 give_up() { echo "$1" >&2; kill $$; exit; }
@@ -61,8 +65,11 @@ exec 3<&0
       [ -n "$(find ${copyFolder} -cmin -5 | head -n 1)" ] || give_up 'stopped, because nothing has arrived for 5 minutes'
   done
 } &
-{ unpack ${copyFolder} "$bytes" <&3 && : >/tmp/unpacked || exit 1; exec sh -c "$script" check "$@"; } &
-wait $!`.trim();
+{ unpack ${copyFolder} "$source" <&3 && : >/tmp/unpacked || exit 1; exec sh -c "$script" check "$@"; } &
+wait $!
+status=$?
+rm -rf ${copyFolder} 2>/dev/null
+exit $status`.trim();
 
 /** Unpacks a stored backup in a temporary container of the nodes' image, on the first host that has room, and runs a check there. */
 export async function checkInContainer(
@@ -85,14 +92,21 @@ export async function checkInContainer(
     if (!prepared.ok && adapters.signal.aborted) break;
     if (!prepared.ok || !image.ok) continue;
     const name = `pgaf-${check.name}-${adapters.mark}`;
-    const base = dataBytes(description);
-    const guarded = ['sh', '-c', guardScript, 'guard', String(base), check.script, ...prepared.value.argv];
+    const {writer, bytesPerSecond} = adapters;
+    const isBeside = writer?.host === node.host && bytesPerSecond === undefined;
+    const mounted = isBeside ? mountedFolder(writer, backup.folder, 'ro') : undefined;
+    const guard = guardScript(mounted === undefined ? unpackFunction : unpackFolderFunction);
+    const source = mounted?.path ?? String(dataBytes(description));
+    const guarded = ['sh', '-c', guard, 'guard', source, check.script, ...prepared.value.argv];
     const argv = dockerRun(docker, image.value, guarded, {
       interactive: true,
-      options: ['--volume', '/tmp', '--name', name, ...prepared.value.options],
+      options: ['--volume', '/tmp', '--name', name, ...(mounted?.options ?? []), ...prepared.value.options],
     });
     const remove = [...docker, 'rm', '--force', '--volumes', name];
-    const received = await sendBackup(backup, {host, argv, afterLoss: remove}, {...adapters, hostOf: adapters.host});
+    const receiver = {host, argv, afterLoss: remove};
+    const received = await (mounted === undefined
+      ? sendBackup(backup, receiver, {...adapters, hostOf: adapters.host})
+      : runReceiver(receiver, adapters.signal));
     if (!received.ok) {
       // Remove the container, because it outlives its `docker run`. If the host is unreachable now, `afterLoss` removes the container.
       await host.run(remove, {deadlineMs: removeDeadlineMs});

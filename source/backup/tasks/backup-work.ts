@@ -10,9 +10,11 @@ import type {Rate} from '../../config/rate.ts';
 import type {ServingNode} from '../../exec/node-session.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
-import type {Ask} from '../../ssh/ask.ts';
+import {type Ask, askNobody} from '../../ssh/ask.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
+import {openHost} from '../../ssh/keep-connected.ts';
 import {collect} from '../../watch/collect.ts';
-import type {Collector} from '../../watch/collector.ts';
+import type {Collector, Readings} from '../../watch/collector.ts';
 import {backupName, thisWriter} from '../backups-folder.ts';
 import {tryBackup} from '../check/try-backup.ts';
 import {type Verification, verifyBackup} from '../check/verify-backup.ts';
@@ -26,15 +28,16 @@ import {fromSoundNode, knownDamage} from '../sound-source.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 import {takeBackup} from '../take-backup.ts';
 import {type TestRestore, trialFile} from '../test-restore.ts';
+import type {OwnWatcher} from '../watchers/direct-copy.ts';
 import {markOnWatcher} from '../watchers/watcher-backups.ts';
 
 /** The dependencies that the backup commands and the backup schedule need to take or test a backup. */
 export type BackupWork = StepTools & {
   cluster: ClusterConfiguration;
-  collector: Collector;
+  collector: Readings & Pick<Collector, 'host'>;
   rate: Rate | undefined;
   /** Set if this process is a watcher. The data then stays out of pgaf, as long as the node on its VM is a healthy standby. */
-  watcher?: StoredBackup['watcher'];
+  watcher?: OwnWatcher | undefined;
 };
 
 /** How long a backup waits for the hosts. That is longer than `pgaf status` waits, because the best standby may answer slowly. */
@@ -52,6 +55,26 @@ export async function whileConnected<T>(
     return await work(collector);
   } finally {
     await collector.close();
+  }
+}
+
+/** The same for a program that already reads the cluster. It connects only to the hosts that the task needs. */
+export async function withOwnConnections<T>(
+  {hosts}: ClusterConfiguration,
+  readings: Readings,
+  work: (collector: BackupWork['collector']) => Promise<T>,
+): Promise<T> {
+  const opened = new Map<string, HostConnection>();
+  const host = (name: string) => {
+    const ssh = hosts.find(each => each.name === name)?.ssh;
+    if (ssh !== undefined && !opened.has(name))
+      opened.set(name, openHost(ssh, {now: Date.now, random: Math.random, ask: askNobody}));
+    return opened.get(name);
+  };
+  try {
+    return await work({...readings, host});
+  } finally {
+    await Promise.all([...opened.values()].map(each => each.close()));
   }
 }
 
@@ -122,6 +145,7 @@ export async function storeBackup(
         source: {...nodes, from: node},
         folder: partial.folder,
         watcher,
+        note,
         rate: rate?.text,
         progress: progressOf(work, 'copied'),
         check: ({bytes}) => (hasRoom ??= room.make(bytes)),
@@ -136,7 +160,7 @@ export async function storeBackup(
       now: Date.now,
     });
     if (!taken.ok) return {ok: false, problem: whyFull() ?? taken.problem};
-    const checking = {...adapters, progress: progressOf(work, 'sent to be verified')};
+    const checking = {...adapters, writer: watcher, progress: progressOf(work, 'sent to be verified')};
     const stored = {folder: partial.folder, name: basename(partial.folder), description: taken.value};
     const verification = await verifyBackup(
       {...stored, ...(watcher && {copies: [watcher]})},

@@ -1,12 +1,8 @@
-import {text} from 'node:stream/consumers';
 import {watcherBackups} from '../../docker/watcher/watcher-volume.ts';
-import {good} from '../../outcome/outcome.ts';
 import {programText} from '../../programs/program-text.ts';
-import {checkedPipe} from '../../text/checked-pipe.ts';
 import {quoteWord} from '../../text/quoting.ts';
 import {type BackupDescription, bytesOf} from '../description.ts';
 import type {StoredBackup} from '../stored-backup.ts';
-import type {FileWriter} from '../write-stream.ts';
 
 /** The backup as the copy that lies on a host, if its watcher has one. */
 export function nearTo<Backup extends Pick<StoredBackup, 'watcher' | 'copies'>>(backup: Backup, host: string): Backup {
@@ -38,19 +34,4 @@ export function bytesRead(line: string, files: BackupDescription['files']): numb
   const file = files[index];
   if (file === undefined) return undefined;
   return bytesOf({files: files.slice(0, index)}) + Math.round((Number(bytes) / file.bytes) * bytesOf({files: [file]}));
-}
-
-const storeScript = 'umask 077; set -C; cat >"$1" && sync "$1" && nice sha256sum <"$1" && wc -c <"$1"';
-
-/** For a file of the watcher on the command's own host. Only its checksum and its size reach pgaf. */
-export function pipeWriter(prefix: readonly string[], path: string): FileWriter {
-  const store = [...prefix, 'sh', '-c', storeScript, 'store', path].map(quoteWord).join(' ');
-  return {
-    argv: command => ['sh', '-c', checkedPipe('"$@"', store), 'pipe', ...command],
-    async receive(stdout) {
-      // The end of the session says why its output has broken off.
-      const [, sha256, bytes] = /^([0-9a-f]{64}) .*\n *(\d+)$/m.exec(await text(stdout).catch(() => '')) ?? [];
-      return good(sha256 === undefined ? undefined : {sha256, bytes: Number(bytes)});
-    },
-  };
 }

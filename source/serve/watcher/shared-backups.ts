@@ -8,6 +8,7 @@ import type {StoredBackup} from '../../backup/stored-backup.ts';
 import {recordTrial} from '../../backup/tasks/backup-work.ts';
 import {folderOf, newestKnown} from '../../backup/tasks/newest-backup.ts';
 import {copyBackup} from '../../backup/watchers/copy-backup.ts';
+import type {OwnWatcher} from '../../backup/watchers/direct-copy.ts';
 import {keepRoom, type RoomKeeper} from '../../backup/watchers/keep-room.ts';
 import {backupsOfWatcher} from '../../backup/watchers/watcher-backups.ts';
 import type {WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
@@ -22,7 +23,7 @@ import type {Peer, Peers} from './peers.ts';
 /** `free` also waits until this watcher has copied the newest backup. */
 export type SharedBackups = Pick<BackupTurns, 'take' | 'free' | 'close'> & {
   room: RoomKeeper;
-  place: StoredBackup['watcher'];
+  place: OwnWatcher | undefined;
   status(): Pick<WatcherStatus, 'backup' | 'backupWork' | 'room'>;
 };
 
@@ -89,7 +90,14 @@ export function shareBackups(
   return {
     room,
     place:
-      docker && container ? {host: own, prefix: dockerExec(docker, container, [], {interactive: true})} : undefined,
+      docker && container
+        ? {
+            host: own,
+            prefix: dockerExec(docker, container, [], {interactive: true}),
+            volume: container,
+            user: process.getuid?.() ?? 0,
+          }
+        : undefined,
     // The others hear of the new backup before they hear that the work has ended.
     take: work => turns.take(signal => work(signal).finally(lookHere)),
     async free(signal) {

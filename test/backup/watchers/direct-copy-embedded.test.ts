@@ -1,0 +1,36 @@
+import {spawnSync} from 'node:child_process';
+import {createHash} from 'node:crypto';
+import {readFileSync, statSync} from 'node:fs';
+import {join} from 'node:path';
+import {expect, test} from 'vitest';
+import {directCopy, writtenFileIn} from '../../../source/backup/watchers/direct-copy.ts';
+import {temporaryFolder} from '../../robot/driver/console-program.ts';
+
+const node = {node: 'pg_node2', host: 'vm2', container: 'pg_node2', port: 5433, role: 'standby'} as const;
+const watcher = {host: 'vm2', prefix: [], volume: 'watcher', user: 1000};
+
+/** Runs the program of the container on this machine. */
+function copied(script: string, filter: string, folder = temporaryFolder()) {
+  const file = "it's a file";
+  const copy = {argv: ['sh', '-c', script], filter, image: 'image', folder: '/home/one', file, mark: 'abc'};
+  const {argv} = directCopy({node, docker: ['docker']}, watcher, copy);
+  const words = argv.slice(argv.indexOf('image') + 1).map(word => word.replace('/watcher/backups/one', folder));
+  return {...spawnSync('sh', words, {encoding: 'utf8'}), argv, folder, path: join(folder, file)};
+}
+
+test("the output goes into a private file, and the node's volumes are read-only", () => {
+  const {status, stdout, path, folder, argv} = copied('printf data', 'tr a-z A-Z');
+  expect(writtenFileIn(stdout)).toEqual({bytes: 4, sha256: createHash('sha256').update('DATA').digest('hex')});
+  expect([status, statSync(path).mode & 0o777]).toEqual([0, 0o600]);
+  expect(argv.join(' ')).toContain('--volumes-from pg_node2:ro');
+  expect(copied('printf other', 'cat', folder).status, 'an existing file stays').not.toBe(0);
+  expect(readFileSync(path, 'utf8')).toBe('DATA');
+});
+
+test.each([
+  ['printf data; exit 3', 'cat'],
+  ['printf data', '{ cat; false; }'],
+])('`%s | %s` fails, and gives no checksum', (script, filter) => {
+  const {status, stdout} = copied(script, filter);
+  expect([status, writtenFileIn(stdout)]).toEqual([1, undefined]);
+});
