@@ -2,21 +2,19 @@ import type {ClosedAddress, LoginAttempt, NewSession, ProbeFailure} from './appl
 import type {Party} from './application/clients-reading.ts';
 import type {ClusterTime} from './cluster-clock.ts';
 import type {NodeLoad} from './load/node-load.ts';
-import type {Lsn} from './lsn.ts';
 import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
-import type {ClusterNote} from './readings/cluster-note.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
 import type {Delay} from './readings/delays.ts';
 import type {KeeperLook} from './readings/keeper-look.ts';
 import type {MachineReading} from './readings/machine-reading.ts';
+import type {ClusterEvent, MonitorMessage, MonitorReading} from './readings/monitor-reading.ts';
 import type {ObjectLook} from './readings/object-look.ts';
-import type {Pace} from './readings/pace.ts';
+import type {PostgresReading} from './readings/postgres-reading.ts';
 import type {RouterReading, RouterRefusal, RouterTraffic} from './readings/router-reading.ts';
-import type {SeldomReading, ServerActivity, TransactionCounters, Work} from './readings/server-readings.ts';
+import type {SeldomReading} from './readings/server-readings.ts';
 import type {Taker} from './readings/takers.ts';
 import type {UpgradeNote} from './readings/upgrade-note.ts';
 import type {WatcherReading} from './readings/watcher-reading.ts';
-import type {ReplicationState} from './replication-state.ts';
 import type {Sample} from './sample.ts';
 import type {SessionsReading} from './sessions/session.ts';
 import type {SetupReading} from './setup/setup-reading.ts';
@@ -206,153 +204,6 @@ export type ContainerMaking = {
   user?: string;
 };
 
-/** One read of the monitor's database. Ages are computed by the monitor, at the moment of the sample. */
-export type MonitorReading = {
-  version: string;
-  /** The monitor's clock, milliseconds since 1970. */
-  serverTime: number;
-  /** Seconds since the monitor's PostgreSQL started. The monitor treats no node as unhealthy during its start-up grace period. */
-  uptimeSeconds: number;
-  formation: {name: string; kind: string; databaseName: string; numberSyncStandbys: number};
-  /** The value that the monitor assigns to the primary of group 0. An empty text means asynchronous replication. */
-  synchronousStandbyNames: string;
-  settings: MonitorSettings;
-  nodes: readonly MonitorNode[];
-  /** Nodes of other formations. */
-  elsewhere?: readonly {id: number; formation: string}[];
-  /** The used and the allowed number of client connections, without those that are reserved for superusers. */
-  connections?: {used: number; allowed: number};
-  /** The size of the monitor's event table, as estimated by PostgreSQL's statistics. */
-  eventTable?: {rows: number; bytes: number};
-};
-
-/** The monitor's own timeouts (`pgautofailover.*`), in milliseconds; thresholds in bytes. */
-export type MonitorSettings = {
-  healthCheckPeriod: number;
-  healthCheckTimeout: number;
-  healthCheckMaxRetries: number;
-  healthCheckRetryDelay: number;
-  nodeConsideredUnhealthyTimeout: number;
-  primaryDemoteTimeout: number;
-  startupGracePeriod: number;
-  enableSyncWalLogThreshold: number;
-  promoteWalLogThreshold: number;
-};
-
-/** The defaults of pg_auto_failover 2.0 to 2.2 (pg_auto_failover.c). */
-export const defaultMonitorSettings: MonitorSettings = {
-  healthCheckPeriod: 5000,
-  healthCheckTimeout: 5000,
-  healthCheckMaxRetries: 2,
-  healthCheckRetryDelay: 2000,
-  nodeConsideredUnhealthyTimeout: 20_000,
-  primaryDemoteTimeout: 30_000,
-  startupGracePeriod: 10_000,
-  enableSyncWalLogThreshold: 16_777_216,
-  promoteWalLogThreshold: 16_777_216,
-};
-
-/** One row of `pgautofailover.node`. */
-export type MonitorNode = {
-  id: number;
-  name: string;
-  host: string;
-  port: number;
-  group: number;
-  reportedState: ReplicationState;
-  assignedState: ReplicationState;
-  postgresRunning: boolean;
-  /** The column `reportedrepstate`. On the primary, it is the best sync_state among the standbys. */
-  replicationState: string;
-  timeline: number;
-  /** The flush LSN on the primary, or the received LSN on a standby. Undefined while PostgreSQL is stopped. */
-  lsn: Lsn | undefined;
-  /** The last report had no LSN, because pg_autoctl got no answer from PostgreSQL. It still reports a PostgreSQL that hangs as running. */
-  reportLacksLsn?: boolean;
-  health: 'good' | 'bad' | 'unknown';
-  candidatePriority: number;
-  replicationQuorum: boolean;
-  systemIdentifier: string | undefined;
-  nodeCluster: string;
-  reportAgeSeconds: number;
-  healthAgeSeconds: number | undefined;
-  stateAgeSeconds: number;
-};
-
-/** One row of `pgautofailover.event`. `at` is the monitor's clock, milliseconds since 1970. */
-export type ClusterEvent = {
-  id: number;
-  at: number;
-  group: number;
-  nodeId: number;
-  nodeName: string;
-  reportedState: ReplicationState;
-  assignedState: ReplicationState;
-  timeline: number;
-  lsn: Lsn | undefined;
-  candidatePriority: number;
-  replicationQuorum: boolean;
-  description: string;
-};
-
-/** A message of the monitor. `at` is a time of the local clock. */
-export type MonitorMessage = {at: number; text: string};
-
-/** One reading of psql inside a data node's container. */
-export type PostgresReading = {
-  inRecovery: boolean;
-  /** The role that pgaf has logged in with. */
-  user?: string;
-  /** `default_transaction_read_only` of the whole server. It is on while a promoted standby waits for the old primary to stop. */
-  readOnly: boolean;
-  timeline: number;
-  systemIdentifier: string | undefined;
-  /** Primary: pg_current_wal_lsn. */
-  currentLsn: Lsn | undefined;
-  /** Primary: pg_current_wal_flush_lsn. */
-  flushLsn: Lsn | undefined;
-  /** Standby: the positions up to which WAL was received and replayed. */
-  receiveLsn: Lsn | undefined;
-  replayLsn: Lsn | undefined;
-  /** Standby: seconds since the last replayed transaction's commit; grows when the primary is idle. */
-  replayAgeSeconds: number | undefined;
-  replayPaused: boolean;
-  /** Standby: how its replay has advanced. replay-pace.ts calculates this from consecutive readings. Absent until pgaf has seen it advance. */
-  replayPace?: Pace;
-  /** On a standby: the status of the WAL receiver, and the host that it streams from. */
-  receiverStatus: string | undefined;
-  receiverHost: string | undefined;
-  /** Standby: seconds since the last message of the primary. */
-  receiverSilentSeconds?: number;
-  synchronousStandbyNames: string;
-  /** Absent until the first planned outage or recovery. */
-  note?: ClusterNote;
-  /** On a primary: one row of pg_stat_replication for each connected standby. */
-  replication: readonly ReplicationRow[];
-  slots: readonly ReplicationSlot[];
-  /** Backends whose commit waits for a synchronous standby (wait_event SyncRep). */
-  waitingForSyncRep: number;
-  /** What clients do on the server. Undefined if that was not queried, or if the reading is an older one. */
-  activity?: ServerActivity;
-  /** Primary: its counters of transactions. Absent in older recordings. */
-  transactions?: TransactionCounters;
-  /** Primary: its commits and its WAL in a second. work-rates.ts calculates this from consecutive readings. */
-  work?: Work;
-  /** For how many seconds commits have waited without any acknowledgement. commit-stall.ts calculates this from consecutive readings. */
-  commitsStalledSeconds?: number;
-  /** Seconds since each synchronous standby's flush position advanced, by application name. Absent for one that pgaf never saw advance. */
-  flushedAgoSeconds?: ReadonlyMap<string, number>;
-  /** For how many seconds each synchronous standby has left WAL unacknowledged, by application name. Absent for one that is up to date. */
-  owedSeconds?: ReadonlyMap<string, number>;
-  /** The usual number of seconds between two answers of psql. See poll-interval.ts. */
-  answersEverySeconds?: number;
-  /** This server's clock, milliseconds since 1970. */
-  serverTime: number;
-  startedAt: number;
-  /** Primary: when its start, crash recovery or promotion has ended. PostgreSQL starts its WAL writer then. */
-  openedAt?: number;
-};
-
 /** The results of `df` and `du` in a container, in bytes, and other facts that change slowly. */
 export type DiskReading = ContainerChecks & {
   /** pgaf had a copy of its own under way on the host, at some time since the reading before. */
@@ -378,41 +229,4 @@ export type Filesystem = {
   inodes?: {total: number; free: number};
   /** The readings of the last minutes since space was last freed, oldest first, including this one. `at` is a time of the local clock. */
   trend?: readonly {at: number; freeBytes: number}[];
-};
-
-/** One row of pg_replication_slots. */
-export type ReplicationSlot = {
-  name: string;
-  /** The monitor's node id, when the name is `pgautofailover_standby_<id>`. */
-  nodeId: number | undefined;
-  active: boolean;
-  /** The WAL that PostgreSQL retains for the slot. Undefined if it retains none. */
-  retainedBytes: number | undefined;
-  type?: 'physical' | 'logical';
-  /** For a logical slot: its output plugin and its database. */
-  plugin?: string;
-  database?: string;
-  /** The slot's wal_status. `lost` means that PostgreSQL has removed WAL that the slot's consumer needs. */
-  walStatus?: string;
-  /** For an inactive slot: the retained WAL in the readings of the last minutes, oldest first. `at` is a time of the local clock. */
-  trend?: readonly {at: number; bytes: number}[];
-};
-
-/** One row of pg_stat_replication. Lags in bytes are against the primary's current position; times in seconds. */
-export type ReplicationRow = {
-  applicationName: string;
-  clientAddress: string | undefined;
-  /** The monitor's node id, when the application name is `pgautofailover_standby_<id>`. */
-  nodeId: number | undefined;
-  state: string;
-  syncState: string;
-  /** When the standby has connected, by the primary's clock. */
-  connectedAt?: number;
-  sentLagBytes: number | undefined;
-  writeLagBytes: number | undefined;
-  flushLagBytes: number | undefined;
-  replayLagBytes: number | undefined;
-  writeLagSeconds: number | undefined;
-  flushLagSeconds: number | undefined;
-  replayLagSeconds: number | undefined;
 };

@@ -5,14 +5,8 @@ import type {VerbFlags} from './bootstrap/verb-order.ts';
 import {type CommandLine, type Flags, flagsOf, unknownCommand} from './command-line/arguments.ts';
 import {mistakenBackupWord} from './command-line/backup-words.ts';
 import type {ChangeVerb} from './command-line/change-verbs.ts';
-import {
-  type CommandName,
-  commandOfTeam,
-  commands,
-  commandsCalled,
-  fixedWords,
-  overridableWords,
-} from './command-line/command-list.ts';
+import {commandOfTeam, commandsCalled, fixedWords, overridableWords} from './command-line/command-list.ts';
+import {type CommandName, commands} from './command-line/command-table.ts';
 import {configurationStatus, problemStatus, usageStatus} from './command-line/exit-status.ts';
 import {simulatedNodes, wrongUsage} from './command-line/options.ts';
 import {complain, print} from './io/endings.ts';

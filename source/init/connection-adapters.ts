@@ -1,5 +1,7 @@
+import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
+import type {PostgresReading} from '../cluster/readings/postgres-reading.ts';
 import {problemOf, type Sample} from '../cluster/sample.ts';
-import type {Container, MonitorReading, NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
+import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
 import {containers} from '../docker/docker.ts';
 import {askIdentity, identityInside, identityOutside} from '../docker/identify.ts';

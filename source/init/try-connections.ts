@@ -1,4 +1,5 @@
-import type {Container, MonitorReading} from '../cluster/snapshot.ts';
+import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
+import type {Container} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {bad, type Outcome} from '../outcome/outcome.ts';
 import {firstLink, type HostConnection} from '../ssh/host-connection.ts';

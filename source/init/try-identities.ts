@@ -1,5 +1,6 @@
 import {isNode} from '../cluster/analysis/match-nodes.ts';
-import type {MonitorNode, MonitorReading, NodeIdentity} from '../cluster/snapshot.ts';
+import type {MonitorNode, MonitorReading} from '../cluster/readings/monitor-reading.ts';
+import type {NodeIdentity} from '../cluster/snapshot.ts';
 import {bad, type Outcome, type Problem} from '../outcome/outcome.ts';
 
 /** The result of one test of `config check` on a host. `skipped` means that a test it depends on has failed. */

@@ -1,7 +1,8 @@
+import type {PostgresReading} from '../cluster/readings/postgres-reading.ts';
 import type {SeldomReading} from '../cluster/readings/server-readings.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {SetupReading} from '../cluster/setup/setup-reading.ts';
-import type {DiskReading, NodeIdentity, PostgresReading} from '../cluster/snapshot.ts';
+import type {DiskReading, NodeIdentity} from '../cluster/snapshot.ts';
 import {diskProblem, diskScript, parseDisk} from '../docker/container-disk.ts';
 import type {ContainerOwner} from '../docker/container-owner.ts';
 import {parseIdentity} from '../docker/node-identity.ts';

@@ -1,8 +1,9 @@
 import type {Level} from '../cluster/assessment.ts';
 import type {Point} from '../cluster/curves/point.ts';
 import {parseLsn} from '../cluster/lsn.ts';
+import type {ClusterEvent, MonitorMessage} from '../cluster/readings/monitor-reading.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
-import type {ClusterEvent, HostSnapshot, MonitorMessage, Snapshot} from '../cluster/snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 
 /** The snapshot that a console had at a time of its local clock. `level` is the level of the verdict, if that was recorded. */
 export type Observation = {at: number; snapshot: Snapshot; level?: Level | undefined};

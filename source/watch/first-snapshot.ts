@@ -1,6 +1,7 @@
 import {hostname, networkInterfaces} from 'node:os';
+import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
-import type {HostSnapshot, MonitorReading, Snapshot} from '../cluster/snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {bad} from '../outcome/outcome.ts';
 

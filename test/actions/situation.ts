@@ -1,7 +1,9 @@
 import type {ActionKind, Check, Request, Situation} from '../../source/actions/action.ts';
 import {checkWithRemedy} from '../../source/actions/checks/check.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import type {HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
+import type {MonitorNode} from '../../source/cluster/readings/monitor-reading.ts';
+import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
+import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {bad} from '../../source/outcome/outcome.ts';
 import {
   at,

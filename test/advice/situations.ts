@@ -1,13 +1,8 @@
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
+import type {MonitorNode, MonitorReading} from '../../source/cluster/readings/monitor-reading.ts';
+import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
 import {current} from '../../source/cluster/sample.ts';
-import type {
-  DiskReading,
-  HostSnapshot,
-  MonitorNode,
-  MonitorReading,
-  PostgresReading,
-  Snapshot,
-} from '../../source/cluster/snapshot.ts';
+import type {DiskReading, HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import type {Problem} from '../../source/outcome/outcome.ts';
 import type {World} from '../../source/simulator/model/world.ts';
 import {loggedError} from '../cluster/example-clients.ts';

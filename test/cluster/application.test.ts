@@ -2,9 +2,10 @@ import {execFileSync} from 'node:child_process';
 import {describe, expect, test} from 'vitest';
 import type {ClientsReading, Counter, LoggedMessage, Party} from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
+import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
 import type {Sequence} from '../../source/cluster/readings/sequence.ts';
 import type {ServerActivity} from '../../source/cluster/readings/server-readings.ts';
-import type {HostSnapshot, PostgresReading, Snapshot} from '../../source/cluster/snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {accessRules, setupReading} from '../snapshots/setup.ts';
 import {message, sessions} from './example-clients.ts';
 import {

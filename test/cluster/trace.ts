@@ -1,7 +1,8 @@
 import {readFileSync} from 'node:fs';
 import {parseLsn} from '../../source/cluster/lsn.ts';
+import type {ClusterEvent, MonitorNode} from '../../source/cluster/readings/monitor-reading.ts';
 import {parseReplicationState} from '../../source/cluster/replication-state.ts';
-import type {ClusterEvent, MonitorNode, Snapshot} from '../../source/cluster/snapshot.ts';
+import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {cluster, host, monitorNode, monitorReading, now, sample} from './example-cluster.ts';
 
 /** A node whose keeper does not report between two moments (last report, first report after), as HH:MM:SS of the trace. */

@@ -1,6 +1,6 @@
 import {readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
-import {commands} from '../../source/commands/command-line/command-list.ts';
+import {commands} from '../../source/commands/command-line/command-table.ts';
 import {testFiles} from '../suites.ts';
 
 const needNoCluster = ['help', 'demo', 'drill', 'scenarios', 'explain', 'config schema', 'completion'];

@@ -1,6 +1,7 @@
 import {assess} from '../../source/cluster/assess.ts';
 import {isProduction} from '../../source/cluster/environment.ts';
-import type {MonitorNode, Snapshot} from '../../source/cluster/snapshot.ts';
+import type {MonitorNode} from '../../source/cluster/readings/monitor-reading.ts';
+import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
 import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
 import {createOverview} from '../../source/console/overview.ts';

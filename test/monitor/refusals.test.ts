@@ -1,6 +1,7 @@
 import {setImmediate} from 'node:timers/promises';
 import {expect, test} from 'vitest';
-import type {MonitorNode, MonitorReading, Refusal} from '../../source/cluster/snapshot.ts';
+import type {MonitorNode, MonitorReading} from '../../source/cluster/readings/monitor-reading.ts';
+import type {Refusal} from '../../source/cluster/snapshot.ts';
 import {watchRefusals} from '../../source/monitor/refusals.ts';
 import {good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';

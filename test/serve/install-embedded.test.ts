@@ -3,7 +3,7 @@ import {appendFileSync, existsSync, mkdirSync, readFileSync, statSync, writeFile
 import {dirname, join, relative} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {flagsOf, readCommandLine} from '../../source/commands/command-line/arguments.ts';
-import {commands} from '../../source/commands/command-line/command-list.ts';
+import {commands} from '../../source/commands/command-line/command-table.ts';
 import {installService, runProgram, type ServiceMachine} from '../../source/commands/serve/install-service.ts';
 import {claimCluster} from '../../source/serve/claim.ts';
 import type {RunProgram} from '../../source/serve/start-unit.ts';

@@ -1,16 +1,12 @@
 import {parseLsn} from '../../source/cluster/lsn.ts';
-import {current} from '../../source/cluster/sample.ts';
 import {
-  type Container,
-  type DiskReading,
   defaultMonitorSettings,
-  type HostSnapshot,
   type MonitorNode,
   type MonitorReading,
-  type PostgresReading,
-  type ReplicationRow,
-  type Snapshot,
-} from '../../source/cluster/snapshot.ts';
+} from '../../source/cluster/readings/monitor-reading.ts';
+import type {PostgresReading, ReplicationRow} from '../../source/cluster/readings/postgres-reading.ts';
+import {current} from '../../source/cluster/sample.ts';
+import type {Container, DiskReading, HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {setupReading} from './setup.ts';
 
 /** A healthy cluster of three at one moment, and small changes to it. */

@@ -1,5 +1,6 @@
+import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {latest} from '../../cluster/sample.ts';
-import type {MonitorNode, NodeIdentity} from '../../cluster/snapshot.ts';
+import type {NodeIdentity} from '../../cluster/snapshot.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {identityInside, identityOutside} from '../../docker/identify.ts';
 import type {Proof} from '../../docker/proven-command.ts';

@@ -1,7 +1,7 @@
+import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {current} from '../../cluster/sample.ts';
 import {clientWords} from '../../cluster/sessions/session.ts';
 import {localSource} from '../../cluster/setup/open-rules.ts';
-import type {MonitorNode} from '../../cluster/snapshot.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Check, Situation} from '../action.ts';
 import {warning} from './check.ts';

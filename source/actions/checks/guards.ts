@@ -1,5 +1,6 @@
+import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
-import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {Container} from '../../cluster/snapshot.ts';
 import {duration} from '../../text/duration.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';

@@ -1,6 +1,7 @@
+import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import {current} from '../../cluster/sample.ts';
-import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {Container} from '../../cluster/snapshot.ts';
 import {holdRestartScript} from '../../docker/keeper-process.ts';
 import {duration} from '../../text/duration.ts';
 import type {Check, Progress, Situation, Step} from '../action.ts';

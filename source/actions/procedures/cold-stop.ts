@@ -1,5 +1,6 @@
 import {lockNames} from '../../cluster/planned-work.ts';
-import type {Container, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {Container} from '../../cluster/snapshot.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, unavailable} from '../checks/availability.ts';

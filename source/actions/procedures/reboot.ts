@@ -1,7 +1,8 @@
 import {machineName} from '../../cluster/analysis/machine-loss.ts';
 import {outagesInForce} from '../../cluster/analysis/planned-outage.ts';
+import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {current, latest} from '../../cluster/sample.ts';
-import type {HostSnapshot, MonitorReading} from '../../cluster/snapshot.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Action, ActionOutcome, Check, Parts, Plan, Progress, Situation, Step} from '../action.ts';

@@ -1,6 +1,6 @@
+import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
-import type {MonitorNode} from '../../cluster/snapshot.ts';
 import type {Check, Situation} from '../action.ts';
 import {check} from '../checks/check.ts';
 import {placeOf} from '../checks/cluster-facts.ts';

@@ -1,5 +1,6 @@
 import {gatherEvidence} from '../../cluster/analysis/evidence.ts';
 import {groupsOf} from '../../cluster/analysis/group.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {remedyText} from '../../cluster/remedies/remedy.ts';
 import {withTypedDocker} from '../../cluster/remedies/typed-docker.ts';
 import {problemOf} from '../../cluster/sample.ts';
@@ -7,7 +8,6 @@ import {clientParameters} from '../../cluster/setup/compared-parameters.ts';
 import type {Flaw} from '../../cluster/setup/flaw.ts';
 import {flawsOf, flawTitle, monitorFlaws, monitorName, monitorServer, serverOf} from '../../cluster/setup/flaws.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
 import {memoize} from '../../scheduling/memoize.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';

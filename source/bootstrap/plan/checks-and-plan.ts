@@ -1,4 +1,5 @@
-import type {HostSnapshot, MonitorReading} from '../../cluster/snapshot.ts';
+import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import {extensionChecks} from '../checks/extension-checks.ts';
 import {folderCheck} from '../checks/folder-check.ts';

@@ -1,5 +1,6 @@
 import {matchNodes} from '../../cluster/analysis/match-nodes.ts';
-import type {HostSnapshot, MonitorNode, MonitorReading} from '../../cluster/snapshot.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {failedCheck, type HostCheck} from '../checks/host-check.ts';

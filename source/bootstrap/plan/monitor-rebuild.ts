@@ -1,5 +1,7 @@
+import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {PostgresReading} from '../../cluster/readings/postgres-reading.ts';
 import {current} from '../../cluster/sample.ts';
-import type {HostSnapshot, MonitorReading, PostgresReading} from '../../cluster/snapshot.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {isOwn} from '../files/compose-project.ts';

@@ -1,5 +1,5 @@
 import {ownPriority} from '../../cluster/analysis/candidate-priority.ts';
-import type {MonitorReading} from '../../cluster/snapshot.ts';
+import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {
   type ApplicationDatabase,
   type BootstrapSettings,

@@ -1,6 +1,6 @@
 import {isIP} from 'node:net';
+import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {isLoopback} from '../../cluster/setup/network.ts';
-import type {MonitorReading} from '../../cluster/snapshot.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';

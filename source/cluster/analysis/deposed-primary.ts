@@ -1,5 +1,6 @@
+import type {ClusterEvent, MonitorNode} from '../readings/monitor-reading.ts';
 import {canTakeWrites} from '../replication-state.ts';
-import type {ClusterEvent, Container, MonitorNode} from '../snapshot.ts';
+import type {Container} from '../snapshot.ts';
 import {outagesOf} from './history.ts';
 
 /**

@@ -1,7 +1,7 @@
+import type {MonitorMessage, MonitorNode} from '../readings/monitor-reading.ts';
 import {type ReplicationState, writableStates} from '../replication-state.ts';
 import {current, latest, type Sample} from '../sample.ts';
 import type {SetupReading} from '../setup/setup-reading.ts';
-import type {MonitorMessage, MonitorNode} from '../snapshot.ts';
 import {type Group, type GroupNode, reports} from './group.ts';
 import {canBePromoted, isMissingNode} from './tolerance.ts';
 

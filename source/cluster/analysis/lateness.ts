@@ -1,6 +1,7 @@
 import {type Delay, delayOf, hasOutlasted, lateSeconds, silentSeconds} from '../readings/delays.ts';
+import type {MonitorNode} from '../readings/monitor-reading.ts';
 import {current, latest} from '../sample.ts';
-import type {HostSnapshot, MonitorNode, Snapshot} from '../snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 import type {Evidence} from './evidence.ts';
 
 /** The readings of a host that can be late: the name of each for a person, and whether it comes every second. */

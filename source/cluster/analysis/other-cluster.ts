@@ -1,5 +1,6 @@
+import type {MonitorReading} from '../readings/monitor-reading.ts';
 import {current, latest} from '../sample.ts';
-import type {HostSnapshot, MonitorReading} from '../snapshot.ts';
+import type {HostSnapshot} from '../snapshot.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 
 /**

@@ -1,6 +1,8 @@
+import type {MonitorNode} from '../readings/monitor-reading.ts';
+import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
 import {current} from '../sample.ts';
-import type {HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 import {matchNodes} from './match-nodes.ts';
 
 type Seen = {row: MonitorNode | undefined; host: HostSnapshot | undefined; postgres: PostgresReading | undefined};

@@ -1,7 +1,8 @@
 import {fewNames} from '../../text/words.ts';
 import {readerOf} from '../findings/replication/slot-findings.ts';
+import type {ReplicationSlot} from '../readings/postgres-reading.ts';
 import {current} from '../sample.ts';
-import type {HostSnapshot, ReplicationSlot} from '../snapshot.ts';
+import type {HostSnapshot} from '../snapshot.ts';
 import type {NodeEvidence} from './evidence.ts';
 
 /** Something that replication does not copy, so that a change of the primary leaves it behind. */

@@ -30,7 +30,7 @@ import {monitorAwayCodes} from '../findings/monitor/monitor-away-findings.ts';
 import {monitorCodes} from '../findings/monitor/monitor-findings.ts';
 import {noReportCodes} from '../findings/monitor/no-report-findings.ts';
 import {identityCodes} from '../findings/nodes/identity-findings.ts';
-import {nodeCodes} from '../findings/nodes/node-findings.ts';
+import {nodeCodes} from '../findings/nodes/node-codes.ts';
 import {reasonCodes} from '../findings/nodes/reason-findings.ts';
 import {refusedCodes} from '../findings/nodes/refused-findings.ts';
 import {serverCodes} from '../findings/nodes/server-findings.ts';

@@ -1,8 +1,9 @@
 import {memoize} from '../../scheduling/memoize.ts';
 import {outagesOf} from '../analysis/history.ts';
 import {clusterClock} from '../cluster-clock.ts';
+import type {ClusterEvent} from '../readings/monitor-reading.ts';
 import {latest} from '../sample.ts';
-import type {ClusterEvent, Snapshot} from '../snapshot.ts';
+import type {Snapshot} from '../snapshot.ts';
 import type {Point} from './point.ts';
 
 /** A change of the primary, or an action of this machine's console. `at` is a time of the cluster's clock. */

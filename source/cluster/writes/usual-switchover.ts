@@ -3,9 +3,10 @@ import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
 import {outagesOf} from '../analysis/history.ts';
 import type {Assessment} from '../assessment.ts';
+import type {ClusterEvent} from '../readings/monitor-reading.ts';
 import {current} from '../sample.ts';
 import {localSource} from '../setup/open-rules.ts';
-import type {ClusterEvent, Snapshot} from '../snapshot.ts';
+import type {Snapshot} from '../snapshot.ts';
 
 /** The seconds without writes that pgaf promises for a cluster whose monitor shows no switchover. Clients of the lab see that much. */
 const typicalSeconds = 5;

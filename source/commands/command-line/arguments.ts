@@ -2,14 +2,8 @@ import meow, {type TypedFlags} from 'meow';
 import {commandsForWord} from '../../actions/other-words.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
 import {errorText, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
-import {
-  type CommandEntry,
-  type CommandName,
-  commandList,
-  type commands,
-  fixedWords,
-  mostWords,
-} from './command-list.ts';
+import {commandList, fixedWords, mostWords} from './command-list.ts';
+import type {CommandEntry, CommandName, commands} from './command-table.ts';
 import {type CommandOption, commonOptions, type Options, typedAs, wrongUsage} from './options.ts';
 
 /** The flags of a command: its own, and those that every command takes. */

@@ -1,5 +1,5 @@
 import {encodings} from '../../logs/encoding/find-encoding.ts';
-import type {CommandEntry} from '../command-line/command-list.ts';
+import type {CommandEntry} from '../command-line/command-table.ts';
 import {type CommandOption, commonOptions, type Options, typedAs} from '../command-line/options.ts';
 
 /** The suggestions for a command line: words with their descriptions, or `files` to let the shell complete file names. */

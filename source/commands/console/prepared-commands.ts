@@ -6,7 +6,7 @@ import {verbOrder} from '../bootstrap/verb-order.ts';
 import {flagsOf, readCommandLine} from '../command-line/arguments.ts';
 import {mistakenBackupWord} from '../command-line/backup-words.ts';
 import {changeVerbs, isChangeVerb, verbOptions} from '../command-line/change-verbs.ts';
-import {commands} from '../command-line/command-list.ts';
+import {commands} from '../command-line/command-table.ts';
 import {commonOptions, type Options} from '../command-line/options.ts';
 import {upgradeCommand} from '../command-line/upgrade-command.ts';
 import {needsRealCluster} from '../demo/demo-access.ts';

@@ -1,5 +1,6 @@
 import {wrapText} from '../../terminal/width.ts';
-import {type CommandEntry, commandList, commandsCalled, fixedWords} from '../command-line/command-list.ts';
+import {commandList, commandsCalled, fixedWords} from '../command-line/command-list.ts';
+import type {CommandEntry} from '../command-line/command-table.ts';
 import {commonOptions, typedAs} from '../command-line/options.ts';
 import {mostLiteral, partsOf} from '../completion/complete.ts';
 import {commandName, type HelpSection, noteOnActions, type Row, sectionText, typedOption} from './help.ts';

@@ -1,5 +1,6 @@
 import {wrapText} from '../../terminal/width.ts';
-import {commandList, commands, fixedWords} from '../command-line/command-list.ts';
+import {commandList, fixedWords} from '../command-line/command-list.ts';
+import {commands} from '../command-line/command-table.ts';
 import {commonExits, type ExitMeaning, exitMeanings} from '../command-line/exit-status.ts';
 import {actionOptions, type CommandOption, commonOptions, type Options, typedAs} from '../command-line/options.ts';
 

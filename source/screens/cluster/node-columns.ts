@@ -1,6 +1,7 @@
 import type {Condition, MachineAssessment, MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import {defaultMonitorSettings, type HostSnapshot} from '../../cluster/snapshot.ts';
+import {defaultMonitorSettings} from '../../cluster/readings/monitor-reading.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {type Column, tableWidth} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
 import type {Tones} from '../../terminal/style.ts';

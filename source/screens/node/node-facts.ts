@@ -1,7 +1,9 @@
 import type {NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn, type Lsn} from '../../cluster/lsn.ts';
+import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
+import type {PostgresReading} from '../../cluster/readings/postgres-reading.ts';
 import {latest, problemOf, type Sample} from '../../cluster/sample.ts';
-import type {HostSnapshot, MonitorNode, PostgresReading, Snapshot} from '../../cluster/snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import type {Tone} from '../../terminal/style.ts';
 import {counted} from '../../text/words.ts';

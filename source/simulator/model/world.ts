@@ -1,7 +1,8 @@
 import type {FailoverPreset} from '../../cluster/analysis/failover-timeouts.ts';
+import type {PostgresReading, ReplicationSlot} from '../../cluster/readings/postgres-reading.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {ServerSession} from '../../cluster/sessions/session.ts';
-import type {Container, PostgresReading, ReplicationSlot} from '../../cluster/snapshot.ts';
+import type {Container} from '../../cluster/snapshot.ts';
 import type {DockerEvent, Happening} from '../engine/happening.ts';
 import type {Answer, MonitorCall} from '../monitor-functions/answer.ts';
 import type {EventRow, FormationRow, MonitorRow} from '../monitor-functions/tables.ts';

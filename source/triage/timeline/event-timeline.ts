@@ -1,5 +1,6 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
-import type {ClusterEvent, HostSnapshot} from '../../cluster/snapshot.ts';
+import type {ClusterEvent} from '../../cluster/readings/monitor-reading.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {type OutageRecord, overlaps} from '../../cluster/writes/outage-record.ts';
 import {commitTimeline} from './commit-facts.ts';
 import {containerTimeline, type NamedContainerEvent} from './container-facts.ts';

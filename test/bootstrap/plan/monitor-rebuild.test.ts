@@ -4,7 +4,9 @@ import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
 import {downNodeChecks, rebuildChecks} from '../../../source/bootstrap/plan/rebuild-checks.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
-import type {HostSnapshot, MonitorReading, PostgresReading} from '../../../source/cluster/snapshot.ts';
+import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
+import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {at, host as hostSnapshot, monitorNode, monitorReading, postgresReading} from '../../snapshots/snapshot.ts';
 import {bareHost, hosts, madeHost, orders} from '../fixtures.ts';
 

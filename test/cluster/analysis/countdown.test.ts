@@ -1,6 +1,10 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {defaultMonitorSettings, type MonitorNode, type MonitorReading} from '../../../source/cluster/snapshot.ts';
+import {
+  defaultMonitorSettings,
+  type MonitorNode,
+  type MonitorReading,
+} from '../../../source/cluster/readings/monitor-reading.ts';
 import {cluster, deadHost, host, monitorNode, now} from '../example-cluster.ts';
 
 function countdown(row: Partial<MonitorNode>, reading: Partial<MonitorReading> = {}, seen = deadHost(1)) {

@@ -1,6 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {MonitorReading, Snapshot} from '../../../source/cluster/snapshot.ts';
+import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, failedSample, host, monitorNode, now, primaryReading, sample} from '../example-cluster.ts';
 
 /** The third host of the configuration has the primary of another cluster. */

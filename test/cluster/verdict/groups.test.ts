@@ -1,6 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {HostSnapshot, MonitorNode, Snapshot} from '../../../source/cluster/snapshot.ts';
+import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,
   deadHost,

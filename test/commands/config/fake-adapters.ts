@@ -1,11 +1,10 @@
 import {
-  type Container,
   defaultMonitorSettings,
   type MonitorNode,
   type MonitorReading,
-  type NodeIdentity,
-  type PostgresReading,
-} from '../../../source/cluster/snapshot.ts';
+} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
+import type {Container, NodeIdentity} from '../../../source/cluster/snapshot.ts';
 import type {ConnectionAdapters} from '../../../source/init/connection-adapters.ts';
 import type {ContainerRole} from '../../../source/init/container-role.ts';
 import {bad, good, type Outcome, type Problem} from '../../../source/outcome/outcome.ts';
