@@ -1,4 +1,6 @@
+import {writeFileSync} from 'node:fs';
 import {expect} from 'vitest';
+import {drawSvg} from '../pictures/draw-svg.ts';
 import {expectNoOutage} from './cast/accounts.ts';
 import {scheduleBackup, untilBackedUp} from './cast/backups.ts';
 import {chapter} from './cast/chapter.ts';
@@ -29,6 +31,13 @@ chapter('U reverts a bad DELETE and a DROP from the backup on the VMs, and write
   await robot.waitFor(/coupon|customer/, 3 * minutes);
   robot.press('enter');
   await robot.waitFor(/customer +40,000/, 5 * minutes);
+  const picture = drawSvg({
+    columns: 80,
+    rows: 24,
+    title: 'Deleted rows and a dropped table, before they are restored',
+    cell: robot.cell,
+  });
+  if (process.env.PGAF_PICTURES === '1') writeFileSync(new URL('../../docs/undo.svg', import.meta.url), picture);
   robot.press('U');
   await confirmAction();
   expect(await ask(primary, checksums)).toBe(before);

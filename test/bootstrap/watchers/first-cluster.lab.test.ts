@@ -1,10 +1,8 @@
-import {writeFileSync} from 'node:fs';
 import {setTimeout} from 'node:timers/promises';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {movePrimary} from '../../lab/faults/move-primary.ts';
 import {labOfShape} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
-import {drawSvg} from '../../pictures/draw-svg.ts';
 import {closeRobotsAfterEach} from '../../robot/driver/close-robots.ts';
 import {confirm} from '../../robot/driver/open-demo.ts';
 import {answerQuestions} from '../../robot/whole-way.ts';
@@ -218,8 +216,6 @@ test('the laptop has the night, and U brings back a table that was dropped in it
   await robot.waitFor(/DROP +old/, 3 * minutes);
   robot.press('enter');
   await robot.waitFor(/old +50,000/, 5 * minutes);
-  const picture = drawSvg({...size, title: 'A dropped table, before it is restored', cell: robot.cell});
-  if (process.env.PGAF_PICTURES === '1') writeFileSync(new URL('../../../docs/undo.svg', import.meta.url), picture);
   robot.press('U');
   await robot.waitFor(/creates table old[\s\S]*and press enter/, minutes);
   await confirm(robot, /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '');

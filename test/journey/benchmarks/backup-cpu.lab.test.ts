@@ -3,7 +3,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {expect, onTestFinished, test} from 'vitest';
 import type {LabServer} from '../../lab/lab.ts';
 import {closeRobots} from '../../robot/driver/robot.ts';
-import {scheduleBackup, untilBackedUp} from '../cast/backups.ts';
+import {backupNameAt, scheduleBackup, setSchedule, untilBackedUp} from '../cast/backups.ts';
 import {bootstrapOnce} from '../cast/first-cluster.ts';
 import {lab, minutes, output, pgaf} from '../cast/person.ts';
 import {ask, untilReplayed, untilSettled} from '../cast/servers.ts';
@@ -32,51 +32,99 @@ async function laptopMegabytes(): Promise<number> {
   return Number(await output("awk '$1 ~ /^eth/ { sum += $2 + $10 } END { print sum / 1e6 }' /proc/net/dev"));
 }
 
-test('the CPU time of a verified backup, and the traffic of an undo', {timeout: 45 * minutes}, async () => {
-  await bootstrapOnce();
-  await closeRobots();
-  const {primary, standby} = await untilSettled();
-  onTestFinished(async () => void (await ask(primary, 'drop table ballast, precious')));
-  const rows = 'select id, repeat(md5(id::text), 6) || gen_random_uuid() as body from generate_series(1, 3000000) id';
-  const tables = `create table ballast with (autovacuum_enabled = off) as ${rows};
-    create table precious as select generate_series(1, 1000) as id; checkpoint`;
-  expect(await ask(primary, tables)).toBe('');
-  await untilReplayed(primary);
-  console.log(await ask(primary, 'select pg_size_pretty(sum(pg_database_size(oid))) from pg_database'));
+/** Waits in the watchers' containers, because a `docker exec` for each look would cost CPU time. */
+async function quietlyBackedUp(due: number) {
+  const name = backupNameAt(due - 1000);
+  const script = `cd ~/backups; until ls -d *Z | awk '$0 > "${name}"' | grep -q .; do sleep 1; done`;
+  for (const {host} of lab.nodes)
+    await lab.dockerExec(host, 'orders_watcher', ['sh', '-c', script], {timeout: 10 * minutes});
+  return untilBackedUp(name);
+}
 
+async function growTo(rows: number): Promise<string> {
+  const {primary} = await untilSettled();
+  await ask(primary, 'create table if not exists ballast (id int, body text) with (autovacuum_enabled = off)');
+  for (let last = Number(await ask(primary, 'select coalesce(max(id), 0) from ballast')); last < rows; last += 1e6) {
+    const added = `select id, repeat(md5(id::text), 6) || gen_random_uuid() from generate_series(1, 1000000) id`;
+    expect(
+      await ask(primary, `insert into ballast select id + ${last}, body from (${added}) added (id, body); checkpoint`),
+    ).toBe('');
+    await untilReplayed(primary);
+  }
+  for (const node of lab.nodes) await ask(node, 'checkpoint');
+  return ask(primary, 'select pg_size_pretty(sum(pg_database_size(oid))) from pg_database');
+}
+
+const idleMs = 20_000;
+const median = (values: number[]) => values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)] ?? 0;
+const never = () => new Date(Date.now() + 600 * minutes);
+
+/** Three rounds, each with a scheduled backup and a run of the native programs. The idle cluster's share is subtracted from each figure. */
+async function compare(rows: number, everyMinutes: number): Promise<void> {
+  const size = await growTo(rows);
+  const {standby} = await untilSettled();
   const cpuBetween = recordCpu();
-  const idleMs = 20_000;
-  // The first change of the schedule may also copy a newer pgaf to the VMs.
-  await scheduleBackup(new Date(Date.now() + 600 * minutes));
-  const due = Math.ceil((Date.now() + 1.5 * minutes) / minutes) * minutes;
-  const after = await scheduleBackup(new Date(due));
-  expect(Date.now(), 'the idle time begins after `apply`').toBeLessThan(due - idleMs);
-  await sleep(due - Date.now());
-  // The idle cluster's share is subtracted from each figure.
-  const idle = cpuBetween(due - idleMs, due) / idleMs;
+  const periodMs = everyMinutes * minutes;
+  const [natives, scheduled, copies, toLaptop]: [number[], number[], number[], number[]] = [[], [], [], []];
+  let idle = 0;
   const cost = (from: number, until = Date.now()) => cpuBetween(from, until) - idle * (until - from);
-  const {files, verifiedAt} = await untilBackedUp(after);
-  const scheduled = cost(due, Date.parse(verifiedAt));
+  const costOf = async (work: () => Promise<unknown>) => {
+    const from = Date.now();
+    await work();
+    return cost(from);
+  };
+  const since = Date.now();
+  await setSchedule(`0-59/${everyMinutes} * * * *`);
+  // The schedule catches up with one backup at once.
+  await quietlyBackedUp(since);
+  while (natives.length < 3) {
+    const due = Math.ceil(Date.now() / periodMs) * periodMs;
+    const isIdleBefore = due - Date.now() > idleMs;
+    await sleep(due - Date.now());
+    const verifiedAt = Date.parse((await quietlyBackedUp(due)).verifiedAt);
+    if (!isIdleBefore) continue;
+    idle = cpuBetween(due - idleMs, due) / idleMs;
+    scheduled.push(cost(due, verifiedAt));
+    copies.push(cost(verifiedAt));
+    natives.push(await costOf(() => inNode(standby, native)));
+    expect(Date.now(), 'a round ends before the next backup').toBeLessThan(due + periodMs);
+  }
+  await scheduleBackup(never());
+  toLaptop.push(await costOf(async () => expect(await pgaf('backup measured')).toMatch(/pg_verifybackup/)));
+  await output('rm -r measured');
+  for (const [name, seconds] of Object.entries({
+    native: natives,
+    scheduled,
+    'copies to two VMs': copies,
+    'to the laptop': toLaptop,
+  })) {
+    const ratio = (median(seconds) / median(natives)).toFixed(2);
+    console.log(
+      `${size}, ${name}: ${seconds.map(each => each.toFixed(1)).join(', ')} s; ratio of the medians ${ratio}`,
+    );
+  }
+}
 
+async function measureUndo(): Promise<void> {
+  const {primary} = await untilSettled();
   const at = new Date().toISOString();
   await ask(primary, 'delete from precious');
   const before = await laptopMegabytes();
   await pgaf(`undo --at ${at} --database orders --table precious --yes`);
   const moved = (await laptopMegabytes()) - before;
   expect(await ask(primary, 'select count(*) from precious')).toBe('1000');
+  const {files} = await untilBackedUp('');
   console.log(`undo from a backup of ${(files[0].bytes / 1e6).toFixed(0)} MB: ${moved.toFixed(1)} MB over the laptop`);
+}
 
-  const costOf = async (work: () => Promise<unknown>) => {
-    const from = Date.now();
-    await work();
-    return cost(from);
-  };
-  const natives = [];
-  for (let round = 0; round < 3; round += 1) natives.push(await costOf(() => inNode(standby, native)));
-  const median = natives.toSorted((one, other) => one - other)[1] ?? 0;
-  const toLaptop = await costOf(async () => expect(await pgaf('backup measured')).toMatch(/pg_verifybackup/));
-  await output('rm -r measured');
-  console.log(`native programs: ${natives.map(each => each.toFixed(1)).join(', ')} s`);
-  for (const [name, seconds] of Object.entries({scheduled, 'to the laptop': toLaptop}))
-    console.log(`${name}: ${seconds.toFixed(1)} s, ${(seconds / median).toFixed(2)} times the median`);
+test('the CPU time of a verified backup, and the traffic of an undo', {timeout: 70 * minutes}, async () => {
+  await bootstrapOnce();
+  await closeRobots();
+  const {primary} = await untilSettled();
+  onTestFinished(async () => void (await ask(primary, 'drop table ballast, precious')));
+  expect(await ask(primary, 'create table precious as select generate_series(1, 1000) as id')).toBe('');
+  await compare(3e6, 2);
+  await measureUndo();
+  // About the most that the default disk of 20 GB holds.
+  await compare(11e6, 3);
 });

@@ -8,12 +8,19 @@ export async function backupsOn(node: LabServer): Promise<string[]> {
   return (await inWatcher(node, 'cd ~/backups && ls -d *Z')).split('\n').filter(Boolean);
 }
 
+/** A name that only later backups exceed. */
+export const backupNameAt = (time: number): string => new Date(time).toISOString().replaceAll(/:|\.\d+/g, '');
+
+export async function setSchedule(cron: string): Promise<void> {
+  await output(`sed -i 's|schedule: [^,]*,|schedule: ${cron},|' pgaf.yaml`);
+  await pgaf('apply --yes');
+}
+
 /** Moves the nightly backup to a time, by default the next minute. Returns a name that only later backups exceed. */
 export async function scheduleBackup(time = new Date(Date.now() + minutes)): Promise<string> {
-  const now = new Date();
-  await output(`sed -i 's/schedule: [^,]*,/schedule: ${time.getMinutes()} ${time.getHours()} * * *,/' pgaf.yaml`);
-  await pgaf('apply --yes');
-  return now.toISOString().replaceAll(/:|\.\d+/g, '');
+  const name = backupNameAt(Date.now());
+  await setSchedule(`${time.getMinutes()} ${time.getHours()} * * *`);
+  return name;
 }
 
 /** Waits until every VM has a backup after this name, and returns the description of the newest one. */
