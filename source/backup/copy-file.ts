@@ -8,16 +8,16 @@ import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {SshSession} from '../ssh/host-connection.ts';
 import {checkedPipe} from '../text/checked-pipe.ts';
 import {lastComplaint} from '../text/last-complaint.ts';
-import {filterReport} from './compression.ts';
+import {type Compression, compressIntoFile, filterReport} from './compression.ts';
 import type {StoredFile} from './description.ts';
 import {directCopy, type OwnWatcher, writtenFileIn} from './watchers/direct-copy.ts';
 import {type WrittenFile, writeStream} from './write-stream.ts';
 
-/** One file of a backup: the output of `argv` on a node, compressed by `filter`. `program` names the command in messages. */
+/** One file of a backup: the output of `argv` on a node, compressed. `program` names the command in messages. */
 type FileCopy = {
   program: string;
   argv: readonly string[];
-  filter: string;
+  compression: Compression;
   folder: string;
   file: StoredFile['name'];
   mark: string;
@@ -29,7 +29,14 @@ const dockerDeadlineMs = 30_000;
 
 /** Runs the command in the node's container, and receives the file over SSH. */
 export async function copyThroughPgaf(place: NodePlace, copy: FileCopy): Promise<Outcome<StoredFile>> {
-  const {argv, filter, folder, file, mark, signal} = copy;
+  const {
+    argv,
+    compression: {filter},
+    folder,
+    file,
+    mark,
+    signal,
+  } = copy;
   const opened = await openConnected(place, ['sh', '-c', checkedPipe('"$@"', filter), 'sh', ...argv], mark, signal);
   return opened.ok ? follow(place, copy, opened.value, stdout => writeStream(stdout, join(folder, file))) : opened;
 }
@@ -39,12 +46,17 @@ export async function copyDirectly(
   place: NodePlace,
   watcher: OwnWatcher,
   copy: FileCopy,
+  version: string,
 ): Promise<Outcome<StoredFile>> {
   const {host, node} = place;
   const {signal} = copy;
   const image = await imageOf({...place, container: node.container}, signal);
   if (!image.ok) return image;
-  const {argv, remove} = directCopy(place, watcher, {...copy, image: image.value});
+  const {argv, remove} = directCopy(place, watcher, {
+    ...copy,
+    compress: compressIntoFile(copy.compression, version),
+    image: image.value,
+  });
   const opened = await host.session(argv, {deadlineMs: dockerDeadlineMs, signal, afterLoss: remove});
   // The end of the session says why its output has broken off.
   const receive = async (stdout: Readable) => good(writtenFileIn(await text(stdout).catch(() => '')));

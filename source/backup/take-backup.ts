@@ -41,7 +41,7 @@ export type BackupOrder = {
   note(line: string): void;
 };
 
-type CopyOrder = BackupOrder & {compression: Compression};
+type CopyOrder = BackupOrder & {compression: Compression; version: string};
 
 const shortDeadlineMs = 10_000;
 /** How long to wait for a standby to receive the WAL that the primary has written. */
@@ -68,7 +68,8 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
     if (!checked.ok) return checked;
     const total = backupTotal(held.value);
     const compression = await compressionOn(place.value, adapters.signal);
-    const base = await copyBase(place.value, {...order, compression}, total, adapters);
+    const copyOrder = {...order, compression, version: facts.version};
+    const base = await copyBase(place.value, copyOrder, total, adapters);
     if (!base.ok) return base;
     await total.settled();
     const {file, range} = base.value;
@@ -79,7 +80,7 @@ export async function takeBackup(order: BackupOrder, adapters: BackupAdapters): 
     const end = await endOfCommits(held.value, place.value, primary, range, adapters);
     if (!end.ok) return end;
     const segments = [range.end - 1n, end.value.lsn].map(lsn => segmentName(lsn, facts.segmentBytes));
-    const wal = await copyWal(place.value, {...order, compression}, segments, adapters);
+    const wal = await copyWal(place.value, copyOrder, segments, adapters);
     if (!wal.ok) return wal;
     const files = [file, wal.value];
     order.progress(bytesOf({files}), bytesOf({files}));
@@ -142,14 +143,15 @@ async function copyBase(
   const copy = {
     program: 'pg_basebackup',
     argv,
-    filter: compression.filter,
+    compression,
     folder,
     file,
     mark: `base${mark}`,
     signal,
     hear,
   };
-  const direct = watcher?.host === place.host.name ? await copyDirectly(place, watcher, copy) : undefined;
+  const direct =
+    watcher?.host === place.host.name ? await copyDirectly(place, watcher, copy, order.version) : undefined;
   // Somebody may have closed the loopback in pg_hba.conf. The node's socket needs no password.
   const isUnstarted = direct?.ok === false && positions === '' && !signal.aborted;
   if (isUnstarted) note(`The backup goes through pgaf, which takes more CPU time, because ${direct.problem.message}`);
@@ -176,13 +178,13 @@ const walScript =
  */
 function copyWal(
   place: NodePlace,
-  {folder, compression: {filter, format}}: CopyOrder,
+  {folder, compression}: CopyOrder,
   segments: readonly string[],
   {mark, signal}: BackupAdapters,
 ): Promise<Outcome<StoredFile>> {
   const argv = ['sh', '-c', walScript, 'wal', ...segments];
-  const file = filesOfFormat[format][1];
-  return copyThroughPgaf(place, {program: 'tar', argv, filter, folder, file, mark: `tail${mark}`, signal});
+  const file = filesOfFormat[compression.format][1];
+  return copyThroughPgaf(place, {program: 'tar', argv, compression, folder, file, mark: `tail${mark}`, signal});
 }
 
 type EndOfCommits = {lsn: Lsn; askedAt: Date | undefined};

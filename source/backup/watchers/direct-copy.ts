@@ -2,7 +2,6 @@ import {basename} from 'node:path';
 import {dockerRun} from '../../docker/container-command.ts';
 import {watcherBackups, watcherHome} from '../../docker/watcher/watcher-volume.ts';
 import {clientEnvironment, type NodePlace} from '../../exec/node-session.ts';
-import {checkedPipe} from '../../text/checked-pipe.ts';
 import type {WrittenFile} from '../write-stream.ts';
 
 /** The watcher that this process is. Its container has the name of its volume. `user` owns its files. */
@@ -23,21 +22,28 @@ export function mountedFolder(
   };
 }
 
-/** Arguments: a new file, and a command whose output goes into it. OpenSSL uses the CPU's SHA instructions, and Debian 12's sha256sum does not. */
-const storeScript = (filter: string): string => `file=$1; shift; umask 077; set -C
-${checkedPipe('"$@"', `{ ${filter} >"$file"; }`)} && sync "$file" &&
+/** Arguments: a new file, and pg_basebackup with its options. `compress` is from `compressIntoFile`. OpenSSL uses the CPU's SHA instructions, and Debian 12's sha256sum does not. */
+const storeScript = (compress: string): string => `file=$1; shift; umask 077; set -C
+${compress} && sync "$file" &&
 { openssl dgst -sha256 -r "$file" 2>/dev/null || sha256sum "$file"; } && wc -c <"$file"`;
 
-type DirectCopy = {argv: readonly string[]; filter: string; image: string; folder: string; file: string; mark: string};
+type DirectCopy = {
+  argv: readonly string[];
+  compress: string;
+  image: string;
+  folder: string;
+  file: string;
+  mark: string;
+};
 
 /**
- * The command that runs a replication client beside a node, and writes its filtered output straight into the watcher's volume. Through `docker exec`,
- * the Docker daemon would copy every byte twice. The client logs in on the node's loopback, with the password file in the node's volume.
+ * The command that runs pg_basebackup beside a node, and writes the backup straight into the watcher's volume. Through `docker exec`,
+ * the Docker daemon would copy every byte twice. It logs in on the node's loopback, with the password file in the node's volume.
  */
 export function directCopy(
   {node, docker}: Pick<NodePlace, 'node' | 'docker'>,
   watcher: OwnWatcher,
-  {argv, filter, image, folder, file, mark}: DirectCopy,
+  {argv, compress, image, folder, file, mark}: DirectCopy,
 ): {argv: readonly string[]; remove: readonly string[]} {
   const name = `pgaf-copy-${mark}`;
   const mounted = mountedFolder(watcher, folder, 'rw');
@@ -48,7 +54,7 @@ export function directCopy(
     ...['--no-healthcheck', '--cap-drop', 'ALL', '--oom-score-adj', '1000'],
     ...environment.flatMap(([variable, value]) => ['--env', `${variable}=${value}`]),
   ];
-  const script = ['sh', '-c', storeScript(filter), 'store', `${mounted.path}/${file}`, ...argv];
+  const script = ['sh', '-c', storeScript(compress), 'store', `${mounted.path}/${file}`, ...argv];
   return {
     argv: dockerRun(docker, image, script, {network: `container:${node.container}`, options}),
     remove: [...docker, 'rm', '--force', name],

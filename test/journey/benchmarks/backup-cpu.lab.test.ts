@@ -86,6 +86,8 @@ async function compare(rows: number, everyMinutes: number): Promise<void> {
     idle = cpuBetween(due - idleMs, due) / idleMs;
     scheduled.push(cost(due, verifiedAt));
     copies.push(cost(verifiedAt));
+    // The watchers may still delete old backups.
+    await sleep(idleMs / 2);
     natives.push(await costOf(() => inNode(standby, native)));
     expect(Date.now(), 'a round ends before the next backup').toBeLessThan(due + periodMs);
   }
