@@ -11,12 +11,12 @@ export type Part = {
 };
 
 /** It also has every file of `npm test` and `npm run test:slow`. */
-export const localPart: Part = {command: 'test:all', name: 'local', minutes: 26, files: ['serve/night-embedded']};
+export const localPart: Part = {command: 'test:all', name: 'local', minutes: 15, files: ['serve/night-embedded']};
 
 export const parts: readonly Part[] = [
   localPart,
   {command: 'test:all', name: 'journey', minutes: 22, files: ['journey/*.lab']},
-  {command: 'test:all', name: 'journey-17', minutes: 32, files: ['journey/*.lab'], journey: 'newest'},
+  {command: 'test:all', name: 'journey-17', minutes: 35, files: ['journey/*.lab'], journey: 'newest'},
   {
     command: 'test:all',
     name: 'upgrades',
@@ -131,7 +131,7 @@ export const parts: readonly Part[] = [
   {command: 'bench', name: 'watchers', minutes: 55, files: ['bootstrap/watchers/first-cluster.lab']},
   {command: 'bench', name: 'small-disk', minutes: 40, files: ['backup/watchers/small-disk.lab']},
   {command: 'bench', name: 'idle-cpu', minutes: 10, files: ['journey/benchmarks/idle-cpu.lab']},
-  {command: 'bench', name: 'backup-cpu', minutes: 15, files: ['journey/benchmarks/backup-cpu.lab']},
+  {command: 'bench', name: 'backup-cpu', minutes: 25, files: ['journey/benchmarks/backup-cpu.lab']},
   {command: 'bench', name: 'large-database', minutes: 55, files: ['journey/benchmarks/large-database.lab']},
 ];
 

@@ -83,13 +83,17 @@ export function figureRows(figures: readonly Figure[]): readonly Row[] {
     row(({name}) => ({text: name, tone: 'dim'})),
     row(each =>
       trendOf(each) === ''
-        ? {text: factor(each.now)}
-        : {text: `${trendOf(each)} ${factor(each.now)}`, tone: ['bold', 'warning']},
+        ? {text: figureText(each.now)}
+        : {text: `${trendOf(each)} ${figureText(each.now)}`, tone: ['bold', 'warning']},
     ),
     ...(figures.some(({usual}) => usual !== null)
-      ? [row(({usual}) => ({text: usual === null ? '–' : factor(usual), tone: 'dim'}))]
+      ? [row(({usual}) => ({text: usual === null ? '–' : figureText(usual), tone: 'dim'}))]
       : []),
   ];
+}
+
+function figureText(value: number): string {
+  return value > 0 && value < 0.1 ? '<0.1' : factor(value);
 }
 
 /** A word of the shell, with its quoted parts. */
