@@ -7,7 +7,7 @@ import type {WrittenFile} from '../write-stream.ts';
 /** The watcher that this process is. Its container has the name of its volume. `user` owns its files. */
 export type OwnWatcher = {host: string; prefix: readonly string[]; volume: string; user: number};
 
-/** The volumes of a node take the watcher's own path. */
+/** Not the watcher's home, because the node's volume is mounted there. */
 const mountPoint = '/watcher';
 
 /** How a temporary container on the watcher's host sees the folder of one backup: the options of `docker run`, and the path. */
@@ -22,7 +22,10 @@ export function mountedFolder(
   };
 }
 
-/** Arguments: a new file, and pg_basebackup with its options. `compress` is from `compressIntoFile`. OpenSSL uses the CPU's SHA instructions, and Debian 12's sha256sum does not. */
+/**
+ * Arguments: a new file, and pg_basebackup with its options. `compress` is from `compressIntoFile`. OpenSSL uses the CPU's SHA instructions, and Debian 12's
+ * sha256sum does not.
+ */
 const storeScript = (compress: string): string => `file=$1; shift; umask 077; set -C
 ${compress} && sync "$file" &&
 { openssl dgst -sha256 -r "$file" 2>/dev/null || sha256sum "$file"; } && wc -c <"$file"`;
