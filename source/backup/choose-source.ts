@@ -1,6 +1,6 @@
 import type {Assessment, NodeAssessment} from '../cluster/assessment.ts';
-import type {PostgresReading} from '../cluster/readings/postgres-reading.ts';
 import {current} from '../cluster/sample.ts';
+import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ServingNode} from '../exec/node-session.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';

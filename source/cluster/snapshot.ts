@@ -7,15 +7,15 @@ import type {ContainerChecks} from './readings/container-checks.ts';
 import type {Delay} from './readings/delays.ts';
 import type {KeeperLook} from './readings/keeper-look.ts';
 import type {MachineReading} from './readings/machine-reading.ts';
-import type {ClusterEvent, MonitorMessage, MonitorReading} from './readings/monitor-reading.ts';
 import type {ObjectLook} from './readings/object-look.ts';
-import type {PostgresReading} from './readings/postgres-reading.ts';
 import type {RouterReading, RouterRefusal, RouterTraffic} from './readings/router-reading.ts';
 import type {SeldomReading} from './readings/server-readings.ts';
 import type {Taker} from './readings/takers.ts';
 import type {UpgradeNote} from './readings/upgrade-note.ts';
 import type {WatcherReading} from './readings/watcher-reading.ts';
 import type {Sample} from './sample.ts';
+import type {ClusterEvent, MonitorMessage, MonitorReading} from './servers/monitor-reading.ts';
+import type {PostgresReading} from './servers/postgres-reading.ts';
 import type {SessionsReading} from './sessions/session.ts';
 import type {SetupReading} from './setup/setup-reading.ts';
 

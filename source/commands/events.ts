@@ -1,6 +1,6 @@
 import {formatLsn} from '../cluster/lsn.ts';
-import type {ClusterEvent} from '../cluster/readings/monitor-reading.ts';
 import {problemOf} from '../cluster/sample.ts';
+import type {ClusterEvent} from '../cluster/servers/monitor-reading.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {bad} from '../outcome/outcome.ts';
 import {jsonText} from '../text/json.ts';

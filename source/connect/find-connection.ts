@@ -2,8 +2,8 @@ import {applicationFileName, isApplicationFile, readerPrefix} from '../bootstrap
 import {surveyFolder} from '../bootstrap/survey/host/folder.ts';
 import {type HiddenFile, readHostFile} from '../bootstrap/survey/host/read-host-file.ts';
 import {containerOfRouter} from '../cluster/analysis/routers.ts';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {latest, problemOf} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {connectionStrings} from '../monitor/connection/connection-strings.ts';

@@ -11,7 +11,7 @@ import {
   routerLoginFile,
   routerService,
 } from '../bootstrap/files/router/router-service.ts';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {usualPool, usualRouterPorts} from '../config/router-settings.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';

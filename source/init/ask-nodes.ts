@@ -1,4 +1,4 @@
-import type {MonitorNode} from '../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../cluster/servers/monitor-reading.ts';
 import {containerNamePattern} from '../config/schema/configuration-schema.ts';
 import {has, isAt, isOfCluster, registeredNodes, rowOf} from './find-cluster.ts';
 import {type ChosenContainer, type FoundContainer, type FoundHost, mayHaveMore} from './found-host.ts';

@@ -1,6 +1,6 @@
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../cluster/readings/postgres-reading.ts';
 import {problemOf, type Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
 import {containers} from '../docker/docker.ts';

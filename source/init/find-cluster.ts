@@ -1,5 +1,5 @@
 import {isNode} from '../cluster/analysis/match-nodes.ts';
-import type {MonitorNode} from '../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../cluster/servers/monitor-reading.ts';
 import type {NodeIdentity} from '../cluster/snapshot.ts';
 import type {FoundContainer, FoundHost} from './found-host.ts';
 import {hasDomain} from './portable-address.ts';

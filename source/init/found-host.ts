@@ -1,5 +1,5 @@
 import type {InterfaceAddress} from '../bootstrap/survey/host/facts.ts';
-import type {MonitorNode} from '../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../cluster/servers/monitor-reading.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
 import type {HostDraft} from '../config/configuration-text.ts';
 import type {ReadableConfiguration} from '../config/shared/stored-configuration.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {bad, type Outcome} from '../outcome/outcome.ts';

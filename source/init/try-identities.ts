@@ -1,5 +1,5 @@
 import {isNode} from '../cluster/analysis/match-nodes.ts';
-import type {MonitorNode, MonitorReading} from '../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {NodeIdentity} from '../cluster/snapshot.ts';
 import {bad, type Outcome, type Problem} from '../outcome/outcome.ts';
 

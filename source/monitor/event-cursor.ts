@@ -1,4 +1,4 @@
-import type {ClusterEvent} from '../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../cluster/servers/monitor-reading.ts';
 
 /**
  * How long the cursor waits before it moves past an event id. A transaction that took a smaller id may commit a little later, and events before the

@@ -1,4 +1,4 @@
-import type {ClusterEvent} from '../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../cluster/servers/monitor-reading.ts';
 
 /**
  * The description of an event in the wording of 2.0 to 2.2. For a new goal state, 2.3 stores only the comment of its rule ("manual failover, >2-node

@@ -1,5 +1,5 @@
-import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
+import type {ClusterEvent, MonitorMessage, MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import {containerRuns} from '../docker/docker.ts';
 import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {backOffMs} from '../scheduling/back-off.ts';

@@ -1,13 +1,13 @@
 import {synchronousStandbyNames} from '../cluster/analysis/standby-names.ts';
 import {parseLsn} from '../cluster/lsn.ts';
+import {parseReplicationState} from '../cluster/replication-state.ts';
 import {
   type ClusterEvent,
   defaultMonitorSettings,
   type MonitorNode,
   type MonitorReading,
   type MonitorSettings,
-} from '../cluster/readings/monitor-reading.ts';
-import {parseReplicationState} from '../cluster/replication-state.ts';
+} from '../cluster/servers/monitor-reading.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {type JsonObject, number, record} from '../text/json.ts';
 import {eventDescription} from './event-description.ts';

@@ -1,6 +1,6 @@
 import {refusedNodes} from '../cluster/analysis/health-check.ts';
-import type {MonitorNode, MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {current, type Sample} from '../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {Refusal} from '../cluster/snapshot.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';

@@ -1,6 +1,6 @@
-import type {PostgresReading} from '../cluster/readings/postgres-reading.ts';
 import type {SeldomReading} from '../cluster/readings/server-readings.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
+import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {SetupReading} from '../cluster/setup/setup-reading.ts';
 import type {DiskReading, NodeIdentity} from '../cluster/snapshot.ts';
 import {diskProblem, diskScript, parseDisk} from '../docker/container-disk.ts';

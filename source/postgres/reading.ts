@@ -1,8 +1,8 @@
 import {parseLsn} from '../cluster/lsn.ts';
 import {parseClusterNote} from '../cluster/readings/cluster-note.ts';
-import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/readings/postgres-reading.ts';
 import type {ServerActivity} from '../cluster/readings/server-readings.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
+import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/servers/postgres-reading.ts';
 import {type JsonObject, number, parseJsonObject, record, text} from '../text/json.ts';
 import {parseBusyGroups} from './load/busy-query.ts';
 import {answerMark} from './reading-query.ts';

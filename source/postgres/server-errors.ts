@@ -1,7 +1,7 @@
 import {type KeeperLook, keeperLookMark, parseKeeperLook, withEarlierLook} from '../cluster/readings/keeper-look.ts';
 import {logErrorsIn} from '../cluster/readings/log-errors.ts';
-import type {PostgresReading} from '../cluster/readings/postgres-reading.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
+import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {HostSnapshot} from '../cluster/snapshot.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {dataScript} from '../docker/data-directory.ts';

@@ -2,7 +2,7 @@ import {assess} from '../cluster/assess.ts';
 import type {Level} from '../cluster/assessment.ts';
 import type {CurveHistory} from '../cluster/curves/history.ts';
 import type {Point} from '../cluster/curves/point.ts';
-import type {ClusterEvent, MonitorMessage} from '../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent, MonitorMessage} from '../cluster/servers/monitor-reading.ts';
 import {pointOfLine} from './recorded-curves.ts';
 import {
   keptEvents,

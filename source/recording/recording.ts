@@ -1,8 +1,8 @@
 import type {Level} from '../cluster/assessment.ts';
 import type {Point} from '../cluster/curves/point.ts';
 import {parseLsn} from '../cluster/lsn.ts';
-import type {ClusterEvent, MonitorMessage} from '../cluster/readings/monitor-reading.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
+import type {ClusterEvent, MonitorMessage} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 
 /** The snapshot that a console had at a time of its local clock. `level` is the level of the verdict, if that was recorded. */

@@ -1,6 +1,6 @@
 import {assess} from '../cluster/assess.ts';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import type {Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {ConsoleState} from '../console/store.ts';
 
 /**

@@ -1,8 +1,8 @@
 import {renderToString, useWindowSize} from 'ink';
 import {type ReactNode, useLayoutEffect} from 'react';
 import {createStore, type StoreApi} from 'zustand/vanilla';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import type {Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {Overview} from '../console/overview.ts';
 import type {RunningConsole} from '../console/running-console.ts';
 import {dialogScreen, topScreen} from '../console/screen.ts';

@@ -1,7 +1,7 @@
 import type {Assessment, NodeAssessment} from '../cluster/assessment.ts';
-import type {PostgresReading} from '../cluster/readings/postgres-reading.ts';
 import {canTakeWrites, statesOf} from '../cluster/replication-state.ts';
 import {current, problemOf} from '../cluster/sample.ts';
+import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {KeeperState} from '../docker/keeper-state.ts';
 import {duration} from '../text/duration.ts';

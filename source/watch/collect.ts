@@ -1,9 +1,9 @@
 import {isDeepStrictEqual} from 'node:util';
 import {resentElsewhere} from '../cluster/load/packet-loss.ts';
 import {clusterNoteOf} from '../cluster/readings/cluster-note.ts';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {poolQueueOf} from '../cluster/readings/router-reading.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {followRecovery} from '../config/follow-recovery.ts';

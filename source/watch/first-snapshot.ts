@@ -1,6 +1,6 @@
 import {hostname, networkInterfaces} from 'node:os';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {bad} from '../outcome/outcome.ts';

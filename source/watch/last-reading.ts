@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {current, type Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {replaceFile} from '../config/own-files.ts';
 import {encodeObservation, ObservationReader} from '../recording/recording.ts';

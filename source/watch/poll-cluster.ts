@@ -1,7 +1,7 @@
 import {assess} from '../cluster/assess.ts';
 import type {Assessment} from '../cluster/assessment.ts';
-import type {MonitorReading} from '../cluster/readings/monitor-reading.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
+import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster, WantedHosts} from '../config/load-configuration.ts';

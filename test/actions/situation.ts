@@ -1,8 +1,8 @@
 import type {ActionKind, Check, Request, Situation} from '../../source/actions/action.ts';
 import {checkWithRemedy} from '../../source/actions/checks/check.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import type {MonitorNode} from '../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
+import type {MonitorNode} from '../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {bad} from '../../source/outcome/outcome.ts';
 import {

@@ -5,7 +5,7 @@ import {maintenanceOff, maintenanceOn} from '../../source/actions/maintenance/ma
 import {anotherPrimary} from '../../source/actions/primary/new-primary.ts';
 import {actionKind} from '../../source/actions/registry.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import type {MonitorNode, MonitorReading} from '../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {
   at,

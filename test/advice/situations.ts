@@ -1,7 +1,7 @@
 import type {FindingCode} from '../../source/cluster/codes/finding-code.ts';
-import type {MonitorNode, MonitorReading} from '../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
 import {current} from '../../source/cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import type {DiskReading, HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import type {Problem} from '../../source/outcome/outcome.ts';
 import type {World} from '../../source/simulator/model/world.ts';

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {chooseSource} from '../../source/backup/choose-source.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import {
   at,
   host,

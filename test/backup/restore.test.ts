@@ -5,7 +5,7 @@ import {checksAndPlan} from '../../source/bootstrap/plan/checks-and-plan.ts';
 import {backupId, withRestore} from '../../source/bootstrap/plan/restore.ts';
 import {titleOf, withoutSecrets} from '../../source/bootstrap/plan/step.ts';
 import type {HostSurvey, VolumeSurvey} from '../../source/bootstrap/survey/host/facts.ts';
-import type {MonitorReading} from '../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../source/cluster/servers/monitor-reading.ts';
 import {bareHost, hosts, madeHost, orders} from '../bootstrap/fixtures.ts';
 import {monitorReading} from '../snapshots/snapshot.ts';
 import {description} from './description.ts';

@@ -1,7 +1,7 @@
 import {parseLsn} from '../../source/cluster/lsn.ts';
-import type {MonitorNode, MonitorReading} from '../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading, ReplicationRow} from '../../source/cluster/readings/postgres-reading.ts';
 import type {Sample} from '../../source/cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading, ReplicationRow} from '../../source/cluster/servers/postgres-reading.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {bad, type Problem, type ProblemKind} from '../../source/outcome/outcome.ts';
 import * as snapshots from '../snapshots/snapshot.ts';

@@ -3,8 +3,8 @@ import {containerRestart} from '../../source/actions/containers/container-restar
 import {containerStop} from '../../source/actions/containers/container-stop.ts';
 import {failover} from '../../source/actions/primary/failover.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import {defaultMonitorSettings, type MonitorSettings} from '../../source/cluster/readings/monitor-reading.ts';
 import {current} from '../../source/cluster/sample.ts';
+import {defaultMonitorSettings, type MonitorSettings} from '../../source/cluster/servers/monitor-reading.ts';
 import {withShortSetups} from '../../source/cluster/setup/recorded-setups.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {type Changes, cluster, sentenceOf, situationOf} from '../actions/situation.ts';

@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {parseLsn} from '../../source/cluster/lsn.ts';
-import type {ClusterEvent, MonitorNode} from '../../source/cluster/readings/monitor-reading.ts';
 import {parseReplicationState} from '../../source/cluster/replication-state.ts';
+import type {ClusterEvent, MonitorNode} from '../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {cluster, host, monitorNode, monitorReading, now, sample} from './example-cluster.ts';
 

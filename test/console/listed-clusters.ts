@@ -1,6 +1,6 @@
 import {assess} from '../../source/cluster/assess.ts';
 import {isProduction} from '../../source/cluster/environment.ts';
-import type {MonitorNode} from '../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
 import type {ChosenKeys} from '../../source/console/keys/key-map.ts';

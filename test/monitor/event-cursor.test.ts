@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
-import type {ClusterEvent} from '../../source/cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../source/cluster/servers/monitor-reading.ts';
 import {EventCursor} from '../../source/monitor/event-cursor.ts';
 
 const event = (id: number): ClusterEvent => ({

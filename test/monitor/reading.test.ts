@@ -1,6 +1,6 @@
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
-import {defaultMonitorSettings} from '../../source/cluster/readings/monitor-reading.ts';
+import {defaultMonitorSettings} from '../../source/cluster/servers/monitor-reading.ts';
 import {type ParsedReading, parseReading, parseSetting} from '../../source/monitor/reading.ts';
 
 function fixture(name: string): unknown {

@@ -1,6 +1,6 @@
 import {setImmediate} from 'node:timers/promises';
 import {expect, test} from 'vitest';
-import type {MonitorNode, MonitorReading} from '../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../source/cluster/servers/monitor-reading.ts';
 import type {Refusal} from '../../source/cluster/snapshot.ts';
 import {watchRefusals} from '../../source/monitor/refusals.ts';
 import {good} from '../../source/outcome/outcome.ts';

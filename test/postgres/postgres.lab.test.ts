@@ -1,6 +1,6 @@
 import {afterEach, describe, expect, test, vi} from 'vitest';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
 import {current, problemOf, type Sample} from '../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import {watchPostgres} from '../../source/postgres/postgres.ts';
 import {openLabHost} from '../docker/lab-host.ts';
 import {sharedLab} from '../lab/shared-lab.ts';

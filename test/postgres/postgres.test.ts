@@ -1,7 +1,7 @@
 import {readFileSync, rmSync} from 'node:fs';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
 import {current, problemOf, type Sample} from '../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import type {Space} from '../../source/docker/free-space.ts';
 import {type PostgresWatch, watchPostgres} from '../../source/postgres/postgres.ts';
 import {type FakeDocker, fakeDocker} from '../docker/fake-docker.ts';

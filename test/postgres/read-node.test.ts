@@ -1,8 +1,8 @@
 import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
 import {current, problemOf, type Sample} from '../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import type {DiskReading, NodeIdentity} from '../../source/cluster/snapshot.ts';
 import {readNodeOnce} from '../../source/postgres/read-node.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';

@@ -1,7 +1,7 @@
 import {setImmediate} from 'node:timers/promises';
 import {beforeEach, expect, test} from 'vitest';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
 import {current, type Sample} from '../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import {watchServerErrors} from '../../source/postgres/server-errors.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';

@@ -6,9 +6,9 @@ import type {ChangingWork} from '../../source/bootstrap/changes/asked-changes.ts
 import {absenceChecks} from '../../source/bootstrap/checks/absence-checks.ts';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {proposeMonitorRenewal} from '../../source/bootstrap/recovery/renew-monitor.ts';
-import type {MonitorNode} from '../../source/cluster/readings/monitor-reading.ts';
 import {gatePath} from '../../source/cluster/readings/own-container.ts';
-import type {PostgresReading} from '../../source/cluster/readings/postgres-reading.ts';
+import type {MonitorNode} from '../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {ownDocker} from '../../source/docker/own-docker.ts';
 import {remedyOffer} from '../../source/triage/remedy-action.ts';

@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import type {ClusterEvent} from '../../source/cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../source/cluster/servers/monitor-reading.ts';
 import type {EventRow} from '../../source/simulator/monitor-functions/tables.ts';
 import {readTrace} from '../cluster/trace.ts';
 import {accepted, advanceUntil, eventsOf, isSettled, settledWorld, states} from './settled-world.ts';

@@ -1,4 +1,4 @@
-import {defaultMonitorSettings, type MonitorSettings} from '../../source/cluster/readings/monitor-reading.ts';
+import {defaultMonitorSettings, type MonitorSettings} from '../../source/cluster/servers/monitor-reading.ts';
 
 /** What the monitor of a cluster with `failover: quick` answers. */
 export const quickSettings: MonitorSettings = {

@@ -1,11 +1,11 @@
 import {parseLsn} from '../../source/cluster/lsn.ts';
+import {current} from '../../source/cluster/sample.ts';
 import {
   defaultMonitorSettings,
   type MonitorNode,
   type MonitorReading,
-} from '../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading, ReplicationRow} from '../../source/cluster/readings/postgres-reading.ts';
-import {current} from '../../source/cluster/sample.ts';
+} from '../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading, ReplicationRow} from '../../source/cluster/servers/postgres-reading.ts';
 import type {Container, DiskReading, HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {setupReading} from './setup.ts';
 

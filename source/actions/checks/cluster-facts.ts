@@ -1,10 +1,10 @@
 import {containerAt, findContainerAt} from '../../cluster/analysis/evidence.ts';
 import type {NodeProgress} from '../../cluster/assessment.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
-import {defaultMonitorSettings, type MonitorSettings} from '../../cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../cluster/readings/postgres-reading.ts';
 import {current, latest, problemOf} from '../../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import {defaultMonitorSettings, type MonitorSettings} from '../../cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import type {Container, HostSnapshot} from '../../cluster/snapshot.ts';
 import {portInside} from '../../docker/published-ports.ts';
 import type {Situation} from '../action.ts';

@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {latest} from '../../cluster/sample.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import type {NodeIdentity} from '../../cluster/snapshot.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {identityInside, identityOutside} from '../../docker/identify.ts';

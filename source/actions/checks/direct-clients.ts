@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {clientWords} from '../../cluster/sessions/session.ts';
 import {localSource} from '../../cluster/setup/open-rules.ts';
 import {fewNames} from '../../text/words.ts';

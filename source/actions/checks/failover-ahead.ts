@@ -1,4 +1,4 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {duration} from '../../text/duration.ts';
 import type {Check, Situation} from '../action.ts';
 import {monitorAge, postgresOf} from './cluster-facts.ts';

@@ -1,5 +1,5 @@
 import {primaryOnly} from '../../cluster/analysis/primary-only.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {Check, Situation} from '../action.ts';
 import {warning} from './check.ts';
 import {candidatesOf, placeOf, postgresOf} from './cluster-facts.ts';

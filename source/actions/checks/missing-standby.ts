@@ -1,5 +1,5 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {duration} from '../../text/duration.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Check, Situation} from '../action.ts';

@@ -1,6 +1,6 @@
 import {isSilence, longestDelaySeconds} from '../../cluster/readings/delays.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {current, problemOf, type Sample} from '../../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {Situation} from '../action.ts';
 import {
   freshReportSeconds,

@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {duration} from '../../text/duration.ts';
 import {freshReportSeconds} from './cluster-facts.ts';
 

@@ -1,5 +1,5 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {freshReportSeconds, isSecondary, standbysOf} from './cluster-facts.ts';
 
 /** Whether a node accepts writes and is in its assigned state. Only in the state `primary` does it have a standby that could take over. */

@@ -1,5 +1,5 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {Action, Availability, Check, Request, Situation} from '../action.ts';
 import {available, unavailable} from './availability.ts';
 import {monitorOf, nodeNamed} from './cluster-facts.ts';

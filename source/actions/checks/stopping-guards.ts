@@ -1,7 +1,7 @@
 import {fencingWords} from '../../cluster/analysis/failover-timeouts.ts';
 import {monitorReachability} from '../../cluster/analysis/monitor-reachability.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {switchoverSeconds} from '../../cluster/writes/usual-switchover.ts';
 import {duration} from '../../text/duration.ts';
 import {typedWord} from '../../text/quoting.ts';

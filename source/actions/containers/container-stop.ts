@@ -1,5 +1,5 @@
 import {failoverTimeWords, monitorTimeouts, outageSeconds} from '../../cluster/analysis/failover-timeouts.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {switchoverTimeWords} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';

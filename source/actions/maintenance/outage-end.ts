@@ -1,5 +1,5 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, knownNode, mayChange, monitorAnswers} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';

@@ -1,4 +1,4 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation} from '../action.ts';

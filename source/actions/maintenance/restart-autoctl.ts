@@ -1,4 +1,4 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Situation} from '../action.ts';
 import {allOf, available, containerIsInspected, knownNode, unavailable} from '../checks/availability.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 
 /**
  * The pg_autoctl command for its services: `do` up to 2.2, `manual` from 2.3 on. pg_autoctl works only with a monitor of its own version

@@ -1,6 +1,6 @@
 import {lostSeconds} from '../../cluster/findings/nodes/node-findings.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Request, Situation} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, nodeIsKnown} from '../checks/availability.ts';

@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {dockerRun} from '../../docker/container-command.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {sentence} from '../../text/words.ts';

@@ -1,6 +1,6 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import {holdRestartScript} from '../../docker/keeper-process.ts';
 import {duration} from '../../text/duration.ts';

@@ -1,7 +1,7 @@
 import {gatherEvidence} from '../../cluster/analysis/evidence.ts';
 import {isOfAnotherCluster} from '../../cluster/analysis/other-cluster.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {latest} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Check, Situation} from '../action.ts';
 import {check} from '../checks/check.ts';

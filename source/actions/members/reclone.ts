@@ -1,5 +1,5 @@
 import {ownPriority} from '../../cluster/analysis/candidate-priority.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, containerIsInspected, mayChange, monitorAnswers} from '../checks/availability.ts';

@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {announcement} from '../../postgres/router-signals.ts';
 import type {Action, Situation, Step} from '../action.ts';
 import {isInMaintenance, monitorOf, placeOf, type ServerLocation, standbysOf} from '../checks/cluster-facts.ts';

@@ -7,7 +7,7 @@ import {
 } from '../../cluster/analysis/election.ts';
 import type {LagBarrier} from '../../cluster/analysis/lag-barrier.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, Plan, Progress, Situation, Step} from '../action.ts';

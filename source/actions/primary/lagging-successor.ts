@@ -1,6 +1,6 @@
 import {type LagBarrier, lagBarrier, lossWords} from '../../cluster/analysis/lag-barrier.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Check, Plan, Situation} from '../action.ts';
 import {check, warning} from '../checks/check.ts';

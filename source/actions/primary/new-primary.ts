@@ -1,5 +1,5 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {Progress, Situation} from '../action.ts';
 import {freshReportSeconds, isInMaintenance, monitorOf, primaryOf, standbysOf} from '../checks/cluster-facts.ts';
 import {whyAlone} from '../checks/missing-standby.ts';

@@ -1,5 +1,5 @@
 import {isBesideMonitor} from '../../cluster/analysis/machine-loss.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {literal} from '../../text/quoting.ts';
 import type {Check, Situation, Step} from '../action.ts';
 import {warning} from '../checks/check.ts';

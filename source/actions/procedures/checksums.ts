@@ -1,4 +1,4 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {enableChecksumsScript} from '../../postgres/enable-checksums.ts';
 import {fewNames} from '../../text/words.ts';

@@ -1,6 +1,6 @@
 import {lockNames} from '../../cluster/planned-work.ts';
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, unavailable} from '../checks/availability.ts';
 import {check, warning, worstChecksFirst} from '../checks/check.ts';

@@ -1,5 +1,5 @@
 import {lockNames} from '../../cluster/planned-work.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Plan, Progress, Situation, Step} from '../action.ts';

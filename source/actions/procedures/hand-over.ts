@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import type {Progress, Situation, Step} from '../action.ts';
 import {
   isHealthyStandby,

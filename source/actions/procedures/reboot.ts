@@ -1,7 +1,7 @@
 import {machineName} from '../../cluster/analysis/machine-loss.ts';
 import {outagesInForce} from '../../cluster/analysis/planned-outage.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {current, latest} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {switchoverCostWords} from '../../cluster/writes/usual-switchover.ts';
 import {momentOf} from '../../text/moment.ts';
 import {momentText} from '../../text/moment-text.ts';

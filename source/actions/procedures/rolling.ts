@@ -1,4 +1,4 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Action, Check, Progress, Situation, Step} from '../action.ts';
 import {check, warning} from '../checks/check.ts';

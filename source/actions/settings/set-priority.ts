@@ -1,8 +1,8 @@
 import {onlyKeeperIsSilent} from '../../cluster/analysis/countdown.ts';
 import {staleReportSeconds} from '../../cluster/analysis/writable.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {lacksFailoverGuards} from '../../cluster/readings/own-container.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {duration} from '../../text/duration.ts';
 import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation} from '../action.ts';

@@ -1,4 +1,4 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {literal} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation} from '../action.ts';
 import {allOf, available, mayChange, monitorAnswers, nodeIsKnown, unavailable} from '../checks/availability.ts';

@@ -1,5 +1,5 @@
 import {areSameStandbys} from '../../cluster/analysis/standby-names.ts';
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Check, Progress, Request, Situation, Step} from '../action.ts';
 import {check} from '../checks/check.ts';

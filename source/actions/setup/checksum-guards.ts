@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
 import {latest} from '../../cluster/sample.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {Check, Situation} from '../action.ts';
 import {check} from '../checks/check.ts';

@@ -1,9 +1,9 @@
 import {gatherEvidence} from '../../cluster/analysis/evidence.ts';
 import {groupsOf} from '../../cluster/analysis/group.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {remedyText} from '../../cluster/remedies/remedy.ts';
 import {withTypedDocker} from '../../cluster/remedies/typed-docker.ts';
 import {problemOf} from '../../cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {clientParameters} from '../../cluster/setup/compared-parameters.ts';
 import type {Flaw} from '../../cluster/setup/flaw.ts';
 import {flawsOf, flawTitle, monitorFlaws, monitorName, monitorServer, serverOf} from '../../cluster/setup/flaws.ts';

@@ -1,9 +1,9 @@
 import type {Situation, Step} from '../../actions/action.ts';
 import {monitorOf} from '../../actions/checks/cluster-facts.ts';
 import {refusedNodes} from '../../cluster/analysis/health-check.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
 import {problemOf} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {good} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';

@@ -2,7 +2,7 @@ import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions
 import {isHealthyStandby, monitorOf, nodeNamed, primaryOf, standbysOf} from '../../actions/checks/cluster-facts.ts';
 import {primaryIsStable, quorumReports, withMonitor} from '../../actions/checks/guards.ts';
 import {both, nothingMoves} from '../../actions/procedures/procedure.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {certificateInside, sslMode, sslOptions, sslParameters} from '../files/certificates.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';

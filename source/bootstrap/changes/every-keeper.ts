@@ -21,7 +21,7 @@ import {formationIdentity} from '../../actions/checks/identity.ts';
 import {lastReport} from '../../actions/checks/node-fault.ts';
 import {allMembers} from '../../actions/members/member-places.ts';
 import {both, canReachAll, nothingMoves} from '../../actions/procedures/procedure.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {bootstrapAction} from './bootstrap-action.ts';

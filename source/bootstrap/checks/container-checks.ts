@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {isOwn, projectNames} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';

@@ -1,5 +1,5 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {ProblemKind} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {likelyMilliseconds} from '../../config/likely-milliseconds.ts';
 import {duration} from '../../text/duration.ts';
 import {certificateMistakes} from '../files/certificates.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import {extensionChecks} from '../checks/extension-checks.ts';

@@ -6,7 +6,7 @@ import {
   outageSeconds,
   timeoutsFlaw,
 } from '../../cluster/analysis/failover-timeouts.ts';
-import {defaultMonitorSettings} from '../../cluster/readings/monitor-reading.ts';
+import {defaultMonitorSettings} from '../../cluster/servers/monitor-reading.ts';
 import {choiceOf} from '../../config/schema/failover-schema.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';

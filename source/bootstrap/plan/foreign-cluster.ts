@@ -1,5 +1,5 @@
 import {matchNodes} from '../../cluster/analysis/match-nodes.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {shownCommand} from '../../ssh/quote.ts';

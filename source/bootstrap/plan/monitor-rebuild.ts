@@ -1,6 +1,6 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../cluster/readings/postgres-reading.ts';
 import {current} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';

@@ -1,5 +1,5 @@
 import {primaryOf} from '../../actions/checks/cluster-facts.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {composeCommand, composeFile, home, recreateOptions, withoutHostName} from '../files/compose-file.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {failedCheck, type HostCheck, passed} from '../checks/host-check.ts';
 import {composeCommand} from '../files/compose-file.ts';

@@ -1,6 +1,6 @@
 import {primaryOf} from '../../actions/checks/cluster-facts.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {isOutdatedGate} from '../../cluster/readings/own-container.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {composeFile, registrationOnly} from '../files/compose-file.ts';
 import {configurationLabel, isOwn} from '../files/compose-project.ts';
 import {type ComposeService, recordOf, serviceIn} from '../files/compose-services.ts';

@@ -1,7 +1,7 @@
 import {windowText} from '../../backup/archive/stanza.ts';
 import {dataBytes, bytesOf as storedBytes} from '../../backup/description.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {literal, typedWord} from '../../text/quoting.ts';

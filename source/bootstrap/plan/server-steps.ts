@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerExec, dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {firstWalParameters} from '../checks/kept-wal.ts';
 import {home} from '../files/compose-file.ts';

@@ -1,6 +1,6 @@
 import {besideMonitorPriority, usualPriority} from '../../cluster/analysis/candidate-priority.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
 import {lacksFailoverGuards} from '../../cluster/readings/own-container.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {literal} from '../../text/quoting.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';

@@ -1,4 +1,4 @@
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {identityInside, identityOutside} from '../../docker/identify.ts';
 import type {Proof} from '../../docker/proven-command.ts';
 

@@ -1,5 +1,5 @@
 import {type Lsn, parseLsn} from '../../cluster/lsn.ts';
-import type {PostgresReading} from '../../cluster/readings/postgres-reading.ts';
+import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import {duration} from '../../text/duration.ts';
 import type {Survivor} from './survivors.ts';
 

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import type {OwnDocker} from '../../docker/own-docker.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';

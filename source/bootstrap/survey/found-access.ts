@@ -1,5 +1,5 @@
 import {isIPv4} from 'node:net';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster, FoundAccess} from '../files/desired-cluster.ts';
 import {accessIn, describedAccess, linesIn} from '../files/host-based-access.ts';

@@ -6,7 +6,7 @@ import {
   type NodeTimeouts,
   timeoutsFlaw,
 } from '../../cluster/analysis/failover-timeouts.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {choiceOf, timeoutsOf} from '../../config/schema/failover-schema.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';

@@ -1,5 +1,5 @@
 import {primaryOf} from '../../actions/checks/cluster-facts.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';

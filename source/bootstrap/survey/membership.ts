@@ -1,4 +1,4 @@
-import type {MonitorNode, MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
 

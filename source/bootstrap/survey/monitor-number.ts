@@ -1,5 +1,5 @@
 import {isIP} from 'node:net';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {wantsShortTimeouts} from './found-timeouts.ts';
 import type {HostSurvey} from './host/facts.ts';

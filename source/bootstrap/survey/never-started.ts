@@ -1,5 +1,5 @@
 import {otherFormations} from '../../actions/members/member-places.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {isOwn} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';

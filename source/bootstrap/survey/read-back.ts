@@ -1,5 +1,5 @@
 import {ownPriority} from '../../cluster/analysis/candidate-priority.ts';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {
   type ApplicationDatabase,
   type BootstrapSettings,

@@ -1,5 +1,5 @@
 import {isIP} from 'node:net';
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {isLoopback} from '../../cluster/setup/network.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';

@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
 import type {Countdown} from '../assessment.ts';
-import type {MonitorNode, MonitorSettings} from '../readings/monitor-reading.ts';
+import type {MonitorNode, MonitorSettings} from '../servers/monitor-reading.ts';
 import {isBlockedByPriority} from './blocked-failover.ts';
 import {electionObstacle, type Obstacle, rowsOf} from './election.ts';
 import type {MonitorEvidence} from './evidence.ts';

@@ -1,5 +1,5 @@
-import type {ClusterEvent, MonitorNode} from '../readings/monitor-reading.ts';
 import {canTakeWrites} from '../replication-state.ts';
+import type {ClusterEvent, MonitorNode} from '../servers/monitor-reading.ts';
 import type {Container} from '../snapshot.ts';
 import {outagesOf} from './history.ts';
 

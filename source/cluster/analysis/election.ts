@@ -1,6 +1,6 @@
-import type {MonitorMessage, MonitorNode} from '../readings/monitor-reading.ts';
 import {type ReplicationState, writableStates} from '../replication-state.ts';
 import {current, latest, type Sample} from '../sample.ts';
+import type {MonitorMessage, MonitorNode} from '../servers/monitor-reading.ts';
 import type {SetupReading} from '../setup/setup-reading.ts';
 import {type Group, type GroupNode, reports} from './group.ts';
 import {canBePromoted, isMissingNode} from './tolerance.ts';

@@ -1,10 +1,10 @@
 import type {Problem} from '../../outcome/outcome.ts';
 import type {NodeProgress} from '../assessment.ts';
-import type {MonitorNode, MonitorReading} from '../readings/monitor-reading.ts';
 import {lateAfterSeconds} from '../readings/poll-interval.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {type SilentPart, silentPart} from '../readings/silent-part.ts';
 import {current, latest, problemOf, type Sample} from '../sample.ts';
+import type {MonitorNode, MonitorReading} from '../servers/monitor-reading.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';
 import {silenceOfMachine} from './gone-machine.ts';
 import {matchNodes, type NodeMatch, sameNodeName} from './match-nodes.ts';

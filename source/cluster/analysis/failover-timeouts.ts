@@ -1,7 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import type {MonitorReach} from '../readings/keeper-process.ts';
-import {defaultMonitorSettings, type MonitorSettings} from '../readings/monitor-reading.ts';
 import {latest} from '../sample.ts';
+import {defaultMonitorSettings, type MonitorSettings} from '../servers/monitor-reading.ts';
 import type {Snapshot} from '../snapshot.ts';
 
 /** The `pgautofailover.*` parameters that time a failover, under their own names. Times are in seconds. */

@@ -1,6 +1,6 @@
-import {defaultMonitorSettings, type MonitorSettings} from '../readings/monitor-reading.ts';
 import {canTakeWrites} from '../replication-state.ts';
 import {latest} from '../sample.ts';
+import {defaultMonitorSettings, type MonitorSettings} from '../servers/monitor-reading.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 import {isOfAnotherCluster} from './other-cluster.ts';
 import {commitsWait, type SynchronousReplication, synchronousReplication} from './synchronous.ts';

@@ -1,4 +1,4 @@
-import type {MonitorNode, MonitorReading} from '../readings/monitor-reading.ts';
+import type {MonitorNode, MonitorReading} from '../servers/monitor-reading.ts';
 
 /** The states in which PostgreSQL is stopped or unreachable by design. Health "bad" is not a fault in these states. */
 export const stoppedByDesign: readonly string[] = [

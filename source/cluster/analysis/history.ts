@@ -1,6 +1,6 @@
 import {memoize} from '../../scheduling/memoize.ts';
-import type {ClusterEvent} from '../readings/monitor-reading.ts';
 import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
+import type {ClusterEvent} from '../servers/monitor-reading.ts';
 
 /** The history of a group's primary, according to the monitor's events. Times are milliseconds since 1970 by the monitor's clock. */
 export type History = {

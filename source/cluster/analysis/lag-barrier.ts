@@ -1,6 +1,6 @@
 import {size} from '../../text/size.ts';
 import {type Lsn, lsnDistance} from '../lsn.ts';
-import type {MonitorNode} from '../readings/monitor-reading.ts';
+import type {MonitorNode} from '../servers/monitor-reading.ts';
 import {inMaintenance, lostPrimaryStates} from './election.ts';
 import {staleReportSeconds} from './writable.ts';
 

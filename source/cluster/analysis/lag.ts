@@ -1,6 +1,6 @@
 import {type Lsn, lsnDistance} from '../lsn.ts';
-import type {ReplicationRow} from '../readings/postgres-reading.ts';
 import {canTakeWrites} from '../replication-state.ts';
+import type {ReplicationRow} from '../servers/postgres-reading.ts';
 import type {NodeEvidence} from './evidence.ts';
 import {staleReportSeconds} from './writable.ts';
 

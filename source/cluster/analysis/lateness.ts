@@ -1,6 +1,6 @@
 import {type Delay, delayOf, hasOutlasted, lateSeconds, silentSeconds} from '../readings/delays.ts';
-import type {MonitorNode} from '../readings/monitor-reading.ts';
 import {current, latest} from '../sample.ts';
+import type {MonitorNode} from '../servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 import type {Evidence} from './evidence.ts';
 

@@ -1,6 +1,6 @@
 import {clusterNoteOf} from '../readings/cluster-note.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {current, problemOf} from '../sample.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 import {unanswered} from './gone-machine.ts';
 import type {Group, GroupNode} from './group.ts';

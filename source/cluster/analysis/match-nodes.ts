@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../readings/monitor-reading.ts';
 import {latest} from '../sample.ts';
+import type {MonitorNode} from '../servers/monitor-reading.ts';
 import type {HostSnapshot, NodeIdentity} from '../snapshot.ts';
 
 /** One node of the cluster, with its row on the monitor, its configured host, or both. */

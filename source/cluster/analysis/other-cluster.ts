@@ -1,5 +1,5 @@
-import type {MonitorReading} from '../readings/monitor-reading.ts';
 import {current, latest} from '../sample.ts';
+import type {MonitorReading} from '../servers/monitor-reading.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
 

@@ -1,7 +1,7 @@
-import type {MonitorNode} from '../readings/monitor-reading.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {canTakeWrites, type ReplicationState} from '../replication-state.ts';
 import {current} from '../sample.ts';
+import type {MonitorNode} from '../servers/monitor-reading.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 import {matchNodes} from './match-nodes.ts';
 

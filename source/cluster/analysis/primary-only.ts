@@ -1,7 +1,7 @@
 import {fewNames} from '../../text/words.ts';
 import {readerOf} from '../findings/replication/slot-findings.ts';
-import type {ReplicationSlot} from '../readings/postgres-reading.ts';
 import {current} from '../sample.ts';
+import type {ReplicationSlot} from '../servers/postgres-reading.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 import type {NodeEvidence} from './evidence.ts';
 

@@ -3,10 +3,10 @@ import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import type {NodeProgress} from '../assessment.ts';
 import type {KeeperLook, LookedWork} from '../readings/keeper-look.ts';
-import type {MonitorNode} from '../readings/monitor-reading.ts';
 import type {Pace} from '../readings/pace.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {current} from '../sample.ts';
+import type {MonitorNode} from '../servers/monitor-reading.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 
 /** The part of a node's evidence that shows its progress. */

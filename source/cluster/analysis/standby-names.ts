@@ -1,5 +1,5 @@
-import type {MonitorNode} from '../readings/monitor-reading.ts';
 import {canTakeWrites} from '../replication-state.ts';
+import type {MonitorNode} from '../servers/monitor-reading.ts';
 
 /** The fields of a node from which the monitor chooses the synchronous standbys. */
 type GroupMember = Pick<

@@ -1,4 +1,4 @@
-import type {PostgresReading, ReplicationRow} from '../readings/postgres-reading.ts';
+import type {PostgresReading, ReplicationRow} from '../servers/postgres-reading.ts';
 import type {NodeEvidence} from './evidence.ts';
 import {connectionProvesSeconds} from './gone-machine.ts';
 import {hasStopped} from './writable.ts';

@@ -1,8 +1,8 @@
 import {memoize} from '../../scheduling/memoize.ts';
 import {outagesOf} from '../analysis/history.ts';
 import {clusterClock} from '../cluster-clock.ts';
-import type {ClusterEvent} from '../readings/monitor-reading.ts';
 import {latest} from '../sample.ts';
+import type {ClusterEvent} from '../servers/monitor-reading.ts';
 import type {Snapshot} from '../snapshot.ts';
 import type {Point} from './point.ts';
 

@@ -7,9 +7,9 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import type {Found} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {clusterNoteOf} from '../readings/cluster-note.ts';
-import type {ClusterEvent} from '../readings/monitor-reading.ts';
 import {readLogRemedy} from '../remedies/exec-command.ts';
 import {advice} from '../remedies/remedy.ts';
+import type {ClusterEvent} from '../servers/monitor-reading.ts';
 
 /** Reports recent trouble that is over for now: nodes that fail repeatedly, and a network that was cut. Times use the monitor's clock. */
 export function pastFindings(evidence: Evidence, {group}: GroupSituation): readonly Found[] {

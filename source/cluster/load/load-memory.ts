@@ -1,4 +1,4 @@
-import type {PostgresReading} from '../readings/postgres-reading.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import {type BusyGroup, type CountersReading, type PoolQueue, serverCounters} from './load-readings.ts';
 import type {Change, Slowdown, StatementLoad} from './node-load.ts';
 import {changeCommand} from './statement-text.ts';

@@ -1,4 +1,4 @@
-import type {PostgresReading} from '../readings/postgres-reading.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {Change} from './node-load.ts';
 import {sumOf, type Tally} from './tally.ts';
 

@@ -1,6 +1,6 @@
 import {current, type Sample} from '../sample.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import {paceAfter} from './pace.ts';
-import type {PostgresReading} from './postgres-reading.ts';
 
 /** Adds the replay rate to a standby's sample. The measurement restarts when the server restarts or resumes streaming. */
 export function withReplayPace(

@@ -1,5 +1,5 @@
 import {current, type Sample} from '../sample.ts';
-import type {PostgresReading} from './postgres-reading.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {Counted, Work} from './server-readings.ts';
 
 /** A rate over a shorter time is mostly noise. */

@@ -1,8 +1,8 @@
 import {type BusyGroup, isIdle} from '../load/load-readings.ts';
 import {clientName} from '../load/statement-loads.ts';
 import {isWrite} from '../load/statement-text.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {actionMove, advice, type Remedy} from '../remedies/remedy.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import {protection} from './session.ts';
 
 /**

@@ -3,7 +3,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Group} from '../analysis/group.ts';
 import {parseSynchronousStandbyNames} from '../analysis/synchronous.ts';
 import {servedBy} from '../application/served.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 
 /** What has become of the application's writes on the primary. An absent field is not known. */
 export type Commits = {

@@ -3,8 +3,8 @@ import {parseSynchronousStandbyNames} from '../analysis/synchronous.ts';
 import type {Assessed} from '../assess.ts';
 import {clusterClock} from '../cluster-clock.ts';
 import {lateAfterSeconds} from '../readings/poll-interval.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {canTakeWrites} from '../replication-state.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {OutageRecord} from './outage-record.ts';
 import {acknowledges, isOpen} from './stopped.ts';
 

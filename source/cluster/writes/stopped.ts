@@ -3,9 +3,9 @@ import {type Group, type GroupNode, reports} from '../analysis/group.ts';
 import type {History} from '../analysis/history.ts';
 import {parseSynchronousStandbyNames} from '../analysis/synchronous.ts';
 import {clusterClock} from '../cluster-clock.ts';
-import type {PostgresReading} from '../readings/postgres-reading.ts';
 import {canTakeWrites} from '../replication-state.ts';
 import {latest} from '../sample.ts';
+import type {PostgresReading} from '../servers/postgres-reading.ts';
 
 /** pgaf asks a node once a second, so a change happens on average this many seconds after an answer. */
 const halfPoll = 0.5;

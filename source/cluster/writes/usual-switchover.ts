@@ -3,8 +3,8 @@ import {duration} from '../../text/duration.ts';
 import {fewNames} from '../../text/words.ts';
 import {outagesOf} from '../analysis/history.ts';
 import type {Assessment} from '../assessment.ts';
-import type {ClusterEvent} from '../readings/monitor-reading.ts';
 import {current} from '../sample.ts';
+import type {ClusterEvent} from '../servers/monitor-reading.ts';
 import {localSource} from '../setup/open-rules.ts';
 import type {Snapshot} from '../snapshot.ts';
 

@@ -1,4 +1,4 @@
-import type {ClusterEvent} from '../../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../cluster/servers/monitor-reading.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {type LogEntry, noLines} from '../log-entry.ts';
 import {levelOfAutoctlInfo} from '../severity.ts';

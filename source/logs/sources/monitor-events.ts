@@ -1,4 +1,4 @@
-import type {ClusterEvent, MonitorMessage} from '../../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent, MonitorMessage} from '../../cluster/servers/monitor-reading.ts';
 import type {MonitorOptions} from '../../monitor/connection/own-host.ts';
 import {watchMonitor} from '../../monitor/monitor.ts';
 import type {LogInput} from '../log-input.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 
 /** The host and port under which the monitor knows a data node. */
 export type NodeAddress = {address: string; port: number};

@@ -1,6 +1,6 @@
 import type {Condition, MachineAssessment, MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import {defaultMonitorSettings} from '../../cluster/readings/monitor-reading.ts';
+import {defaultMonitorSettings} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {type Column, tableWidth} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';

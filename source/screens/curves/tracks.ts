@@ -1,5 +1,5 @@
 import type {Figure, MachineFigure} from '../../cluster/curves/point.ts';
-import {defaultMonitorSettings} from '../../cluster/readings/monitor-reading.ts';
+import {defaultMonitorSettings} from '../../cluster/servers/monitor-reading.ts';
 import {shortTime} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import {grouped} from '../measures.ts';

@@ -1,6 +1,6 @@
 import {Box} from 'ink';
 import {memo, type ReactNode} from 'react';
-import type {ClusterEvent} from '../../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../cluster/servers/monitor-reading.ts';
 import {widestOf} from '../../terminal/span.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {useColumns} from '../../widgets/area.tsx';

@@ -1,8 +1,8 @@
 import type {NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn, type Lsn} from '../../cluster/lsn.ts';
-import type {MonitorNode} from '../../cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../cluster/readings/postgres-reading.ts';
 import {latest, problemOf, type Sample} from '../../cluster/sample.ts';
+import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import type {Tone} from '../../terminal/style.ts';

@@ -1,7 +1,7 @@
 import type {ReactNode} from 'react';
 import type {NodeAssessment} from '../../cluster/assessment.ts';
-import type {ReplicationRow} from '../../cluster/readings/postgres-reading.ts';
 import {latest} from '../../cluster/sample.ts';
+import type {ReplicationRow} from '../../cluster/servers/postgres-reading.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import type {Column} from '../../terminal/columns.ts';
 import {widestOf} from '../../terminal/span.ts';

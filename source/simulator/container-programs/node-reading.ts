@@ -1,6 +1,6 @@
 import type {BusyGroup} from '../../cluster/load/load-readings.ts';
 import {formatLsn, type Lsn} from '../../cluster/lsn.ts';
-import type {ReplicationRow} from '../../cluster/readings/postgres-reading.ts';
+import type {ReplicationRow} from '../../cluster/servers/postgres-reading.ts';
 import type {PostgresView} from '../model/world.ts';
 
 /** The JSON result of the console's status query on a simulated server. */

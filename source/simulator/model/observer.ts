@@ -4,17 +4,12 @@ import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
 import {withTrend} from '../../cluster/readings/disk-trend.ts';
 import {logErrorsIn} from '../../cluster/readings/log-errors.ts';
 import {withBusyPart} from '../../cluster/readings/machine-reading.ts';
-import type {
-  ClusterEvent,
-  MonitorMessage,
-  MonitorNode,
-  MonitorReading,
-} from '../../cluster/readings/monitor-reading.ts';
 import {withPollInterval} from '../../cluster/readings/poll-interval.ts';
-import type {PostgresReading} from '../../cluster/readings/postgres-reading.ts';
 import {withSlotTrends} from '../../cluster/readings/slot-trend.ts';
 import {withWork} from '../../cluster/readings/work-rates.ts';
 import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
+import type {ClusterEvent, MonitorMessage, MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {Container, DiskReading, HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import {isInLoop} from '../../docker/restart-loop.ts';

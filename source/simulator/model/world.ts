@@ -1,6 +1,6 @@
 import type {FailoverPreset} from '../../cluster/analysis/failover-timeouts.ts';
-import type {PostgresReading, ReplicationSlot} from '../../cluster/readings/postgres-reading.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
+import type {PostgresReading, ReplicationSlot} from '../../cluster/servers/postgres-reading.ts';
 import type {ServerSession} from '../../cluster/sessions/session.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import type {DockerEvent, Happening} from '../engine/happening.ts';

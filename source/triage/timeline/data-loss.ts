@@ -1,7 +1,7 @@
 import type {EndedOutage, Outage} from '../../cluster/analysis/history.ts';
 import {unloggedTables} from '../../cluster/analysis/primary-only.ts';
-import type {ClusterEvent} from '../../cluster/readings/monitor-reading.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
+import type {ClusterEvent} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 
 /** Whether acknowledged commits may be missing on the new primary, and why. `possible` is null while that is not decided yet. */

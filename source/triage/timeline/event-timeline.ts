@@ -1,5 +1,5 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
-import type {ClusterEvent} from '../../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {type OutageRecord, overlaps} from '../../cluster/writes/outage-record.ts';
 import {commitTimeline} from './commit-facts.ts';

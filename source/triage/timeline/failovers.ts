@@ -1,6 +1,6 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
 import {type EndedOutage, type Outage, outagesOf} from '../../cluster/analysis/history.ts';
-import type {ClusterEvent} from '../../cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {type Bound, hasMoved, type OutageRecord, overlaps} from '../../cluster/writes/outage-record.ts';
 import type {NamedContainerEvent} from './container-facts.ts';

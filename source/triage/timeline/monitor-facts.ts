@@ -1,5 +1,5 @@
-import type {ClusterEvent} from '../../cluster/readings/monitor-reading.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
+import type {ClusterEvent} from '../../cluster/servers/monitor-reading.ts';
 import type {TimelineFact} from './timeline-event.ts';
 
 /** Turns the monitor's events into sentences. Steps that mean nothing to a reader are left out, because one switchover has 25 events. */

@@ -5,8 +5,8 @@ import {containerStart} from '../../../source/actions/containers/container-start
 import {containerStop} from '../../../source/actions/containers/container-stop.ts';
 import {reload} from '../../../source/actions/maintenance/reload.ts';
 import {restart} from '../../../source/actions/maintenance/restart.ts';
-import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
 import type {Sample} from '../../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {notedRestartScript} from '../../../source/docker/keeper-process.ts';
 import {bad} from '../../../source/outcome/outcome.ts';

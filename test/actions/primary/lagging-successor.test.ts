@@ -3,8 +3,8 @@ import {finishElection} from '../../../source/actions/primary/finish-election.ts
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {mayRun, openAction} from '../../../source/actions/run/action-run.ts';
 import {lsnAt} from '../../../source/cluster/lsn.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
 import {current} from '../../../source/cluster/sample.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {remedyOffer} from '../../../source/triage/remedy-action.ts';
 import {at, replicationRow} from '../../snapshots/snapshot.ts';

@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest';
 import type {Check, Situation, Step} from '../../../source/actions/action.ts';
 import {switchover as switchoverKind} from '../../../source/actions/primary/switchover.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {
   at,

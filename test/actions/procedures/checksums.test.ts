@@ -2,7 +2,7 @@ import {expect, test} from 'vitest';
 import type {Request} from '../../../source/actions/action.ts';
 import {actionKind} from '../../../source/actions/registry.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import {setupReading} from '../../snapshots/setup.ts';
 import {at} from '../../snapshots/snapshot.ts';
 import {cluster, situationOf} from '../situation.ts';

@@ -5,7 +5,7 @@ import {coldStart} from '../../../source/actions/procedures/cold-start.ts';
 import {coldStop} from '../../../source/actions/procedures/cold-stop.ts';
 import {rollingRestart} from '../../../source/actions/procedures/rolling-restart.ts';
 import {emptyNote} from '../../../source/cluster/readings/cluster-note.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {events} from '../../screens/fixtures/events.ts';
 import {at, container, host, monitorNode, monitorReading, postgresReading, snapshot} from '../../snapshots/snapshot.ts';

@@ -3,7 +3,7 @@ import {noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {checksAndPlan} from '../../../source/bootstrap/plan/checks-and-plan.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {surveyHost} from '../../../source/bootstrap/survey/host/host.ts';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import {host, sample} from '../../cluster/example-cluster.ts';
 import {fakeDocker} from '../../docker/fake-docker.ts';
 import {openLocalHost} from '../../docker/local-host.ts';

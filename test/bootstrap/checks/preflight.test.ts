@@ -2,7 +2,7 @@ import {describe, expect, test} from 'vitest';
 import {hostChecks} from '../../../source/bootstrap/checks/preflight.ts';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
 import type {HostSurvey, VolumeSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {BootstrapSettings} from '../../../source/config/configuration.ts';
 import {bad} from '../../../source/outcome/outcome.ts';
 import {monitorReading} from '../../snapshots/snapshot.ts';

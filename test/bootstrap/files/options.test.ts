@@ -7,7 +7,7 @@ import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {parseNoted} from '../../../source/bootstrap/survey/noted-parameters.ts';
 import type {ServerSurvey} from '../../../source/bootstrap/survey/server.ts';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 import {bareHost, bareServer, hosts, madeHostOf, orders, withSettings} from '../fixtures.ts';
 

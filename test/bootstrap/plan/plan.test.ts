@@ -10,8 +10,8 @@ import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {ContainerSurvey, HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import type {RegistryAnswer} from '../../../source/bootstrap/survey/image/registry-answer.ts';
 import {parseSoftware} from '../../../source/bootstrap/survey/image/software.ts';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
 import {gateRevision} from '../../../source/cluster/readings/own-container.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 import {bareHost, bareServer, encrypting, encryptingHosts, hosts, madeHost, madeHostOf, orders} from '../fixtures.ts';
 

@@ -4,7 +4,7 @@ import {
   defaultMonitorSettings,
   type MonitorNode,
   type MonitorReading,
-} from '../../../source/cluster/readings/monitor-reading.ts';
+} from '../../../source/cluster/servers/monitor-reading.ts';
 import {cluster, deadHost, host, monitorNode, now} from '../example-cluster.ts';
 
 function countdown(row: Partial<MonitorNode>, reading: Partial<MonitorReading> = {}, seen = deadHost(1)) {

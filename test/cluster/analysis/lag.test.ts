@@ -1,8 +1,8 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import {parseLsn} from '../../../source/cluster/lsn.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading, ReplicationRow} from '../../../source/cluster/readings/postgres-reading.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading, ReplicationRow} from '../../../source/cluster/servers/postgres-reading.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {KeeperLook} from '../../../source/cluster/readings/keeper-look.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, failedSample, host, monitorNode, now, sample} from '../example-cluster.ts';
 import {dead, seeing} from '../verdict/verdict-case.ts';

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, failedSample, host, monitorNode, now, primaryReading, sample} from '../example-cluster.ts';
 

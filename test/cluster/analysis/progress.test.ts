@@ -2,10 +2,10 @@ import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import {lsnAt} from '../../../source/cluster/lsn.ts';
 import {type KeeperLook, parseKeeperLook, withEarlierLook} from '../../../source/cluster/readings/keeper-look.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
 import {withReplayPace} from '../../../source/cluster/readings/replay-pace.ts';
 import type {Sample} from '../../../source/cluster/sample.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,

@@ -2,8 +2,8 @@ import {describe, expect, test} from 'vitest';
 import {gatherEvidence} from '../../../source/cluster/analysis/evidence.ts';
 import {hasStopped} from '../../../source/cluster/analysis/writable.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
 import {type ReplicationState, replicationStates} from '../../../source/cluster/replication-state.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,

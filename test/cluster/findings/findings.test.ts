@@ -1,8 +1,8 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Finding} from '../../../source/cluster/assessment.ts';
-import type {MonitorNode, MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
 import {problemOf} from '../../../source/cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {withoutMonitor} from '../../../source/watch/first-snapshot.ts';
 import {

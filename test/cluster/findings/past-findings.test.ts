@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Assessment, Finding} from '../../../source/cluster/assessment.ts';
-import type {ClusterEvent} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, container, host, hostWithStoppedNode, now, sample, serverTime} from '../example-cluster.ts';
 

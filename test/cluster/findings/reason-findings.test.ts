@@ -1,9 +1,9 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import {logErrorsIn} from '../../../source/cluster/readings/log-errors.ts';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
 import type {ReplicationState} from '../../../source/cluster/replication-state.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Finding} from '../../../source/cluster/assessment.ts';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {DiskReading, HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, deadHost, host, now, sample} from '../example-cluster.ts';
 

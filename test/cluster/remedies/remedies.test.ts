@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import {parseLsn} from '../../../source/cluster/lsn.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,

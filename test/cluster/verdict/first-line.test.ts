@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
 import {current} from '../../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {statusText} from '../../../source/commands/status/status-text.ts';
 import {play} from '../play.ts';

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {MonitorNode} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {
   cluster,

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {ClusterEvent} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../../source/cluster/servers/monitor-reading.ts';
 import {cluster, failedSample, host, monitorNode, now, serverTime} from '../example-cluster.ts';
 import {seeing} from './verdict-case.ts';
 

@@ -1,8 +1,8 @@
 import {expect} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Level} from '../../../source/cluster/assessment.ts';
-import type {MonitorNode, MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
 import type {Sample} from '../../../source/cluster/sample.ts';
+import type {MonitorNode, MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {
   failedSample,

@@ -3,7 +3,7 @@ import {containerRestart} from '../../../source/actions/containers/container-res
 import {restart} from '../../../source/actions/maintenance/restart.ts';
 import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {ClusterEvent} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../../source/cluster/servers/monitor-reading.ts';
 import {at, snapshot} from '../../snapshots/snapshot.ts';
 import {readTrace} from '../trace.ts';
 

@@ -2,8 +2,8 @@ import {
   defaultMonitorSettings,
   type MonitorNode,
   type MonitorReading,
-} from '../../../source/cluster/readings/monitor-reading.ts';
-import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
+} from '../../../source/cluster/servers/monitor-reading.ts';
+import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import type {Container, NodeIdentity} from '../../../source/cluster/snapshot.ts';
 import type {ConnectionAdapters} from '../../../source/init/connection-adapters.ts';
 import type {ContainerRole} from '../../../source/init/container-role.ts';

@@ -1,5 +1,4 @@
 import {cpus} from 'node:os';
-import {setTimeout as sleep} from 'node:timers/promises';
 import {expect, onTestFinished, test} from 'vitest';
 import type {LabServer} from '../../lab/lab.ts';
 import {closeRobots} from '../../robot/driver/robot.ts';
@@ -33,11 +32,15 @@ async function laptopMegabytes(): Promise<number> {
 }
 
 /** Waits in the watchers' containers, because a `docker exec` for each look would cost CPU time. */
+async function untilInWatchers(condition: string): Promise<void> {
+  const argv = ['sh', '-c', `until ${condition}; do sleep 1; done`];
+  for (const {host} of lab.nodes)
+    expect(await lab.dockerExec(host, 'orders_watcher', argv, {timeout: 10 * minutes})).toMatchObject({exitCode: 0});
+}
+
 async function quietlyBackedUp(due: number) {
   const name = backupNameAt(due - 1000);
-  const script = `cd ~/backups; until ls -d *Z | awk '$0 > "${name}"' | grep -q .; do sleep 1; done`;
-  for (const {host} of lab.nodes)
-    await lab.dockerExec(host, 'orders_watcher', ['sh', '-c', script], {timeout: 10 * minutes});
+  await untilInWatchers(`ls ~/backups | awk '/Z$/ && $0 > "${name}"' | grep -q .`);
   return untilBackedUp(name);
 }
 
@@ -80,14 +83,12 @@ async function compare(rows: number, everyMinutes: number): Promise<void> {
   while (natives.length < 3) {
     const due = Math.ceil(Date.now() / periodMs) * periodMs;
     const isIdleBefore = due - Date.now() > idleMs;
-    await sleep(due - Date.now());
     const verifiedAt = Date.parse((await quietlyBackedUp(due)).verifiedAt);
     if (!isIdleBefore) continue;
     idle = cpuBetween(due - idleMs, due) / idleMs;
     scheduled.push(cost(due, verifiedAt));
     copies.push(cost(verifiedAt));
-    // The watchers may still delete old backups.
-    await sleep(idleMs / 2);
+    await untilInWatchers('! grep -q backupWork /tmp/status');
     natives.push(await costOf(() => inNode(standby, native)));
     expect(Date.now(), 'a round ends before the next backup').toBeLessThan(due + periodMs);
   }

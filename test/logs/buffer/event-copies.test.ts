@@ -1,5 +1,5 @@
 import {describe, expect, test} from 'vitest';
-import type {ClusterEvent} from '../../../source/cluster/readings/monitor-reading.ts';
+import type {ClusterEvent} from '../../../source/cluster/servers/monitor-reading.ts';
 import {EventCopies} from '../../../source/logs/buffer/event-copies.ts';
 import {shortMessage} from '../../../source/logs/short-message.ts';
 import {entryOfEvent, monitorEntry} from '../../../source/logs/sources/monitor-entry.ts';

@@ -1,8 +1,8 @@
 import {mkdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
-import type {MonitorReading} from '../../../source/cluster/readings/monitor-reading.ts';
 import {current} from '../../../source/cluster/sample.ts';
+import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import {streamIntoContainer} from '../../../source/monitor/connection/container-stream.ts';
 import {type MonitorWatch, watchMonitor} from '../../../source/monitor/monitor.ts';
 import {bad} from '../../../source/outcome/outcome.ts';

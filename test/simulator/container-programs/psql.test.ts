@@ -1,7 +1,7 @@
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {freePart} from '../../../source/cluster/readings/disk-trend.ts';
-import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
 import {current, problemOf, type Sample} from '../../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import {readDisk} from '../../../source/docker/container-disk.ts';
 import {containerOwner} from '../../../source/docker/container-owner.ts';
 import {type PostgresWatch, watchPostgres} from '../../../source/postgres/postgres.ts';

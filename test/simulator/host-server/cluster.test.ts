@@ -1,7 +1,7 @@
 import type {Duplex} from 'node:stream';
 import {describe, expect, test} from 'vitest';
-import type {PostgresReading} from '../../../source/cluster/readings/postgres-reading.ts';
 import {current, problemOf, type Sample} from '../../../source/cluster/sample.ts';
+import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import {type MonitorUpdate, watchMonitor} from '../../../source/monitor/monitor.ts';
 import {watchPostgres} from '../../../source/postgres/postgres.ts';
 import type {ConnectFromHost} from '../../../source/simulator/host-server/tunnels.ts';

@@ -1,4 +1,4 @@
-import type {MonitorReading} from '../../../cluster/readings/monitor-reading.ts';
+import type {MonitorReading} from '../../../cluster/servers/monitor-reading.ts';
 import type {HostConnection} from '../../../ssh/host-connection.ts';
 import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';
 import type {HostSurvey} from './facts.ts';

@@ -3,10 +3,10 @@ import {singleQuoteWord} from '../../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import type {Found} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
-import type {MonitorNode} from '../../readings/monitor-reading.ts';
 import {execCommand} from '../../remedies/exec-command.ts';
 import {advice, onHost, type Remedy} from '../../remedies/remedy.ts';
 import {current} from '../../sample.ts';
+import type {MonitorNode} from '../../servers/monitor-reading.ts';
 import type {Snapshot} from '../../snapshot.ts';
 
 type Refused = Omit<Found, 'node'>;

@@ -5,12 +5,12 @@ import {inMaintenance} from '../../analysis/election.ts';
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import type {Found, Severity} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
-import type {ReplicationSlot} from '../../readings/postgres-reading.ts';
 import {slotGrowth} from '../../readings/slot-trend.ts';
 import {bringBack} from '../../remedies/bring-back.ts';
 import {psqlCommand} from '../../remedies/exec-command.ts';
 import {actionMove, advice, inCase, onHost, type Remedy} from '../../remedies/remedy.ts';
 import {current, latest, problemOf} from '../../sample.ts';
+import type {ReplicationSlot} from '../../servers/postgres-reading.ts';
 import type {Filesystem} from '../../snapshot.ts';
 
 /** A slot that retains less WAL than both of these limits is ignored. Every restart of a standby retains that much for a while. */

@@ -1,5 +1,5 @@
 import {type Lsn, parseLsn} from '../../../cluster/lsn.ts';
-import type {ReplicationRow} from '../../../cluster/readings/postgres-reading.ts';
+import type {ReplicationRow} from '../../../cluster/servers/postgres-reading.ts';
 import {lsnText} from '../../monitor-functions/tables.ts';
 import {copiesFrom} from '../keeper/transition.ts';
 import {routeBetween} from '../machines/network.ts';

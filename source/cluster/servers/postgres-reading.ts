@@ -1,7 +1,7 @@
 import type {Lsn} from '../lsn.ts';
-import type {ClusterNote} from './cluster-note.ts';
-import type {Pace} from './pace.ts';
-import type {ServerActivity, TransactionCounters, Work} from './server-readings.ts';
+import type {ClusterNote} from '../readings/cluster-note.ts';
+import type {Pace} from '../readings/pace.ts';
+import type {ServerActivity, TransactionCounters, Work} from '../readings/server-readings.ts';
 
 /** One reading of psql inside a data node's container. */
 export type PostgresReading = {
