@@ -6,7 +6,7 @@ import type {DiskReading, NodeIdentity} from '../cluster/snapshot.ts';
 import type {ContainerOwner} from '../docker/containers/owner.ts';
 import {diskProblem, diskScript, parseDisk} from '../docker/data/container-disk.ts';
 import {parseIdentity} from '../docker/pg-autoctl/node-identity.ts';
-import {machineTimer} from '../scheduling/timer.ts';
+import {machineTimer, type Timer} from '../scheduling/timer.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
 import {LineSplitter} from '../ssh/line-splitter.ts';
 import {askInfrequent, parseInfrequent} from './infrequent-reading.ts';
@@ -54,21 +54,25 @@ const deadlineMs = 8000;
 
 /**
  * Reads the identity, PostgreSQL, the disk and the setup of a node, once, with a single `docker exec`: each one costs the host a tenth of a second or more.
- * Reports each fact as soon as it is known. If the container's user does not own PGDATA, it reads again as the owner.
+ * Reports each fact as soon as it is known, also after a timeout. If the container's user does not own PGDATA, it reads again as the owner.
  */
-export function readNodeOnce(options: PostgresOptions, listeners: NodeListeners): {close(): void} {
+export function readNodeOnce(
+  options: PostgresOptions,
+  listeners: NodeListeners,
+  timer: Timer = machineTimer,
+): {close(): void} {
   const abort = new AbortController();
-  void readAs(undefined, options, listeners, abort.signal);
+  void readAs(undefined, {...options, timer}, listeners, abort.signal);
   return {close: () => abort.abort()};
 }
 
 async function readAs(
   owner: ContainerOwner | undefined,
-  options: PostgresOptions,
+  options: PostgresOptions & {timer: Timer},
   listeners: NodeListeners,
   signal: AbortSignal,
 ): Promise<void> {
-  const {host, docker, container, port, clock} = options;
+  const {host, docker, container, port, clock, timer} = options;
   const place = `${container}@${host.name}`;
   const askedAt = clock.now();
   let other: ContainerOwner | undefined;
@@ -94,63 +98,68 @@ async function readAs(
     listeners.postgres(postgres);
   };
 
-  const {exitCode, problem, stderr} = await run(options, owner, onLine, signal);
-  if (signal.aborted) return;
-  if (other !== undefined) return readAs(other, options, listeners, signal);
-  const end = {exitCode, stderr, host: host.name, docker, container};
-  const at = clock.now();
-  if (postgres === undefined) {
-    postgres = failed(undefined, problem ?? postgresProblem({...end, port}), at, `psql ${place}`);
-    listeners.postgres(postgres);
+  async function report({exitCode, problem, stderr}: ReadingEnd): Promise<void> {
+    if (signal.aborted) return;
+    const end = {exitCode, stderr, host: host.name, docker, container};
+    const at = clock.now();
+    const answer = postgres ?? failed(undefined, problem ?? postgresProblem({...end, port}), at, `psql ${place}`);
+    if (postgres === undefined) listeners.postgres(answer);
+    const errors =
+      listeners.errors !== undefined && needsDiagnosis(answer) ? await readServerErrors(options, signal) : undefined;
+    if (signal.aborted) return;
+    if (errors !== undefined) listeners.errors?.(errors);
+    const setup = parseSetup(ofSetup);
+    listeners.setup(
+      setup === undefined
+        ? failed(undefined, problem ?? postgresProblem({...end, port}), at, `files of ${place}`)
+        : {value: setup, at, source: `files of ${place}`},
+    );
+    const disk = ofDisk && parseDisk(ofDisk.join('\n'));
+    listeners.disk(
+      disk === undefined
+        ? failed(undefined, problem ?? diskProblem(end, ofDisk), at, `df ${place}`)
+        : {value: disk, at, source: `df ${place}`},
+    );
   }
-  const errors =
-    listeners.errors !== undefined && needsDiagnosis(postgres) ? await readServerErrors(options, signal) : undefined;
-  if (signal.aborted) return;
-  if (errors !== undefined) listeners.errors?.(errors);
-  const setup = parseSetup(ofSetup);
-  listeners.setup(
-    setup === undefined
-      ? failed(undefined, problem ?? postgresProblem({...end, port}), at, `files of ${place}`)
-      : {value: setup, at, source: `files of ${place}`},
-  );
-  const disk = ofDisk && parseDisk(ofDisk.join('\n'));
-  listeners.disk(
-    disk === undefined
-      ? failed(undefined, problem ?? diskProblem(end, ofDisk), at, `df ${place}`)
-      : {value: disk, at, source: `df ${place}`},
-  );
+
+  let isLate = false;
+  // The script goes on: on an overloaded machine its answer may still come, and a new one would take as long.
+  const cancel = timer.after(deadlineMs, () => {
+    isLate = true;
+    const message = `${container} on ${host.name} does not answer`;
+    const remedy = `check the load of ${host.name} and its Docker daemon`;
+    void report({exitCode: null, stderr: '', problem: {kind: 'timeout', message, remedy}});
+  });
+  const end = await run(options, owner, onLine, signal);
+  cancel();
+  if (other !== undefined && !signal.aborted) return readAs(other, options, listeners, signal);
+  if (!isLate || end.exitCode !== null) await report(end);
 }
 
-/** Runs the script to its end, or to the deadline. */
+type ReadingEnd = Pick<ProcessEnd, 'exitCode' | 'problem'> & {stderr: string};
+
+/** Runs the script to its end, or until `signal` aborts it. */
 async function run(
   options: PostgresOptions,
   owner: ContainerOwner | undefined,
   onLine: (line: string) => void,
   signal: AbortSignal,
-): Promise<ProcessEnd & {stderr: string}> {
-  const {host, container} = options;
-  const started = await host.stream(watchingPsql(options, owner, readNodeScript), {deadlineMs, signal, stdin: true});
-  if (!started.ok) return {exitCode: null, signal: null, problem: started.problem, stderr: ''};
+): Promise<ReadingEnd> {
+  const argv = watchingPsql(options, owner, readNodeScript);
+  const started = await options.host.stream(argv, {deadlineMs, signal, stdin: true});
+  if (!started.ok) return {exitCode: null, problem: started.problem, stderr: ''};
   const {stdout, stderr, ended, write, close} = started.value;
+  signal.addEventListener('abort', close);
+  if (signal.aborted) close();
   let words = '';
   const splitter = new LineSplitter(lines => lines.forEach(onLine), {maxLineLength: 1024 * 1024});
   stdout.on('data', (chunk: Buffer) => splitter.push(chunk));
   stderr.on('data', (chunk: Buffer) => {
     words = (words + chunk.toString('utf8')).slice(-4096);
   });
-  let isLate = false;
-  const cancel = machineTimer.after(deadlineMs, () => {
-    isLate = true;
-    close();
-  });
   write(`${setupInput}${prepareStatement}${executeStatement(1)}${askInfrequent(false)}\\q\n`);
   const end = await ended;
-  cancel();
+  signal.removeEventListener('abort', close);
   splitter.end();
-  const silence = {
-    kind: 'timeout' as const,
-    message: `${container} on ${host.name} does not answer`,
-    remedy: `check the load of ${host.name} and its Docker daemon`,
-  };
-  return {...end, stderr: words, ...(isLate ? {problem: silence} : {})};
+  return {...end, stderr: words};
 }

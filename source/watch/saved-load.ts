@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {noServerSums, noStatementSums, serverSums, statementSums} from '../cluster/load/load-totals.ts';
-import type {SuspectChange} from '../cluster/load/node-load.ts';
+import type {SlowTimes, SuspectChange} from '../cluster/load/node-load.ts';
 import {emptyBaseline, type UsualLoad} from '../cluster/load/usual-load.ts';
 import {replaceFile} from '../config/state-files.ts';
 import {type JsonObject, number, parseJsonObject, record, records, text, texts} from '../text/json.ts';
@@ -100,9 +100,15 @@ function parseUsual(row: JsonObject): UsualLoad {
           isLossy: slowdown.isLossy === true,
           resentPart: number(slowdown.resentPart) ?? 0,
           changes: records(slowdown.changes).map(parseChange),
+          times: parseTimes(record(slowdown.times)),
         },
       }),
   };
+}
+
+function parseTimes(row: JsonObject): SlowTimes | undefined {
+  const ms = number(row.ms);
+  return ms === undefined ? undefined : {of: row.of === 'read' ? 'read' : 'write', ms, usualMs: number(row.usualMs)};
 }
 
 function sumsOf<Name extends string>(

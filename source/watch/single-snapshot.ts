@@ -1,6 +1,7 @@
+import {setTimeout as sleep} from 'node:timers/promises';
 import {assess} from '../cluster/assess.ts';
 import {awaitsObjectInspection} from '../cluster/causes/named-object.ts';
-import {current} from '../cluster/sample.ts';
+import {current, problemOf} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {withinMs} from '../scheduling/timer.ts';
 import type {Collector} from './collector.ts';
@@ -13,6 +14,8 @@ const apartMs = 1100;
 const measuringMs = 6000;
 /** How often a last look checks whether the verdict is known. */
 const decisionMs = 200;
+/** A node that has timed out gets this much more time, because its machine may only be overloaded. */
+const lateMs = 4000;
 
 /**
  * Waits until the snapshot is good enough for a command that reports once. One reading has no rates, and on a busy machine its parts are seconds apart.
@@ -45,6 +48,8 @@ export async function takeSingleSnapshot(
   )
     await withinMs(collector.lookAgain?.(apartMs) ?? Promise.resolve(), leftMs());
   if (rates !== undefined) await withinMs(rates, leftMs());
+  const patientUntil = performance.now() + Math.min(lateMs, leftMs());
+  while (hasLateNode(collector.snapshot()) && performance.now() < patientUntil) await sleep(decisionMs);
   const isUndecided = () => hasAged(collector.snapshot(), now());
   if (isUndecided() && leftMs() > apartMs) {
     const hasEnded = withinMs(collector.lookAgain?.(0) ?? Promise.resolve(), leftMs()).then(() => true);
@@ -62,4 +67,9 @@ function hasAged(snapshot: Snapshot, now: number): boolean {
     ({node, postgres}) => node === undefined || current(postgres) !== undefined,
   );
   return haveAnswered && assess(snapshot, now).verdict.level === 'unknown';
+}
+
+/** Whether a node has only timed out, on a host that answers. */
+function hasLateNode({hosts}: Snapshot): boolean {
+  return hosts.some(({link, postgres}) => current(link) !== undefined && problemOf(postgres)?.kind === 'timeout');
 }

@@ -23,7 +23,7 @@ exec "$@"
 const psql = `#!/bin/sh
 while read -r word rest; do
   case "$word $rest" in
-    'execute pgaf_reading'*) cat "$PGDATA/../answer" ;;
+    'execute pgaf_reading'*) while [ -e "$PGDATA/../busy" ]; do sleep 0.05; done; cat "$PGDATA/../answer" ;;
     '\\q ') exit 0 ;;
   esac
 done
@@ -93,4 +93,31 @@ test('a missing container is the error of both readings', async () => {
   write('gone', '');
   const {postgres, disk} = await look();
   expect([problemOf(postgres)?.kind, problemOf(disk)?.kind]).toEqual(['container-missing', 'container-missing']);
+});
+
+test('an answer that comes after the timeout still counts', async () => {
+  write('busy', '');
+  const postgres: Sample<PostgresReading>[] = [];
+  const disks: Sample<DiskReading>[] = [];
+  const deadlines: (() => void)[] = [];
+  const after = (_milliseconds: number, run: () => void) => {
+    deadlines.push(run);
+    return () => undefined;
+  };
+  readNodeOnce(
+    {host, docker: ['docker'], container: 'pg_node1', port: 5432, clock: {now: Date.now, random: () => 0}},
+    {
+      identity: () => undefined,
+      postgres: sample => postgres.push(sample),
+      seldom: () => undefined,
+      setup: () => undefined,
+      disk: sample => disks.push(sample),
+    },
+    {now: Date.now, after},
+  );
+  for (const run of deadlines) run();
+  rmSync(join(folder, 'busy'));
+  await vi.waitFor(() => expect(disks).toHaveLength(2), {timeout: 60_000});
+  for (const samples of [postgres, disks])
+    expect(samples.map(sample => problemOf<unknown>(sample)?.kind)).toEqual(['timeout', undefined]);
 });

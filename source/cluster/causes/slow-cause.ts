@@ -138,8 +138,8 @@ function commitCause(statements: readonly StatementLoad[], slowdown: Slowdown, c
   return {kind: flushLagSeconds - writeLagSeconds > flushLagSeconds / 5 ? 'standby-disk' : 'standby-late'};
 }
 
-function isChanged({change, kind}: StatementLoad): boolean {
-  return kind !== 'client' || (change !== undefined && change.kind !== 'waits');
+function isChanged({change, kind, isOfNewClient}: StatementLoad): boolean {
+  return kind !== 'client' || isOfNewClient || (change !== undefined && change.kind !== 'waits');
 }
 
 /** The largest consumer, if it is not PostgreSQL and takes much. */

@@ -21,7 +21,8 @@ export function commitFacts(evidence: Evidence, groups: readonly Group[]): reado
   const facts = groups.flatMap((group): readonly TriageFact[] => {
     const {primary} = group;
     if (primary?.postgres === undefined) return [];
-    const {perSecond = 0, quietSeconds, rolledBack} = commitsOf(evidence, group);
+    const {perSecond: counted, quietSeconds, rolledBack} = commitsOf(evidence, group);
+    const perSecond = counted ?? 0;
     const {usualCommits = 0, writeMs, usualWriteMs, rates, usualRates} = loadOf(primary.host, evidence.now) ?? {};
     // A vacuum commits too, and only the counters of the statements tell it from the application.
     const isMissed = rates?.writes === 0 && rates.seconds * (usualRates?.writes ?? 0) >= 5;
@@ -29,7 +30,9 @@ export function commitFacts(evidence: Evidence, groups: readonly Group[]): reado
       isMissed && (quietSeconds ?? 0) < 60
         ? `no write of a client in the ${duration(rates.seconds)} that pgaf has counted`
         : quietSeconds === undefined
-          ? 'none seen'
+          ? counted === undefined
+            ? 'not counted yet'
+            : 'none seen'
           : `the last ${duration(quietSeconds)} ago`;
     const usually =
       usualCommits > 0 ? `, usually ${formatFactor(usualCommits)}${perSecond > 0 ? '' : ' a second'}` : '';

@@ -93,7 +93,7 @@ export const causeTable: Readonly<Record<CauseRowName, CauseRow>> = {
   'primary-in-recovery': {},
 
   // Elections and the monitor
-  R05: onNode(...cannotStart),
+  R05: {...onNode(...cannotStart), follows: {group: cannotStart}},
   R06: {},
   R07: onNode(...cannotStart),
   R08: {follows: {group: cannotStart}},

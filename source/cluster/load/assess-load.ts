@@ -55,7 +55,12 @@ export function assessLoad(
     before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
   const isLossy = losesPackets(window, elsewhere, (lingering ?? other)?.isLossy === true);
   const multiplied = multipliedIn(window, statements, usual);
-  const seen = slowdownIn(window, statements, usual, times, {isLossy, flood: floodIn(window, multiplied, usual)});
+  const isComplete = moments.length >= enoughSamples && tally.server.seconds > 0;
+  const seen = slowdownIn(window, statements, usual, times, {
+    isLossy,
+    flood: floodIn(window, multiplied, usual),
+    earlier: isComplete ? undefined : other?.times,
+  });
   const slowdown = seen === undefined ? lingering : {...seen, since: (lingering ?? other ?? seen).since, seenAt: at};
   const ofOthers = [...(other?.changes ?? []), ...(usual.changes ?? [])].filter(each => at - each.at < changesMs);
   const earlier = withChanges(before, ofOthers, at);
@@ -92,14 +97,22 @@ export function assessLoad(
     statements: listed,
     stopped: stoppedWrites(window, usual),
     slowdown,
-    isComplete: moments.length >= enoughSamples && tally.server.seconds > 0,
+    isComplete,
     isSuspect: (other ?? multiplied) !== undefined || (newest !== undefined && isSuspect(newest, statements, usual)),
     changes,
   };
   const isOver = before.slowdown !== undefined && slowdown === undefined;
   const noted = !isBorrowed &&
     seen &&
-    slowdown && {startedAt, since: slowdown.since, seenAt: at, isLossy, resentPart: seen.resentPart, changes};
+    slowdown && {
+      startedAt,
+      since: slowdown.since,
+      seenAt: at,
+      isLossy,
+      resentPart: seen.resentPart,
+      changes,
+      times: seen.of === 'packet' || seen.flood ? undefined : {of: seen.of, ms: seen.ms, usualMs: seen.usualMs},
+    };
   const {slowdown: _over, ...calm} = usual;
   const next = noted ? {...usual, slowdown: noted} : isOver ? calm : usual;
   const hasNews = (changes.at(-1)?.at ?? 0) > (usual.changes?.at(-1)?.at ?? 0);

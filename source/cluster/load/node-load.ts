@@ -102,6 +102,8 @@ export type Slowdown = {
   flushLagSeconds: number;
 };
 
+export type SlowTimes = Pick<Slowdown, 'of' | 'ms' | 'usualMs'>;
+
 /** Something that may have begun a slowdown. `text` is the statement that did it, and `command` its first words. `at` is a time of the local clock. */
 export type SuspectChange = {at: number; words: string; command?: string; text?: string};
 

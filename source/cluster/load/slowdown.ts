@@ -1,6 +1,6 @@
 import {type BusyGroup, isWorking, mainWait} from './load-readings.ts';
 import {keyOf, type LoadSample, youngSeconds} from './load-totals.ts';
-import type {Slowdown, StatementFlood, StatementLoad} from './node-load.ts';
+import type {Slowdown, SlowTimes, StatementFlood, StatementLoad} from './node-load.ts';
 import {meanWaits, type RecentLoad, slowMs, slowTimes} from './statement-loads.ts';
 import {isKnown, type UsualLoad} from './usual-load.ts';
 
@@ -10,6 +10,8 @@ const fewestSamples = 6;
 const fewestArrivals = 5;
 /** One long run of a usual statement may be a batch job. */
 const fewestWorkers = 2;
+/** A statement that has computed for this many seconds says as much as all those samples. */
+const lastingSeconds = 5;
 
 /** So many more sessions at work than usual may starve the others. */
 const crowd = {sessions: 4, times: 3};
@@ -19,13 +21,16 @@ const sessions = (groups: readonly BusyGroup[]) => groups.reduce((sum, {count}) 
 /** The figures of the whole node that a slowdown quotes. */
 export type WriteTimes = {writeMs: number | undefined; usualWriteMs: number | undefined};
 
+/** What else is known. `earlier` has the times of a slowdown that a pgaf has just seen, while the window is too short to tell. */
+type OtherSigns = {isLossy: boolean; flood: StatementFlood | undefined; earlier: SlowTimes | undefined};
+
 /** The slowdown that the window shows, if any. */
 export function slowdownIn(
   {moments, tally: {server}, resentPart = 0}: RecentLoad,
   statements: readonly StatementLoad[],
   usual: UsualLoad,
   times: WriteTimes,
-  {isLossy, flood}: {isLossy: boolean; flood: StatementFlood | undefined},
+  {isLossy, flood, earlier}: OtherSigns,
 ): Slowdown | undefined {
   const slow = statements.filter(({isSlow}) => isSlow);
   const keys = new Set(slow.map(({key}) => key));
@@ -50,16 +55,26 @@ export function slowdownIn(
   const first = showing.findLast(
     (moment, index) => index === 0 || moments.indexOf(moment) - moments.indexOf(showing[index - 1] ?? moment) > 3,
   );
+  // An overloaded machine gives few samples. They suffice if most of them show what is known to last.
+  const areMost = (some: readonly LoadSample[]) => 2 * some.length > moments.length;
+  const hasOldWork = crowded.some(({groups}) => groups.some(each => works(each) && each.seconds >= lastingSeconds));
   const isLasting =
-    first !== undefined &&
-    showing.length >= fewestSamples &&
-    (crowded.length >= fewestSamples ||
-      (arrivals.filter(count => count > 0).length >= 3 &&
-        arrivals.reduce((sum, count) => sum + count) >= fewestArrivals));
-  if (!isLasting && !isLossy && flood === undefined) return undefined;
+    (hasOldWork && areMost(crowded)) ||
+    (showing.length >= fewestSamples &&
+      (crowded.length >= fewestSamples ||
+        (arrivals.filter(count => count > 0).length >= 3 &&
+          arrivals.reduce((sum, count) => sum + count) >= fewestArrivals)));
+  const goesOn = areMost(moments.filter(moment => showing.includes(moment) || isCrowded(moment.groups, usual)));
+  const measured = isLasting
+    ? timesOf(slow, times, (1000 * server.poolSeconds) / server.samples)
+    : goesOn
+      ? earlier
+      : undefined;
+  if (measured === undefined && !isLossy && flood === undefined) return undefined;
 
   const queues = moments.filter(isQueued).map(({pool}) => ({wait: 'pool', count: pool.clients}) as const);
-  const victims = moments.flatMap(slowIn);
+  const hasVictims = showing.length > 0 || measured === undefined;
+  const victims = moments.flatMap(hasVictims ? slowIn : ({groups}) => groups.filter(isWorking));
   const wait = mainWait(meanWaits([...victims, ...queues], 1)) ?? 'other';
   // Whoever has a connection is ahead of the clients that wait for the pool.
   const roots = (wait === 'pool' ? moments.flatMap(({groups}) => groups) : victims).map(rootOf);
@@ -68,9 +83,7 @@ export function slowdownIn(
   const throttled = server.throttledPeriods;
   return {
     since: (first ?? moments[0])?.at ?? 0,
-    ...(isLasting
-      ? timesOf(slow, times, (1000 * server.poolSeconds) / server.samples)
-      : {of: flood === undefined ? 'packet' : 'read', ms: times.writeMs ?? 0, flood}),
+    ...(measured ?? {of: flood === undefined ? 'packet' : 'read', ms: times.writeMs ?? 0, flood}),
     wait,
     rootWait,
     isOfCommit: sessions(ofRoot.filter(({isCommitting}) => isCommitting)) * 2 > sessions(ofRoot),
@@ -90,11 +103,7 @@ function rootOf(group: BusyGroup): BusyGroup {
 }
 
 /** The time of a write, unless reads show the slowdown much more clearly. */
-function timesOf(
-  slow: readonly StatementLoad[],
-  {writeMs = 0, usualWriteMs}: WriteTimes,
-  poolMs: number,
-): Pick<Slowdown, 'of' | 'ms' | 'usualMs'> {
+function timesOf(slow: readonly StatementLoad[], {writeMs = 0, usualWriteMs}: WriteTimes, poolMs: number): SlowTimes {
   const [writes, reads] = [true, false].map(isWriting =>
     meanTimes(
       slow.filter(each => each.writes === isWriting),

@@ -1,6 +1,6 @@
 import type {PostgresReading} from '../servers/postgres-reading.ts';
 import {type LoadTotals, sumOf} from './load-totals.ts';
-import type {SuspectChange} from './node-load.ts';
+import type {SlowTimes, SuspectChange} from './node-load.ts';
 
 /** What a server does while it is not slow. All primaries of a group share it, so a failover does not wipe it. */
 export type UsualLoad = {
@@ -16,6 +16,7 @@ export type UsualLoad = {
     seenAt: number;
     isLossy: boolean;
     resentPart: number;
+    times?: SlowTimes | undefined;
     changes: readonly SuspectChange[];
   };
 };

@@ -303,7 +303,10 @@ function describeRunning(
     const writes = provenNow(group.primary) === true ? phrases.writable : '';
     return {level: 'unknown', summary: `${writes}no answer yet from ${fewNames(unheard)}`, phrases, sinceSeconds: null};
   }
-  if (isFlawless && unreadable === undefined && (tolerates ?? 0) > 0) {
+  if (isFlawless && unreadable === undefined) {
+    // Only the primary knows whether its standbys stream.
+    if (tolerates === null)
+      return {level: 'unknown', summary: `${phrases.writable}its last answer is too old`, phrases, sinceSeconds: null};
     return {
       level: 'healthy',
       phrases,

@@ -76,8 +76,7 @@ export const nodeOnce = ofNode(
             place.report({postgres: withCommitStall(before, withWork(before, withReplayRate(before, sample)))}),
           seldom: seldom => place.report({seldom}),
           setup: sample => place.report({nodeSetup: sample}),
-          // The log is read only in the first look. In a network partition that needs seconds, and the other answers would become stale.
-          ...(place.seen()?.serverErrors === undefined && {errors: place.report}),
+          ...(needsLog(place.seen()) && {errors: place.report}),
           disk(sample) {
             place.report({nodeDisk: sample});
             resolve();
@@ -96,6 +95,14 @@ export const nodeOnce = ofNode(
     };
   },
 );
+
+/**
+ * The log is read in the first look. In a network partition that needs seconds, and the other answers would become stale in a second one.
+ * But each attempt to start empties the log, so a server that is down without a reason is asked again.
+ */
+function needsLog(host: Partial<HostSnapshot> = {}): boolean {
+  return host.serverErrors === undefined || (isDown(host) && current(host.serverErrors)?.length === 0);
+}
 
 /** A single look takes seconds at a standby that does not hear its primary. Without a psql that keeps answering, its VM would then seem to be gone. */
 function hasLostPrimary({postgres: sample}: Partial<HostSnapshot>): boolean {

@@ -20,6 +20,7 @@ function watched(
   seconds: number,
   usual = emptyBaseline,
   hasStandby = (_second: number) => true,
+  firstSample = 0,
 ) {
   const throws = fc.sample(fc.noBias(fc.integer({min: 1, max: 1e6})), {seed, numRuns: 40_000});
   const chance = () => (throws.pop() ?? 5e5) / 1e6;
@@ -30,7 +31,8 @@ function watched(
     return all;
   });
   let memory = emptyMemory;
-  const loads = Array.from({length: seconds}, (_, second) => {
+  const loads = Array.from({length: seconds - firstSample}, (_, index) => {
+    const second = firstSample + index;
     const at = (second + 1) * 1000;
     const done = calls.filter(({ended}) => ended <= at);
     const busyGroups = calls
@@ -156,6 +158,29 @@ test('without a baseline only a very slow write counts, and the next pgaf reads 
   const file = encodeLoads(new Map([['primary', watched(1, [steady], 60).usual]]), 0);
   expect(late(300, parseLoads(file, 1000).get('primary'))?.usualMs).toBeCloseTo(5, -1);
   expect(parseLoads(file, 30 * 86_400_000).size).toBe(0);
+});
+
+/** What a `pgaf status` makes of the one sample that an overloaded machine gives it, with the file of the pgaf that has watched. */
+function fromOneSample(seed: number, work: readonly Work[], watchedSeconds: number, second: number) {
+  const file = encodeLoads(new Map([['primary', watched(seed, work, watchedSeconds).usual]]), 0);
+  return watched(seed, work, second + 1, parseLoads(file, 1000).get('primary'), undefined, second).loads[0]?.slowdown;
+}
+
+test.each(seeds)('one sample shows a slowdown if usual statements have worked for seconds (seed %i)', seed => {
+  const work = [
+    {...steady, to: 40},
+    {...steady, perSecond: 1, ms: 12_000, from: 40},
+  ];
+  expect(fromOneSample(seed, work, 40, 71)?.ms).toBeGreaterThan(1000);
+});
+
+test.each(seeds)('one crowded sample confirms a slowdown only if another pgaf has just seen it (seed %i)', seed => {
+  const dashboard = {id: read, perSecond: 2, ms: 6000, from: 40, application: 'metabase'};
+  const work = [{...steady, to: 40}, {...steady, ms: 200, from: 40}, dashboard];
+  expect(fromOneSample(seed, work, 70, 71)?.ms).toBeGreaterThan(100);
+  expect(fromOneSample(seed, work, 40, 71)).toBeUndefined();
+  const ended = work.map(each => ({to: 58, ...each}));
+  expect(fromOneSample(seed, [...ended, {...steady, from: 58}], 58, 71)).toBeUndefined();
 });
 
 test('the next pgaf knows what has changed lately', () => {

@@ -58,3 +58,11 @@ test('a switchover is not over while psql has yet to find a restarted standby ru
   };
   expect([0.2, 5].map(levelAfter)).toEqual(['changing', 'degraded']);
 });
+
+test('a primary whose answer has aged makes the verdict unknown, not degraded without a cause', () => {
+  const primary = host(1);
+  const postgres = primary.postgres && {...primary.postgres, at: now - 6000, tookMs: 900};
+  const {verdict, findings} = assess(cluster({hosts: [{...primary, postgres}, host(2), host(3)]}), now);
+  expect(verdict).toMatchObject({level: 'unknown', summary: 'pg_node1 accepts writes; its last answer is too old'});
+  expect(findings[0]?.code).toBe('wait');
+});
