@@ -36,10 +36,10 @@ export function withRouters(others: Readonly<Record<string, RouterReading | Cont
 }
 
 /** Adds routers, and gives the pool of the first one this traffic. */
-export function withPoolTraffic({clients = [], errors = [], backlog = []}: Partial<RouterTraffic>) {
+export function withPoolTraffic({clients = [], errors = [], backlog = [], ...more}: Partial<RouterTraffic>) {
   return (snapshot: Snapshot): Snapshot => {
     const routed = withRouters({vm1: {...usualRouting, pool: 'running'}})(snapshot);
-    const routerTraffic = {value: {clients, errors, backlog}, at: snapshot.monitor?.at ?? 0, source: 'router'};
+    const routerTraffic = {value: {clients, errors, backlog, ...more}, at: snapshot.monitor?.at ?? 0, source: 'router'};
     return {...routed, hosts: routed.hosts.map((host, place) => (place === 0 ? {...host, routerTraffic} : host))};
   };
 }

@@ -12,9 +12,16 @@ export type Obstacle = {
   sign: 'closed' | 'failing' | 'partial' | 'unseen' | 'foreign';
   /** For how long it has been there, if that is known. */
   seconds?: number | undefined;
+  /** The age of what holds up its requests. Clients that time out and retry never wait long themselves. */
+  heldSeconds?: number;
+  /**
+   * An application may work beside it. So it counts only if nothing commits (`quiet`), if the usual commits have stopped together with it (`missed`),
+   * or as far as writes are rolled back (`rollbacks`).
+   */
+  countsIf?: 'quiet' | 'missed' | 'rollbacks';
   /** How often a foreign client meets it. */
   perMinute?: number;
-  /** The writes that an unseen or foreign obstacle is taken to stop while pgaf does not know what is usual. */
+  /** The writes that a doubtful obstacle is taken to stop while pgaf does not know what is usual. */
   assumed?: 'all' | 'some';
   /** Commits that their clients have given up still end, so the count of commits does not show who gets past it. */
   isUncounted?: true;

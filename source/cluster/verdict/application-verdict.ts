@@ -1,6 +1,7 @@
 import {duration} from '../../text/duration.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
+import type {Obstacle} from '../application/obstacle.ts';
 import type {Finding, RuleFinding, Verdict, WeighedFinding} from '../assessment.ts';
 import {formatFactor} from '../load/load-text.ts';
 import {type ClientExperience, experienceOf} from './experience.ts';
@@ -34,20 +35,22 @@ export function weighed(
     const {group} = situations.find(each => each.group.number === found.group) ?? situations[0] ?? {};
     const seen = group === undefined ? {} : experienceOf(evidence, group);
     const harm = harmOf(obstacle, seen);
-    const stoppedSeconds = harm === 'outage' ? secondsOfOutage(obstacle.seconds, seen) : undefined;
+    const stoppedSeconds = harm === 'outage' ? secondsOfOutage(obstacle, seen) : undefined;
+    const restsOnMeasure = obstacle.sign === 'unseen' || obstacle.countsIf === 'missed';
     const {isGuess: _isGuess, ...certain} = found;
     return {
       ...(harm === 'harmless' ? found : certain),
       ...effectOf(harm, found),
       ...(stoppedSeconds !== undefined && {stoppedSeconds}),
       title: harm === 'outage' ? found.title : (obstacle.partialTitle ?? found.title),
-      evidence: [...found.evidence, ...(obstacle.sign === 'unseen' ? measureLines(harm, seen) : [])],
+      evidence: [...found.evidence, ...(restsOnMeasure ? measureLines(harm, seen) : [])],
     };
   });
 }
 
 /** The last commit alone would not tell, because a vacuum commits too, and the application may have rested before. */
-function secondsOfOutage(seconds: number | undefined, {quietSeconds, commits}: ClientExperience): number | undefined {
+function secondsOfOutage({seconds, countsIf}: Obstacle, {quietSeconds, commits}: ClientExperience): number | undefined {
+  if (countsIf === 'missed') return quietSeconds;
   return (
     seconds ?? (commits !== undefined && commits.usual >= 1 && (quietSeconds ?? 0) >= 1 ? quietSeconds : undefined)
   );

@@ -11,6 +11,8 @@ export type ComparedRate = {now: number; usual: number; seconds: number};
 export type ClientExperience = {
   /** Since the last transaction that wrote has ended. */
   quietSeconds?: number | undefined;
+  /** Stands in for `quietSeconds` where no commit has been seen. It is too uncertain to show an outage on its own. */
+  assumedQuietSeconds?: number | undefined;
   /** The transactions that wrote, in the last second. */
   perSecond?: number | undefined;
   /** How the last of them have ended, newest first: `c` for a commit, `a` for a rollback. */
@@ -27,13 +29,22 @@ export type ClientExperience = {
 const reconnecting = {seconds: 6, settled: 60};
 
 export function experienceOf(evidence: Evidence, group: Group): ClientExperience {
-  const {primary} = group;
-  if (primary === undefined) return {};
+  const {primary, nodes} = group;
+  // The standbys still show whether the open sessions of a primary commit that pgaf cannot read.
+  const replayedSeconds = Math.min(...nodes.flatMap(({postgres}) => postgres?.replayAgeSeconds ?? []));
+  if (primary === undefined) return {assumedQuietSeconds: replayedSeconds};
   const {quietSeconds, perSecond} = commitsOf(evidence, group);
   const {clients, login} = inPresentRole(evidence, primary, true);
-  const seen = {quietSeconds, perSecond, outcomes: clients.outcomes, canLogIn: login?.result === 'writable'};
   const {serverTime = 0, startedAt = 0, openedAt = startedAt} = primary.postgres ?? {};
   const openSeconds = (serverTime - openedAt) / 1000;
+  const idleSeconds = perSecond === 0 ? (primary.stateAge ?? openSeconds) : undefined;
+  const seen = {
+    quietSeconds,
+    assumedQuietSeconds: primary.postgres === undefined ? replayedSeconds : idleSeconds,
+    perSecond,
+    outcomes: clients.outcomes,
+    canLogIn: login?.result === 'writable',
+  };
   const isNew = openSeconds < reconnecting.settled && (primary.stateAge ?? openSeconds) < reconnecting.seconds;
   const {commits, commitSeconds = 0, usualCommits, rates, usualRates} = loadOf(primary.host, evidence.now) ?? {};
   // While the cluster itself takes no writes, their absence says nothing about any other cause.

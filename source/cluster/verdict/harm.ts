@@ -19,13 +19,20 @@ const probePerSecond = 2.5;
 const blurSeconds = 15;
 /** For this many seconds, a pause may belong to an obstacle whose beginning is not known. A deploy may take `deploy` seconds to start the new release. */
 const related = {seconds: 900, deploy: 120};
+/** A wait belongs to a pause if it has begun at most this many seconds before or after the last commit. A worker that always waits for its turn has not. */
+const together = {before: 10, after: 60};
 /** An application that cannot work tries at least this often in a minute, and no health check comes as often as `busy`. */
 const retries = {least: 20, busy: 60};
 
 /** The one place that decides how bad a cause is. It compares what the clients get done with the usual. */
 export function harmOf(obstacle: Obstacle, seen: ClientExperience): Harm {
-  const {to, sign} = obstacle;
+  const {to, sign, countsIf} = obstacle;
+  const {outcomes = ''} = seen;
   if (to === 'speed') return 'hindered';
+  if (countsIf === 'quiet' && pauseOf(seen) <= pauseSeconds.short) return 'none';
+  if (countsIf === 'missed' && !explainsMissedCommits(obstacle, seen)) return 'none';
+  if (countsIf === 'rollbacks' && !outcomes.startsWith('aa'))
+    return outcomes.includes('a') ? harmOf({to, sign: 'partial'}, seen) : 'none';
   if (sign === 'unseen' || sign === 'foreign') return ofSuspect(obstacle, seen);
   if (hasStopped(seen) && (sign !== 'partial' || beganWithPause(obstacle, seen))) return 'outage';
   if (to === 'reads')
@@ -33,6 +40,26 @@ export function harmOf(obstacle: Obstacle, seen: ClientExperience): Harm {
   if (obstacle.isUncounted) return 'outage';
   if (sign === 'closed') return (to === 'sessions' && seen.canLogIn) || getsPast(seen) ? 'partial' : 'outage';
   return sign === 'failing' && nothingCommits(seen) ? 'outage' : 'partial';
+}
+
+/** Of the possible causes of one finding, the first that does harm. */
+export function firstHarmful<Cause extends {obstacle?: Obstacle}>(
+  causes: readonly Cause[],
+  seen: ClientExperience,
+): Cause | undefined {
+  return causes.find(({obstacle}) => obstacle !== undefined && !['none', 'harmless'].includes(harmOf(obstacle, seen)));
+}
+
+function pauseOf({quietSeconds, assumedQuietSeconds}: ClientExperience): number {
+  return quietSeconds ?? assumedQuietSeconds ?? 0;
+}
+
+function explainsMissedCommits({seconds, heldSeconds = 0, assumed}: Obstacle, seen: ClientExperience): boolean {
+  const pause = pauseOf(seen);
+  const isMissed = seen.commits === undefined ? assumed !== undefined : pause * seen.commits.usual >= missedCount;
+  const isTogether = (age: number) => age <= pause + together.before && pause <= age + together.after;
+  if (pause < pauseSeconds.long || !isMissed) return false;
+  return seconds === undefined || isTogether(seconds) || isTogether(Math.max(seconds, heldSeconds));
 }
 
 /** An obstacle that no client of the application is seen to meet does harm only if the work has stopped or fallen since it began. */

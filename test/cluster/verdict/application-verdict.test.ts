@@ -9,7 +9,7 @@ import {stageOf} from '../../../source/serve/alerts/conditions.ts';
 import {withPoolTraffic, withRouters} from '../../snapshots/routers.ts';
 import {accessRules, setupReading} from '../../snapshots/setup.ts';
 import {loggedError, message} from '../example-clients.ts';
-import {cluster, host, now, primaryReading, sample} from '../example-cluster.ts';
+import {cluster, host, now, primaryReading, sample, standbyReading} from '../example-cluster.ts';
 
 type Seen = {
   quiet?: number;
@@ -98,6 +98,64 @@ test('reads behind overlapping runs of a command are no outage, and the fix canc
   expect(verdict).toMatchObject({level: 'degraded', writable: true, summary: expect.stringMatching(/^5 reads wait/)});
   expect(first?.remedy).toMatch(/:cancel pg_node1 like 7\. Stop the job.*CONCURRENTLY/);
   expect(judged({activity, quiet: 40}).verdict).toMatchObject({level: 'down', writable: false});
+});
+
+const withoutBaseline = {usualCommits: undefined};
+const [healthy, outage] = [{level: 'healthy'}, {level: 'down', writable: false}];
+
+test.each<[string, Seen, {seconds: number; held?: number; count?: number}, object]>([
+  ['the commits have stopped with it', {quiet: 30}, {seconds: 30}, outage],
+  ['its clients retry, and the lock is as old as the pause', {quiet: 200}, {seconds: 12, held: 200}, outage],
+  ['others commit', {}, {seconds: 30}, healthy],
+  ['it began long before the application was stopped', {quiet: 30}, {seconds: 70}, healthy],
+  ['hardly a commit is usual', {quiet: 30, load: {usualCommits: 0.01}}, {seconds: 30}, healthy],
+  ['one client waits, without a baseline', {quiet: 30, load: withoutBaseline}, {seconds: 30}, healthy],
+  ['two clients wait, without a baseline', {quiet: 30, load: withoutBaseline}, {seconds: 30, count: 2}, outage],
+])('a wait for an advisory lock is an outage only if commits are missed: %s', (_when, seen, wait, verdict) => {
+  const {seconds, held = seconds, count = 1} = wait;
+  const client = {role: 'shop', application: 'web', address: '10.0.1.5', database: 'shop', kind: 'client'} as const;
+  const same = {...client, id: '', text: 'select pg_advisory_lock(?)', seconds, isCommitting: false, writes: false};
+  const holder: BusyGroup = {...same, pid: 7, count: 1, wait: 'client', transactionSeconds: held};
+  const waiting: BusyGroup = {...holder, pid: 8, count, wait: 'lock', event: 'Lock:advisory', holder};
+  expect(judged({...seen, activity: {busyGroups: [waiting]}}).verdict).toMatchObject(verdict);
+});
+
+test.each<[string, Seen, object]>([
+  ['10.0.5.7', {}, {level: 'degraded', writable: null}],
+  ['10.0.5.7', {quiet: 30}, outage],
+  ['203.0.113.7', {}, healthy],
+  ['203.0.113.7', {quiet: 30}, outage],
+  ['203.0.113.7', {quiet: 30, load: withoutBaseline}, healthy],
+  ['203.0.113.7', {quiet: 2000}, healthy],
+])('a router refuses %s, and %j gives %j', (address, seen, verdict) => {
+  const change = withPoolTraffic({refused: [{address, count: 8, agoSeconds: 2}]});
+  expect(judged({...seen, change}).verdict).toMatchObject(verdict);
+});
+
+test.each([
+  ['c'.repeat(32), undefined],
+  [`ca${'c'.repeat(30)}`, 'some'],
+  ['a'.repeat(32), 'all'],
+])('a full disk of the primary stops writes as far as they are rolled back: %s', (outcomes, stops) => {
+  const full = {holds: 'data', device: 'a', mount: '/', totalBytes: 1e9, usedBytes: 1e9, freeBytes: 0} as const;
+  const primary = {nodeDisk: sample({filesystems: [full], walBytes: 0, logBytes: 0, leftovers: []})};
+  const {first} = judged({clients: {outcomes}, primary});
+  expect([first?.code, first?.stops]).toEqual(['R32', stops]);
+});
+
+test.each([
+  [6, 'some'],
+  [30, 'all'],
+])('files of another owner refuse new sessions, and the standbys replayed a commit %d s ago', (seconds, stops) => {
+  const error = {kind: 'query', message: 'could not open file "global/pg_filenode.map": Permission denied'} as const;
+  const objectLook = sample({kind: 'file', name: 'PG_VERSION', owner: 0, mode: '600', user: 999} as const);
+  const postgres = sample(standbyReading({replayAgeSeconds: seconds}));
+  const change = (snapshot: Snapshot) => ({
+    ...snapshot,
+    hosts: snapshot.hosts.map((each, index) => (index === 0 ? each : {...each, postgres})),
+  });
+  const {first} = judged({primary: {postgres: {error, at: now, source: 'psql'}, objectLook}, change});
+  expect(first).toMatchObject({title: expect.stringContaining('its files belong to the user 0'), stops});
 });
 
 const foreignKey = loggedError('insert or update on table "orders" violates foreign key constraint "orders_fkey"', {

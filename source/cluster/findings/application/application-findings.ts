@@ -4,6 +4,7 @@ import type {NodeClients} from '../../application/node-clients.ts';
 import {inPresentRole, type RoleRunner} from '../../application/since-role-change.ts';
 import {standbyRefusalFindings, withRefusalsOf} from '../../application/standby-refusals.ts';
 import type {RuleFinding} from '../../assessment.ts';
+import {experienceOf} from '../../verdict/experience.ts';
 import {commitsOf} from '../../writes/commits.ts';
 import {loginAttemptFindings, probeFindings, withoutOwnRefusal} from './attempt-findings.ts';
 import {certificateFindings} from './certificate-findings.ts';
@@ -48,6 +49,7 @@ function ofPrimary(
     ...standbys.flatMap(standby => standbyRefusalFindings(standby, served, evidence.now)),
   ];
   const commits = commitsOf(evidence, group);
+  const seen = experienceOf(evidence, group);
   // An attempt or a pause says something about the application only if the primary accepts writes.
   const ofAttempts =
     group.primary?.proof.writable === true
@@ -55,14 +57,14 @@ function ofPrimary(
           ...loginAttemptFindings(evidence, served),
           ...probeFindings(evidence, served),
           ...connectFindings(evidence, served, commits),
-          ...outcomeFindings(served, standbys, commits, evidence),
+          ...outcomeFindings(served, standbys, seen, evidence),
           ...trafficFindings(served, commits),
         ]
       : [];
   return [
     ...wraparoundFindings(served),
     ...lockFindings(served),
-    ...slowWriteFindings(served, situation, commits),
+    ...slowWriteFindings(served, situation, commits.backlog, seen),
     ...readOnlyFindings(served),
     ...atLogin,
     ...sequenceFindings(served, group.nodes, evidence.now),

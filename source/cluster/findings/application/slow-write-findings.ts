@@ -12,42 +12,49 @@ import type {Fix} from '../../fixes/fix.ts';
 import {advice, fixAction} from '../../fixes/fix.ts';
 import {waitsForReplay} from '../../readings/commit-stall.ts';
 import {fixToEndSession, formatBlamedSession, formatSessionState} from '../../sessions/blamed-session.ts';
+import type {ClientExperience} from '../../verdict/experience.ts';
+import {firstHarmful} from '../../verdict/harm.ts';
 import type {CommitActivity} from '../../writes/commits.ts';
 
 /** One or two long writes are a batch job. Three count if nothing else commits, and five count anyway. */
 const piledUp = {few: 3, many: 5};
 /** A server that writes this much WAL in a second works on its long statements. */
 const busyWalBytes = 100_000;
-/** Without a commit for this many seconds, no write gets through. */
-const quietLimit = 5;
 
 /** Reports writes that pile up on the primary without an error, whatever holds them up. */
 export function slowWriteFindings(
   {node, clients: {slowWrites}}: NodeClients,
   situation: GroupSituation,
-  {quietSeconds, perSecond, backlog}: CommitActivity,
+  backlog: CommitActivity['backlog'],
+  seen: ClientExperience,
 ): readonly RuleFinding[] {
   if (backlog !== undefined) return [behindBacklog(node, backlog)];
   if (slowWrites === undefined || (node.postgres?.work?.rates?.walBytes ?? 0) >= busyWalBytes) return [];
   const {count, longestSeconds, holder, wait} = slowWrites;
   // This reading is some seconds old, and a standby may have come back since.
   if (wait?.event === 'SyncRep' && node.postgres?.waitingForSyncRep === 0) return [];
-  const isQuiet = quietSeconds === undefined ? perSecond === 0 : quietSeconds >= quietLimit;
-  const others = quietSeconds === undefined ? 'it is not known whether others commit' : 'others commit';
+  const isMany = count >= piledUp.many;
   // If one commit gets no answer from a standby, the next one gets none either.
-  const isClosed = isQuiet && (count >= piledUp.many || wait?.event === 'SyncRep');
-  if (!isClosed && count < (isQuiet ? piledUp.few : piledUp.many)) return [];
+  const isClosed = isMany || wait?.event === 'SyncRep';
+  const hang = {...obstructs('writes', isClosed ? 'closed' : 'partial', {countsIf: 'quiet'}), others: 'none commits'};
+  const slow = {
+    ...obstructs('writes', 'partial'),
+    others: seen.quietSeconds === undefined ? 'it is not known whether others commit' : 'others commit',
+  };
+  const met = firstHarmful([...(isClosed || count >= piledUp.few ? [hang] : []), ...(isMany ? [slow] : [])], seen);
+  if (met === undefined) return [];
+  const {others, ...obstruction} = met;
   return [
     {
       code: 'slow-writes',
       node: node.name,
-      ...obstructs('writes', isClosed ? 'closed' : 'partial'),
-      title: `writes ${isQuiet ? 'hang' : 'are slow'} on ${node.name}: ${formatWait(slowWrites, node)}`,
+      ...obstruction,
+      title: `writes ${met === hang ? 'hang' : 'are slow'} on ${node.name}: ${formatWait(slowWrites, node)}`,
       evidence: [
         ...(holder === undefined
           ? []
           : [`${node.name} itself: ${formatBlamedSession(holder)} has the lock; ${formatSessionState(holder)}`]),
-        `${node.name} itself: ${counted(count, 'write')} under way, the oldest for ${duration(longestSeconds)}; ${isQuiet ? 'none commits' : others}`,
+        `${node.name} itself: ${counted(count, 'write')} under way, the oldest for ${duration(longestSeconds)}; ${others}`,
       ],
       remedy: fixOf(node.name, slowWrites, situation),
     },

@@ -16,7 +16,6 @@ import {current, latest, type Sample} from '../../sample.ts';
 import type {ReplicationSlot} from '../../servers/postgres-reading.ts';
 import type {DiskReading, Filesystem, HostSnapshot} from '../../snapshot.ts';
 import {readAge} from '../../verdict/node-facts.ts';
-import {commitsOf} from '../../writes/commits.ts';
 import {switchoverSeconds} from '../../writes/usual-switchover.ts';
 import {slotFix, unreadSlots} from '../replication/slot-findings.ts';
 
@@ -43,7 +42,7 @@ export function diskFindings(evidence: Evidence, situations: readonly GroupSitua
       return [
         {
           ...found,
-          ...obstacleOf(evidence, situations, disk),
+          ...obstacleOf(situations, disk),
           title: filler?.cause === undefined ? found.title : `${found.title}; ${filler.cause}`,
           evidence: filler === undefined ? found.evidence : [filler.seen, ...found.evidence],
         },
@@ -52,16 +51,12 @@ export function diskFindings(evidence: Evidence, situations: readonly GroupSitua
   );
 }
 
-/** A full disk of the primary stops the application once its writes are rolled back. The log may be on that disk, and then shows nothing. */
-function obstacleOf(
-  evidence: Evidence,
-  situations: readonly GroupSituation[],
-  {node, filesystem}: Disk,
-): Pick<RuleFinding, 'obstacle'> {
-  const group = situations.find(({group}) => node !== undefined && group.primary?.name === node.name)?.group;
-  if (group === undefined || filesystem.freeBytes >= fullBytes) return {};
-  const {inARow, fraction} = commitsOf(evidence, group).rolledBack;
-  return inARow >= 2 || fraction > 0 ? {obstacle: {to: 'writes', sign: inARow >= 2 ? 'closed' : 'partial'}} : {};
+/** Writes that meet a full disk of the primary are rolled back. The log may be on that disk, and then shows nothing. */
+function obstacleOf(situations: readonly GroupSituation[], {node, filesystem}: Disk): Pick<RuleFinding, 'obstacle'> {
+  const isPrimary = situations.some(({group}) => node !== undefined && group.primary?.name === node.name);
+  return isPrimary && filesystem.freeBytes < fullBytes
+    ? {obstacle: {to: 'writes', sign: 'closed', countsIf: 'rollbacks'}}
+    : {};
 }
 
 /** A filesystem of a host, and whose data it holds: a node's, the monitor's, or both. */

@@ -1,18 +1,19 @@
 import {typedWord} from '../../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {refusesSessions} from '../../analysis/replication/writable.ts';
+import type {GroupSituation} from '../../analysis/situation.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {formatObject, hasOtherOwner, objectInspectionOf} from '../../causes/named-object.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import {advice, asConditional, fixAction, fixCommand} from '../../fixes/fix.ts';
 import {canTakeWrites} from '../../replication-state.ts';
-
-const latelySeconds = 10;
+import {experienceOf} from '../../verdict/experience.ts';
+import {firstHarmful} from '../../verdict/harm.ts';
 
 /** Reports a file that a server may not open, if the look at it shows another owner. */
-export function ownerFindings({nodes}: Evidence): readonly RuleFinding[] {
-  return nodes.flatMap((node): readonly RuleFinding[] => {
+export function ownerFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly RuleFinding[] {
+  return evidence.nodes.flatMap((node): readonly RuleFinding[] => {
     const {name, host, container, row} = node;
     const look = objectInspectionOf(host);
     if (!hasOtherOwner(look) || container === undefined) return [];
@@ -29,7 +30,9 @@ export function ownerFindings({nodes}: Evidence): readonly RuleFinding[] {
         code: 'server-error',
         kind: 'wrong-owner',
         node: name,
-        ...(row !== undefined && canTakeWrites(row.assignedState) ? obstacleOf(node, nodes) : {severity: 'warning'}),
+        ...(row !== undefined && canTakeWrites(row.assignedState)
+          ? obstacleOf(evidence, situations, node)
+          : {severity: 'warning'}),
         title: `permission denied on ${name}: its files belong to the user ${look.owner}, not ${look.user}`,
         evidence: [formatObject(look)],
         remedy: isOwn
@@ -40,11 +43,15 @@ export function ownerFindings({nodes}: Evidence): readonly RuleFinding[] {
   });
 }
 
-/** A primary that refuses new sessions may still serve the open ones. Its standbys show whether they commit. */
-function obstacleOf(primary: NodeEvidence, nodes: readonly NodeEvidence[]): Pick<RuleFinding, 'severity' | 'obstacle'> {
-  const hasCommits = nodes.some(({postgres}) => (postgres?.replayAgeSeconds ?? latelySeconds) < latelySeconds);
-  return obstructs(
-    'sessions',
-    primary.postgres === undefined && refusesSessions(primary) && !hasCommits ? 'closed' : 'partial',
-  );
+/** A primary that refuses new sessions may still serve the open ones. */
+function obstacleOf(
+  evidence: Evidence,
+  situations: readonly GroupSituation[],
+  primary: NodeEvidence,
+): Pick<RuleFinding, 'severity' | 'obstacle'> {
+  const partial = obstructs('sessions', 'partial');
+  const group = situations.find(each => each.group.nodes.some(({name}) => name === primary.name))?.group;
+  if (group === undefined || primary.postgres !== undefined || !refusesSessions(primary)) return partial;
+  const closed = obstructs('sessions', 'closed', {countsIf: 'missed', assumed: 'all'});
+  return firstHarmful([closed], experienceOf(evidence, group)) ?? partial;
 }

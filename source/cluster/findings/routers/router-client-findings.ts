@@ -6,12 +6,12 @@ import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, inspectionCommand, pgafCommand} from '../../fixes/fix.ts';
-import {loadOf} from '../../load/node-load.ts';
 import {mostRouterClients, type RouterTraffic} from '../../readings/router-reading.ts';
 import {current} from '../../sample.ts';
 import {isInNetwork} from '../../setup/network.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
-import {commitsOf} from '../../writes/commits.ts';
+import {experienceOf} from '../../verdict/experience.ts';
+import {firstHarmful} from '../../verdict/harm.ts';
 import {errorEvidence} from '../application/error-findings.ts';
 import {requireTls} from '../application/login-findings.ts';
 import {isNearLimit} from '../hosts/limit-findings.ts';
@@ -66,8 +66,6 @@ function crowdFindings(
 
 /** A program that needs the database tries this often in a minute, and again within this many seconds. */
 const retrying = {count: 4, seconds: 15};
-/** A pause of the commits belongs to the refusals if it has lasted this long. */
-const pauseSeconds = {least: 10, most: 900};
 const dockerNetworks = '172.16.0.0/12';
 const privateNetworks = ['10.0.0.0/8', dockerNetworks, '192.168.0.0/16', '100.64.0.0/10', '127.0.0.0/8', 'fc00::/7'];
 
@@ -79,18 +77,18 @@ function refusalFindings(
   {refused = []}: RouterTraffic,
 ): readonly RuleFinding[] {
   if (group.primary?.proof.writable !== true) return [];
-  const {quietSeconds = 0} = commitsOf(evidence, group);
-  const hasStopped = quietSeconds >= pauseSeconds.least;
-  const {usualCommits = 0} = loadOf(group.primary.host, evidence.now) ?? {};
-  const isMissed = hasStopped && quietSeconds < pauseSeconds.most && usualCommits >= 1;
-  const client = refused.find(
-    ({address, count, agoSeconds}) =>
-      count >= retrying.count &&
-      agoSeconds <= retrying.seconds &&
-      (isMissed || privateNetworks.some(network => isInNetwork(network, address))),
-  );
+  const clients = refused
+    .filter(({count, agoSeconds}) => count >= retrying.count && agoSeconds <= retrying.seconds)
+    .map(({address, count}) => ({
+      address,
+      count,
+      ...(privateNetworks.some(network => isInNetwork(network, address))
+        ? obstructs('sessions', 'failing')
+        : obstructs('sessions', 'foreign', {countsIf: 'missed'})),
+    }));
+  const client = firstHarmful(clients, experienceOf(evidence, group));
   if (client === undefined) return [];
-  const {address, count} = client;
+  const {address, count, ...obstruction} = client;
   // A container gets another address of its network at each start.
   const network = isInNetwork(dockerNetworks, address) ? address.replace(/\d+\.\d+$/, '0.0/16') : address;
   return [
@@ -100,7 +98,7 @@ function refusalFindings(
       cause: address,
       node: group.primary.name,
       hosts: [name],
-      ...obstructs('sessions', 'failing'),
+      ...obstruction,
       title: `the router on ${name} refuses every login from ${address}`,
       evidence: [
         `the router on ${name} logged this at least ${count} times in a minute: ${address} is not an address of the application`,
