@@ -47,7 +47,7 @@ const rows: readonly Row[] = [
   ],
   // Each of these computes for many seconds.
   [
-    '{advice/{advice,agreement,host-dies},actions/run/host-dies,serve/{decide,watcher/urgent-once}}',
+    '{advice/{advice,agreement,host-dies,no-drop},actions/run/host-dies,serve/{decide,watcher/urgent-once}}',
     'programs',
     'test:slow',
   ],

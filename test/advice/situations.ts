@@ -42,9 +42,9 @@ export const situations: Readonly<Record<FindingCode, StagedSituation>> = {
   },
   R03: {steps: ['5 kill pg_node2', '5 kill pg_node3']},
   R04: {steps: ['5 kill pg_node2', '5 kill pg_node3', '7 priority pg_node2 60']},
-  R05: {steps: ['5 kill pg_node3', '8 poweroff vm1'], holds: /lost for good/},
+  R05: {steps: ['5 kill pg_node3', '8 poweroff vm1']},
   R06: {steps: ['1 maintenance on pg_node2', '30 poweroff vm1']},
-  R07: {steps: ['5 kill pg_node3', '10 failover'], holds: /lost for good/},
+  R07: {steps: ['5 kill pg_node3', '10 failover']},
   R08: {steps: ['1 priority pg_node1 0', '4 priority pg_node2 0', '7 priority pg_node3 0', '12 failover']},
   R09: {
     steps: [],
@@ -374,7 +374,12 @@ export const circumstances: ReadonlyArray<readonly [what: string, code: FindingC
   [
     'the container of a dropped node is stopped',
     'R38',
-    {steps: ['5 kill pg_node2', '20 drop pg_node2'], later: 60, holds: /leave the table/},
+    {steps: ['5 kill pg_node2', '20 drop pg_node2'], later: 60, holds: /join again/},
+  ],
+  [
+    'an election waits for a standby whose machine is gone',
+    'R07',
+    {steps: ['5 poweroff vm2', '10 failover'], later: 30, holds: /lost for good/},
   ],
   ['the primary and a standby are silent', 'R27', {steps: ['5 kill pg_node3', '20 poweroff vm1']}],
   ['the container of the primary is stopped', 'R37', {steps: ['5 stop pg_node1']}],

@@ -86,7 +86,7 @@ const finding = (fix: Fix): Finding => ({
 });
 
 test('! does not start a conditional fix, and says that a person can type it', () => {
-  const fix = advice`If its machine is gone for good: ${asConditional(fixAction('drop', 'pg_node2', {options: ['lost']}))}`;
+  const fix = advice`If it should join again: ${asConditional(fixAction('rejoin', 'pg_node2'))}`;
   expect(fixOffer(clusterNow(), actionKinds, [finding(fix)])).toEqual({
     reason: 'pgaf cannot choose for you: the finding says what to type in which case',
   });

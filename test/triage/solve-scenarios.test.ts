@@ -85,11 +85,9 @@ test("the first finding's fix brings back a stopped node that was dropped", asyn
     runCommand(world, fault);
     await reader.wait(40);
   }
-  for (const words of ['drop pg_node2 --lost', 'rejoin pg_node2']) {
-    expect(reader.situation().assessment.findings[0]?.remedy).toContain(`:${words}`);
-    await reader.act(words);
-    await reader.wait(calm);
-  }
+  expect(reader.situation().assessment.findings[0]?.remedy).toContain(':rejoin pg_node2');
+  expect(await reader.act('rejoin pg_node2')).toMatchObject({kind: 'done'});
+  await reader.wait(calm);
   expect(reader.situation().assessment.findings.filter(({node}) => node === 'pg_node2')).toEqual([]);
 });
 

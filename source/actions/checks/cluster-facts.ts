@@ -7,7 +7,6 @@ import {defaultMonitorSettings, type MonitorSettings} from '../../cluster/server
 import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import type {Container, HostSnapshot} from '../../cluster/snapshot.ts';
 import {portInside} from '../../docker/containers/published-ports.ts';
-import {typedWord} from '../../text/quoting.ts';
 import type {Situation} from '../action.ts';
 
 /** A node's keeper counts as absent when its last report is older than this. A healthy keeper reports once a second. */
@@ -241,7 +240,7 @@ export function failedCopyOn({assessment: {nodes}}: Situation, host: string): st
   const primary = nodes.find(({name}) => name === node.primary);
   const next =
     primary?.damage === undefined
-      ? `pg_autoctl tries again until that is corrected, or until :drop ${typedWord(node.name)}`
+      ? 'pg_autoctl tries again until that is corrected'
       : `The primary ${primary.name} is damaged, so every copy of it fails. For the next step: pgaf repair`;
   return `pg_basebackup has failed on ${node.name}: ${node.copyError}. ${next}`;
 }

@@ -1,5 +1,6 @@
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import {describeSwitchoverCost} from '../../cluster/writes/usual-switchover.ts';
 import {baseBackupProbeScript} from '../../postgres/damage-reading.ts';
 import type {ActionKind, Check, Plan, Situation, Step} from '../action.ts';
 import {allOf, containerIsInspected, mayChange, monitorAnswers} from '../checks/availability.ts';
@@ -19,13 +20,14 @@ import {staysPrimaryAlone} from '../checks/missing-standby.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {inContainer} from '../commands.ts';
 import {noteDamageSteps} from '../note-damage.ts';
-import {copyGuards} from '../setup/copy-guards.ts';
+import {copyGuards, primaryCanBeCopied} from '../setup/copy-guards.ts';
 import {withoutSetup} from '../setup/setup-guards.ts';
 import {noteSettingsSteps, restoreSettingsSteps} from './former-settings.ts';
 import {hasPrimaryToFollow, joiningGuards, joiningSteps, primarySettles} from './joining.ts';
 import {forgetSteps, isStopped, isUnregistered, leavingGuards, leavingSteps, stopContainer} from './leaving.ts';
 import {checkFolders, clearData, deleteAside, forgetCreation} from './old-data.ts';
 import {hasRejoined} from './rejoined.ts';
+import {sourceSwitchover, sourceSwitchoverGuards, sourceSwitchoverSteps} from './sound-source.ts';
 
 /**
  * Replaces the data of a standby that can no longer follow with a new copy from the primary (R25, R28). The node is dropped, PGDATA is moved aside,
@@ -69,6 +71,7 @@ function guards(
 ): readonly Check[] {
   const node = nodeIn(situation, place);
   const directory = place.inspected?.making?.dataDirectory;
+  const switchover = sourceSwitchover(situation, place);
   return [
     monitorIsFresh(situation),
     ...noStalePidfile(place),
@@ -82,6 +85,9 @@ function guards(
     ...(node === undefined ? [] : staysPrimaryAlone(reading, node)),
     noTransitionInProgress(reading, node),
     ...copyGuards(situation, place),
+    ...(switchover === undefined
+      ? primaryCanBeCopied(situation, place)
+      : sourceSwitchoverGuards(situation, switchover)),
     ...(deleteFirst ? [mayBeDeleted(situation, place)] : []),
   ];
 }
@@ -106,8 +112,15 @@ function absolute(of: Check): Check {
 
 function plan(situation: Situation, name = '', deleteFirst: boolean): Plan {
   const place = locateServer(situation, name);
+  const {primary, successor} = (place && sourceSwitchover(situation, place)) ?? {};
   return {
     meaning: [
+      ...(primary === undefined || successor === undefined
+        ? []
+        : [
+            `${primary.name} is damaged, so ${successor.name} becomes the primary before the copy`,
+            ...describeSwitchoverCost(situation, 'open transactions on the old primary are lost'),
+          ]),
       `the data of ${name} is replaced by a new copy of the primary's (pg_basebackup)`,
       deleteFirst
         ? 'the old data is deleted first: until the copy is complete, this node has none'
@@ -125,7 +138,8 @@ function steps(situation: Situation, place: ServerLocation, deleteFirst: boolean
   const node = nodeIn(situation, place);
   const leaving = node === undefined ? [] : [...leavingSteps(situation, node, place), ...forgetSteps(situation, node)];
   const name = node?.name ?? nameWithoutRow(situation, place);
-  const sourceTest = checkPrimaryForDamage(situation, place, deleteFirst);
+  const switchover = sourceSwitchover(situation, place);
+  const sourceTest = checkPrimaryForDamage(situation, place, deleteFirst, switchover?.successor);
   const stopping = node === undefined && !isStopped(situation, place) ? [stopContainer(situation, place)] : [];
   // The primary may have been read for hours.
   const preflight = (now: Situation) =>
@@ -138,6 +152,7 @@ function steps(situation: Situation, place: ServerLocation, deleteFirst: boolean
     ...[...leaving, ...stopping].map((step, index) =>
       index === 0 && sourceTest.length > 0 ? {...step, preflight} : step,
     ),
+    ...(switchover === undefined ? [] : sourceSwitchoverSteps(situation, place, switchover)),
     forgetCreation(situation, place),
     {
       ...clearData(situation, place, deleteFirst, now => mayBeCleared(now, place, node)),
@@ -162,9 +177,15 @@ function mayBeCleared(now: Situation, place: ServerLocation, node: MonitorNode |
 }
 
 /** Damage on the primary shows only when it is read. That takes as long as the copy, so only a standby that has something to lose waits for it. */
-function checkPrimaryForDamage(situation: Situation, place: ServerLocation, deleteFirst: boolean): readonly Step[] {
+function checkPrimaryForDamage(
+  situation: Situation,
+  place: ServerLocation,
+  deleteFirst: boolean,
+  successor: MonitorNode | undefined,
+): readonly Step[] {
   const reading = monitorOf(situation);
-  const source = locateServer(situation, reading && primaryOf(reading, nodeIn(situation, place)?.group)?.name);
+  const primary = successor ?? (reading && primaryOf(reading, nodeIn(situation, place)?.group));
+  const source = locateServer(situation, primary?.name);
   const isStreaming = current(place.host.postgres)?.receiverStatus === 'streaming';
   if (source === undefined || !isReachable(source) || !(isStreaming || deleteFirst)) return [];
   return [

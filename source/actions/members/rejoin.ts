@@ -14,7 +14,7 @@ import {monitorIsFresh, withMonitor} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {restoreSettingsSteps} from './former-settings.ts';
 import {joiningGuards, joiningSteps} from './joining.ts';
-import {isStopped, stopContainer} from './leaving.ts';
+import {forgetSteps, isStopped, stopContainer} from './leaving.ts';
 import {checkOldData, deleteAside, forgetCreation} from './old-data.ts';
 import {hasRejoined} from './rejoined.ts';
 
@@ -51,9 +51,8 @@ export const rejoin: ActionKind = {
 function isUnknown(situation: Situation, name: string | undefined): Availability {
   const place = locateServer(situation, name);
   const node = place === undefined ? undefined : nodeIn(situation, place);
-  if (node?.assignedState === 'dropped')
-    return unavailable(`${node.name} is dropped but still registered: :drop ${typedWord(node.name)} --lost first`);
-  if (node !== undefined) return unavailable(`${node.name} is in the cluster already: it is ${node.reportedState}`);
+  if (node !== undefined && node.assignedState !== 'dropped')
+    return unavailable(`${node.name} is in the cluster already: it is ${node.reportedState}`);
   return available;
 }
 
@@ -101,9 +100,11 @@ function plan(situation: Situation, name = ''): Plan {
 
 function steps(situation: Situation, place: ServerLocation): readonly Step[] {
   const hasDirectory = place.inspected?.making?.dataDirectory !== undefined;
+  const dropped = nodeIn(situation, place);
   return [
     ...(hasDirectory ? checkOldData(situation, place) : []),
     ...ended(situation, place),
+    ...(dropped === undefined ? [] : forgetSteps(situation, dropped)),
     ...(hasDirectory ? [forgetCreation(situation, place)] : []),
     ...joiningSteps(situation, place),
     ...restoreSettingsSteps(situation, nameWithoutRow(situation, place)),

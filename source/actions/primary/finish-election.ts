@@ -1,3 +1,4 @@
+import {gatherEvidence} from '../../cluster/analysis/evidence.ts';
 import {
   candidateSetup,
   fetchesFromItself,
@@ -6,6 +7,7 @@ import {
   rightfulWinners,
 } from '../../cluster/analysis/failover/election.ts';
 import type {LagBarrier} from '../../cluster/analysis/failover/lag-barrier.ts';
+import {hasLostItsWal} from '../../cluster/findings/replication/slot-findings.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
@@ -26,7 +28,7 @@ import {followerOf, movingNodes} from './new-primary.ts';
 
 /**
  * Ends an election in which the monitor has told the winner to fetch WAL from itself (R09). It promotes the node that has all WAL of the newest
- * timeline. That is the winner, unless the winner is a former primary that was never rewound. It also lets a failover go ahead that the lag of the
+ * timeline. That is the winner, unless the winner is a former primary that was never rewound, or needs WAL that was removed. It also lets a failover go ahead that the lag of the
  * standbys prevents (R08).
  */
 export const finishElection: ActionKind = {
@@ -100,9 +102,11 @@ function hasAllCommits(situation: Situation, {nodes}: MonitorReading, node: Moni
   const winner = winnerBeside(situation, node.name) ?? node;
   const isStuck = fetchesFromItself(winner, nodes);
   if (winner.id === node.id) return [hasNewestWal(node, isStuck)];
+  const isRightful = rightfulWinners(winner, nodes).some(({id}) => id === node.id);
+  if (!isStuck && needsRemovedWal(situation, winner)) return [hasNewestWal(node, isRightful)];
   const isOld = isLeftBehind(setupOf(situation, winner), nodes);
   return [
-    hasNewestWal(node, isStuck && rightfulWinners(winner, nodes).some(({id}) => id === node.id)),
+    hasNewestWal(node, isStuck && isRightful),
     {
       ...check('setup-winner', isOld, `the WAL of ${winner.name} is of an old timeline`, '', {
         fault: `${winner.name} has won the election, and may have commits that ${node.name} lacks`,
@@ -111,6 +115,11 @@ function hasAllCommits(situation: Situation, {nodes}: MonitorReading, node: Moni
       absolute: true,
     },
   ];
+}
+
+function needsRemovedWal({snapshot, now}: Situation, {id}: MonitorNode): boolean {
+  const evidence = gatherEvidence(snapshot, now);
+  return evidence.nodes.some(node => node.row?.id === id && hasLostItsWal(evidence, node));
 }
 
 function hasNewestWal(node: MonitorNode, holds: boolean): Check {

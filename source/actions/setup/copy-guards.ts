@@ -25,7 +25,6 @@ export function copyGuards(situation: Situation, place: ServerLocation): readonl
       ? [check('setup-copy', true, title, 'its files were checked')]
       : []),
     ...tablespacesAreKept(place, tablespacesFor(situation, place)),
-    ...primaryCanBeCopied(situation, place),
   ];
 }
 

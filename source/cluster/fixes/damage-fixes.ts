@@ -3,6 +3,7 @@ import type {NodeEvidence} from '../analysis/evidence.ts';
 import {canBePromoted, isReadyStandby} from '../analysis/failover/fault-tolerance.ts';
 import type {Group, GroupNode} from '../analysis/group.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
+import {dropIfLost} from './drop-fix.ts';
 import {
   type ActionFixStep,
   advice,
@@ -80,9 +81,13 @@ function leavePrimary(group: Group, then: Fix, uncopied?: string): Fix {
   const missing = standbys.filter(node => node.row?.replicationQuorum === true && !isReadyStandby(node));
   const hopeless = missing.find(needsCopy);
   const switchover = fixAction('switchover', undefined, firstStep);
+  const drop = hopeless && dropIfLost(hopeless, firstStep);
+  if (hopeless !== undefined && drop !== undefined)
+    return advice`A switchover would wait for ${hopeless.name}, so take that out first: ${drop}. Then: ${asConditional(switchover)}`;
+  const awaited = missing.filter(node => node !== hopeless);
+  if (awaited.length > 0) return advice`Bring ${namesOf(awaited)} back first. Then: ${asConditional(switchover)}`;
   if (hopeless !== undefined)
-    return advice`A switchover would wait for ${hopeless.name}, so take that out first: ${fixAction('drop', hopeless.name, firstStep)}. Then: ${asConditional(switchover)}`;
-  if (missing.length > 0) return advice`Bring ${namesOf(missing)} back first. Then: ${asConditional(switchover)}`;
+    return advice`A switchover would wait for ${hopeless.name}. Its reclone moves the primary before it copies: ${fixAction('reclone', hopeless.name, firstStep)}`;
   return advice`Move the primary to ${namesOf(ready.filter(canBePromoted), ' or ')}, where no damage is known: ${switchover}. After that: ${then}`;
 }
 

@@ -82,9 +82,9 @@ export const changeForms = {
 
 const forms = {...actionForms, ...changeForms};
 
-/** Creates the part of a fix that names an action of pgaf. */
+/** Creates the part of a fix that names an action of pgaf. A drop comes only from `dropIfLost`. */
 export function fixAction(
-  action: ActionFixStep['action'],
+  action: Exclude<ActionFixStep['action'], 'drop'>,
   node?: string,
   more: Pick<ActionFixStep, 'value' | 'options' | 'at' | 'isForced' | 'isFirstStep'> = {},
 ): FixStep {

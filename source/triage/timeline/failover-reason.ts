@@ -17,7 +17,7 @@ const witnesses: readonly TimelineSource[] = ['docker', 'PostgreSQL', 'pg_autoct
 
 /** The actions that can ask the monitor to move the primary. */
 const moving =
-  /^(?:switchover|promote|failover|maintenance-on|outage-begin|drop|restart|rolling-restart|upgrade|bootstrap.*)$/;
+  /^(?:switchover|promote|failover|maintenance-on|outage-begin|drop|reclone|restart|rolling-restart|upgrade|bootstrap.*)$/;
 /** The actions that stop the node that they name. */
 const stopping = /^(?:container-stop|container-restart|restart|restart-autoctl|drop)$/;
 

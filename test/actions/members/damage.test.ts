@@ -1,4 +1,5 @@
 import {describe, expect, test} from 'vitest';
+import type {Step} from '../../../source/actions/action.ts';
 import {locateServer} from '../../../source/actions/checks/cluster-facts.ts';
 import {joinProgress} from '../../../source/actions/members/joining.ts';
 import {reclone} from '../../../source/actions/members/reclone.ts';
@@ -78,13 +79,24 @@ test.each<[string, Changes, readonly string[]]>([
   expect(offered(cluster(changes))).toEqual(actions);
 });
 
-test('a standby that needs a copy of a damaged primary is dropped first, because a switchover would wait for it', () => {
+test('a standby that needs a copy of a damaged primary is recloned with a switchover in between', () => {
   const serverErrors = sample([
     'could not receive data from WAL stream: ERROR:  requested WAL segment 000000010000000000000003 has already been removed',
   ]);
   const changes = {nodes: {2: {reportedState: 'catchingup', assignedState: 'catchingup'}}, streaming: [3]} as const;
   expect(offered(cluster({...changes, hosts: {2: {serverErrors}}}))).toContain('reclone pg_node2');
-  expect(offered(cluster({...changes, hosts: {1: counted, 2: {serverErrors}}}))).toEqual(['drop pg_node2']);
+  const of = cluster({...changes, hosts: {1: counted, 2: {serverErrors, ...node2()}}});
+  expect(offered(of)).toEqual(['reclone pg_node2']);
+  expect(checksOf(reclone, {node: 'pg_node2'}, of).failed).toEqual([]);
+  const {meaning, steps} = reclone.of({node: 'pg_node2'}).plan(situationOf(of));
+  expect(meaning[0]).toBe('pg_node1 is damaged, so pg_node3 becomes the primary before the copy');
+  const isSwitchover = ({argv = []}: Step) => argv.some(word => word.includes('perform_promotion'));
+  const between = steps.slice(
+    steps.findIndex(({argv = []}) => argv.includes('stop')) + 1,
+    steps.findIndex(isSwitchover),
+  );
+  expect(between.map(({host}) => host)).toContain('vm1');
+  expect(between.map(({host}) => host)).not.toContain('vm2');
 });
 
 test('a reclone reads the primary before it drops a standby that streams or whose data it deletes, and checks again', () => {
@@ -170,8 +182,9 @@ describe('a pg_basebackup that has failed and starts again', () => {
     expect(progressIn(copying(3600)).state).toBe('pending');
   });
 
-  test('from a damaged primary ends with a drop of its node', () => {
-    expect(offered(copying(10, counted))).toEqual(['drop pg_node2']);
+  test('from a damaged primary ends with a reclone that moves the primary', () => {
+    expect(offered(copying(10, counted))).toEqual(['reclone pg_node2']);
+    expect(checksOf(reclone, {node: 'pg_node2'}, copying(10, counted)).failed).toEqual([]);
   });
 });
 

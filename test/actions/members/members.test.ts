@@ -194,11 +194,7 @@ describe('`rejoin`', () => {
   it.each<[string, Snapshot, string | undefined]>([
     ['a dropped node', gone(), undefined],
     ['a node that is there', cluster(), 'pg_node3 is in the cluster already: it is secondary'],
-    [
-      'a row that is left',
-      cluster({nodes: {3: {assignedState: 'dropped'}}}),
-      'pg_node3 is dropped but still registered',
-    ],
+    ['a row that is left', cluster({nodes: {3: {assignedState: 'dropped'}}}), undefined],
     [
       'no container',
       {...gone(), hosts: [...gone().hosts.slice(0, 2), without3()]},

@@ -1,4 +1,6 @@
 import {expect, test} from 'vitest';
+import {situationOf} from '../../../source/actions/context.ts';
+import {finishElection} from '../../../source/actions/primary/finish-election.ts';
 import {assess} from '../../../source/cluster/assess.ts';
 import {lsnAt} from '../../../source/cluster/lsn.ts';
 import type {DiskReading, HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
@@ -62,15 +64,22 @@ test('a standby drops its lost slot for a node that follows the primary, which n
   ]);
 });
 
-test('an election whose winner needs lost WAL continues without it', () => {
+test('an election whose winner needs lost WAL ends with the node that has the newest WAL', () => {
   const nodes = [
     monitorNode(1, {assignedState: 'draining', health: 'bad', reportAgeSeconds: 100}),
     monitorNode(2, {reportedState: 'report_lsn', assignedState: 'fast_forward', stateAgeSeconds: 70, lsn: lsnAt(1n)}),
     monitorNode(3, {reportedState: 'report_lsn', assignedState: 'report_lsn'}),
   ];
-  const {findings} = assess(cluster({nodes, hosts: [deadHost(1), host(2), third]}), now);
-  expect(findings.find(({code}) => code === 'R09')).toMatchObject({
+  const snapshot = cluster({nodes, hosts: [deadHost(1), host(2), third]});
+  const assessment = assess(snapshot, now);
+  expect(assessment.findings.find(({code}) => code === 'R09')).toMatchObject({
     title: expect.stringContaining('needs WAL that was removed'),
-    moves: [{action: 'drop', node: 'pg_node2'}],
+    moves: [{action: 'finish-election', node: 'pg_node3'}],
   });
+  const refusals = (node: string) =>
+    finishElection
+      .of({node})
+      .preflight(situationOf({snapshot, assessment, now}))
+      .flatMap(({id, result, absolute}) => (result === 'fail' && absolute ? id : []));
+  expect([refusals('pg_node3'), refusals('pg_node2')]).toEqual([[], ['newest-wal']]);
 });

@@ -17,7 +17,7 @@ import {
 test.each([
   [[fixAction('container-start', 'pg_node2')], ':container start pg_node2'],
   [[fixAction('set-priority', 'pg_node2', {value: 0})], ':set pg_node2 priority 0'],
-  [[fixAction('drop', 'N', {options: ['lost'], isForced: true})], ':force drop N --lost'],
+  [[fixAction('reclone', 'N', {options: ['delete-first'], isForced: true})], ':force reclone N --delete-first'],
   [advice`Restart it, ${fixCommand('vm2', 'docker restart db')}`, 'Restart it, on vm2: docker restart db'],
   [advice`${fixCommand('vm2', 'docker start db')}. Then wait`, 'On vm2: docker start db. Then wait'],
   [advice`Wait. ${fixCommand(undefined, 'docker start db')}`, 'Wait. On its host: docker start db'],

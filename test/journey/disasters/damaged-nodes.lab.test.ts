@@ -77,7 +77,9 @@ chapter(
       text: expect.stringMatching(/pg_basebackup has failed on .*checksum verification failed/),
     });
 
-    expect(await repairUntilHealthy(6)).toEqual(expect.arrayContaining(['drop', 'switchover', 'reclone']));
+    const repairs = await repairUntilHealthy(6);
+    expect(repairs[0]).toBe('reclone');
+    expect(repairs).not.toContain('drop');
     await expectAllSound();
     const left = await lab.dockerExec(standby.host, standby.container, ['sh', '-c', 'test -e "$PGDATA.replaced"']);
     expect(left.exitCode).toBe(1);
@@ -99,7 +101,7 @@ chapter(
       exitCode: 1,
       text: expect.stringMatching(/pg_basebackup has failed on .*checksum verification failed/),
     });
-    for (const step of ['drop', 'switchover', 'reclone']) expect(await repairOnce()).toBe(step);
+    expect(await repairOnce()).toBe('reclone');
     expect(await attemptCopy('apply')).toMatchObject({exitCode: 0});
     await repairUntilHealthy(2);
     await expectAllSound();

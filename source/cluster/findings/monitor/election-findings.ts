@@ -16,8 +16,18 @@ import {staleReportSeconds} from '../../analysis/replication/writable.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {dropIfLost} from '../../fixes/drop-fix.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
-import {advice, asConditional, asSentence, type Fix, fixAction, fixCommand, joinFixes} from '../../fixes/fix.ts';
+import {
+  advice,
+  asConditional,
+  asSentence,
+  type Fix,
+  type FixStep,
+  fixAction,
+  fixCommand,
+  joinFixes,
+} from '../../fixes/fix.ts';
 import {fixToRestoreAll, fixToRestoreNode} from '../../fixes/restore-node.ts';
 import {withoutLostMachines} from '../../fixes/start-fix.ts';
 import {canTakeWrites} from '../../replication-state.ts';
@@ -40,12 +50,14 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
   const {election, group, change} = situation;
   if (election?.stuck === undefined) return [];
   const {candidate} = election;
-  if (election.stuck === 'R09' && candidate?.row !== undefined && fetchesFromItself(candidate.row, rowsOf(group)))
-    return isLeftBehind(candidateSetup(candidate.host?.nodeSetup, candidate.row, evidence.now), rowsOf(group))
-      ? [wrongWinner(evidence, candidate, rightfulWinners(candidate.row, rowsOf(group))[0]?.name)]
-      : [waitsForItself(evidence, candidate)];
-  if (election.stuck === 'R09' && candidate !== undefined && hasLostItsWal(evidence, candidate))
-    return [cannotFetch(evidence, candidate)];
+  if (election.stuck === 'R09' && candidate?.row !== undefined) {
+    const rightful = rightfulWinners(candidate.row, rowsOf(group))[0]?.name;
+    if (fetchesFromItself(candidate.row, rowsOf(group)))
+      return isLeftBehind(candidateSetup(candidate.host?.nodeSetup, candidate.row, evidence.now), rowsOf(group))
+        ? [wrongWinner(evidence, candidate, rightful)]
+        : [waitsForItself(evidence, candidate)];
+    if (hasLostItsWal(evidence, candidate)) return [cannotFetch(evidence, candidate, rightful)];
+  }
   const words = election.message === undefined ? [] : [`monitor: ${election.message}`];
   const critical = {severity: 'critical' as const};
   switch (election.stuck) {
@@ -59,7 +71,7 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
           node: first?.name ?? null,
           title: `${noPrimary}the election waits for ${names}, which ${election.missing.length === 1 ? 'does' : 'do'} not report`,
           evidence: [...words, ...election.missing.flatMap(node => nodeFacts(evidence, node))],
-          remedy: advice`${asSentence(fixToRestoreAll(evidence, election.missing))}. The election completes once ${election.missing.length === 1 ? 'it reports' : 'they report'}. Only if ${names} ${election.missing.length === 1 ? 'is' : 'are'} lost for good: ${withoutLostMachines(evidence.snapshot) ?? joinFixes(election.missing.map(forceDrop), ', ')}, which loses the commits that only ${names} had`,
+          remedy: advice`${asSentence(fixToRestoreAll(evidence, election.missing))}. The election completes once ${election.missing.length === 1 ? 'it reports' : 'they report'}. ${withoutMissing(evidence, election.missing)}`,
         },
       ];
     }
@@ -125,6 +137,18 @@ function stuckElection(evidence: Evidence, situation: GroupSituation): readonly 
   }
 }
 
+/** The last resort if the nodes for which an election waits do not come back. */
+function withoutMissing({snapshot}: Evidence, missing: readonly GroupNode[]): Fix {
+  const lost = missing.flatMap(node => {
+    const drop = forceDrop(node);
+    return drop === undefined ? [] : {name: node.name, drop: [drop]};
+  });
+  if (lost.length === 0) return `If ${missing.length === 1 ? 'it' : 'one'} cannot be started: :explain R05`;
+  const names = lost.map(({name}) => name).join(', ');
+  const drops = lost.map(({drop}) => drop);
+  return advice`Only if ${names} ${lost.length === 1 ? 'is' : 'are'} lost for good: ${withoutLostMachines(snapshot) ?? joinFixes(drops, ', ')}, which loses the commits that only ${names} had`;
+}
+
 function isAway(candidate: GroupNode | undefined): candidate is GroupNode {
   return candidate !== undefined && (candidate.gone !== null || problemOf(candidate.host?.link) !== undefined);
 }
@@ -136,9 +160,10 @@ function returnOf(candidate: GroupNode, nodes: readonly GroupNode[]): Fix {
     (row !== undefined && canTakeWrites(row.assignedState)) ||
     nodes.some(node => node.row?.reportedState === 'join_secondary' || node.row?.assignedState === 'join_secondary');
   const back = advice`${asSentence(fixToRestoreNode(candidate))}. Its promotion then continues`;
-  return isFinal
+  const drop = forceDrop(candidate);
+  return isFinal || drop === undefined
     ? back
-    : advice`${back}. Only if ${name} is lost for good: ${forceDrop(candidate)}, which loses the commits that only ${name} had`;
+    : advice`${back}. Only if ${name} is lost for good: ${drop}, which loses the commits that only ${name} had`;
 }
 
 /** Advises `docker restart` on the host. pgaf's own restart action would wait for the election to end, and this election is stuck. */
@@ -175,15 +200,12 @@ function wrongWinner(evidence: Evidence, candidate: GroupNode, rightful: string 
       `${name} has the highest LSN, but on an old timeline, so its fast_forward never ends`,
       ...nodeFacts(evidence, candidate),
     ],
-    remedy:
-      rightful === undefined
-        ? advice`Do not promote it. Let the election choose another node: ${forceDrop(candidate)}`
-        : advice`Promote ${rightful}, which has these commits: ${fixAction('finish-election', rightful)}`,
+    remedy: passOver(candidate, rightful),
   };
 }
 
 /** Reports a winner that is so far behind that no node has the WAL for it. The monitor chooses by priority first. */
-function cannotFetch(evidence: Evidence, candidate: GroupNode): RuleFinding {
+function cannotFetch(evidence: Evidence, candidate: GroupNode, rightful: string | undefined): RuleFinding {
   const {name} = candidate;
   return {
     code: 'R09',
@@ -191,8 +213,18 @@ function cannotFetch(evidence: Evidence, candidate: GroupNode): RuleFinding {
     node: name,
     title: `${noPrimary}${name} has won the election, but needs WAL that was removed`,
     evidence: [`the replication slot for ${name} has lost its WAL`, ...nodeFacts(evidence, candidate)],
-    remedy: advice`Do not promote it. Let the election choose another node: ${forceDrop(candidate)}`,
+    remedy: passOver(candidate, rightful),
   };
+}
+
+/** The fix for a winner that must not be promoted. */
+function passOver(winner: GroupNode, rightful: string | undefined): Fix {
+  if (rightful !== undefined)
+    return advice`Promote ${rightful}, which has the newest commits: ${fixAction('finish-election', rightful)}`;
+  const drop = forceDrop(winner);
+  return drop === undefined
+    ? 'Do not promote it. No candidate is known to have all commits, so start every node that is down. If none is: :explain R09'
+    : advice`Do not promote it. Let the election choose another node: ${drop}`;
 }
 
 /** Reports a silent primary that the monitor cannot replace (R27). */
@@ -241,8 +273,8 @@ function endMaintenance(nodes: readonly GroupNode[]): Fix {
   );
 }
 
-function forceDrop({name}: GroupNode): Fix {
-  return asConditional(fixAction('drop', name, {isForced: true}));
+function forceDrop(node: GroupNode): FixStep | undefined {
+  return dropIfLost(node, {isForced: true});
 }
 
 /** Warns in advance of a standby that is silent or in maintenance. If the primary were lost now, no failover could complete. */
@@ -335,12 +367,13 @@ export const electionCodes = [
     symptoms: ['noTakeover'],
     name: 'the next primary cannot fetch the WAL it lacks',
     meaning:
-      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. If the chosen node has reported an old timeline (stale-timeline), or is a former primary that was never rewound, the monitor may also order it to copy WAL from itself, which never ends.',
+      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. A node with an old timeline (stale-timeline, or a former primary without a rewind) may also wait for WAL from itself.',
     effect: 'Nobody can write. If a standby is away, it has the newest commits.',
     whatToDo: [
       'If the finding names a node to promote: `:finish-election NODE`, or press `!`. No commit is lost',
       'Otherwise bring the standby with the newest data back: `:container start NODE`',
-      'If it runs: check that its pg_hba.conf lets the chosen node connect for replication',
+      'If it runs: check that its pg_hba.conf admits the chosen node',
+      'Only if the chosen node can never get its WAL: `:force drop NODE`',
     ],
     avoid: [
       'Do not drop that standby: its newest commits would be lost',

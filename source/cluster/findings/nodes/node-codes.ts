@@ -38,7 +38,7 @@ export const nodeCodes = [
     effect: 'Writes work. There is one standby fewer until it has caught up.',
     whatToDo: [
       'If the finding shows progress: wait',
-      'If pg_basebackup has failed: correct its error, or end the attempts with `:drop NODE`',
+      'If pg_basebackup has failed: correct its error. The next copy then succeeds',
       'Otherwise its log says what it waits for: press `l` on its row, or `docker logs --tail 100 CONTAINER`',
     ],
     avoid: ['Do not restart a node that copies data: it would begin again'],
@@ -65,7 +65,7 @@ export const nodeCodes = [
     meaning:
       'The monitor deletes the row of a dropped node when that node reports once more. This one does not report. Nothing else depends on the row.',
     effect: 'Writes and data are not affected.',
-    whatToDo: ['If its machine is gone for good: `:drop NODE --lost`'],
+    whatToDo: ['If it has left for good: `:drop NODE --lost`'],
   },
   {
     code: 'R39',

@@ -16,6 +16,7 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {whyNoStream} from '../../causes/no-stream.ts';
 import {lastErrorLine} from '../../causes/node-errors.ts';
+import {dropIfLost} from '../../fixes/drop-fix.ts';
 import {execCommand, readLogFix} from '../../fixes/exec-command.ts';
 import {advice, asConditional, asSentence, fixAction, fixCommand, inspectionCommand} from '../../fixes/fix.ts';
 import {fixToRestoreNode} from '../../fixes/restore-node.ts';
@@ -47,14 +48,20 @@ const dropped: Rule = node => {
   if (node.row?.assignedState !== 'dropped') return undefined;
   if (isReporting(node)) return undefined;
   const isStopped = node.containerCurrent && node.container?.state === 'exited';
-  const condition = isStopped ? 'If it should leave the table or join again' : 'If its machine is gone for good';
+  const drop = dropIfLost(node, {options: ['lost']});
+  const leave =
+    drop === undefined ? 'If it has left for good: :explain R38' : advice`If its machine is gone for good: ${drop}`;
+  const back =
+    drop === undefined && node.container !== undefined
+      ? advice`If it should join again: ${asConditional(fixAction('rejoin', node.name))}. `
+      : '';
   // pg_autoctl does not report before it has its copy, so it never learns of the drop.
   if (isStopped && node.row.reportedState === 'wait_standby')
     return {
       code: 'R38',
       severity: 'warning',
       title: `${node.name} was dropped before it had a copy of the data`,
-      remedy: advice`Copy the data again: ${fixAction('reclone', node.name)}. If it has left for good: ${asConditional(fixAction('drop', node.name, {options: ['lost']}))}`,
+      remedy: advice`Copy the data again: ${fixAction('reclone', node.name)}. ${leave}`,
     };
   return {
     code: 'R38',
@@ -62,7 +69,7 @@ const dropped: Rule = node => {
     title: `${node.name} was dropped and does not report, so it stays in the table`,
     remedy:
       (node.reportAge ?? 0) > lostSeconds
-        ? advice`Nothing depends on it. ${condition}: ${asConditional(fixAction('drop', node.name, {options: ['lost']}))}`
+        ? advice`Nothing depends on it. ${back}${leave}`
         : 'Nothing depends on it. It leaves the table when it reports again',
   };
 };

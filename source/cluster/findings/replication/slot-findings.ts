@@ -6,6 +6,7 @@ import {inMaintenance} from '../../analysis/failover/election.ts';
 import {networkFaultOf, networkFix} from '../../analysis/hosts/failed-probes.ts';
 import type {RuleFinding, Severity} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {dropIfLost} from '../../fixes/drop-fix.ts';
 import {advice, asConditional, type Fix, fixAction} from '../../fixes/fix.ts';
 import {fixToRestoreNode} from '../../fixes/restore-node.ts';
 import {dropSlot} from '../../fixes/sql-fixes.ts';
@@ -167,9 +168,9 @@ export function slotFix(evidence: Evidence, node: NodeEvidence, slot: Replicatio
   if (standby !== undefined) {
     const back = inMaintenance(standby) ? fixAction('maintenance-off', standby.name) : fixToRestoreNode(standby);
     const probed = networkFaultOf(evidence, standby);
-    if (standby.gone === null && current(standby.host?.link) !== undefined)
+    const drop = dropIfLost(standby, {options: ['lost']});
+    if (drop === undefined)
       return advice`The slot is for ${standby.name}. Bring it back: ${probed === undefined ? back : networkFix(probed)}`;
-    const drop = asConditional(fixAction('drop', standby.name, {options: ['lost']}));
     return advice`The slot is for ${standby.name}. Bring it back: ${back}. If it is gone for good: ${drop}, which removes the slot too`;
   }
   // The monitor's reading is old, so the slot may belong to a node that has joined since.
