@@ -2,7 +2,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {marksOf} from '../charts/marks.ts';
 import {clusterClock} from '../cluster-clock.ts';
 import {loadOf, type SuspectChange} from '../load/node-load.ts';
-import {massCommands, namesTableOf} from '../load/statement-text.ts';
+import {massCommands, namesTableOf, tablesIn} from '../load/statement-text.ts';
 
 /** What a node has seen change, with its start and the changes of the primary. */
 export function changesOn(
@@ -46,7 +46,13 @@ export const [beforeMs, afterMs] = [300_000, 10_000];
 /** These change no table's rows, columns or privileges. */
 const maintenance: readonly string[] = ['ANALYZE', 'VACUUM', 'CLUSTER', 'REINDEX'];
 
-/** The last DDL or mass change before an error began. One that names a table of the error or of its statement is related, and is preferred. */
+/** These concern only what they name. */
+const ofNamedObject = /^(?:\w+ (?:TABLE|INDEX)|TRUNCATE|DELETE|UPDATE)$/;
+
+/**
+ * The last DDL or mass change before an error began. One that names an object of the error or of its statement is related, and is preferred. Another
+ * one counts only if it may reach the statement in a way that its text does not show.
+ */
 export function commandBefore(
   changes: readonly SuspectChange[],
   beganAt: number,
@@ -58,8 +64,25 @@ export function commandBefore(
       command !== undefined && !maintenance.includes(command) && at > beganAt - beforeMs && at < beganAt + afterMs,
   );
   const quoted = (error.match(/"[^"]+"/g) ?? []).map(name => ` from ${name}`).join('');
-  const related = before.findLast(({text = ''}) => touchesTableOf(text, statement + quoted));
-  return {change: related ?? before.at(-1), isRelated: related !== undefined};
+  const related = before.findLast(
+    ({text = ''}) => touchesTableOf(text, statement + quoted) || namesRoutineOrParameter(text, `${error} ${statement}`),
+  );
+  const hasTables = tablesIn(statement).length > 0;
+  const possible = before.findLast(
+    ({command = ''}) => command !== 'ALTER SYSTEM' && !(hasTables && ofNamedObject.test(command)),
+  );
+  return {change: related ?? possible, isRelated: related !== undefined};
+}
+
+/** An error names a function with its arguments, and a parameter often in words, as `statement timeout`. */
+function namesRoutineOrParameter(text: string, failure: string): boolean {
+  const words = ` ${failure.toLowerCase().replaceAll(/[^\w(]+|_/g, ' ')} `;
+  const [, routine, parameter] =
+    /^(?:\w+(?: or replace)? (?:function|procedure) (?:if exists )?(?:\S+?\.)?"?(\w+)|alter system (?:re)?set (\w+))/i.exec(
+      text,
+    ) ?? [];
+  const name = routine === undefined ? parameter && `${parameter} ` : `${routine}(`;
+  return name !== undefined && words.includes(` ${name.toLowerCase().replaceAll('_', ' ')}`);
 }
 
 /** ` since a DROP INDEX`, or nothing without a command. */

@@ -1,4 +1,5 @@
 import type {PostgresReading} from '../servers/postgres-reading.ts';
+import {formatClient} from '../sessions/session.ts';
 import {type BusyGroup, type CountersReading, type PoolQueue, serverCounters} from './load-readings.ts';
 import {
   keyOf,
@@ -9,7 +10,7 @@ import {
   type StatementSums,
 } from './load-totals.ts';
 import type {Slowdown, StatementLoad, SuspectChange} from './node-load.ts';
-import {changeCommand, massCommands} from './statement-text.ts';
+import {changeCommand, isClusterUpkeep, massCommands} from './statement-text.ts';
 import type {UsualLoad} from './usual-load.ts';
 
 /** The growth of the counters between two readings. */
@@ -111,8 +112,12 @@ export function withCounters(memory: LoadMemory, reading: CountersReading, usual
     return {...memory, counters};
   if (at - before.at < shortestPeriodMs[memory.periods.length === 0 ? 'first' : 'later']) return memory;
   const tally = growthOf(before, reading, reading.time - before.time);
+  const sampled = memory.moments.filter(each => each.at >= before.at).flatMap(({groups}) => groups);
   // Nothing says when in the period it happened.
-  const found = changesIn(before, reading, tally, usual).map(change => ({...change, at: (at + before.at) / 2}));
+  const found = changesIn(before, reading, tally, usual, sampled).map(change => ({
+    ...change,
+    at: (at + before.at) / 2,
+  }));
   return {
     ...memory,
     counters,
@@ -145,20 +150,29 @@ function growthOf(before: CountersReading, after: CountersReading, seconds: numb
 /** A DELETE writes this much WAL for about a thousand rows. */
 const massWalBytes = 50_000;
 
+/** pg_stat_statements knows only the role. A sample names the client, if it has caught the statement, and has seen nobody else run it. */
+function sampledClient(groups: readonly BusyGroup[], id: string, text: string): string | undefined {
+  const running = groups.filter(group => group.id === id || group.text === text);
+  const [client, other] = new Set(running.map(formatClient));
+  return other === undefined ? client : undefined;
+}
+
 /** pg_stat_statements counts a DROP INDEX like any other statement, so no catalog has to be compared. */
 function changesIn(
   before: CountersReading,
   after: CountersReading,
   {statements}: LoadTotals,
   usual: UsualLoad,
+  sampled: readonly BusyGroup[],
 ): readonly Omit<SuspectChange, 'at'>[] {
   const commands = [...statements].flatMap(([id, {calls, walBytes}]) => {
     const text = after.texts.get(id) ?? '';
     const isMass = walBytes / calls >= massWalBytes;
     const command = changeCommand(text) ?? massCommands.find(each => isMass && text.toUpperCase().startsWith(each));
     const isRoutine = (usual.tally.statements.get(id)?.calls ?? 0) > 10;
-    if (command === undefined || isRoutine) return [];
-    return [{words: `${after.statements?.get(id)?.role} ran ${command}`, command, text}];
+    const {role = '', isOfOwner = false} = after.statements?.get(id) ?? {};
+    if (command === undefined || isRoutine || (isOfOwner && isClusterUpkeep(text))) return [];
+    return [{words: `${sampledClient(sampled, id, text) ?? role} ran ${command}`, command, text}];
   });
   return [
     ...(after.reloadedAt === before.reloadedAt ? [] : [{words: 'the settings were reloaded'}]),

@@ -38,6 +38,15 @@ export function changeCommand(text: string): string | undefined {
   return (alone ?? (verb && `${verb} ${object}`))?.toUpperCase();
 }
 
+/** pg_autoctl, pgaf and the start script keep their notes in parameters, set those of replication, and have roles and a schema of their own. */
+const ofCluster =
+  /\b(?:pgaf[._]|pgautofailover|autoctl_node)|^alter system (?:re)?set (?:synchronous_standby_names|default_transaction_read_only|max_slot_wal_keep_size|wal_sender_timeout)\b/i;
+
+/** Whether the cluster's own programs run such a statement. An administrator has the same role, so that alone does not tell. */
+export function isClusterUpkeep(text: string): boolean {
+  return ofCluster.test(text);
+}
+
 /** These are a change only if one call writes much. */
 export const massCommands = ['DELETE', 'UPDATE'] as const;
 
