@@ -14,6 +14,7 @@ import {playOn} from './follow.ts';
 import {harmOf} from './harm.ts';
 import {playedRepairs} from './key-repairs.ts';
 import {circumstances, situations} from './situations.ts';
+import {sqlFlawsIn} from './unsafe-sql.ts';
 
 /** In the same situation with nodes called like `n2 $(touch x)`, no finding and no dialog has a command that would run a part of a name. */
 function expectQuotedNames(shown: Situation): void {
@@ -43,6 +44,7 @@ describe('following the first fix of a finding is never worse than doing nothing
     const idle = await playOn(code, staged, undefined);
     expect(idle.finding.remedy).not.toBe('');
     expectQuotedNames(idle.shown);
+    expect(idle.shown.assessment.findings.flatMap(({remedy}) => sqlFlawsIn(remedy))).toEqual([]);
     played += 1;
     if (fixOffer(idle.shown, actionKinds, [idle.finding]).action !== undefined) {
       repaired.add(code);

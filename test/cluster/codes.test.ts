@@ -93,7 +93,7 @@ test('pgaf explain without a code lists all codes with their names', () => {
 test('pgaf explain leaves a long command on one line, so that it can be copied', () => {
   const text = explain(['slot-keeps-wal'], 40);
   expect(text.ok && text.value).toContain(
-    `\n   docker exec CONTAINER psql -c "select pg_drop_replication_slot('SLOT')"\n`,
+    `\n   docker exec CONTAINER psql -c "set lock_timeout = '2s'" -c "select pg_drop_replication_slot('SLOT') from pg_replication_slots where slot_name = 'SLOT'"\n`,
   );
 });
 

@@ -6,6 +6,7 @@ import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {damageFix} from '../fixes/damage-fixes.ts';
 import {advice, asConditional, fixAction} from '../fixes/fix.ts';
+import {formatSqlExample} from '../fixes/psql-command.ts';
 import {latest} from '../sample.ts';
 
 /** Reports damaged files, and a cluster that would not notice them. */
@@ -67,7 +68,7 @@ export const damageCodes = [
     whatToDo: [
       'For a standby: `:reclone NODE`',
       'For the primary, first move to a sound standby: `:switchover`',
-      'If you have repaired the page in another way, as by REINDEX: `select pg_stat_reset()` in its database on this node, then ANALYZE',
+      `If you have repaired the page, as by REINDEX, in its database on this node: ${formatSqlExample('select pg_stat_reset()', 'analyze')}`,
       'If it happens again, replace the VM or its disk',
     ],
     avoid: ['Do not set ignore_checksum_failure or zero_damaged_pages while another node has a sound copy'],

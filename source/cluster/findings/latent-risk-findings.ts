@@ -3,6 +3,7 @@ import {size} from '../../text/size.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
+import {formatPsqlExample} from '../fixes/psql-command.ts';
 import {latest} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
 import {versionFindings} from './version-findings.ts';
@@ -160,7 +161,7 @@ export const latentRiskCodes = [
     effect:
       'Writes and data are not affected. If the disk of the monitor is full, nobody takes over from a lost primary.',
     whatToDo: [
-      'Delete old events, on the host of the monitor: `docker exec MONITOR psql -d pg_auto_failover -c "delete from pgautofailover.event where eventtime < now() - interval \'90 days\'"`',
+      `Delete old events, on the monitor's host: ${formatPsqlExample('MONITOR psql -d pg_auto_failover', "delete from pgautofailover.event where eventtime < now() - interval '90 days'")}`,
     ],
     avoid: ['Do not delete rows of other tables of the monitor'],
   },

@@ -32,6 +32,16 @@ export function monitorPsqlCommand({hosts}: Snapshot, statement: string, use: Fi
   return {...fixCommand(host?.name, line), use};
 }
 
+/** A psql command for an explanation, with placeholders. `options` follow `docker exec`, as `CONTAINER psql -d postgres`. */
+export function formatPsqlExample(options: string, ...statements: readonly string[]): string {
+  return `\`docker exec ${options} ${[lockTimeout, ...statements].map(each => `-c "${each}"`).join(' ')}\``;
+}
+
+/** Statements for an explanation, to be typed in an open psql. */
+export function formatSqlExample(...statements: readonly string[]): string {
+  return `\`${[lockTimeout, ...statements].join('; ')}\``;
+}
+
 function commandLine(
   server: Parameters<typeof execCommand>[0],
   port: readonly string[],
@@ -52,12 +62,18 @@ function commandLine(
   return ["printf '%s\\n'", ...input, '|', execCommand(server, ['-i']), ...psql, '-v ON_ERROR_STOP=1'].join(' ');
 }
 
-/** A statement that waits for a lock holds up all that come after it. A concurrent build holds up none, and has to outwait the open transactions. */
+/** Comes before all SQL that changes something. A statement that waits for a lock holds up all that come after it. */
+export const lockTimeout = "set lock_timeout = '2s'";
+
+/** A concurrent build holds up nobody, and has to outwait the open transactions. */
 function sessionSettings(statements: readonly string[], database: string): readonly string[] {
-  const patience = statements.some(each => each.startsWith('create index concurrently')) ? '1min' : '2s';
+  const isPatient = statements.some(each => each.startsWith('create index concurrently'));
   // The application's objects must not stand in for a function or an operator in the query of a superuser.
   const isExposed = database !== 'postgres' && statements.some(each => each.startsWith('select'));
-  return [`set lock_timeout = '${patience}'`, ...(isExposed ? ['set search_path = pg_catalog'] : [])];
+  return [
+    isPatient ? "set lock_timeout = '1min'" : lockTimeout,
+    ...(isExposed ? ['set search_path = pg_catalog'] : []),
+  ];
 }
 
 /** What a screen would change: characters that cannot be printed, and a colon that looks like the start of an action. */

@@ -15,6 +15,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand, formatPostgresLog} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixCommand} from '../../fixes/fix.ts';
+import {formatSqlExample} from '../../fixes/psql-command.ts';
 import {current, latest} from '../../sample.ts';
 import {decidingRules} from '../../setup/access-rules.ts';
 import {isClusterRole, reopen} from '../../setup/login-flaws.ts';
@@ -210,7 +211,7 @@ export const loginCodes = [
     whatToDo: [
       'Read the refusal in the log: press `l` on the row of the primary',
       'If pg_hba.conf has no line, add one on every node, then: `:reload NODE`',
-      'To set a password, on the host of the primary: `docker exec -it CONTAINER psql -d postgres -c "\\password ROLE"`',
+      `To set a password, in psql on the primary: ${formatSqlExample('\\password "ROLE"')}`,
     ],
     avoid: ['Do not let a client in that you do not know'],
   },

@@ -15,6 +15,7 @@ import type {RoleRunner} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
+import {formatSqlExample} from '../../fixes/psql-command.ts';
 import {canTakeWrites} from '../../replication-state.ts';
 
 const parameter = 'default_transaction_read_only';
@@ -106,8 +107,8 @@ export const readOnlyCodes = [
     effect: 'Reads work. Writes are refused. No data is lost.',
     whatToDo: [
       'See for whom it is set, on the host of the primary: `docker exec CONTAINER psql -d postgres -c "\\drds" -c "show default_transaction_read_only"`',
-      'For the server, in psql: `alter system set default_transaction_read_only = off`, then: `select pg_reload_conf()`',
-      'For a database, and likewise for a role: `alter database NAME reset default_transaction_read_only`. Sessions that are open stay read-only',
+      `For the server, in psql: ${formatSqlExample('alter system set default_transaction_read_only = off', 'select pg_reload_conf()')}`,
+      `For new sessions of a database, or likewise of a role: ${formatSqlExample('alter database "NAME" reset default_transaction_read_only')}`,
     ],
     avoid: [
       'Do not switch it off during a failover: pg_autoctl keeps the new primary read-only until the old one has stopped',

@@ -4,6 +4,7 @@ import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix} from '../../fixes/fix.ts';
+import {formatSqlExample} from '../../fixes/psql-command.ts';
 import type {SequenceUsage} from '../../readings/sequence.ts';
 import {current} from '../../sample.ts';
 import {readAge} from '../../verdict/node-facts.ts';
@@ -94,8 +95,8 @@ export const sequenceCodes = [
       'A sequence is near its limit, or near the limit of the type of its column. A column of the type serial ends at 2,147,483,647. pgaf reads the sequences every five minutes, or up to every half hour where there are more than 10 databases. Without a standby it sees their values as of the last checkpoint.',
     effect: 'Writes work until no number is left. Then inserts into that table fail.',
     whatToDo: [
-      'Change the column, and each column that refers to it. This rewrites and locks the table: `alter table TABLE alter COLUMN type bigint`',
-      'Change the sequence: `alter sequence NAME as bigint no maxvalue`',
+      `Change the column, and each that refers to it. This rewrites and locks the table: ${formatSqlExample('alter table "TABLE" alter "COLUMN" type bigint')}`,
+      `Change the sequence: ${formatSqlExample('alter sequence "NAME" as bigint no maxvalue')}`,
     ],
     avoid: ['Do not restart the sequence: its old numbers are still in use'],
   },

@@ -7,6 +7,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixCommand} from '../../fixes/fix.ts';
+import {formatPsqlExample} from '../../fixes/psql-command.ts';
 import {dropSlot, rollBackPrepared} from '../../fixes/sql-fixes.ts';
 import {fixToEndSession, formatBlamedSession} from '../../sessions/blamed-session.ts';
 
@@ -102,7 +103,7 @@ export const wraparoundCodes = [
     effect: 'Writes work until none is left. Then PostgreSQL refuses every write. No data is lost.',
     whatToDo: [
       'End what the finding names: the session, the prepared transaction or the slot',
-      'Vacuum the database, on the host of the primary: `docker exec CONTAINER psql -d DATABASE -c "vacuum (truncate false, skip_locked)"`',
+      `Vacuum the database, on the primary's host: ${formatPsqlExample('CONTAINER psql -d DATABASE', vacuum)}`,
       "If the age stays, find the oldest tables. A temporary one goes with its session: `select oid::regclass, age(relfrozenxid) from pg_class where relkind in ('r', 'm', 't') order by 2 desc limit 5`",
     ],
     avoid: [

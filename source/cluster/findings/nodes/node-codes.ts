@@ -1,4 +1,5 @@
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {formatPsqlExample} from '../../fixes/psql-command.ts';
 
 export const nodeCodes = [
   {
@@ -88,7 +89,7 @@ export const nodeCodes = [
     whatToDo: [
       'From wait_primary to draining: wait for primary_demote_timeout (30 s by default), the monitor then assigns another state',
       'From demote_timeout to draining: wait, the monitor assigns another state when the election has a winner',
-      `From demote_timeout to wait_primary, if no other node accepts writes: correct the assigned state on the host of the monitor (if the role does not exist, with \`-u postgres\` after \`exec\`): \`docker exec MONITOR psql -d pg_auto_failover -c "update pgautofailover.node set goalstate = 'primary' where nodeid = ID"\``,
+      `From demote_timeout to wait_primary, if no other node accepts writes, on the monitor's host (if the role does not exist, add \`-u postgres\` after \`exec\`): ${formatPsqlExample('MONITOR psql -d pg_auto_failover', "update pgautofailover.node set goalstate = 'primary' where nodeid = ID")}`,
       'If the finding says that the node has data from before a change of primary: `:reclone NODE`',
       'In any other case read the log of the node first: press `l` on its row',
     ],

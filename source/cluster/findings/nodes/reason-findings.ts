@@ -10,6 +10,7 @@ import type {FindingCode} from '../../codes/finding-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import type {Fix} from '../../fixes/fix.ts';
 import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
+import {formatPsqlExample} from '../../fixes/psql-command.ts';
 import {disableLine, formatFilePosition} from '../../setup/flaw.ts';
 import {serverOf} from '../../setup/flaws.ts';
 import {reportLine} from '../../verdict/node-facts.ts';
@@ -177,8 +178,8 @@ export const reasonCodes = [
     effect: 'Writes work as long as another standby acknowledges them. This node does not follow the primary.',
     whatToDo: [
       'See which password a node uses, in its container: `cat ~/.pgpass`. If it is not there: `pg_autoctl config get replication.password`, and for autoctl_node `pg_autoctl config get pg_autoctl.monitor`',
-      'Give it to the role of replication, on the host of the primary: `docker exec -it CONTAINER psql -d postgres -c "set synchronous_commit=local" -c "\\password pgautofailover_replicator"`',
-      'Give it to autoctl_node, on the host of the monitor: `docker exec -it MONITOR psql -d postgres -p PORT -c "\\password autoctl_node"`',
+      `Give it to the replication role, on the primary's host: ${formatPsqlExample('-it CONTAINER psql -d postgres', 'set synchronous_commit=local', '\\password pgautofailover_replicator')}`,
+      `Give it to autoctl_node, on the monitor's host: ${formatPsqlExample('-it MONITOR psql -d postgres -p PORT', '\\password autoctl_node')}`,
       'If one node has another password than the others, correct it there, then: `:reload NODE`',
       'To change the passwords afterwards, in a cluster that pgaf created: `pgaf change-passwords`',
     ],

@@ -15,7 +15,7 @@ import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {divergedFix} from '../../fixes/diverged-fix.ts';
 import {readLogFix} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixAction, fixCommand, pgafCommand} from '../../fixes/fix.ts';
-import {psqlCommand} from '../../fixes/psql-command.ts';
+import {formatPsqlExample, formatSqlExample, psqlCommand} from '../../fixes/psql-command.ts';
 import {fixToRestoreOne} from '../../fixes/restore-node.ts';
 import {promoteServer} from '../../fixes/sql-fixes.ts';
 import {nodeFacts} from '../../verdict/node-facts.ts';
@@ -270,7 +270,7 @@ export const replicationCodes = [
     effect: 'Nobody can write, and there is no automatic failover. No data is lost.',
     whatToDo: [
       'Let the monitor promote the node with the newest data: `:switchover`',
-      'If no standby can take over, promote this one, on its host: `docker exec CONTAINER psql -d postgres -c "select pg_promote()"`',
+      `If no standby can take over, promote this one, on its host: ${formatPsqlExample('CONTAINER psql -d postgres', 'select pg_promote() where pg_is_in_recovery()')}`,
     ],
     avoid: ['Do not promote the node manually while another one accepts writes'],
   },
@@ -296,7 +296,7 @@ export const replicationCodes = [
     effect: 'Writes work. Queries on this standby return old data, and a failover to it takes longer.',
     whatToDo: [
       'pgaf asks the standby which of the two it is. After a recovery target: `:reclone NODE`',
-      'If somebody paused it manually, in its psql: `select pg_wal_replay_resume()`',
+      `If somebody paused it, in its psql: ${formatSqlExample('select pg_wal_replay_resume()')}`,
     ],
     avoid: ['Do not resume the replay before you have read its log: this may promote the node'],
   },

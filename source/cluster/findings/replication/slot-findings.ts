@@ -8,8 +8,9 @@ import type {RuleFinding, Severity} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {dropIfLost} from '../../fixes/drop-fix.ts';
 import {advice, asConditional, type Fix, fixAction} from '../../fixes/fix.ts';
+import {formatPsqlExample} from '../../fixes/psql-command.ts';
 import {fixToRestoreNode} from '../../fixes/restore-node.ts';
-import {dropSlot} from '../../fixes/sql-fixes.ts';
+import {dropSlot, dropSlotStatement} from '../../fixes/sql-fixes.ts';
 import {slotGrowth} from '../../readings/slot-trend.ts';
 import {current, latest, problemOf} from '../../sample.ts';
 import type {ReplicationSlot} from '../../servers/postgres-reading.ts';
@@ -229,7 +230,7 @@ export const slotCodes = [
     whatToDo: [
       'If the slot is for a standby: bring it back, `:container start NODE`, or remove it for good, `:drop NODE --lost`',
       'If it is for another program: start that program',
-      'If nobody needs the slot: `docker exec CONTAINER psql -c "select pg_drop_replication_slot(\'SLOT\')"`',
+      `If nobody needs the slot: ${formatPsqlExample('CONTAINER psql', dropSlotStatement('SLOT'))}`,
     ],
     avoid: ['Do not drop the slot of a standby that should come back: it could not catch up'],
   },
@@ -242,7 +243,7 @@ export const slotCodes = [
       'The slot fell further behind than max_slot_wal_keep_size, so PostgreSQL has removed its WAL to protect the disk. The slot keeps no WAL any more.',
     effect: 'Writes work. A program that reads from the slot has missed changes.',
     whatToDo: [
-      'Drop the slot: `docker exec CONTAINER psql -c "select pg_drop_replication_slot(\'SLOT\')"`',
+      `Drop the slot: ${formatPsqlExample('CONTAINER psql', dropSlotStatement('SLOT'))}`,
       'pg_autoctl creates the slot for a node again. Set up any other reader again, with a new copy of the data',
     ],
   },

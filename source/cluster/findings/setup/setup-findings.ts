@@ -4,7 +4,7 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction, joinFixes} from '../../fixes/fix.ts';
-import {monitorPsqlCommand} from '../../fixes/psql-command.ts';
+import {formatSqlExample, monitorPsqlCommand} from '../../fixes/psql-command.ts';
 import {isCreatedByPgaf} from '../../readings/start-script-revision.ts';
 import {isOnMachine} from '../../setup/access-comparison.ts';
 import {type AccessRule, matches, ruleText} from '../../setup/access-rules.ts';
@@ -221,7 +221,7 @@ export const setupCodes = [
     whatToDo: [
       'Stop the application. Create a new database in the container of the primary: `createdb --template template0 --encoding UTF8 --locale C.UTF-8 --owner OWNER NEW`',
       'Copy the data there. This stops at text that is not valid UTF-8: `pg_dump --encoding UTF8 --file ~/copy.sql OLD && psql -v ON_ERROR_STOP=1 --single-transaction --file ~/copy.sql NEW && rm ~/copy.sql && echo complete`',
-      'Only if its last line is "complete", give the new database the old name, in psql: `alter database OLD rename to BEFORE; alter database NEW rename to OLD`',
+      `Only if its last line is "complete", swap the names, in psql: ${formatSqlExample('alter database "OLD" rename to "BEFORE"', 'alter database "NEW" rename to "OLD"')}`,
       'Repeat the grants and settings of the database itself, and start the application. Drop BEFORE after you have checked the result',
     ],
   },
