@@ -1,4 +1,5 @@
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {formatPsqlExample} from '../../fixes/psql-command.ts';
 
 export const nodeCodes = [
   {
@@ -38,7 +39,7 @@ export const nodeCodes = [
     effect: 'Writes work. There is one standby fewer until it has caught up.',
     whatToDo: [
       'If the finding shows progress: wait',
-      'If pg_basebackup has failed: correct its error, or end the attempts with `:drop NODE`',
+      'If pg_basebackup has failed: correct its error. The next copy then succeeds',
       'Otherwise its log says what it waits for: press `l` on its row, or `docker logs --tail 100 CONTAINER`',
     ],
     avoid: ['Do not restart a node that copies data: it would begin again'],
@@ -65,7 +66,7 @@ export const nodeCodes = [
     meaning:
       'The monitor deletes the row of a dropped node when that node reports once more. This one does not report. Nothing else depends on the row.',
     effect: 'Writes and data are not affected.',
-    whatToDo: ['If its machine is gone for good: `:drop NODE --lost`'],
+    whatToDo: ['If it has left for good: `:drop NODE --lost`'],
   },
   {
     code: 'R39',
@@ -88,7 +89,7 @@ export const nodeCodes = [
     whatToDo: [
       'From wait_primary to draining: wait for primary_demote_timeout (30 s by default), the monitor then assigns another state',
       'From demote_timeout to draining: wait, the monitor assigns another state when the election has a winner',
-      `From demote_timeout to wait_primary, if no other node accepts writes: correct the assigned state on the host of the monitor (if the role does not exist, with \`-u postgres\` after \`exec\`): \`docker exec MONITOR psql -d pg_auto_failover -c "update pgautofailover.node set goalstate = 'primary' where nodeid = ID"\``,
+      `From demote_timeout to wait_primary, if no other node accepts writes, on the monitor's host (if the role does not exist, add \`-u postgres\` after \`exec\`): ${formatPsqlExample('MONITOR psql -d pg_auto_failover', "update pgautofailover.node set goalstate = 'primary' where nodeid = ID")}`,
       'If the finding says that the node has data from before a change of primary: `:reclone NODE`',
       'In any other case read the log of the node first: press `l` on its row',
     ],
