@@ -12,6 +12,8 @@ export type Obstacle = {
   sign: 'closed' | 'failing' | 'partial' | 'unseen' | 'foreign';
   /** For how long it has been there, if that is known. */
   seconds?: number | undefined;
+  /** How long ago a client is last known to have failed because of it. */
+  lastMetSeconds?: number;
   /** The age of what holds up its requests. Clients that time out and retry never wait long themselves. */
   heldSeconds?: number;
   /**

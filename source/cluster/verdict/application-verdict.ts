@@ -49,8 +49,12 @@ export function weighed(
 }
 
 /** The last commit alone would not tell, because a vacuum commits too, and the application may have rested before. */
-function secondsOfOutage({seconds, countsIf}: Obstacle, {quietSeconds, commits}: ClientExperience): number | undefined {
-  if (countsIf === 'missed') return quietSeconds;
+function secondsOfOutage(
+  {seconds, sign, countsIf}: Obstacle,
+  {quietSeconds, commits}: ClientExperience,
+): number | undefined {
+  // The application may have worked beside such an obstacle.
+  if (countsIf === 'missed' || sign === 'partial') return quietSeconds;
   return (
     seconds ?? (commits !== undefined && commits.usual >= 1 && (quietSeconds ?? 0) >= 1 ? quietSeconds : undefined)
   );

@@ -19,8 +19,10 @@ const probePerSecond = 2.5;
 const blurSeconds = 15;
 /** For this many seconds, a pause may belong to an obstacle whose beginning is not known. A deploy may take `deploy` seconds to start the new release. */
 const related = {seconds: 900, deploy: 120};
-/** A wait belongs to a pause if it has begun at most this many seconds before or after the last commit. A worker that always waits for its turn has not. */
-const together = {before: 10, after: 60};
+/** A wait belongs to a pause if it has begun at most this many seconds after the last commit of a client. A worker that always waits has begun before. */
+const togetherSeconds = 60;
+/** The log has whole seconds. */
+const logBlurSeconds = 2;
 /** An application that cannot work tries at least this often in a minute, and no health check comes as often as `busy`. */
 const retries = {least: 20, busy: 60};
 
@@ -34,6 +36,7 @@ export function harmOf(obstacle: Obstacle, seen: ClientExperience): Harm {
   if (countsIf === 'rollbacks' && !outcomes.startsWith('aa'))
     return outcomes.includes('a') ? harmOf({to, sign: 'partial'}, seen) : 'none';
   if (sign === 'unseen' || sign === 'foreign') return ofSuspect(obstacle, seen);
+  if (haveClientsLeft(obstacle, seen)) return to === 'reads' ? 'hindered' : 'partial';
   if (hasStopped(seen) && (sign !== 'partial' || beganWithPause(obstacle, seen))) return 'outage';
   if (to === 'reads')
     return sign === 'closed' && seen.commits === undefined && !isCommitting(seen) ? 'outage' : 'hindered';
@@ -50,16 +53,26 @@ export function firstHarmful<Cause extends {obstacle?: Obstacle}>(
   return causes.find(({obstacle}) => obstacle !== undefined && !['none', 'harmless'].includes(harmOf(obstacle, seen)));
 }
 
+/** If the failures have ended together with the commits, somebody has stopped the application. That is no outage. */
+function haveClientsLeft({lastMetSeconds}: Obstacle, seen: ClientExperience): boolean {
+  const {quietSeconds = 0} = seen;
+  const wasVacuum = quietSeconds < pauseSeconds.long && hasStopped(seen);
+  if (lastMetSeconds === undefined || quietSeconds < pauseSeconds.short || wasVacuum) return false;
+  return quietSeconds <= lastMetSeconds + logBlurSeconds;
+}
+
 function pauseOf({quietSeconds, assumedQuietSeconds}: ClientExperience): number {
   return quietSeconds ?? assumedQuietSeconds ?? 0;
 }
 
 function explainsMissedCommits({seconds, heldSeconds = 0, assumed}: Obstacle, seen: ClientExperience): boolean {
   const pause = pauseOf(seen);
-  const isMissed = seen.commits === undefined ? assumed !== undefined : pause * seen.commits.usual >= missedCount;
-  const isTogether = (age: number) => age <= pause + together.before && pause <= age + together.after;
-  if (pause < pauseSeconds.long || !isMissed) return false;
-  return seconds === undefined || isTogether(seconds) || isTogether(Math.max(seconds, heldSeconds));
+  const isMissed =
+    seen.commits === undefined
+      ? assumed !== undefined && pause >= pauseSeconds.long
+      : hasStopped({...seen, quietSeconds: pause});
+  const isTogether = (age: number) => age <= pause + vacuum.seconds && pause <= age + togetherSeconds;
+  return isMissed && (seconds === undefined || isTogether(seconds) || isTogether(Math.max(seconds, heldSeconds)));
 }
 
 /** An obstacle that no client of the application is seen to meet does harm only if the work has stopped or fallen since it began. */

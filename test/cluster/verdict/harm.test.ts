@@ -102,7 +102,15 @@ const refused =
     assumed: 'some',
   });
 const lock = ({seconds}: Story): Obstacle => ({to: 'reads', sign: 'closed', seconds});
-const error = (): Obstacle => ({to: 'writes', sign: 'failing'});
+/** The log is read every five seconds. */
+const error = ({stoppedAgo, seed}: Story): Obstacle => ({
+  to: 'writes',
+  sign: 'failing',
+  lastMetSeconds: Math.max(stoppedAgo, seed % 6),
+});
+const queue =
+  (older: number) =>
+  ({seconds}: Story): Obstacle => ({to: 'writes', sign: 'failing', countsIf: 'missed', seconds: seconds + older});
 
 test.each<Kind>([
   ['its only router is gone', {writesLost: all, readsLost: all}, router],
@@ -130,6 +138,17 @@ test.each<Kind>([
     'orders fail while a worker writes',
     {writesLost: fc.constantFrom(0.3, 0.5, 0.7), isRolledBack: fc.boolean()},
     error,
+  ],
+  [
+    'orders have failed beside a worker, and then it is stopped',
+    {writesLost: fc.constant(0.5), stoppedAgo: between(4, 15), vacuumAfter: fc.constant(undefined)},
+    error,
+  ],
+  ['its new instances wait for an advisory lock', {writesLost: all, readsLost: all}, queue(0)],
+  [
+    'spare schedulers have long waited for an advisory lock, and it is stopped',
+    {stoppedAgo: between(20, 100)},
+    queue(600),
   ],
   [
     'new sessions are refused while the open ones write',

@@ -1,5 +1,5 @@
 import {duration} from '../../../text/duration.ts';
-import type {Evidence} from '../../analysis/evidence.ts';
+import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {
   failedBaseBackup,
@@ -90,7 +90,7 @@ function faultFinding(
     node: name,
     ...(isOver
       ? {severity: 'info', title: `${name} logged until ${duration(error.agoSeconds)} ago: ${error.text}`}
-      : failure(name, error, commits !== undefined)),
+      : failure(served.node, error, commits !== undefined)),
     evidence: errorEvidence(served.node.name, error),
     remedy: isOver
       ? 'If you have repaired it, do nothing. Otherwise it may come again: :explain server-error'
@@ -117,7 +117,7 @@ function unusualFinding(evidence: Evidence, served: NodeClients, error: LoggedEr
     ...(isDeadlock(error) && {kind: 'deadlocks'}),
     node: node.name,
     cause: error.shape,
-    ...failure(node.name, error, true, isRelated ? formatSince(change?.command) : ''),
+    ...failure(node, error, true, isRelated ? formatSince(change?.command) : ''),
     evidence: [
       ...(ran !== undefined && isRelated ? [ran, logged] : [logged, ...(ran === undefined ? [] : [ran])]),
       ...more,
@@ -159,10 +159,8 @@ function failsMostWrites(
 ): boolean {
   if (rolledBack.fraction > 0.5 || rolledBack.inARow >= noChance || quietSeconds >= 10) return true;
   const perSecond = perMinute(error) / 60;
-  const {postgres, seldom} = node.host ?? {};
-  const lastErrorAgo = error.agoSeconds + ((postgres?.at ?? 0) - (seldom?.at ?? 0)) / 1000;
   // The log has whole seconds.
-  if ((quietSeconds - lastErrorAgo - 2) * perSecond >= 3) return true;
+  if ((quietSeconds - secondsSince(node, error) - 2) * perSecond >= 3) return true;
   const work = node.postgres?.work;
   if (work?.earlier === undefined) return false;
   const {earlier, last} = work;
@@ -182,11 +180,12 @@ function nothingCommits({quietSeconds = 0, rolledBack}: CommitActivity): boolean
 
 /** The title of an error, and the requests that fail with it. A FATAL error ends or refuses its sessions. */
 function failure(
-  name: string,
+  node: NodeEvidence,
   error: LoggedError,
   isPrimary: boolean,
   since = '',
 ): Pick<RuleFinding, 'severity' | 'obstacle' | 'title'> {
+  const {name} = node;
   if (!isStillOccurring(error)) return {severity: 'warning', title: `${name} reports: ${error.text}`};
   const to = error.severity === 'ERROR' ? (error.isOfWrite ? 'writes' : 'reads') : 'sessions';
   const what = {writes: 'writes', reads: 'statements', sessions: 'connections'}[to];
@@ -194,9 +193,15 @@ function failure(
   const partialTitle = `some ${title}`;
   if (!isPrimary) return {severity: 'warning', title: partialTitle};
   // A read that has failed all day is not the reason why the application stops writing at night.
+  const met = {partialTitle, lastMetSeconds: secondsSince(node, error)};
   return to === 'reads'
-    ? {...obstructs(to, 'partial', {partialTitle, seconds: error.firstAgoSeconds}), title}
-    : {...obstructs(to, 'failing', {partialTitle}), title};
+    ? {...obstructs(to, 'partial', {...met, seconds: error.firstAgoSeconds}), title}
+    : {...obstructs(to, 'failing', met), title};
+}
+
+/** The age of the last such error at the node's last answer, because the log is read less often. */
+function secondsSince({host}: NodeEvidence, {agoSeconds}: LoggedError): number {
+  return agoSeconds + ((host?.postgres?.at ?? 0) - (host?.seldom?.at ?? 0)) / 1000;
 }
 
 /** Quotes an error from the log of a server. */
