@@ -63,7 +63,10 @@ export function namedObject({
       ofServer,
     )?.[1];
   if (address !== undefined) return {kind: 'address', name: address};
-  const {receiverHost, receiverSilentSeconds = 0} = current(postgres) ?? {};
+  const {receiverHost, receiverSilentSeconds = 0, inRecovery, receiverStatus} = current(postgres) ?? {};
+  // After wal_receiver_timeout, nothing names the primary until the next attempt to connect has failed.
+  if (known?.kind === 'address' && inRecovery === true && receiverStatus !== 'streaming')
+    return {kind: 'address', name: known.name};
   if (receiverHost !== undefined && receiverSilentSeconds > unheardSeconds)
     return {kind: 'address', name: receiverHost};
   const {slowdown, statements = []} = current(load) ?? {};

@@ -155,10 +155,13 @@ function mayStopWrites({severity, code}: Finding): boolean {
 /** Whether writes work again. The answers of the nodes come first: a promoted node is writable before a standby acknowledges its commits. */
 function worksAgain({from, certainAt, refusedAt = {}}: OpenOutage, {assessed, answers}: WriteObservation): boolean {
   const {
-    verdict: {writable, change},
+    verdict: {writable, level, change},
     nodes,
   } = assessed.assessment;
   if (writable === false) return false;
+  // The open sessions of a primary that refuses new ones may commit, and only its standbys show that.
+  const hasCommitted = answers.some(({committedAt = from}) => committedAt > (certainAt ?? from) + quietMs);
+  if (level === 'degraded' && writable === null && hasCommitted) return true;
   // One answer cannot tell commits that are stuck from a busy server.
   const isDoubtful = ({hasQueue, isFirst, host, at}: LatestNodeAnswer) =>
     hasQueue === true && (writable !== true || (isFirst === true && at - (refusedAt[host] ?? 0) < togetherMs));

@@ -102,3 +102,20 @@ test('a VM that responds slowly is not recorded as the cause of an outage', () =
   }, {});
   expect(open?.why).toContain('pg_node1');
 });
+
+test('an outage ends when the standbys replay new commits of a primary that pgaf cannot read', () => {
+  const error = {kind: 'query', message: 'Permission denied'} as const;
+  let watch: WriteWatch = {};
+  const ended = playPolled([], 30, {seed: 1}).flatMap(({snapshot, assessment, now, second}) => {
+    const hosts = snapshot.hosts.map((host, index) =>
+      index === 0 && second >= 5 ? {...host, postgres: {error, at: now, source: 'psql'}} : host,
+    );
+    const harm = second < 7 ? ({level: 'down', writable: false} as const) : ({level: 'degraded', writable: null} as const);
+    const verdict = {...assessment.verdict, ...(second >= 5 && {...harm, sinceSeconds: null})};
+    const update = followWrites(watch, {snapshot: {...snapshot, hosts}, assessment: {...assessment, verdict}}, now);
+    ({watch} = update);
+    return update.ended;
+  });
+  expect(ended).toHaveLength(1);
+  expect((ended[0]?.until ?? Number.NaN) - (ended[0]?.from ?? 0)).toBeLessThan(7000);
+});
