@@ -18,7 +18,7 @@ import {directions, switchingSteps} from './parts/switching.ts';
 import {unlessDone} from './parts/unfinished.ts';
 import {dockerOf, nodesAround, type UpgradeHosts} from './parts/upgrade-hosts.ts';
 import {obstaclesIn, readFacts} from './rehearsal/facts.ts';
-import {imageIdOn, type UpgradeTarget} from './rehearsal/new-image.ts';
+import {hostsWithImage, imageIdentityOn, type UpgradeTarget} from './rehearsal/new-image.ts';
 import {formatPause} from './rehearsal/pause.ts';
 import {lastRehearsal} from './rehearsal/stored-rehearsal.ts';
 import {runRollback} from './rollback.ts';
@@ -54,11 +54,9 @@ export async function startUpgrade(
       remedy: 'write the image that the cluster runs there; the upgrade then changes it',
     });
   const rehearsed = await lastRehearsal(cluster.name);
-  const hosts = hostsOf(cluster);
-  const ids = await Promise.all(
-    hosts.map(host => imageIdOn(work.collector.host(host), dockerOf(site, {host}), target.image)),
-  );
-  const [owner, ...owners] = hosts.filter((_, index) => rehearsed !== undefined && ids[index] === rehearsed.imageId);
+  const imageOn = (host: string) => imageIdentityOn(work.collector.host(host), dockerOf(site, {host}), target.image);
+  const images = await Promise.all(hostsOf(cluster).map(async host => [host, await imageOn(host)] as const));
+  const [owner, ...owners] = rehearsed === undefined ? [] : hostsWithImage(new Map(images), rehearsed.imageId);
   const record = firstRecord(site, reading, places.value.primary.node.container, {
     old: {major: facts.major, image: cluster.image},
     new: target,

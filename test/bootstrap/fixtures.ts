@@ -52,7 +52,7 @@ export function bareHost(host: string, more: Partial<HostSurvey> = {}): HostSurv
     ...{listeningPorts: [22], addresses: [`10.0.0.1${host.at(-1)}`]},
     docker: {version: '27.0.3'},
     compose: ['docker', 'compose'],
-    image: {id: 'sha256:1', architecture: 'amd64'},
+    image: {id: 'sha256:1', content: 'layers', architecture: 'amd64'},
     containers: new Map(),
     ...{strays: [], strayVolumes: []},
     volumes: new Map(),

@@ -16,8 +16,8 @@ function machineWith(script: string): {docker: FakeDocker; own: LocalDocker} {
 }
 
 /** Copies this machine's image to a host. Returns the outcome and what the host received. */
-async function handedOn(own: LocalDocker, signal: AbortSignal) {
-  const target = fakeDocker('cat > "$folder/got"');
+async function handedOn(own: LocalDocker, signal: AbortSignal, afterLoad = '') {
+  const target = fakeDocker(`cat > "$folder/got"; ${afterLoad}`);
   const host = openLocalHost('vm1');
   onTestFinished(async () => {
     await host.close();
@@ -79,6 +79,13 @@ test('a failure of `docker save` is reported with its cause', async () => {
     ok: false,
     problem: {message: 'docker save on this machine ended with status 1: no space left on device'},
   });
+});
+
+test('`docker load` fails if the containerd store cannot unpack the image, although its status is 0', async () => {
+  const {own} = machineWith('echo image');
+  const fault = `Error unpacking image ${image}: write /var/lib/containerd/1: no space left on device`;
+  const {outcome} = await handedOn(own, new AbortController().signal, `echo Loaded image: ${image}; echo ${fault}`);
+  expect(outcome).toMatchObject({ok: false, problem: {message: `docker load on vm1 failed: ${fault}`}});
 });
 
 test('the copy of an image ends when it is interrupted', async () => {

@@ -93,8 +93,7 @@ async function send(
   const loading = await host.session([...docker, 'load', '--quiet'], options);
   if (!loading.ok) return loading;
   const session = loading.value;
-  session.stdout.resume();
-  const loaded = endOf(session, `docker load on ${host.name}`);
+  const loaded = endOfLoad(session, host.name);
   try {
     await pipeline(image, session.stdin);
     return good({loaded});
@@ -104,6 +103,20 @@ async function send(
     session.close();
     return ended?.ok === false ? ended : bad('closed', errorText(error));
   }
+}
+
+/** With the containerd store, `docker load` ends with status 0 although it could not unpack the image, as on a full disk. */
+async function endOfLoad(session: SshSession, host: string): Promise<Outcome<undefined>> {
+  let output = '';
+  session.stdout.on('data', chunk => {
+    output = (output + String(chunk)).slice(-2000);
+  });
+  const ended = await endOf(session, `docker load on ${host}`);
+  const [fault] = /^Error unpacking image .*/m.exec(output) ?? [];
+  if (!ended.ok || fault === undefined) return ended;
+  return bad('command-failed', `docker load on ${host} failed: ${fault}`, {
+    remedy: `check the disk space on ${host}: df -h /var/lib/containerd; ${fixToResume}`,
+  });
 }
 
 async function endOf({ended, stderr}: Pick<SshSession, 'ended' | 'stderr'>, what: string): Promise<Outcome<undefined>> {

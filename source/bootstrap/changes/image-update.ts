@@ -3,6 +3,7 @@ import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
+import {imageIdentityWords, parseImageIdentity} from '../../docker/image-identity.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {actionSteps} from '../apply/action-steps.ts';
 import type {BootstrapContext, HostInspection} from '../apply/inspect-hosts.ts';
@@ -51,28 +52,30 @@ export function imageUpdate(work: BootstrapContext, {cluster, surveys, plan}: Ho
       : {ok: false, problem: dockerProblem({exitCode, stderr, host: first, docker: docker(first)})};
   }
 
-  /** Two builds never have the same ID, so those count as equal if they have the same packages. */
+  /** Two builds never have the same layers, so those count as equal if they have the same packages. */
   async function compare({signal, note}: StepTools): Promise<Outcome<readonly Step[]>> {
     const packagesOf = (name: string) => ask(dockerRun([], name, ['sh', '-c', packagesScript]), signal);
-    const [before, after, id] = await Promise.all([
+    const [before, after, identity] = await Promise.all([
       packagesOf(image),
       packagesOf(fresh),
-      ask(['image', 'inspect', '--format', '{{.ID}}', fresh], signal),
+      ask(imageIdentityWords(fresh), signal),
     ]);
     if (!before.ok) return before;
     if (!after.ok) return after;
-    if (!id.ok) return id;
-    const present = surveyOf(first)?.image?.id;
+    if (!identity.ok) return identity;
+    const present = surveyOf(first)?.image?.content;
     const changes = packageChanges(before.value, after.value);
-    const isNew = own === undefined ? id.value.trim() !== present : changes.count > 0;
+    const isNew = own === undefined ? parseImageIdentity(identity.value).content !== present : changes.count > 0;
     message = isNew ? `${image} is new: ${changes.words}` : `nothing is new in ${image}: ${changes.words}`;
     note(message);
     // An earlier run may have been interrupted before every host had its image.
-    const behind = hosts.filter(host => isNew || surveyOf(host)?.image?.id !== present);
+    const behind = hosts.filter(host => isNew || surveyOf(host)?.image?.content !== present);
     const others = behind.filter(host => host !== first);
     const removal = (host: string) => command(host, `remove the name ${fresh}`, 'image', 'rm', fresh);
     return good(
       stepsOf([
+        // The containerd store deletes an image whose only name `docker load` gives to another one.
+        ...(isNew ? [] : others.flatMap(keepFormer)),
         ...others.map((host): BootstrapStep => ({kind: 'image', host, from: first, image: isNew ? fresh : image})),
         ...(isNew
           ? behind.flatMap(host => [

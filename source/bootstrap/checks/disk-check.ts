@@ -8,6 +8,24 @@ import {lessWalAdvice, walToCome} from './wal-sizes.ts';
 const gibibyte = 1024 ** 3;
 /** The minimum free space: disk space for a fresh PGDATA with its WAL, and as much again for a later re-clone. */
 const leastFreeBytes = 2 * gibibyte;
+/** The containerd store keeps an image twice: as it arrived, and unpacked. */
+const imageBytes = 1.5 * gibibyte;
+
+/** Whether the disk of Docker's images has space for one more. A host that has the image needs that only for the next update. */
+export function imageSpaceChecks({host, folder, image, freeBytes = leastFreeBytes}: HostSurvey): readonly HostCheck[] {
+  const store = folder?.imageStore;
+  // On a host with one disk, the check of the databases' space has failed already.
+  if (store === undefined || store.freeBytes >= imageBytes || freeBytes < leastFreeBytes) return [];
+  return [
+    (image === undefined ? failedCheck : warnedCheck)(
+      host,
+      'image-disk',
+      'there is disk space for an image',
+      `only ${size(store.freeBytes)} is free in ${store.path}, where Docker keeps its images, and a new one needs ${size(imageBytes)}`,
+      'delete files on that disk, or unused images: `docker image ls --all` lists them',
+    ),
+  ];
+}
 
 /**
  * Whether a host has disk space for the cluster's databases. A new node needs disk space for one copy. Every node should have disk space for one more, because a

@@ -10,7 +10,7 @@ import {type DesiredCluster, type DesiredContainer, folderOn} from '../files/des
 import {secretsFileName} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {containerChecks} from './container-checks.ts';
-import {diskCheck} from './disk-check.ts';
+import {diskCheck, imageSpaceChecks} from './disk-check.ts';
 import {encryptionChecks} from './encryption-checks.ts';
 import {snapChecks} from './folder-check.ts';
 import {failedCheck, type HostCheck, passedCheck, warnedCheck} from './host-check.ts';
@@ -40,6 +40,7 @@ export function hostChecks(
           ...dockerChecks(cluster, survey, surveys),
           sameArchitecture(survey, architectures),
           ...diskCheck(cluster, survey, surveys),
+          ...imageSpaceChecks(survey),
           ...memoryChecks(cluster, survey),
           ...certificateChecks(cluster, survey),
           clock(survey),

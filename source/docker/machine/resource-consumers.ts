@@ -62,7 +62,18 @@ export function parseConsumers(output: string): readonly ResourceConsumer[] {
 /** The search for files reads many directories, so it is repeated only this often. */
 const [restMs, searchRestMs] = [15_000, 300_000];
 /** Logs and temporary files come first, because the search may not get through the whole disk. */
-const searched = ['/var/log', '/var/lib/docker', '/tmp', '/var/tmp', '/home', '/root', '/srv', '/opt', '/mnt'];
+const searched = [
+  '/var/log',
+  '/var/lib/docker',
+  '/tmp',
+  '/var/tmp',
+  '/var/lib/containerd',
+  '/home',
+  '/root',
+  '/srv',
+  '/opt',
+  '/mnt',
+];
 
 /** Asks a host who takes its resources. */
 export function watchConsumers(

@@ -6,6 +6,7 @@ import {extensionNeeds} from '../../bootstrap/checks/extension-needs.ts';
 import {imageMistake} from '../../bootstrap/checks/software-check.ts';
 import {buildWords, builtImageNamed, dockerfileOf} from '../../bootstrap/files/built-image.ts';
 import {imageSurveyCommand, surveySoftware} from '../../bootstrap/survey/image/software.ts';
+import {type ImageIdentity, imageIdentityWords, parseImageIdentity} from '../../docker/image-identity.ts';
 import type {NodeContainer} from '../../exec/node-session.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
@@ -15,13 +16,19 @@ import type {UpgradeContext} from '../upgrade-context.ts';
 export type UpgradeTarget = {major: number; image: string};
 
 /** Undefined if the host does not have the image. */
-export async function imageIdOn(
+export async function imageIdentityOn(
   host: HostConnection | undefined,
   docker: readonly string[],
   image: string,
-): Promise<string | undefined> {
-  const ran = await host?.run([...docker, 'image', 'inspect', '--format', '{{.ID}}', image], {deadlineMs: 30_000});
-  return ran?.ok === true && ran.value.exitCode === 0 ? ran.value.stdout.trim() : undefined;
+): Promise<ImageIdentity | undefined> {
+  const ran = await host?.run([...docker, ...imageIdentityWords(image)], {deadlineMs: 30_000});
+  return ran?.ok === true && ran.value.exitCode === 0 ? parseImageIdentity(ran.value.stdout) : undefined;
+}
+
+/** The hosts that have the image which one of them knows by this ID. */
+export function hostsWithImage(images: ReadonlyMap<string, ImageIdentity | undefined>, id: string): readonly string[] {
+  const wanted = [...images.values()].find(each => each?.id === id);
+  return [...images].flatMap(([host, each]) => (wanted !== undefined && each?.content === wanted.content ? host : []));
 }
 
 /** Brings the image to the host of a node, checks it, and returns its ID. */
@@ -34,7 +41,7 @@ export async function provideImage(
   const {host, docker} = place;
   const {locale} = work.configuration.bootstrap;
   const fetched =
-    (await imageIdOn(host, docker, image)) === undefined
+    (await imageIdentityOn(host, docker, image)) === undefined
       ? await fetchImage(work, place, image, tools)
       : good(undefined);
   if (!fetched.ok) return fetched;
@@ -47,7 +54,7 @@ export async function provideImage(
   if (mistake !== undefined) return bad('configuration', mistake.message, {remedy: mistake.remedy});
   if (software.value.postgres !== major)
     return bad('configuration', `the image ${image} has PostgreSQL ${software.value.postgres}, not ${major}`);
-  const id = await imageIdOn(host, docker, image);
+  const id = (await imageIdentityOn(host, docker, image))?.id;
   return id === undefined ? bad('command-failed', `${host.name} no longer has the image ${image}`) : good(id);
 }
 
@@ -59,7 +66,7 @@ async function fetchImage(
 ): Promise<Outcome<undefined>> {
   for (const other of configuration.hosts) {
     const owner = collector.host(other.name);
-    if (owner === undefined || (await imageIdOn(owner, other.docker, image)) === undefined) continue;
+    if (owner === undefined || (await imageIdentityOn(owner, other.docker, image)) === undefined) continue;
     const [copied = good(undefined)] = await transferImage(
       image,
       imageOn({host: owner, docker: other.docker}),

@@ -17,10 +17,10 @@ afterEach(() => rmSync(root, {recursive: true, force: true}));
 describe('the folder of a cluster', () => {
   /** `system` stands for /opt/pgaf. Docker answers with its root folder, and with the folder of the cluster's containers. */
   function folderOf({system = join(root, 'opt'), dockerRoot = '/var/lib/docker', ofContainers = '', configured = ''}) {
-    const docker = ['sh', '-c', `case $1 in info) echo ${dockerRoot};; ps) echo ${ofContainers};; esac`, 'docker'];
+    const docker = ['sh', '-c', `case $1 in info) echo '${dockerRoot}';; ps) echo ${ofContainers};; esac`, 'docker'];
     const argv = [
       '-c',
-      folderScript.replaceAll('/opt/pgaf', system),
+      folderScript.replaceAll('/opt/pgaf', system).replaceAll('/var/lib/containerd', join(root, 'containerd')),
       'folder',
       'orders',
       'orders',
@@ -41,6 +41,18 @@ describe('the folder of a cluster', () => {
       path: join(root, 'pgaf/orders'),
       isSnap: true,
     });
+  });
+
+  test("the disk of the images is that of /var/lib/containerd with Docker 29's store, and otherwise that of data-root", () => {
+    const storeWith = (status: string, dataRoot = tmpdir()) =>
+      folderOf({dockerRoot: `${dataRoot}|${status}`})?.imageStore;
+    const containerd = '[[driver-type io.containerd.snapshotter.v1]]';
+    expect(storeWith(containerd)?.path).toBe(tmpdir());
+    for (const folder of ['containerd', 'rootless']) mkdirSync(join(root, folder));
+    expect(storeWith(containerd)?.path).toBe(join(root, 'containerd'));
+    expect(storeWith(containerd)?.freeBytes).toBeGreaterThan(0);
+    expect(storeWith('[[Backing Filesystem extfs] [Supports d_type true]]')?.path).toBe(tmpdir());
+    expect(storeWith(containerd, join(root, 'rootless'))?.path).toBe(join(root, 'rootless'));
   });
 
   test('stays where its containers or its files are', () => {

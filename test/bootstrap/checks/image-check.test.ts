@@ -78,7 +78,7 @@ describe('the preflight of a bootstrap', () => {
   test('refuses to copy an image of the wrong architecture', () => {
     const [first, ...others] = hosts.map(host => bareHost(host, {image: undefined}));
     if (first === undefined) throw new Error('there are hosts');
-    const surveys = [{...first, image: {id: 'sha256:2', architecture: 'arm64'}}, ...others];
+    const surveys = [{...first, image: {id: 'sha256:2', content: 'layers', architecture: 'arm64'}}, ...others];
     const failed = hostChecks(orders, surveys, undefined).filter(check => check.result === 'fail');
     expect(failed.map(check => check.id)).toEqual(['image', 'image', 'image']);
     expect(failed[1]?.remedy).toContain(`on ${first.host}: docker image rm`);

@@ -73,3 +73,12 @@ test('a bootstrap on arm64 is refused if their Node cannot be downloaded, and as
   expect([await checksOn('x86_64'), program.mock.calls]).toEqual([[], []]);
   expect(await checksOn('aarch64')).toMatchObject([{result: 'fail', fault: 'cannot download it'}]);
 });
+
+test('a full /var/lib/containerd refuses a new image, although the volumes have disk space', () => {
+  const {folder: usual = expect.fail('no folder')} = bareHost('vm1');
+  const folder = {...usual, imageStore: {path: '/var/lib/containerd', freeBytes: 600 * 1024 ** 2}};
+  const fault = expect.stringContaining('600 MB is free in /var/lib/containerd');
+  expect(doubts({folder, image: undefined})).toMatchObject([{id: 'image-disk', result: 'fail', fault}]);
+  expect(doubts({folder})).toMatchObject([{id: 'image-disk', result: 'warn'}]);
+  expect(doubts({folder, freeBytes: folder.imageStore.freeBytes})).toMatchObject([{id: 'disk'}]);
+});

@@ -43,7 +43,12 @@ describe('the preflight of a bootstrap', () => {
       /add it to the group/,
     ],
     ['no Compose', {compose: undefined}, 'compose', /docker-compose/],
-    ['an image of another architecture', {image: {id: 'sha256:2', architecture: 'arm64'}}, 'image', /docker pull/],
+    [
+      'an image of another architecture',
+      {image: {id: 'sha256:2', content: 'layers', architecture: 'arm64'}},
+      'image',
+      /docker pull/,
+    ],
     ['a full disk', {freeBytes: 1024 ** 3}, 'disk', /needs as much free space as the data takes/],
     ['a port that is taken', {listeningPorts: [22, 5432]}, 'port-5432', /ss -ltnp/],
     [
@@ -131,7 +136,7 @@ describe('the preflight of a bootstrap', () => {
   });
 
   test('is refused where the hosts have different architectures', () => {
-    const image = {id: 'sha256:2', architecture: 'arm64'};
+    const image = {id: 'sha256:2', content: 'layers', architecture: 'arm64'};
     const failed = failures(bareHost('vm1', {architecture: 'aarch64', image}));
     expect(failed.map(check => `${check.host} ${check.id}`)).toEqual(hosts.map(host => `${host} architecture`));
     expect(failed[0]?.remedy).toMatch(/the same architecture on every host/);

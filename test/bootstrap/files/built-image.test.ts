@@ -19,7 +19,7 @@ const fit: ImageSoftware = {
 };
 const withImage = (survey: HostSurvey, more: Partial<ImageSoftware>): HostSurvey => ({
   ...survey,
-  image: {id: 'sha256:2', architecture: 'amd64', software: good({...fit, ...more})},
+  image: {id: 'sha256:2', content: 'layers', architecture: 'amd64', software: good({...fit, ...more})},
 });
 const running = (host: string): HostSurvey => {
   const made = madeHost(host);
@@ -113,7 +113,9 @@ describe('the check of an image', () => {
 
   test('refuses an image without a shell, and one without the locale', () => {
     const software = bad('command-failed', 'exec: "sh": not found');
-    expect(checkOf(bareHost('vm1', {image: {id: '1', architecture: 'amd64', software}}))?.result).toBe('fail');
+    expect(
+      checkOf(bareHost('vm1', {image: {id: '1', content: 'layers', architecture: 'amd64', software}}))?.result,
+    ).toBe('fail');
     const inLocale = (locale: string) =>
       checkOf(withImage(bareHost('vm1'), {}), undefined, {...orders, settings: {...orders.settings, locale}});
     expect([inLocale('en_US.UTF-8')?.result, inLocale('de_DE.UTF-8')?.result]).toEqual(['pass', 'fail']);

@@ -43,7 +43,12 @@ function running(cluster: DesiredCluster, state: State, third: State = {}): read
     const all = [...made.containers];
     return {
       ...made,
-      image: imageHas && {id: 'sha256:1', architecture: 'amd64', software: good(softwareWith(imageHas))},
+      image: imageHas && {
+        id: 'sha256:1',
+        content: 'layers',
+        architecture: 'amd64',
+        software: good(softwareWith(imageHas)),
+      },
       containers: new Map(
         all.map(([name, each]) => [name, {...each, image: cluster.image, software: softwareWith(has)}]),
       ),

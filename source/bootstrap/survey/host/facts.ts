@@ -1,4 +1,5 @@
 import {isLoopback} from '../../../cluster/setup/network.ts';
+import type {ImageIdentity} from '../../../docker/image-identity.ts';
 import type {Outcome, Problem} from '../../../outcome/outcome.ts';
 import type {CertificateSurvey} from '../../files/certificates.ts';
 import type {Secrets} from '../../files/secrets.ts';
@@ -58,7 +59,7 @@ export type HostSurvey = {
   /** The Compose command of this host; undefined if Compose is not installed. */
   compose: readonly string[] | undefined;
   /** The cluster's image on this host; undefined if the host does not have it. */
-  image: {id: string; architecture: string; software?: Outcome<ImageSoftware>} | undefined;
+  image: (ImageIdentity & {software?: Outcome<ImageSoftware>}) | undefined;
   /** The registry's answer. Absent if a host has the image, so that no registry was asked. */
   registry?: RegistryAnswer;
   /** The architecture of the image on the machine that pgaf runs on. Only looked up if no host and no registry certainly has the image. */

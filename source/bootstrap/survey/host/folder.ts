@@ -19,6 +19,8 @@ export type FolderSurvey = {
   isSnap: boolean;
   /** The value of ID in /etc/os-release. */
   distribution: string;
+  /** The directory in which Docker keeps its images, which need not be on the disk of the volumes. */
+  imageStore?: {path: string; freeBytes: number};
 };
 
 /**
@@ -28,7 +30,12 @@ export type FolderSurvey = {
 export const folderScript = [
   'cluster=$1 project=$2 folder=$3 own=$HOME/pgaf/$2 snap=; shift 3',
   'exec 2>/dev/null',
-  'case $("$@" info --format "{{.DockerRootDir}}") in /var/snap/*) snap=yes ;; esac',
+  'store=$("$@" info --format "{{.DockerRootDir}}|{{.DriverStatus}}")',
+  'images=$(echo "$store" | cut -d "|" -f 1)',
+  'case $images in /var/snap/*) snap=yes ;; esac',
+  // The system's containerd does not follow Docker's data-root. Docker from a snap, or without root, starts a containerd of its own.
+  'case $store in /var/snap/* | "$HOME"/*) ;; *io.containerd.snapshotter*) [ ! -d /var/lib/containerd ] || images=/var/lib/containerd ;; esac',
+  `[ -z "$images" ] || df -Pk "$images" | awk -v images="$images" 'NR == 2 {print "images", $4, images}'`,
   'writable() { at=$1; while [ ! -e "$at" ]; do at=$(dirname "$at"); done; [ -d "$at" ] && [ -w "$at" ] && [ -x "$at" ]; }',
   `[ -n "$folder" ] || folder=$("$@" ps --all --filter label=${configurationLabel} --filter "label=com.docker.compose.project=$project" \\`,
   `  --format '{{.Label "com.docker.compose.project.working_dir"}}' | grep ^/ | head -n 1)`,
@@ -70,7 +77,9 @@ export function parseFolder(output: string): FolderSurvey | undefined {
     output.split('\n').flatMap(line => (line.startsWith(`${name} `) ? [line.slice(name.length + 1)] : []));
   const one = (name: string) => all(name)[0] ?? '';
   if (!one('folder').startsWith('/')) return undefined;
+  const [, free, store] = /^(\d+) (\/.*)$/.exec(one('images')) ?? [];
   return {
+    ...(store !== undefined && {imageStore: {path: store, freeBytes: Number(free) * 1024}}),
     path: one('folder'),
     isWritable: one('writable') === 'yes',
     fileSystem: one('file-system'),

@@ -3,6 +3,7 @@ import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {portsOf, routerContainer} from '../../../config/router-settings.ts';
 import {dockerProblem} from '../../../docker/docker-problem.ts';
+import {imageIdentityWords, parseImageIdentity} from '../../../docker/image-identity.ts';
 import {identityOutside} from '../../../docker/pg-autoctl/identify.ts';
 import {parseIdentity} from '../../../docker/pg-autoctl/node-identity.ts';
 import {bad, type Outcome, type Problem} from '../../../outcome/outcome.ts';
@@ -220,17 +221,10 @@ async function imageOf(
   inquiry: ExistenceChecker,
   run: SurveyCommandRunner,
 ): Promise<HostSurvey['image']> {
-  const answer = await inquiry.runDocker([
-    ...docker,
-    'image',
-    'inspect',
-    '--format',
-    '{{.ID}} {{.Architecture}}',
-    image,
-  ]);
+  const answer = await inquiry.runDocker([...docker, ...imageIdentityWords(image)]);
   if (!answer.ok || answer.value.exitCode !== 0) return undefined;
-  const [id = '', architecture = ''] = answer.value.stdout.trim().split(' ');
-  return {id, architecture, software: await surveySoftware(imageSurveyCommand(docker, image), run)};
+  const software = await surveySoftware(imageSurveyCommand(docker, image), run);
+  return {...parseImageIdentity(answer.value.stdout), software};
 }
 
 /** The system identifier of a container's data, whether the container runs or not. */
