@@ -3,6 +3,7 @@ import type {ClientSelector} from './application/clients-reading.ts';
 import type {ClusterTime} from './cluster-clock.ts';
 import type {NodeLoad} from './load/node-load.ts';
 import type {ArchiveBackups, LocalBackups} from './readings/backup-readings.ts';
+import type {ClosedPort} from './readings/closed-port.ts';
 import type {ContainerChecks} from './readings/container-checks.ts';
 import type {CopyFailure} from './readings/copy-failure.ts';
 import type {LateAnswer} from './readings/delays.ts';
@@ -56,6 +57,8 @@ export type Snapshot = {
   login?: Sample<LoginAttempt>;
   /** The addresses that this machine no longer reaches. null until pgaf has tried them, and absent if it tries none. */
   closedAddresses?: readonly ClosedAddress[] | null;
+  /** The ports of the cluster that a firewall closes between its VMs. Absent if pgaf has found none. */
+  closedPorts?: readonly ClosedPort[] | undefined;
   /** The failure of the console's write probe (`:probe`). Present only while the probe fails. */
   probe?: ProbeFailure;
   /** The clock of a simulated cluster. Absent on a real cluster, which uses the local clock. */

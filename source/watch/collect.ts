@@ -34,6 +34,7 @@ import {addressesOf, watchAddresses} from './watch-addresses.ts';
 import {watchArchive} from './watch-archive.ts';
 import {watchBackups} from './watch-backups.ts';
 import {watchLogin} from './watch-login.ts';
+import {watchPorts} from './watch-ports.ts';
 
 const maximumEvents = 2000;
 const maximumMessages = 500;
@@ -215,6 +216,16 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
           if (!isDeepStrictEqual(closedAddresses, snapshot.closedAddresses)) change({closedAddresses});
         });
 
+  const ports = watchPorts(
+    hosts,
+    () => snapshot,
+    environment,
+    closed => {
+      if (!isDeepStrictEqual(closed, snapshot.closedPorts ?? []))
+        change({closedPorts: closed.length === 0 ? undefined : closed});
+    },
+  );
+
   /** Resolves at the next answer of the monitor. */
   const nextReading = () => {
     const {promise, resolve} = Promise.withResolvers<void>();
@@ -265,6 +276,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     },
     measureLoad: () => measureLoad(hosts, () => snapshot, over.promise),
     measureRates: looked => measureRates(hosts, () => snapshot, looked, over.promise),
+    tryPorts: ports.tryOnce,
     readMachines: () => Promise.all(hosts.map(host => host.readMachine())),
     sessions: {
       want(wanted) {
@@ -290,7 +302,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     async close() {
       over.resolve();
       monitorFirst.close();
-      for (const watch of [alerting, backups, archive, logins, knocks, refusals]) watch?.close();
+      for (const watch of [alerting, backups, archive, logins, knocks, ports, refusals]) watch?.close();
       for (const host of hosts) host.stop();
       await monitor?.close();
       await Promise.all(hosts.map(host => host.connection.close()));

@@ -42,6 +42,8 @@ export type Collector = {
   measureLoad?(): Promise<void>;
   /** Counts the work of a primary with clients, which takes about a second. It begins while the first look is under way, and `looked` is its end. */
   measureRates?(looked: Promise<void>): Promise<void>;
+  /** Tries the cluster's ports between the VMs, which takes 4 s if one is closed. Only a collector with `once` needs this call. */
+  tryPorts?(): Promise<void>;
   /** Measures the load of every VM, which takes half a second. Only a collector with `once` needs this call. */
   readMachines?(): Promise<unknown>;
   /** Access to the sessions of the servers. Absent in a replayed recording. */

@@ -20,7 +20,10 @@ const decisionMs = 200;
  * Resolves with whether any of `deadlineMs` is left.
  */
 export async function takeSingleSnapshot(
-  collector: Pick<Collector, 'snapshot' | 'settled' | 'identified' | 'lookAgain' | 'measureLoad' | 'measureRates'>,
+  collector: Pick<
+    Collector,
+    'snapshot' | 'settled' | 'identified' | 'lookAgain' | 'measureLoad' | 'measureRates' | 'tryPorts'
+  >,
   deadlineMs: number,
   now: () => number,
   {withRates = false}: {withRates?: boolean} = {},
@@ -30,6 +33,7 @@ export async function takeSingleSnapshot(
   const looked = collector.settled(deadlineMs).then(() => collector.identified(Math.min(identityMs, leftMs())));
   const rates = withRates ? collector.measureRates?.(looked) : undefined;
   await looked;
+  const ports = collector.tryPorts?.();
   // The rates may show a slowdown. A cluster that is read a second time gets them during that reading.
   if (rates !== undefined && assess(collector.snapshot(), now()).verdict.level === 'healthy')
     await withinMs(rates, leftMs());
@@ -45,6 +49,7 @@ export async function takeSingleSnapshot(
   )
     await withinMs(collector.lookAgain?.(apartMs) ?? Promise.resolve(), leftMs());
   if (rates !== undefined) await withinMs(rates, leftMs());
+  if (ports !== undefined && leftMs() > 2 * apartMs) await withinMs(ports, leftMs() - 2 * apartMs);
   const isUndecided = () => hasAged(collector.snapshot(), now());
   if (isUndecided() && leftMs() > apartMs) {
     const hasEnded = withinMs(collector.lookAgain?.(0) ?? Promise.resolve(), leftMs()).then(() => true);

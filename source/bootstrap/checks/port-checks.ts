@@ -1,4 +1,5 @@
 import {isIP} from 'node:net';
+import {formatUfwRules} from '../../cluster/fixes/firewall-fix.ts';
 import {isLoopback} from '../../cluster/setup/network.ts';
 import {clusterPorts} from '../files/cluster-ports.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
@@ -33,15 +34,14 @@ export function portsCheck(cluster: DesiredCluster, survey: HostSurvey, all: rea
   );
 }
 
-/** Opens every port of the cluster to its VMs. ufw takes no names, so `peers` resolves them. */
+/** Opens every port of the cluster to its VMs. `peers` resolves their names. */
 export function formatFirewallFix({monitor, nodes, settings}: DesiredCluster, peers: readonly PeerView[]): string {
   const servers = [...nodes, monitor];
-  const ports = clusterPorts(servers, settings.router).join(',');
+  const ports = clusterPorts(servers, settings.router);
   const addresses = servers.flatMap(({address}) => {
     const resolved = peers.flatMap(peer => (peer.address === address ? peer.resolved : []));
     const numbers = [address, ...resolved].filter(each => isIP(each) !== 0 && !isLoopback(each));
-    return numbers.length === 0 ? ['ADDRESS'] : numbers;
+    return numbers.length === 0 ? [address] : numbers;
   });
-  const rules = [...new Set(addresses)].map(vm => `sudo ufw allow proto tcp from ${vm} to any port ${ports}`);
-  return `open the ports ${ports} between the VMs, in both directions. With ufw, type on every VM: ${rules.join('; ')}`;
+  return `open the ports ${ports.join(',')} between the VMs, in both directions. With ufw, type on every VM: ${formatUfwRules(addresses, ports)}`;
 }

@@ -13,7 +13,7 @@ import {laterStep, noteSteps, readingOf, recoveryKind, recoveryPart} from './rec
 import {completeMembers, survivingMembers} from './surviving-members.ts';
 import {surveySurvivor} from './survivors.ts';
 import {runningPrimaries, takeoverSteps} from './takeover.ts';
-import {accountChecks, lossChecks, monitorPortChecks, staleFileChecks, survivorChecks} from './takeover-checks.ts';
+import {accountChecks, lossChecks, staleFileChecks, survivorChecks, survivorPortChecks} from './takeover-checks.ts';
 
 /** `configureMonitor` writes the monitor's new host into the user's file, and says what it has done. */
 export type RecoveryRequest = {vmIsOff: boolean; configureMonitor(host: string): Promise<string>};
@@ -37,7 +37,7 @@ export async function proposeRecovery(
     accountChecks(members, givenUp),
     staleFileChecks(members.configuration, members.adapters),
     // The monitor of an interrupted run may be about to open its port.
-    clusterNoteOf(adapters.snapshot()).isRecovering ? [] : monitorPortChecks(cluster, givenUp, connected),
+    clusterNoteOf(adapters.snapshot()).isRecovering ? [] : survivorPortChecks(cluster, givenUp, connected),
   ]);
   const title = 'New monitor';
 

@@ -1,8 +1,10 @@
 import type {Check} from '../../actions/action.ts';
 import {check, warning} from '../../actions/checks/check.ts';
+import type {VmPort} from '../../cluster/readings/closed-port.ts';
 import {lacksFencing} from '../../cluster/readings/start-script-revision.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {closedPorts} from '../../docker/machine/closed-ports.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
@@ -12,6 +14,7 @@ import {formatFirewallFix} from '../checks/port-checks.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {blockedHosts, type ProbingHost} from '../survey/host/blocked-ports.ts';
 import {surveyFolder} from '../survey/host/folder.ts';
+import {portsOfVms} from '../survey/host/neighbours.ts';
 import {newestStored, whyStale} from '../watchers/plan-stored-configuration.ts';
 import {surveyWatcher} from '../watchers/survey-watchers.ts';
 import type {LostVm} from './loss.ts';
@@ -156,27 +159,54 @@ export async function staleFileChecks(
   return [warning('serial', false, 'this file is based on the newest configuration', '', {fault, remedy: fix})];
 }
 
-/** Any survivor may get the new monitor, and the nodes are detached from the old one before that is known. */
-export async function monitorPortChecks(
+/**
+ * Tries every port between the VMs that are left. Any survivor may get the new monitor, and the nodes are detached from the old one before that is
+ * known. A closed port of a router only warns, because writes may be down.
+ */
+export async function survivorPortChecks(
   cluster: DesiredCluster,
   lost: readonly Pick<LostVm, 'host'>[],
   hostOf: (name: string) => ProbingHost | undefined,
 ): Promise<readonly Check[]> {
-  const {port} = cluster.monitor;
   const survivors = cluster.nodes.filter(node => lost.every(({host}) => host !== node.host));
   const hosts = survivors.flatMap(({host}) => hostOf(host) ?? []);
   if (hosts.length < 2 || cluster.settings.network !== 'host') return [];
-  const faults = await Promise.all(
-    survivors.map(async ({host, address}) => {
-      const blocked = [...(await blockedHosts({host, address, port}, hosts, true)).keys()];
-      return blocked.length === 0 ? [] : `packets from ${blocked.join(' and ')} do not reach ${address}:${port}`;
-    }),
-  );
-  const fault = faults.flat().join('; ');
+  const {ports, testers} = portsOfVms(cluster, hosts);
+  const isOfMonitor = ({port}: VmPort) => port === cluster.monitor.port;
+  const isOfNode = ({host, port}: VmPort) => survivors.some(node => node.host === host && node.port === port);
+  // Nothing listens on the monitor's port yet, so a firewall that rejects shows only with a listener.
+  const withListener = async (target: VmPort) =>
+    [...(await blockedHosts(target, hosts, true)).keys()].map(from => ({...target, from}));
+  const [closed, ...ofMonitor] = await Promise.all([
+    closedPorts(
+      ports.filter(each => !isOfMonitor(each)),
+      testers,
+    ),
+    ...ports.filter(isOfMonitor).map(withListener),
+  ]);
+  const fix = formatFirewallFix(cluster, []);
+  const checkOf = (kind: typeof check, id: string, title: string, need: string, found: readonly PortPath[]) =>
+    kind(id, found.length === 0, `${title} open between the VMs that are left`, 'yes', {
+      fault: `${need}, and ${formatClosed(found)}`,
+      remedy: fix,
+    });
+  const ofRouters = closed.filter(each => !isOfNode(each));
   return [
-    check('monitor-port', fault === '', "the monitor's port is open between the VMs that are left", String(port), {
-      fault: `a new monitor needs its port, and ${fault}`,
-      remedy: formatFirewallFix(cluster, []),
-    }),
+    checkOf(check, 'monitor-port', "the monitor's port is", 'a new monitor needs its port', ofMonitor.flat()),
+    checkOf(check, 'node-ports', "the nodes' ports are", 'the nodes need their ports', closed.filter(isOfNode)),
+    ...(cluster.settings.router === undefined
+      ? []
+      : [checkOf(warning, 'router-ports', "the routers' ports are", 'the routers need their ports', ofRouters)]),
   ];
+}
+
+type PortPath = VmPort & {from: string};
+
+function formatClosed(closed: readonly PortPath[]): string {
+  return [...Map.groupBy(closed, ({from}) => from)]
+    .map(
+      ([from, same]) =>
+        `packets from ${from} do not reach ${same.map(each => `${each.address}:${each.port}`).join(', ')}`,
+    )
+    .join('; ');
 }

@@ -1,6 +1,7 @@
 /** A finding has a kind if its code is too coarse to say what explains it, or what it explains. Only the table of causes reads the kind. */
 export type FindingKind =
   | 'absent-on-purpose'
+  | 'closed-ports'
   | 'commits-wait'
   | 'cut-off'
   | 'deadlocks'

@@ -199,6 +199,7 @@ export const causeTable: Readonly<Record<CauseRowName, CauseRow>> = {
   'docker-route': onNode('gone-machine'),
   'large-packets': {},
   'network-fault': {givesWayTo: {host: ['cut-off', 'docker-route']}},
+  'closed-ports': {givesWayTo: {host: [...network, 'cut-off', 'docker-route', 'gone-machine']}},
   'jump-host-unreachable': {},
   'answers-late': {},
   'host-unreachable': {givesWayTo: {host: late}},

@@ -12,7 +12,7 @@ import {absenceFindings} from './hosts/absence-findings.ts';
 import {diskFindings} from './hosts/disk-findings.ts';
 import {hostFindings} from './hosts/host-findings.ts';
 import {machineFindings} from './hosts/machine-findings.ts';
-import {networkFindings} from './hosts/network-findings.ts';
+import {closedPortFindings, networkFindings} from './hosts/network-findings.ts';
 import {readOnlyDiskFindings} from './hosts/read-only-disk-findings.ts';
 import {routeFindings} from './hosts/route-findings.ts';
 import {slowHostFindings} from './hosts/slow-host-findings.ts';
@@ -82,6 +82,7 @@ const rules: readonly Rule[] = [
   ofNodes(wrongClusterFindings),
   alertFindings,
   backupFindings,
+  closedPortFindings,
   monitorFindings,
   monitorFlawFindings,
   noReportFindings,

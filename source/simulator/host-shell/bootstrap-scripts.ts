@@ -7,6 +7,7 @@ import {systemFolder} from '../../config/bootstrap-settings.ts';
 import {defaultBootstrap} from '../../config/configuration.ts';
 import {syncScript} from '../../docker/data/sync-disks.ts';
 import {bootScript} from '../../docker/machine/boot.ts';
+import {tryPortsScript} from '../../docker/machine/closed-ports.ts';
 import {upgradeNoteScript} from '../../docker/machine/upgrade-note.ts';
 import {holdWorkNoteScript, readWorkNoteScript} from '../../docker/machine/work-note.ts';
 import {routeScript} from '../../postgres/inspect-object.ts';
@@ -48,7 +49,7 @@ export async function runHostScript(
     await outputOf(process).out(notes.join(''));
     return 0;
   }
-  if (script === routeScript) return 0;
+  if (script === routeScript || script === tryPortsScript) return 0;
   if (option === '-c' && script === readScript) {
     const found = world.files(host).entry(folder);
     await outputOf(process).out(found?.content ?? '');

@@ -40,8 +40,8 @@ async function stepsAfterPull(pulled: string, images: readonly string[]): Promis
   );
   const comparison = update.plan(situationOf(cluster())).steps.at(-1);
   if (comparison?.kind !== 'function') return expect.fail('the last step compares nothing');
-  const outcome = await comparison.work({note() {}, transferred() {}, signal: new AbortController().signal});
-  return outcome.ok ? (outcome.value ?? []).map(({title}) => title) : expect.fail(outcome.problem.message);
+  const outcome = await comparison.work({note() {}, transferred() {}, signal: new AbortController().signal}, []);
+  return outcome.ok ? (outcome.value ?? []).map(({title = ''}) => title) : expect.fail(outcome.problem.message);
 }
 
 test('`update` copies nothing if the hosts have the same image under the IDs of different stores', async () => {

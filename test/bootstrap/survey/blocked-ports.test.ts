@@ -1,13 +1,17 @@
 import {spawn, spawnSync} from 'node:child_process';
+import {writeFileSync} from 'node:fs';
 import {createServer} from 'node:net';
+import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {portsCheck} from '../../../source/bootstrap/checks/port-checks.ts';
-import {monitorPortChecks} from '../../../source/bootstrap/recovery/takeover-checks.ts';
+import {survivorPortChecks} from '../../../source/bootstrap/recovery/takeover-checks.ts';
 import {blockedHosts} from '../../../source/bootstrap/survey/host/blocked-ports.ts';
 import {withNeighbours} from '../../../source/bootstrap/survey/host/neighbours.ts';
+import {closedPorts} from '../../../source/docker/machine/closed-ports.ts';
 import {good} from '../../../source/outcome/outcome.ts';
 import type {CommandResult, HostConnection} from '../../../source/ssh/host-connection.ts';
 import {freePort} from '../../free-port.ts';
+import {temporaryFolder} from '../../robot/driver/console-program.ts';
 import {bareHost, madeHost, orders} from '../fixtures.ts';
 
 /** This machine as a host. With `firewall`, each connection from it gets that answer. */
@@ -64,27 +68,63 @@ test('the refused connection of a stopped server is not taken for a firewall', a
   expect(await blocked(await freePort(), false)).toEqual({drop: 'dropped', prohibited: 'rejected'});
 });
 
-/** A cluster on loopback, with a firewall that rejects the packets from vm1 to the ports that `closed` selects. */
-async function behindFirewall(closed: (ports: {monitor: number; router: number}) => readonly number[]) {
-  const [monitor, router, readPort] = [await freePort(), await freePort(), await freePort()];
-  const nodes = [];
-  for (const [index, node] of orders.nodes.entries())
-    nodes.push({...node, address: `127.0.0.${index + 1}`, port: await freePort()});
+type Ports = {monitor: number; router: number; node: number};
+
+/** A cluster on loopback, with a firewall that rejects the packets from vm1 to the ports of vm2 that `closed` selects. */
+async function behindFirewall(closed: (ports: Ports) => readonly number[]) {
+  const [monitor, router, readPort, node] = [await freePort(), await freePort(), await freePort(), await freePort()];
   const cluster = {
     ...orders,
-    nodes,
+    nodes: orders.nodes.map((each, index) => ({...each, address: `127.0.0.${index + 1}`, port: node})),
     monitor: {...orders.monitor, address: '127.0.0.3', port: monitor},
     settings: {...orders.settings, router: {port: router, readPort}},
   };
-  const isClosed = ([address, port]: readonly string[]) =>
-    address === '127.0.0.2' && closed({monitor, router}).includes(Number(port));
-  const hostOf = (name: string): Pick<HostConnection, 'name' | 'run' | 'stream'> => ({
-    ...host(name),
-    run: (argv, options) =>
-      host(name, name === 'vm1' && isClosed(argv.slice(-2)) ? answering('No route to host') : {}).run(argv, options),
-  });
+  const rules = closed({monitor, router, node}).map(port => `*" 127.0.0.2 ${port}") ${rejection} ;;`);
+  const hostOf = (name: string) => hostWithRules(name, name === 'vm1' ? rules : []);
   return {cluster, hostOf, monitor, router};
 }
+
+const rejection = 'echo "bash: connect: No route to host" >&2; exit 1';
+
+/** This machine as a host whose `timeout` ends in the way of the first rule that matches its arguments. */
+function hostWithRules(name: string, rules: readonly string[]): ReturnType<typeof host> {
+  const folder = temporaryFolder();
+  const script = `#!/bin/sh\ncase $* in ${rules.join(' ')} *) exec /usr/bin/timeout "$@" ;; esac\n`;
+  writeFileSync(join(folder, 'timeout'), script, {mode: 0o755});
+  return {
+    ...host(name),
+    run: (argv, options) => host(name).run(['env', `PATH=${folder}:/usr/bin:/bin`, ...argv], options),
+  };
+}
+
+test('a port counts as closed if packets are dropped, or refused although its own VM finds a server', async () => {
+  const [served, unused] = [await freePort(), await freePort()];
+  await serve(served);
+  const once = join(temporaryFolder(), 'lost');
+  const vms = Object.entries({
+    vm1: [],
+    open: [],
+    drop: ['*) exit 124 ;;'],
+    reset: ['*) echo "bash: connect: Connection refused" >&2; exit 1 ;;'],
+    'lost-one-packet': [`*" ${served}") ! mkdir ${once} 2>/dev/null || exit 124 ;;`],
+    'no-bash': ['*) exit 127 ;;'],
+  }).map(([name, rules]) => ({connection: hostWithRules(name, rules), address: name}));
+  const closedOn = async (host: string) => {
+    const ports = [served, unused].map(port => ({host, address: '127.0.0.1', port}));
+    return (await closedPorts(ports, vms)).map(({from, port}) => `${from} ${port}`);
+  };
+  expect(await closedOn('vm1')).toEqual([`drop ${served}`, `reset ${served}`, `drop ${unused}`]);
+  expect(await closedOn('drop'), 'a VM that does not reach itself has a wrong address').toEqual([]);
+});
+
+test('the port of a router that runs is tried before a change, also on a VM that has only the monitor', async () => {
+  const {cluster: three, hostOf, router} = await behindFirewall(ports => [ports.router]);
+  const monitor = {...three.monitor, host: 'vm2', address: '127.0.0.2'};
+  const cluster = {...three, monitor, nodes: three.nodes.filter(node => node.host !== 'vm2')};
+  const running = ['vm1', 'vm2', 'vm3'].map(name => ({...madeHost(name), listeningPorts: [router]}));
+  const surveys = await withNeighbours(cluster, cluster, {surveys: running, monitor: undefined}, hostOf);
+  expect(surveys.map(each => each.closedSparePorts)).toEqual([[`127.0.0.2:${router}`], [], []]);
+});
 
 test('a closed port of a router or of a later monitor stops a new cluster, and is a warning afterwards', async () => {
   const {cluster, hostOf, monitor, router} = await behindFirewall(ports => [ports.monitor, ports.router]);
@@ -102,16 +142,25 @@ test('a closed port of a router or of a later monitor stops a new cluster, and i
   }
 });
 
-test("`recover` is refused if a survivor does not reach the monitor's port on another one", async () => {
-  const checks = async (closed: Parameters<typeof behindFirewall>[0]) => {
-    const {cluster, hostOf} = await behindFirewall(closed);
-    return monitorPortChecks(cluster, [{host: 'vm3'}], hostOf);
-  };
-  expect(await checks(({router}) => [router])).toMatchObject([{result: 'pass'}]);
-  expect(await checks(({monitor}) => [monitor])).toMatchObject([
-    {result: 'fail', fault: expect.stringContaining('from vm1 do not reach 127.0.0.2:')},
-  ]);
-});
+test.each([
+  ['is refused', 'monitor', 'monitor-port', 'fail'],
+  ['is refused', 'node', 'node-ports', 'fail'],
+  ['warns', 'router', 'router-ports', 'warn'],
+] as const)(
+  '`recover` %s if a survivor does not reach the port of the %s on another one',
+  async (_, of, id, result) => {
+    const {cluster, hostOf} = await behindFirewall(ports => [ports[of]]);
+    const checks = await survivorPortChecks(cluster, [{host: 'vm3'}], hostOf);
+    expect(checks.filter(each => each.result !== 'pass')).toMatchObject([
+      {
+        id,
+        result,
+        fault: expect.stringContaining('from vm1 do not reach 127.0.0.2:'),
+        remedy: expect.stringContaining('ufw allow'),
+      },
+    ]);
+  },
+);
 
 test('the fix for a closed port lets every VM reach every port of the cluster', () => {
   const cluster = {...orders, settings: {...orders.settings, router: {port: 5000, readPort: 5001}}};

@@ -1,17 +1,15 @@
 import {once} from 'node:events';
+import {type PortAnswer, portAnswerOf} from '../../../docker/machine/closed-ports.ts';
 import type {HostConnection} from '../../../ssh/host-connection.ts';
 import type {DesiredContainer} from '../../files/desired-cluster.ts';
 
 export type ProbingHost = Pick<HostConnection, 'name' | 'run' | 'stream'>;
 type Target = Pick<DesiredContainer, 'host' | 'address' | 'port'>;
 
-/** `barred`: a firewall or a router has answered in place of the host. `unknown`: the test itself has failed. */
-type Answer = 'open' | 'silent' | 'barred' | 'refused' | 'unknown';
-
 const deadlineMs = 15_000;
 
 /** Opens and closes a connection to the address `$0` and the port `$1`. */
-export const connectScript = 'exec 3<>"/dev/tcp/$0/$1"';
+const connectScript = 'exec 3<>"/dev/tcp/$0/$1"';
 
 /** Listens on a port until it reads a line, and accepts nobody. Every Debian and Ubuntu has this much of Perl. */
 const listenProgram = [
@@ -33,7 +31,7 @@ export async function blockedHosts(
   const own = hosts.find(({name}) => name === target.host);
   const others = hosts.filter(host => host !== own);
   const answers = await Promise.all(others.map(host => connect(host, target)));
-  const those = (answer: Answer) => others.filter((_, index) => answers[index] === answer);
+  const those = (answer: PortAnswer) => others.filter((_, index) => answers[index] === answer);
   const dropped = those('silent').map(({name}) => [name, 'dropped'] as const);
   if (own === undefined) return new Map(dropped);
   const close = mayListen && those('refused').length > 0 ? await listen(own, target.port) : undefined;
@@ -57,17 +55,10 @@ async function stillRefused(
   return refused.length > 0 && (await connect(own, target)) === 'open' ? refused : [];
 }
 
-async function connect(host: ProbingHost, {address, port}: Target): Promise<Answer> {
+async function connect(host: ProbingHost, {address, port}: Target): Promise<PortAnswer> {
   const argv = ['timeout', '3', 'env', 'LC_ALL=C', 'bash', '-c', connectScript, address, String(port)];
   const answer = await host.run(argv, {deadlineMs});
-  if (!answer.ok) return 'unknown';
-  const {exitCode, stderr} = answer.value;
-  if (exitCode === 0) return 'open';
-  if (exitCode === 124) return 'silent';
-  if (stderr.includes('connect: Connection refused')) return 'refused';
-  return /connect: (?:No route|Network is unreachable|Permission denied|Operation not permitted)/.test(stderr)
-    ? 'barred'
-    : 'unknown';
+  return answer.ok ? portAnswerOf(answer.value.exitCode, answer.value.stderr) : 'unknown';
 }
 
 /** Returns a function that frees the port again. A host without Perl listens on nothing. */

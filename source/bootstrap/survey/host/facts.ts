@@ -90,7 +90,7 @@ export type HostSurvey = {
   cutOff: readonly string[];
   /** The same for packets that a firewall or a router rejects. */
   rejected?: readonly string[];
-  /** The same for the ports that no server of that VM uses yet. */
+  /** The same for the ports of the routers, and for that of the monitor on the other VMs. */
   closedSparePorts?: readonly string[];
   /** How this host resolves the addresses of all hosts, including its own. Empty if unknown. */
   peers: readonly PeerView[];

@@ -1,4 +1,6 @@
+import type {VmPort} from '../../../cluster/readings/closed-port.ts';
 import type {MonitorReading} from '../../../cluster/servers/monitor-reading.ts';
+import {closedPorts, type PortTester} from '../../../docker/machine/closed-ports.ts';
 import {clusterPorts} from '../../files/cluster-ports.ts';
 import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';
 import {blockedHosts, type ProbingHost} from './blocked-ports.ts';
@@ -23,7 +25,7 @@ export async function withNeighbours(
     .map(each => each.address);
   const reach = async (target: DesiredContainer) => {
     const mayListen = registered.settings.network === 'host' && isUnknownToAll(target, surveys, monitor);
-    return {place: `${target.address}:${target.port}`, blocked: await blockedHosts(target, hosts, mayListen)};
+    return {place: placeOf(target), blocked: await blockedHosts(target, hosts, mayListen)};
   };
   const [targets, peers] = await Promise.all([
     Promise.all([registered.monitor, ...registered.nodes].map(reach)),
@@ -31,7 +33,7 @@ export async function withNeighbours(
   ]);
   const spare = await trySparePorts(registered, surveys, hosts);
   return surveys.map(survey => {
-    const closedSparePorts = spare.filter(({blocked}) => blocked.has(survey.host)).map(({place}) => place);
+    const closedSparePorts = spare.filter(({from}) => from === survey.host).map(({place}) => place);
     const placesWith = (how: 'dropped' | 'rejected') =>
       targets.filter(({blocked}) => blocked.get(survey.host) === how).map(({place}) => place);
     const own = peers[hosts.findIndex(({name}) => name === survey.host)];
@@ -42,31 +44,48 @@ export async function withNeighbours(
 }
 
 /**
- * Tries the ports that a VM may need later: those of its router, and that of the monitor. A running router is left alone, because it would count
- * a client. A port that Docker publishes bypasses ufw, so a test without the container says nothing about it.
+ * Tries the ports of each VM on which it has no server of PostgreSQL: those of its router, and that of the monitor. A port that Docker publishes
+ * bypasses ufw, so a test without the container says nothing about it.
  */
 async function trySparePorts(
-  {monitor, nodes, settings}: DesiredCluster,
+  cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   hosts: readonly ProbingHost[],
-) {
-  if (settings.network !== 'host') return [];
+): Promise<readonly {from: string; place: string}[]> {
+  if (cluster.settings.network !== 'host') return [];
+  const servers = [cluster.monitor, ...cluster.nodes];
+  const {ports: all, testers} = portsOfVms(cluster, hosts);
+  const ports = all.filter(({host, port}) => !servers.some(each => each.host === host && each.port === port));
   const isNew = surveys.every(({containers, docker}) => containers.size === 0 && docker && 'version' in docker);
-  const ofVm = async ({host, address}: DesiredContainer) => {
-    const survey = surveys.find(each => each.host === host);
-    if (survey === undefined || survey.unreachable !== undefined) return [];
-    const used = [
-      ...[monitor, ...nodes].flatMap(each => (each.host === host ? each.port : [])),
-      ...survey.listeningPorts,
-    ];
-    const ports = clusterPorts([monitor], survey.router?.container === undefined ? settings.router : undefined);
+  if (!isNew) return (await closedPorts(ports, testers)).map(each => ({from: each.from, place: placeOf(each)}));
+  const ofVm = async ({host, listeningPorts}: HostSurvey) => {
     const results = [];
     // One after the other, because each test takes a session on every VM.
-    for (const port of ports.filter(each => !used.includes(each)))
-      results.push({place: `${address}:${port}`, blocked: await blockedHosts({host, address, port}, hosts, isNew)});
+    for (const target of ports.filter(each => each.host === host && !listeningPorts.includes(each.port)))
+      for (const from of (await blockedHosts(target, hosts, true)).keys()) results.push({from, place: placeOf(target)});
     return results;
   };
-  return (await Promise.all(nodes.map(ofVm))).flat();
+  return (await Promise.all(surveys.map(ofVm))).flat();
+}
+
+/** Every port that the VMs among these hosts may need, and those VMs. */
+export function portsOfVms(
+  {monitor, nodes, settings}: DesiredCluster,
+  hosts: readonly ProbingHost[],
+): {ports: readonly VmPort[]; testers: readonly PortTester[]} {
+  const testers = hosts.flatMap(connection => {
+    const server = [...nodes, monitor].find(({host}) => host === connection.name);
+    return server === undefined ? [] : {connection, address: server.address};
+  });
+  const ports = testers.flatMap(({connection: {name: host}, address}) => {
+    const servers = [...nodes.filter(node => node.host === host), monitor];
+    return clusterPorts(servers, settings.router).map(port => ({host, address, port}));
+  });
+  return {ports, testers};
+}
+
+function placeOf({address, port}: VmPort): string {
+  return `${address}:${port}`;
 }
 
 /** Whether no server is about to open a port, and no client knows it yet. Only then can a listener on it disturb nobody. */

@@ -5,6 +5,7 @@ import {formatProbe, isOnUsedPath, type NetworkFault, networkFaults} from '../..
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
+import {formatUfwRules} from '../../fixes/firewall-fix.ts';
 import {advice, type Fix, inspectionCommand} from '../../fixes/fix.ts';
 
 /** Every network with IPv6 carries packets of this size. */
@@ -40,9 +41,39 @@ function findingOf(faults: readonly NetworkFault[]): readonly RuleFinding[] {
         ? `the network ${between} loses large packets (MTU)`
         : `new connections ${between} fail, although PostgreSQL runs`,
       evidence: faults.slice(0, 4).map(formatProbe),
-      remedy: isLarge
-        ? mtuFix(example)
-        : `Repair the network or the firewall ${between}, for the port ${first.peer.port}. No node needs a restart`,
+      remedy: isLarge ? mtuFix(example) : connectionFix(between, faults, first),
+    },
+  ];
+}
+
+function connectionFix(between: string, faults: readonly NetworkFault[], {peer}: NetworkFault): Fix {
+  const sources = faults.flatMap(each => (each.peer.host === peer.host ? (each.from.row?.host ?? []) : []));
+  const repair = `Repair the network or the firewall ${between}, for the port ${peer.port}. No node needs a restart`;
+  return advice`${repair}. With ufw, ${inspectionCommand(peer.host, formatUfwRules(sources, [peer.port]))}`;
+}
+
+/** Reports the ports that are closed between the VMs while the nodes still work, in one finding. */
+export function closedPortFindings({snapshot: {closedPorts = []}}: Evidence): readonly RuleFinding[] {
+  const [first, ...others] = new Set(closedPorts.map(({host}) => host));
+  if (first === undefined) return [];
+  const sources = [...new Set(closedPorts.map(({from}) => from))];
+  const ports = [...new Set(closedPorts.map(({port}) => port))].sort((one, other) => one - other);
+  const addresses = closedPorts.map(({fromAddress}) => fromAddress).sort();
+  const open = inspectionCommand(first, formatUfwRules(addresses, ports));
+  const repeat = others.length === 0 ? '' : `. Repeat that on ${others.join(' and ')}`;
+  const paths = Map.groupBy(closedPorts, ({from, address}) => `from ${from} to ${address}`);
+  return [
+    {
+      code: 'network-fault',
+      kind: 'closed-ports',
+      severity: 'warning',
+      node: null,
+      hosts: [...new Set([first, ...others, ...sources])],
+      title: `a firewall closes the ${ports.length === 1 ? 'port' : 'ports'} ${ports.join(', ')} of ${fewNames([first, ...others])} to other VMs`,
+      evidence: [...paths]
+        .slice(0, 6)
+        .map(([path, same]) => `new connections ${path} fail on ${same.map(({port}) => port).join(', ')}`),
+      remedy: advice`The routers, the next failover or a recovery need these ports. Open them between the VMs; with ufw, ${open}${repeat}`,
     },
   ];
 }
@@ -61,10 +92,10 @@ export const networkCodes = [
     symptoms: ['nodesApart', 'commitsHang'],
     name: 'the network between two nodes fails a probe',
     meaning:
-      'While a node is unwell, pgaf tries a new connection and a message of 10 kB between the nodes. If only the large message is lost, the MTU of a VM is higher than that of its network.',
+      'While a node is unwell, pgaf tries a new connection and a message of 10 kB between the nodes. If only the large message is lost, the MTU of a VM is higher than that of its network. Every five minutes, it also tries all ports of the cluster.',
     effect: 'The standbys behind that network receive no WAL. If no synchronous standby is left, commits wait.',
     whatToDo: [
-      'If connections fail: allow the port of PostgreSQL in the firewalls, and check the routes',
+      'If connections fail: allow the port in the firewalls, and check the routes',
       `If large packets are lost: correct the MTU. Until then, on the VM: \`sudo ip link set dev DEVICE mtu ${safeMtu}\``,
     ],
     avoid: ['Do not restart, reclone or drop a node: it reconnects automatically'],

@@ -63,6 +63,7 @@ test('a connection that times out explains a standby that does not stream', () =
     {
       code: 'network-fault',
       evidence: [`probe from pg_node2 to ${peer(1).address}:5432: a new connection fails: timed out`],
+      remedy: expect.stringContaining(`sudo ufw allow proto tcp from ${peer(2).address} to any port 5432`),
     },
   ]);
 });
