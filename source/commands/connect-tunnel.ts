@@ -72,6 +72,6 @@ function primaryOf({hosts}: ClusterConfiguration, collector: Collector, snapshot
   const configured = hosts.find(({name}) => name === node?.host);
   const host = configured && collector.host(configured.name);
   if (!node?.identified || node.container === null || configured?.node === undefined || !host) return undefined;
-  const server = {...configured.node, host, docker: configured.docker, container: node.container};
+  const server = {...configured.node, host, docker: configured.docker, container: node.container, isTunnel: true};
   return {name: node.name, open: () => streamIntoContainer(server, openMs)};
 }

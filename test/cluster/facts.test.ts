@@ -175,14 +175,15 @@ test.each<[string, Seen, string]>([
 });
 
 test.each([
-  ['10.0.1.5', 1],
-  ['127.0.0.2', 0],
-  ['127.0.0.1', 0],
-  ['10.0.1.6', 0],
-])('a switchover with a client from %s has %i warnings about that client', (address, count) => {
+  [{address: '10.0.1.5'}, 1],
+  [{address: '127.0.0.2'}, 0],
+  [{address: '127.0.0.1'}, 1],
+  [{address: '127.0.0.1', isTunnel: true}, 0],
+  [{address: '10.0.1.6'}, 0],
+])('a switchover with the client %j has %i warnings about that client', (client, count) => {
   const checks = switchover
     .of({})
-    .preflight(judged({primary: {sessions: [sessions({address})], routers: ['10.0.1.6']}}).situation);
+    .preflight(judged({primary: {sessions: [sessions(client)], routers: ['10.0.1.6']}}).situation);
   expect(checks.filter(({id}) => id === 'direct-clients')).toHaveLength(count);
 });
 

@@ -7,17 +7,14 @@ import type {Check, Situation} from '../action.ts';
 import {warning} from './check.ts';
 import {locateServer, nodeIn, nodeLocations} from './cluster-facts.ts';
 
-/** `pgaf connect --tunnel` connects from inside the container, and follows the primary. */
-const tunnelSource = '127.0.0.1';
-
-/** Warns of clients that come to the primary through no known router. The server cannot tell whether they know the other nodes. */
+/** Warns of clients that come to the primary through no known router, and not through pgaf's tunnel, which follows the primary. The server cannot tell whether they know the other nodes. */
 export function directClients(situation: Situation, primary: MonitorNode | undefined): readonly Check[] {
   const {sessions = [], routers = []} = current(locateServer(situation, primary?.name)?.host.seldom)?.clients ?? {};
   const ofRouters = nodeLocations(situation).flatMap(place =>
     place.host.router ? [place.host.address, nodeIn(situation, place)?.host] : [],
   );
   const direct = sessions.filter(
-    ({address}) => ![localSource, tunnelSource, ...routers, ...ofRouters].includes(address),
+    ({address, isTunnel}) => !isTunnel && ![localSource, ...routers, ...ofRouters].includes(address),
   );
   if (direct.length === 0) return [];
   const names = fewNames([...new Set(direct.map(formatClient))]);

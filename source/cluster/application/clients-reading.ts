@@ -48,8 +48,13 @@ export type ClientSelector = {role?: string; database?: string; address?: string
 /** A pool on a VM or beside the application. One without a `size` has the old files, and shares the sessions of its clients. */
 export type ConnectedPool = {address: string; isOnVm: boolean; size?: number};
 
-/** `application` is the most frequent application_name among them. */
-export type SessionGroup = Required<ClientSelector> & {application?: string; count: number; newestSeconds: number};
+/** `application` is the most frequent application_name among them. `isTunnel`: all of them come through `pgaf connect --tunnel`. */
+export type SessionGroup = Required<ClientSelector> & {
+  application?: string;
+  count: number;
+  newestSeconds: number;
+  isTunnel?: boolean;
+};
 
 export const barrierKinds = ['read-only', 'read-write', 'no-login', 'expired', 'limit'] as const;
 

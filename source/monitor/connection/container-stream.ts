@@ -1,4 +1,5 @@
 import {Duplex, type Readable} from 'node:stream';
+import {tunnelSourcePorts} from '../../cluster/sessions/tunnel-ports.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {serverPlaceScript} from '../../docker/data/data-directory.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
@@ -13,20 +14,32 @@ export type ServerContainer = {
   container: string;
   port: number;
   pgdata?: string | undefined;
+  /** The stream carries a client of `pgaf connect --tunnel`. */
+  isTunnel?: boolean;
 };
 
 /** The line that `containerStreamScript` prints before the first byte from the server. */
 export const streamMark = 'pgaf_open';
 
+const {first, last} = tunnelSourcePorts;
+
+/** Connects from one of the tunnel's ports, which bash cannot do. Then it runs its arguments, and adds the number of the socket if it has one. */
+const bindProgram = [
+  '$^F = 9',
+  `for (1 .. 5) { $socket ||= eval { require IO::Socket::IP; IO::Socket::IP->new(PeerHost => $ARGV[-2], PeerPort => $ARGV[-1], LocalPort => ${first} + int rand ${last - first + 1}) } }`,
+  'exec @ARGV, $socket ? fileno $socket : ()',
+].join('; ');
+
 /**
- * Connects standard input and output to the server in this container, until one side ends. Debian's images have bash, Alpine's have nc. The script
- * waits for its child processes, because pg_autoctl logs an error for each process that it inherits.
+ * Connects standard input and output to the server in this container, until one side ends. With `tunnel` in $2, it connects from a port of the tunnel.
+ * Debian's images have bash, Alpine's have nc. The script waits for its child processes, because pg_autoctl logs an error for each process that it inherits.
  */
 export const containerStreamScript = `
 ${serverPlaceScript}
 if command -v bash >/dev/null; then
-  exec bash -c '
-    exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit 1
+  if [ "$2" = tunnel ] && command -v perl >/dev/null; then set -- env PERL_BADLANG=0 perl -e '${bindProgram}'; else set --; fi
+  exec "$@" bash -c '
+    if [ -n "$2" ]; then exec 3<&"$2" 4<&0; else exec 3<>"/dev/tcp/$0/$1" 4<&0; fi || exit 1
     echo ${streamMark}
     cat <&3 &
     cat <&4 >&3 &
@@ -43,7 +56,8 @@ exec nc "$address" "$port"`.trim();
  */
 export async function streamIntoContainer(server: ServerContainer, deadlineMs: number): Promise<Outcome<Duplex>> {
   const {host, docker, container, port, pgdata} = server;
-  const argv = dockerExec(docker, container, ['sh', '-c', containerStreamScript, 'pgaf', String(port)], {
+  const operands = [String(port), ...(server.isTunnel ? ['tunnel'] : [])];
+  const argv = dockerExec(docker, container, ['sh', '-c', containerStreamScript, 'pgaf', ...operands], {
     interactive: true,
     owner: {pgdata},
   });

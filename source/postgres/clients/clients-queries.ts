@@ -1,4 +1,5 @@
 import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {tunnelSourcePorts} from '../../cluster/sessions/tunnel-ports.ts';
 import {isAsking, isPoolCheck, isRouterCheck} from '../router-signals.ts';
 import {logEnd, messagesQuery} from './log-queries.ts';
 
@@ -44,7 +45,8 @@ select case when (select count(*) from pg_stat_activity) > 0.8 * current_setting
 const sessions = `
 select jsonb_agg(s) from (
   select usename as role, datname as database, coalesce(host(client_addr), 'local') as address, count(*) as count,
-         ${age('max(backend_start)')} as newest, mode() within group (order by application_name) as application
+         ${age('max(backend_start)')} as newest, mode() within group (order by application_name) as application,
+         bool_and(client_addr = '127.0.0.1' and client_port between ${tunnelSourcePorts.first} and ${tunnelSourcePorts.last}) as tunnel
     from pg_stat_activity where ${isClient} group by 1, 2, 3 order by 4 desc, 1, 2, 3 limit 8) s`;
 
 const pools = `

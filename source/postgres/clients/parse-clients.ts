@@ -23,6 +23,7 @@ export function parseClients(row: JsonObject): ClientsReading {
     ...(text(each.application) && {application: maskPasswords(text(each.application) ?? '')}),
     count: number(each.count) ?? 0,
     newestSeconds: number(each.newest) ?? 0,
+    ...(each.tunnel === true && {isTunnel: true}),
   }));
   const askingPools = records(row.pools).map(parsePool);
   const routers = records(row.routers).flatMap(({address}) => text(address) ?? []);
