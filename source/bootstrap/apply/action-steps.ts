@@ -5,6 +5,7 @@ import {dockerOn, execTarget} from '../../docker/container-command.ts';
 import {syncDisks} from '../../docker/data/sync-disks.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {parameterRefusal} from '../checks/parameter-checks.ts';
 import {imageMistake} from '../checks/software-check.ts';
 import {databaseScript} from '../files/application.ts';
 import {usualLocale} from '../files/compose-file.ts';
@@ -173,6 +174,6 @@ async function checkImage(
   const software = await surveySoftware(argv, (words, deadlineMs = 30_000) => host.run(words, {deadlineMs, signal}));
   if (!software.ok)
     return bad('command-failed', `sh cannot be started in the image ${needs.image}: ${software.problem.message}`);
-  const mistake = imageMistake(software.value, needs);
+  const mistake = imageMistake(software.value, needs) ?? parameterRefusal(software.value);
   return mistake === undefined ? good(undefined) : bad('configuration', mistake.message, {remedy: mistake.remedy});
 }

@@ -6,6 +6,7 @@ import {folderCheck} from '../checks/folder-check.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import {lostNodeChecks} from '../checks/lost-node-checks.ts';
 import {memberChecks} from '../checks/member-checks.ts';
+import {parameterChecks} from '../checks/parameter-checks.ts';
 import {ownAddressChecks} from '../checks/peers-check.ts';
 import {hostChecks} from '../checks/preflight.ts';
 import {rotationChecks} from '../checks/rotation-checks.ts';
@@ -83,6 +84,7 @@ export function checksAndPlan(
     checks: [
       ...upgradeChecks(cluster, surveys, choices),
       ...extensionChecks(cluster, surveys),
+      ...parameterChecks(cluster, surveys, choices),
       ...hostChecks(cluster, surveys, monitor, choices),
       ...surveys
         .filter(({docker}) => docker !== undefined && 'version' in docker)

@@ -38,7 +38,7 @@ export function imageSteps(
         kind: 'check-image',
         host,
         needs: imageNeeds(cluster, surveys),
-        argv: imageSurveyCommand(docker(host), image),
+        argv: imageSurveyCommand(docker(host), image, cluster.settings.parameters),
       }),
     ),
     ...ways.flatMap(({host, source}): readonly BootstrapStep[] =>

@@ -10,6 +10,7 @@ import type {DesiredContainer} from '../files/desired-cluster.ts';
 import type {ExtensionSurvey} from './extensions.ts';
 import type {SurveyCommandRunner} from './host/run-on-host.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
+import {definitionsQuery, type ParameterDefinition, parseDefinition} from './parameter-definitions.ts';
 import {withoutLibraries} from './validate-parameters.ts';
 
 /** The parts of a container's PostgreSQL that a bootstrap may have to change. */
@@ -25,6 +26,7 @@ export type ServerSurvey = {
   noted: ReadonlyMap<string, string | null>;
   /** The running values of those parameters that a standby must not have lower than its primary. */
   required: ReadonlyMap<string, number>;
+  definitions?: readonly ParameterDefinition[];
   /** Parameters that wait for a restart of PostgreSQL. */
   waiting: readonly string[];
   /** The owner of each database, and whether that is a superuser. */
@@ -63,6 +65,7 @@ export const serverSurveyQuery = `select json_build_object(
   'parameters', (select coalesce(json_object_agg(name, setting), '{}') from pg_file_settings where sourcefile like '%/postgresql.auto.conf'),
   'noted', pg_read_file('${notedFile}', 0, 1000000, true),
   'required', (select json_object_agg(name, setting::int) from pg_settings where name in (${requiredParameters.map(literal).join(', ')})),
+  'definitions', (${definitionsQuery}),
   'waiting', (select coalesce(json_agg(name), '[]') from pg_settings where pending_restart),
   'databases', (select json_object_agg(datname, json_build_array(rolname, rolsuper, datcollate)) from pg_database join pg_authid on pg_authid.oid = datdba),
   'follows', case when pg_is_in_recovery() then substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)') end,
@@ -100,6 +103,7 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
     required: new Map(
       Object.entries(isJsonObject(required) ? required : {}).map(([name, setting]) => [name, Number(setting)]),
     ),
+    definitions: records(value.definitions).map(parseDefinition),
     waiting: texts(waiting),
     databases: new Map(owners),
     roles: texts(roles),

@@ -1,12 +1,12 @@
 /** The candidate that a mistyped word most likely meant, or undefined when none is near (more than a third of the letters differ). */
-export function closestWord(word: string, candidates: readonly string[]): string | undefined {
+export function closestWord(word: string, candidates: readonly string[], mostEdits = word.length): string | undefined {
   const typed = word.toLowerCase();
   let best: {candidate: string; distance: number} | undefined;
   for (const candidate of candidates) {
     const distance = editDistance(typed, candidate.toLowerCase());
     if (best === undefined || distance < best.distance) best = {candidate, distance};
   }
-  const tolerated = Math.max(1, Math.floor(word.length / 3));
+  const tolerated = Math.max(1, Math.min(mostEdits, Math.floor(word.length / 3)));
   return best !== undefined && best.distance <= tolerated ? best.candidate : undefined;
 }
 

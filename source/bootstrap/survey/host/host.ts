@@ -64,7 +64,7 @@ export async function surveyHost(
   const [version, files, image, compose] = await Promise.all([
     run([...docker, 'version', '--format', '{{.Server.Version}}']),
     surveyFolder(cluster, docker, inquiry.run).then(folder => filesOf(folder, inquiry.run)),
-    imageOf(cluster.image, docker, inquiry, run),
+    imageOf(cluster, docker, inquiry, run),
     composeOf(docker, inquiry.run),
   ]);
   const known = {...unreachableHost(name, undefined), ...parseHostFacts(facts.value.stdout, askedAt, answeredAt)};
@@ -216,14 +216,14 @@ function readsFilesWithoutVersion(version: string): boolean {
 }
 
 async function imageOf(
-  image: string,
+  {image, settings}: DesiredCluster,
   docker: readonly string[],
   inquiry: ExistenceChecker,
   run: SurveyCommandRunner,
 ): Promise<HostSurvey['image']> {
   const answer = await inquiry.runDocker([...docker, ...imageIdentityWords(image)]);
   if (!answer.ok || answer.value.exitCode !== 0) return undefined;
-  const software = await surveySoftware(imageSurveyCommand(docker, image), run);
+  const software = await surveySoftware(imageSurveyCommand(docker, image, settings.parameters), run);
   return {...parseImageIdentity(answer.value.stdout), software};
 }
 

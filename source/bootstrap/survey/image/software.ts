@@ -27,6 +27,8 @@ export type ImageSoftware = {
   /** The extensions that can be created, and the libraries that can be loaded. Absent if they are unknown. */
   extensions?: readonly string[];
   libraries?: readonly string[];
+  /** Why its PostgreSQL refuses parameters that the survey has asked about, one sentence each. */
+  refusedParameters?: readonly string[];
 };
 
 const programs = [
@@ -34,7 +36,7 @@ const programs = [
   ...['pg_rewind', 'pg_verifybackup', 'openssl', 'awk', 'sed', 'grep', 'tar'],
 ];
 
-/** Prints the facts for `parseSoftware`, one a line. */
+/** Prints the facts for `parseSoftware`, one a line. The arguments are parameters to try, as `NAME=VALUE`. */
 export const softwareScript = [
   'echo "user $(id -u) $(id -un 2>/dev/null)"',
   'echo "home $HOME"',
@@ -45,14 +47,24 @@ export const softwareScript = [
   'libraries=$(pg_config --pkglibdir) && [ -d "$libraries" ] && [ ! -f "$libraries/pgautofailover.so" ] && echo "lacks pgautofailover.so"',
   '[ -d "$libraries" ] && (cd "$libraries" && echo libraries ./*.so && cd "$(pg_config --sharedir)/extension" && echo extensions ./*.control)',
   'postgres --version',
+  // PostgreSQL checks its options first, and then ends because it has no data.
+  `for each do LC_ALL=C postgres -D /nonexistent -c "$each" -C port 2>&1 | awk 'sub(/^.*(FATAL|DETAIL|HINT):  /, "") {all = all (all ? ". " : "refused ") $0} END {print all}'; done`,
   'pg_autoctl version --json',
   'getconf GNU_LIBC_VERSION',
   'echo locales $(locale -a)',
 ].join('\n');
 
 /** The command that runs `softwareScript` in a temporary container of an image. */
-export function imageSurveyCommand(docker: readonly string[], image: string): readonly string[] {
-  return dockerRun(docker, image, ['sh', '-c', softwareScript, 'software']);
+export function imageSurveyCommand(
+  docker: readonly string[],
+  image: string,
+  parameters: Readonly<Record<string, string>> = {},
+): readonly string[] {
+  // The library of an extension checks a parameter with a dot, and is not loaded here.
+  const settings = Object.entries(parameters).flatMap(([name, value]) =>
+    name.includes('.') ? [] : `${name}=${value}`,
+  );
+  return dockerRun(docker, image, ['sh', '-c', softwareScript, 'software', ...settings]);
 }
 
 export function containerSurveyCommand(docker: readonly string[], container: string): readonly string[] {
@@ -78,6 +90,7 @@ export function parseSoftware(output: string): ImageSoftware | undefined {
   const [, userId, user = ''] = /^user (\d+) ?(.*)$/m.exec(output) ?? [];
   if (userId === undefined || !/^locales/m.test(output)) return undefined;
   const postgres = /^postgres \(PostgreSQL\) (\d+)/m.exec(output)?.[1];
+  const refusedParameters = all('refused').map(reason => reason.replaceAll(/\.(?=\. |$)/g, ''));
   const [extensions, libraries] = ['extensions', 'libraries'].map(kind =>
     all(kind)[0]
       ?.split(' ')
@@ -85,6 +98,7 @@ export function parseSoftware(output: string): ImageSoftware | undefined {
   );
   return {
     ...(extensions && libraries && {extensions, libraries}),
+    ...(refusedParameters.length > 0 && {refusedParameters}),
     userId: Number(userId),
     user,
     home: all('home')[0] ?? '',
