@@ -104,7 +104,8 @@ test('a port counts as closed if packets are dropped, or refused although its ow
   const vms = Object.entries({
     vm1: [],
     open: [],
-    drop: ['*) exit 124 ;;'],
+    drop: ['*/dev/tcp/*) exit 124 ;;', '*) exit 0 ;;'],
+    'no-cpu': ['*) exit 124 ;;'],
     reset: ['*) echo "bash: connect: Connection refused" >&2; exit 1 ;;'],
     'lost-one-packet': [`*" ${served}") ! mkdir ${once} 2>/dev/null || exit 124 ;;`],
     'no-bash': ['*) exit 127 ;;'],
