@@ -83,7 +83,9 @@ function sectionLines({paths: [path, ...others], schema}: Section): readonly str
 
 function formatValue(schema: Schema): string {
   if (schema.anyOf !== undefined)
-    return [...new Set(schema.anyOf.map(form => shortForm(form) ?? formatValue(form)))].join(', or ');
+    return [...new Set(schema.anyOf.map(form => shortForm(form) ?? formatValue(form)))]
+      .join(', or ')
+      .replace('`{environment: …}`, or `{file: …}`', 'secret');
   const choices = schema.const === undefined ? schema.enum : [schema.const];
   if (choices !== undefined) return choices.map(choice => `\`${String(choice)}\``).join(', ');
   if (schema.items !== undefined) return `list of ${formatValue(schema.items)}`;

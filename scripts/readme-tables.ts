@@ -46,10 +46,16 @@ function keysTable(): readonly string[] {
   const rows = [...Map.groupBy(bindings, where)].flatMap(([screen, own]) => [
     `| **${screen}** |||`,
     ...own.map(
-      binding => `| ${binding.keys.map(shown).join(' ')} | ${binding.title} | ${bindingName(binding, actionKinds)} |`,
+      binding =>
+        `| ${binding.keys.map(shown).join(' ')} | ${titleOf(binding)} | ${bindingName(binding, actionKinds)} |`,
     ),
   ]);
   return ['| key | what it does | name |', '|---|---|---|', ...rows];
+}
+
+/** The page says once that every change asks first. */
+function titleOf({title}: Binding): string {
+  return title.replace('; a dialog asks first', '');
 }
 
 function actionsTable(): readonly string[] {
