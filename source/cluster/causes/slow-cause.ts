@@ -109,9 +109,9 @@ function causeByWaits({statements}: NodeLoad, slowdown: Slowdown, consumers: Top
   const isAlone = most !== undefined && share(most) >= total(statements, share) * 0.8;
   // If others do their work in the usual time, the machine is not the cause.
   const areOthersWell = statements.some(({usual, now}) => usual !== undefined && usual.ms > 5 && now.ms < 2 * usual.ms);
-  // Its blocks are counted only when a call ends, and no call may have ended yet.
+  // Its blocks are counted only when a call ends, and the counters may not have been read yet.
   const isBeyondMachine =
-    resource === 'processor' && most?.change?.kind === 'waits' && most.change.times >= slowestMachine;
+    resource === 'processor' && most?.usual !== undefined && most.now.ms >= slowestMachine * Math.max(1, most.usual.ms);
   if (isAlone && (resource === undefined || areOthersWell || isBeyondMachine || most.usual === undefined))
     return {kind: 'statement', statement: most};
   return resource === undefined ? {kind: 'unknown', statement: most} : {kind: resource, consumer: undefined};

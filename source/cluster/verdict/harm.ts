@@ -33,8 +33,9 @@ export function harmOf(obstacle: Obstacle, seen: ClientExperience): Harm {
   if (to === 'speed') return 'hindered';
   if (countsIf === 'quiet' && pauseOf(seen) <= pauseSeconds.short) return 'none';
   if (countsIf === 'missed' && !explainsMissedCommits(obstacle, seen)) return 'none';
+  // One commit of a vacuum makes the last rollbacks of a stopped application look recent.
   if (countsIf === 'rollbacks' && !outcomes.startsWith('aa'))
-    return outcomes.includes('a') ? harmOf({to, sign: 'partial'}, seen) : 'none';
+    return outcomes.includes('a') && !hasStopped(seen) ? 'partial' : 'none';
   if (sign === 'unseen' || sign === 'foreign') return ofSuspect(obstacle, seen);
   if (haveClientsLeft(obstacle, seen)) return to === 'reads' ? 'hindered' : 'partial';
   if (hasStopped(seen) && (sign !== 'partial' || beganWithPause(obstacle, seen))) return 'outage';

@@ -43,6 +43,16 @@ test('a recording has the same finding of a slow statement, and an alert omits t
   expect(told).not.toMatch(/update orders|orders_customer/);
 });
 
+test('a statement that is far slower than any machine could make it is the cause, also before its counters are read', () => {
+  const hosts = snapshot.hosts.map((host): HostSnapshot => {
+    const load = current(host.load);
+    if (load?.slowdown === undefined) return host;
+    const statements = load.statements.map(each => ({...each, change: undefined, now: {...each.now, ms: 5000}}));
+    return {...host, load: {value: {...load, statements}, at: now, source: 'psql'}};
+  });
+  expect(assess({...snapshot, hosts}, now).findings[0]?.title).toContain('one statement of shop (orders-api)');
+});
+
 /** The first finding if the same slowdown had no change before it, its statement only waited, and these facts were different. */
 function findingWith(
   facts: Partial<Slowdown>,

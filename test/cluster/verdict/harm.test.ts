@@ -188,3 +188,10 @@ test('a short count of commits with one of a vacuum in it shows an outage only b
   expect(harmOf({to: 'sessions', sign: 'unseen', seconds: 40}, seen)).toBe('outage');
   expect(harmOf({to: 'sessions', sign: 'unseen', seconds: 2}, seen)).not.toBe('outage');
 });
+
+test('rollbacks are no outage when the application has stopped, and a vacuum has just committed', () => {
+  const rollbacks: Obstacle = {to: 'writes', sign: 'partial', countsIf: 'rollbacks'};
+  const seen = {quietSeconds: 1, commits: {now: 0.08, usual: 6, seconds: 12}};
+  expect(harmOf(rollbacks, {...seen, outcomes: 'caaacaaa'})).toBe('none');
+  expect(harmOf(rollbacks, {...seen, outcomes: 'aaaaaaaa'})).toBe('outage');
+});

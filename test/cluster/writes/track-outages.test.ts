@@ -110,9 +110,14 @@ test('an outage ends when the standbys replay new commits of a primary that pgaf
     const hosts = snapshot.hosts.map((host, index) =>
       index === 0 && second >= 5 ? {...host, postgres: {error, at: now, source: 'psql'}} : host,
     );
-    const harm = second < 7 ? ({level: 'down', writable: false} as const) : ({level: 'degraded', writable: null} as const);
+    const harm =
+      second < 7 ? ({level: 'down', writable: false} as const) : ({level: 'degraded', writable: null} as const);
     const verdict = {...assessment.verdict, ...(second >= 5 && {...harm, sinceSeconds: null})};
-    const update = followWrites(watch, {snapshot: {...snapshot, hosts}, assessment: {...assessment, verdict}}, now);
+    const update = followWrites(
+      watch,
+      {snapshot: {...snapshot, hosts}, assessment: {...assessment, verdict}, now},
+      now,
+    );
     ({watch} = update);
     return update.ended;
   });

@@ -27,7 +27,7 @@ function rollbackFindings({node}: NodeClients, {rolledBack, quietSeconds = 0}: C
     {
       code: 'rollbacks',
       node: node.name,
-      ...obstructs('writes', 'partial'),
+      ...obstructs('writes', 'partial', {countsIf: 'rollbacks'}),
       title: `most writes on ${node.name} are rolled back`,
       evidence: [`${node.name} itself: ${Math.round(rolledBack.fraction * 100)} % of the last transactions that wrote`],
       remedy: advice`The cause is not known. If the log of the application has no error, read that of PostgreSQL: ${formatPostgresLog(node)}`,
