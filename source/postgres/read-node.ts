@@ -126,9 +126,12 @@ async function readAs(
   // The script goes on: on an overloaded machine its answer may still come, and a new one would take as long.
   const cancel = timer.after(deadlineMs, () => {
     isLate = true;
-    const message = `${container} on ${host.name} does not answer`;
-    const remedy = `check the load of ${host.name} and its Docker daemon`;
-    void report({exitCode: null, stderr: '', problem: {kind: 'timeout', message, remedy}});
+    const problem = {
+      kind: 'timeout' as const,
+      message: `${container} on ${host.name} does not answer`,
+      remedy: `check the load of ${host.name} and its Docker daemon`,
+    };
+    void report({exitCode: null, stderr: '', problem});
   });
   const end = await run(options, owner, onLine, signal);
   cancel();
