@@ -168,8 +168,8 @@ export type NodeIdentity = {
   name?: string;
 };
 
-/** The last boot of a VM. `id` differs for each boot, and `at` is by the VM's clock. */
-export type BootReading = {id: string; at: number; needsReboot: boolean};
+/** The last boot of a VM. `id` differs for each boot, and `at` is by the VM's clock, like the start of its Docker, `dockerAt`. */
+export type BootReading = {id: string; at: number; needsReboot: boolean; dockerAt?: number};
 
 export type HostLink = {
   connectedAt: number;

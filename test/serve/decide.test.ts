@@ -15,6 +15,7 @@ import {utcText} from '../../source/text/utc-text.ts';
 import {auditEntry} from '../audit/audit-entry.ts';
 import {overSsh} from '../cluster/over-ssh.ts';
 import {play, type Second} from '../cluster/play.ts';
+import {withRestartOfVm1} from '../cluster/restarted-host.ts';
 import {troubledLife} from '../simulator/troubled-life.ts';
 import {usualRouting, withRouters} from '../snapshots/routers.ts';
 
@@ -87,6 +88,16 @@ test('a power cut raises an alert at once with cause and fix, another when write
   expect(end?.title).toMatch(/^the incident is over, after about 5\d s without writes$/);
   expect(Math.abs((end?.secondsWithoutWrites ?? 0) - withoutWrites)).toBeLessThanOrEqual(3);
   expect(new Set(sent.map(({thread}) => thread)).size).toBe(1);
+});
+
+test.each([
+  ['a reboot', 5, /began with this: vm1 was rebooted at (.*)/, 5],
+  ['a power cut', 100.5, /began with this: (?!.*reboot)[\s\S]*^vm1 booted at (.*)\./m, 98],
+])('the closing alert after %s says what the VM shows, with its time', (_, finishedAt, words, stated) => {
+  const time = (second: number) => (powerCut[0]?.now ?? 0) + (second - 1) * 1000;
+  const times = {finishedAt: time(finishedAt), at: time(98), dockerAt: time(100)};
+  const seen: Options['seen'] = (snapshot, second) => (second > 110 ? withRestartOfVm1(snapshot, times) : snapshot);
+  expect(words.exec(messagesIn(powerCut, {seen}).at(-1)?.text ?? '')?.[1]).toBe(utcText(time(stated)));
 });
 
 test('a node that has recovered and then fails in another way gets an alert, although the incident is still open', () => {

@@ -6,7 +6,7 @@ import {entriesOf} from '../logs/read-entries.ts';
 
 /** Collects what a simulated cluster leaves behind from now on: the monitor's events, Docker's, and the logs. */
 export function watchWorld(world: World): {
-  sources(): Required<Omit<TimelineSources, 'hosts' | 'audit' | 'facts' | 'gaps'>>;
+  sources(): Required<Omit<TimelineSources, 'hosts' | 'audit' | 'facts' | 'gaps' | 'restarts'>>;
 } {
   const observer = createObserver(world);
   const containers: NamedContainerEvent[] = [];

@@ -1,4 +1,5 @@
 import type {AuditEntry} from '../../audit/audit-entries.ts';
+import type {HostRestart} from '../../cluster/analysis/hosts/last-restart.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Outage} from '../../cluster/writes/outage.ts';
@@ -19,6 +20,7 @@ import {ConnectionTimeline} from '../../triage/timeline/connection-facts.ts';
 import {eventTimelineOf} from '../../triage/timeline/event-timeline.ts';
 import {LockTimeline} from '../../triage/timeline/lock-facts.ts';
 import {logTimeline} from '../../triage/timeline/log-facts.ts';
+import {namedRestarts, withRestarts} from '../../triage/timeline/restart-facts.ts';
 import type {TimelineFact} from '../../triage/timeline/timeline-event.ts';
 import {WriteGaps} from '../../triage/timeline/write-gaps.ts';
 import type {ConsoleContext} from '../console-context.ts';
@@ -67,6 +69,7 @@ export function pastEventsReader({store, set, situation, host, audit, clock}: Pa
   const connections = new ConnectionTimeline();
   const locks = new LockTimeline();
   const writes = new WriteGaps();
+  let restarts: readonly HostRestart[] = [];
   const seen = () => [...connections.facts, ...locks.facts];
   /** The answers of the hosts, keyed by the name of the query. */
   const heard = new Map<string, Heard>();
@@ -93,6 +96,9 @@ export function pastEventsReader({store, set, situation, host, audit, clock}: Pa
         ),
         audit: answers.flatMap((answer): readonly AuditEntry[] => answer.audit ?? []),
         gaps: writes.gaps.filter(({from}) => from <= known.now),
+        restarts: namedRestarts(withRestarts(restarts, snapshot), snapshot, assessment.nodes).filter(
+          ({until}) => until <= known.now,
+        ),
         // Leave out observations that are later than the shown time, because the user can rewind a recording.
         facts: [...seen().filter(({at}) => at <= known.now), ...answers.flatMap(({facts = []}) => facts)],
       },
@@ -181,6 +187,7 @@ export function pastEventsReader({store, set, situation, host, audit, clock}: Pa
     const time = () => clocksOf(snapshot).ofThisMachine(now);
     connections.see(time, snapshot.hosts);
     locks.see(time, snapshot);
+    restarts = withRestarts(restarts, snapshot);
     writes.see({snapshot, assessment, now}, time());
     const view = pastView(state);
     const key =
@@ -256,7 +263,14 @@ function newsOf({events, hosts}: Snapshot): string {
 function changeKeyOf({events, hosts}: Snapshot, facts: readonly TimelineFact[], gaps: readonly Outage[]): string {
   const containers = hosts.flatMap(({containers: sample}) => latest(sample)?.value ?? []);
   const ends = containers.map(({name, state, startedAt, finishedAt}) => [name, state, startedAt, finishedAt].join());
-  return [events.length, events.at(-1)?.id, facts.length, facts.at(-1)?.at, JSON.stringify(gaps.at(-1)), ...ends].join(
-    ' ',
-  );
+  const boots = hosts.map(({boot}) => latest(boot)?.at);
+  return [
+    events.length,
+    events.at(-1)?.id,
+    facts.length,
+    facts.at(-1)?.at,
+    JSON.stringify(gaps.at(-1)),
+    ...ends,
+    ...boots,
+  ].join(' ');
 }

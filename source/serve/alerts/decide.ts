@@ -16,6 +16,7 @@ import {conditionsOf, primariesOf, stageOf, upgradeConditions} from './condition
 import {followPartition} from './isolation.ts';
 import {type AlertMemory, alarmThread, awaitsRecoveryAlert, warningsThread} from './memory.ts';
 import type {RecordedActions} from './recorded-actions.ts';
+import {restartLines, restartsSince} from './restarts.ts';
 import {withRouterUse} from './router-use.ts';
 import {choreRule} from './rules/chore-rule.ts';
 import {diskSpaceRule} from './rules/disk-space-rule.ts';
@@ -125,7 +126,12 @@ function missedRule(memory: AlertMemory, moment: AlertInput): RuleResult | undef
     isOpen: false,
     title:
       moved.length > 0 ? 'the primary has changed while pgaf was not watching' : 'writes were down, and work again',
-    lines: [verdictLine(assessed), ...moved, ...words.map(each => `Writes resumed ${ago} ago, after ${each}.`)],
+    lines: [
+      verdictLine(assessed),
+      ...moved,
+      ...words.map(each => `Writes resumed ${ago} ago, after ${each}.`),
+      ...restartLines(restartsSince(outages[0]?.from ?? at, moment)),
+    ],
     ...(seconds > 0 && {secondsWithoutWrites: seconds}),
   };
   return {memory: after, draft};

@@ -7,6 +7,7 @@ import type {ConnectivityTest} from '../connectivity.ts';
 import {clocksOf} from '../timeline/clocks.ts';
 import {type EventTimeline, eventTimelineOf} from '../timeline/event-timeline.ts';
 import {recordedTimeline} from '../timeline/recorded-facts.ts';
+import {namedRestarts, withRestarts} from '../timeline/restart-facts.ts';
 import {readConnectivity} from './read-connectivity.ts';
 import {type IncidentSources, readSources, type SourceOptions, type UnreadSource} from './read-sources.ts';
 
@@ -39,7 +40,7 @@ export async function readHistory(options: HistoryOptions): Promise<IncidentHist
   const lines = options.recorded?.(begin, (path, problem) => damaged.push({what: `the recording ${path}`, problem}));
   const observations = observationsIn(lines ?? []);
   const {snapshot} = options;
-  const {facts, gaps, events} = recordedTimeline(observations, clocksOf(snapshot).ofThisMachine, {
+  const {facts, gaps, events, ...recorded} = recordedTimeline(observations, clocksOf(snapshot).ofThisMachine, {
     at: readAt,
     snapshot,
   });
@@ -55,6 +56,8 @@ export async function readHistory(options: HistoryOptions): Promise<IncidentHist
     ...read.missing,
     ...damaged,
   ];
-  const storySince = (moment: number) => eventTimelineOf({...read.sources, facts, gaps, hosts: snapshot.hosts}, moment);
+  const restarts = namedRestarts(withRestarts(recorded.restarts, snapshot), snapshot, options.assessment.nodes);
+  const storySince = (moment: number) =>
+    eventTimelineOf({...read.sources, facts, gaps, restarts, hosts: snapshot.hosts}, moment);
   return {...read, reach, missing, storySince, story: storySince(read.since)};
 }

@@ -35,7 +35,7 @@ export type SourceOptions = {
 export type UnreadSource = {what: string; problem: Problem};
 
 export type IncidentSources = {
-  sources: Required<Omit<TimelineSources, 'facts' | 'gaps' | 'hosts'>>;
+  sources: Required<Omit<TimelineSources, 'facts' | 'gaps' | 'hosts' | 'restarts'>>;
   /** The state file of each node's pg_autoctl, by node name. */
   keepers: ReadonlyMap<string, KeeperState>;
   missing: readonly UnreadSource[];

@@ -9,6 +9,7 @@ import {type FailoverSummary, failoversOf} from './failovers.ts';
 import {logTimeline, type NamedEntry} from './log-facts.ts';
 import {monitorTimeline} from './monitor-facts.ts';
 import {operatorTimeline} from './operator-facts.ts';
+import {type NamedRestart, restartBehind, restartTimeline} from './restart-facts.ts';
 import type {TimelineEvent, TimelineFact} from './timeline-event.ts';
 
 /** The sources for the timeline of an incident. The code that reads a source converts its times to one common clock. */
@@ -22,6 +23,7 @@ export type TimelineSources = {
   /** Events that were built earlier, from logs that are not kept and from waits for locks. */
   facts?: readonly TimelineFact[];
   gaps?: readonly Outage[];
+  restarts?: readonly NamedRestart[];
   /** The hosts as they are now. Their nodes know the unlogged tables. */
   hosts?: readonly HostSnapshot[];
 };
@@ -39,7 +41,9 @@ const briefMs = 2000;
 
 /** Merges the monitor's events, Docker's events, the logs and the operators' actions into one timeline. Everything before `since` is left out. */
 export function eventTimelineOf(sources: TimelineSources, since = Number.NEGATIVE_INFINITY): EventTimeline {
-  const {events, logs = [], containers = [], audit = [], facts: before = [], gaps = []} = sources;
+  const {events, logs = [], containers = [], audit = [], facts: before = [], restarts = []} = sources;
+  // During an outage, its cause was only a guess.
+  const gaps = (sources.gaps ?? []).map(gap => ({...gap, why: restartBehind(gap, restarts) ?? gap.why}));
   const logged = logTimeline(logs);
   const failovers = failoversOf(events, {
     containers,
@@ -56,6 +60,7 @@ export function eventTimelineOf(sources: TimelineSources, since = Number.NEGATIV
     ...before,
     ...commitTimeline(notable.filter(gap => gap.isWait === true || stops.includes(gap))),
     ...operatorTimeline(audit),
+    ...restartTimeline(restarts),
     ...containerTimeline(containers),
     ...logged,
     ...monitorTimeline(events),
@@ -65,7 +70,10 @@ export function eventTimelineOf(sources: TimelineSources, since = Number.NEGATIV
   return {
     lines,
     stops,
-    failovers: failovers.map(failover => ({...failover, reason: reasonOf(failover, lines, audit)})),
+    failovers: failovers.map(failover => ({
+      ...failover,
+      reason: restartBehind(failover, restarts) ?? reasonOf(failover, lines, audit),
+    })),
   };
 }
 
@@ -91,7 +99,7 @@ function folded(facts: readonly TimelineFact[]): readonly TimelineEvent[] {
   const open = new Map<string, number>();
   for (const {isTurn = false, lastsMs = 0, committedAt: _, ...line} of facts) {
     if (isTurn) open.clear();
-    const key = `${line.source} ${line.text.replaceAll(/(?<![\w.])\d+/g, '0')}`;
+    const key = `${line.source} ${line.text.replaceAll(/(?<![\w.]|\w-)\d+/g, '0')}`;
     const index = open.get(key) ?? -1;
     const before = lines[index];
     if (!isTurn && before !== undefined && line.at - before.until <= foldedMs) {

@@ -1,9 +1,10 @@
 import {current} from '../../cluster/sample.ts';
+import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {bootScript, parseBoot} from '../../docker/machine/boot.ts';
 import {pollSamples} from '../../docker/poll-samples.ts';
 import type {HostReading} from './host-reading.ts';
 
-/** Starts afresh whenever Docker answers again, which it does after every reboot. */
+/** Starts afresh whenever Docker answers again, which it does after every reboot. A restart of Docker may show only in the containers. */
 export const machineBoot: HostReading = {
   isWanted: (_place, {containers}) => current(containers) !== undefined,
   start({host, clock, report}) {
@@ -20,6 +21,16 @@ export const machineBoot: HostReading = {
       },
       boot => report({boot}),
     );
-    return {refresh: poller.refresh, close: poller.close};
+    return {
+      refresh: poller.refresh,
+      close: poller.close,
+      see(more, before) {
+        if (lastStartOf(more) > lastStartOf(before)) poller.refresh();
+      },
+    };
   },
 };
+
+function lastStartOf({containers}: Partial<HostSnapshot>): number {
+  return Math.max(0, ...(current(containers) ?? []).map(({startedAt = 0}) => startedAt));
+}

@@ -14,6 +14,7 @@ import {
 } from '../alerted-findings.ts';
 import type {AlertStage} from '../conditions.ts';
 import {type AlertIncident, type AlertMemory, awaitsRecoveryAlert} from '../memory.ts';
+import {restartsOf} from '../restarts.ts';
 import {
   causeLines,
   effectLine,
@@ -333,6 +334,7 @@ function better(memory: AlertMemory, incident: AlertIncident, moment: AlertInput
     incident.relievedAt === undefined ? incident.primary : null,
   );
   const relief = seconds > 0 ? `writes work again, after ${words.join()}` : 'pgaf sees that writes work';
+  const {cause} = restartsOf(incident, moment);
   const draft: AlertDraft = {
     thread: incident.thread,
     kind: 'better',
@@ -342,7 +344,7 @@ function better(memory: AlertMemory, incident: AlertIncident, moment: AlertInput
     lines: [
       effectLine(assessed),
       ...moved,
-      ...(incident.hindsight ?? []),
+      ...(incident.hindsight ?? (cause === undefined ? [] : [`It began with this: ${cause}.`])),
       ...goneRouterLines(assessed),
       ...causeLines(
         alertableFindings(assessed.assessment).filter(({code, stops}) => code !== 'router-down' || stops !== undefined),
@@ -364,6 +366,7 @@ function ended(memory: AlertMemory, incident: AlertIncident, moment: AlertInput)
   const {gap} = memory;
   const bound = gap.isLeast ? 'least' : gap.isMost ? 'most' : 'about';
   const lasted = duration(Math.max(gap.seconds, ((memory.since.well ?? at) - incident.beganAt) / 1000));
+  const {cause = incident.cause, others} = restartsOf(incident, moment);
   const draft: AlertDraft = {
     thread: incident.thread,
     kind: 'end',
@@ -372,10 +375,10 @@ function ended(memory: AlertMemory, incident: AlertIncident, moment: AlertInput)
     title: `the incident is over${gap.seconds > 0 ? `, after ${formatGap(gap.seconds, bound)}` : ''}`,
     lines: [
       effectLine(assessed),
-      `It lasted ${lasted}, and began with this: ${incident.cause}`,
+      `It lasted ${lasted}, and began with this: ${cause}`,
       ...(gap.seconds > 0 ? [] : ['pgaf saw no time without writes.']),
       ...primaryLines(incident.primary, assessed),
-      ...(incident.hindsight ?? []),
+      ...(incident.hindsight ?? others),
       ...causeLines(alertableFindings(assessed.assessment), 'Still wrong'),
     ],
     secondsWithoutWrites: gap.seconds,

@@ -1,4 +1,3 @@
-import {clusterClock} from '../../../cluster/cluster-clock.ts';
 import {workingWatchers} from '../../../cluster/readings/watcher-reading.ts';
 import {current, problemOf} from '../../../cluster/sample.ts';
 import {togetherMs} from '../../../cluster/writes/track-outages.ts';
@@ -8,6 +7,7 @@ import type {AlertDraft} from '../alert.ts';
 import type {AlertInput, RuleResult} from '../alert-input.ts';
 import {primariesOf} from '../conditions.ts';
 import {type AlertMemory, awaitsRecoveryAlert} from '../memory.ts';
+import {restartLines, restartsSince, steadyTime} from '../restarts.ts';
 import {asLine, effectLine, formatOutage} from '../wording.ts';
 import {unreportedOutages, withOutagesReported} from '../write-gap.ts';
 
@@ -39,7 +39,7 @@ export function unwatchedRule(memory: AlertMemory, moment: AlertInput): RuleResu
   const time = (steady: number) => utcText(assessed.now - (at - steady));
   const hindsight = [
     `Nobody watched from ${time(from)} to ${time(until)}.`,
-    ...(wasDown ? restartLines(from, moment) : []),
+    ...(wasDown ? downLines(from, moment) : []),
   ];
   if (incident !== undefined && awaitsRecoveryAlert(memory))
     return {memory: {...memory, unwatched: undefined, incident: {...incident, hindsight}}};
@@ -61,10 +61,6 @@ export function unwatchedRule(memory: AlertMemory, moment: AlertInput): RuleResu
   return {memory: {...withOutagesReported(memory), unwatched: undefined, primary: primariesOf(assessed)}, draft};
 }
 
-function steadyTime(ofHost: number, {assessed: {snapshot, now}, at}: AlertInput): number {
-  return at - (clusterClock(snapshot, now) - ofHost);
-}
-
 /** This looks at the containers, because an ordinary election restarts PostgreSQL on every node. */
 function haveAllRestarted({from, until}: Period, moment: AlertInput): boolean {
   const starts = moment.assessed.snapshot.hosts.flatMap(({node, monitor, containers}) =>
@@ -83,11 +79,14 @@ function haveAllBooted(since: number, moment: AlertInput): boolean {
   return boots.length > 0 && boots.every(({at}) => steadyTime(at, moment) > since);
 }
 
-function restartLines(from: number, moment: AlertInput): readonly string[] {
+function downLines(from: number, moment: AlertInput): readonly string[] {
+  const orderly = restartsSince(from, moment).filter(({kind}) => kind !== 'boot');
+  const guess = haveAllBooted(from, moment)
+    ? 'Cause: all VMs lost power or were rebooted.'
+    : 'Cause: all containers were stopped, as by a power failure or a restart of Docker.';
   return [
-    haveAllBooted(from, moment)
-      ? 'Cause: all VMs lost power or were rebooted.'
-      : 'Cause: all containers were stopped, as by a power failure or a restart of Docker.',
+    ...(orderly.length === moment.assessed.snapshot.hosts.length ? [] : [guess]),
+    ...restartLines(orderly),
     'What to do: check that the application has reconnected. `pgaf triage --details` shows the timeline.',
   ];
 }
