@@ -192,6 +192,8 @@ export type Container = {
   health: 'starting' | 'healthy' | 'unhealthy' | undefined;
   /** Docker's restart policy: `no`, `always`, `unless-stopped` or `on-failure`. */
   restartPolicy?: string;
+  /** Docker removes it at its end, as it does with those in which pgaf checks a host. */
+  isTemporary?: true;
   /** The CPU quota, in cores. */
   cpuLimit?: number;
   making?: ContainerDefinition;

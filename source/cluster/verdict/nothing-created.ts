@@ -151,12 +151,12 @@ function hasEmptyHosts(snapshot: Snapshot): boolean {
 }
 
 /** Whether a container may belong to the cluster. The name alone does not decide, because the configuration may have a wrong one. */
-function mayBeOfCluster({name, image, making}: Container, {node, monitor}: HostSnapshot): boolean {
+function mayBeOfCluster({name, image, making, isTemporary}: Container, {node, monitor}: HostSnapshot): boolean {
   const isNamed = name === node?.container || name === monitor?.container;
   return (
     isNamed ||
     making?.command === 'create' ||
     making?.command === 'run' ||
-    /auto.?failover|^pgaf-postgres:/i.test(image)
+    (isTemporary === undefined && /auto.?failover|^pgaf-postgres:/i.test(image))
   );
 }

@@ -20,6 +20,8 @@ export type WriteWatch = {
   /** The last commit of the standbys, if it has stood still since the proof, and when that was first seen. */
   quietSince?: number | undefined;
   quietSeenAt?: number | undefined;
+  /** The cluster is being created. Writes cannot stop before they have worked. */
+  isNew?: boolean | undefined;
 };
 
 type OutageUpdate = {watch: WriteWatch; ended: readonly Outage[]};
@@ -48,7 +50,9 @@ export function followWrites(
   const observation: WriteObservation = {assessed, at, answers, isWatcher, reported: reportedOutage(assessed, at)};
   const writer = writerOf(observation);
   const known: WriteWatch =
-    verdict.isCreated === false ? {open: before.open, countedUntil: before.countedUntil} : before;
+    verdict.isCreated === false
+      ? {open: before.open, countedUntil: before.countedUntil, isNew: true}
+      : {...before, ...(verdict.writable === true && before.isNew && {isNew: false})};
   const {open, countedUntil} = known;
   if (open !== undefined) {
     if (!worksAgain(open, observation))
@@ -107,9 +111,9 @@ function unproven(watch: WriteWatch, {assessed, at, answers}: WriteObservation):
 }
 
 /** Whether writes have stopped. A time in which pgaf only cannot see the cluster is no time without writes. */
-function hasStopped({proof}: WriteWatch, {assessed, answers}: WriteObservation): boolean {
-  const {writable, level, noWritesSeconds, isCreated} = assessed.assessment.verdict;
-  if (isCreated === false || writable === true) return false;
+function hasStopped({proof, isNew}: WriteWatch, {assessed, answers}: WriteObservation): boolean {
+  const {writable, level, noWritesSeconds} = assessed.assessment.verdict;
+  if (isNew === true || writable === true) return false;
   if (writable === false || (noWritesSeconds !== undefined && (level === 'changing' || level === 'down'))) return true;
   // A command that starts while commits wait has never seen them work.
   if (proof === undefined) return level === 'blocked';

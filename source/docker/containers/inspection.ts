@@ -57,6 +57,7 @@ function parseContainer(value: unknown): Container | undefined {
     outOfMemory: state.OOMKilled === true,
     health: parseHealth(text(health.Status)),
     ...parseMaking(value),
+    ...(record(value.HostConfig).AutoRemove === true && {isTemporary: true}),
     ...parseCpuLimit(record(value.HostConfig)),
     ...parseMounts(value),
     ...parsePorts(value),

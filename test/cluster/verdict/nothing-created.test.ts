@@ -34,6 +34,10 @@ test('hosts without containers of the cluster are reported as new, not as down',
   });
 });
 
+test('the temporary container in which a bootstrap checks a host is no cluster that is down', () => {
+  expect(verdictWith([{...other, image: 'pgaf-postgres:15', isTemporary: true}]).isCreated).toBe(false);
+});
+
 test('empty hosts and a backup on this machine mean that the cluster is gone, and the restore is offered', () => {
   const verdict = verdictWith([], {}, {newestBackup: at - 13 * 60_000});
   expect(verdict).toMatchObject({

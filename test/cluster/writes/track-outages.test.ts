@@ -124,3 +124,15 @@ test('an outage ends when the standbys replay new commits of a primary that pgaf
   expect(ended).toHaveLength(1);
   expect((ended[0]?.until ?? Number.NaN) - (ended[0]?.from ?? 0)).toBeLessThan(7000);
 });
+
+test('a cluster that is being created has no outage before its first write', () => {
+  const frames = playPolled(['3 kill pg_node1'], 70, {seed: 1});
+  const down = frames.filter(({assessment}) => assessment.verdict.writable === false);
+  const [first] = down;
+  if (first === undefined) throw new Error('writes stop');
+  const empty = {...first, assessment: {...first.assessment, verdict: {...first.assessment.verdict, isCreated: false}}};
+  const openAfter = (seen: readonly Frame[]) =>
+    seen.reduce<WriteWatch>((watch, frame) => followWrites(watch, frame, frame.now).watch, {}).open;
+  expect(openAfter([empty, ...down])).toBeUndefined();
+  expect(openAfter([empty, ...frames.filter(({now}) => now <= first.now)])).toBeDefined();
+});
