@@ -7,7 +7,7 @@ export type Part = {
   /** Patterns as in suites.ts. In `test:all`, the files that call `sharedLab` use one cluster, in this order. */
   files: readonly string[];
   /** The value of PGAF_JOURNEY. */
-  journey?: 'newest';
+  journey?: 'newest' | 'systemd';
 };
 
 /** It also has every file of `npm test` and `npm run test:slow`. */
@@ -17,6 +17,7 @@ export const parts: readonly Part[] = [
   localPart,
   {command: 'test:all', name: 'journey', minutes: 22, files: ['journey/*.lab']},
   {command: 'test:all', name: 'journey-17', minutes: 35, files: ['journey/*.lab'], journey: 'newest'},
+  {command: 'test:all', name: 'systemd', minutes: 20, files: ['journey/systemd/*.lab'], journey: 'systemd'},
   {
     command: 'test:all',
     name: 'upgrades',

@@ -1,7 +1,7 @@
 import type {TestProject} from 'vitest/node';
 import {openLab, raiseLab} from '../lab/lab.ts';
 
-/** Starts the empty VMs of the journey. PGAF_TEST_LAB names a running lab of the shape ubuntu instead, which keeps its cluster for the next run. */
+/** Starts the empty VMs of the journey. PGAF_TEST_LAB names a running lab of the same shape instead, which keeps its cluster for the next run. */
 export default async function setup(project: TestProject): Promise<(() => Promise<void>) | undefined> {
   const standing = process.env.PGAF_TEST_LAB;
   if (standing !== undefined) {
@@ -11,7 +11,7 @@ export default async function setup(project: TestProject): Promise<(() => Promis
   const name = `journey-${process.pid}`;
   const lab = await raiseLab({
     name,
-    shape: 'ubuntu',
+    shape: process.env.PGAF_JOURNEY === 'systemd' ? 'systemd' : 'ubuntu',
     ...(process.env.PGAF_JOURNEY === 'newest' && {suite: 'trixie', newestDocker: true}),
     owner: process.pid,
     say: line => console.error(`lab ${name}: ${line}`),

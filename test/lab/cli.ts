@@ -20,6 +20,7 @@ const usage = [
   '                       --shape foreign: four machines with a cluster that was made by hand, not by pgaf;',
   '                       --shape bridge: one machine, on which a cluster has a network of Docker’s and published ports;',
   '                       --shape ubuntu: three VMs as people get them, without an image, and a laptop;',
+  '                       --shape systemd: the same with the image, and with systemd, ufw and fail2ban on the VMs;',
   '                       --suite trixie: machines and containers of Debian 13, with newer versions of everything;',
   '                       --suite forky: the same of Debian testing;',
   '                       --bare: three machines with Docker and the image, for a bootstrap; --machines 4: four of them',

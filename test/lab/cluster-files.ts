@@ -15,6 +15,7 @@ export function writeClusterFiles(plan: LabPlan): void {
     three: configuration,
     two: configuration,
     ubuntu: configuration,
+    systemd: configuration,
     foreign: foreignConfiguration,
     bridge: bridgeConfiguration,
   };

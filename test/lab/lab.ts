@@ -16,7 +16,7 @@ import {injectFault, machineNamed} from './faults/faults.ts';
 import {describeFaults, faultsInPlace} from './faults/faults-in-place.ts';
 import {rebuild, restore} from './faults/restore.ts';
 import {withLock} from './lock.ts';
-import {prepareCompose, prepareImage, prepareNewestCompose, prepareRoot} from './machines/image.ts';
+import {prepareCompose, prepareImage, prepareNewestCompose, prepareRoot, prepareSystemdRoot} from './machines/image.ts';
 import {userKey} from './machines/keys.ts';
 import {
   anyMachineRuns,
@@ -35,7 +35,15 @@ import {startWatchdog} from './machines/watchdog.ts';
 import {checkedName, labDirectory} from './places.ts';
 import {type LabPlan, machinesOf, readPlan, type ShapeName, type SuiteName, writePlan} from './plan.ts';
 import {makeCluster} from './program/bootstrap.ts';
-import {containerArgv, hostName, type LabApplication, type ServerDefinition, serverName, shapeOf} from './shape.ts';
+import {
+  containerArgv,
+  hasLaptop,
+  hostName,
+  type LabApplication,
+  type ServerDefinition,
+  serverName,
+  shapeOf,
+} from './shape.ts';
 import {imageOf} from './suite.ts';
 import {waitUntil} from './wait.ts';
 
@@ -195,7 +203,14 @@ export function planOf(name: string): LabPlan {
 }
 
 /** The number of machines for each shape. A bare lab can ask for another number. */
-const usualMachines: Readonly<Record<ShapeName, number>> = {three: 3, two: 3, foreign: 4, bridge: 1, ubuntu: 4};
+const usualMachines: Readonly<Record<ShapeName, number>> = {
+  three: 3,
+  two: 3,
+  foreign: 4,
+  bridge: 1,
+  ubuntu: 4,
+  systemd: 4,
+};
 
 async function planFor(
   {
@@ -231,9 +246,12 @@ async function planFor(
   claim(name);
   const chosen = suite ?? 'bookworm';
   const image = await prepareImage(chosen, say);
-  const root = await prepareRoot(newestDocker ? 'forky' : chosen, say);
-  const ubuntu =
-    shape === 'ubuntu' ? {bare: true, compose: await (newestDocker ? prepareNewestCompose : prepareCompose)(say)} : {};
+  const root = await (shape === 'systemd'
+    ? prepareSystemdRoot(say)
+    : prepareRoot(newestDocker ? 'forky' : chosen, say));
+  const ubuntu = hasLaptop({shape: shape ?? 'three'})
+    ? {bare: true, compose: await (newestDocker ? prepareNewestCompose : prepareCompose)(say)}
+    : {};
   const {number} = await createNetwork(name);
   const layout = {shape: shape ?? 'three', suite: chosen, newestDocker, bare, machines, ...ubuntu};
   const made: LabPlan = {name, networkNumber: number, fast, ...layout, image, ...(root === undefined ? {} : {root})};
@@ -247,7 +265,7 @@ async function prepareMachines(plan: LabPlan): Promise<void> {
   const key = await userKey(directory);
   const knownHosts = await Promise.all(machinesOf(plan).map(index => prepareMachine(plan, index, key)));
   writeFileSync(join(directory, 'known_hosts'), `${knownHosts.flat().join('\n')}\n`);
-  if (plan.shape === 'ubuntu') prepareAccounts(plan, knownHosts);
+  if (hasLaptop(plan)) prepareAccounts(plan, knownHosts);
 }
 
 function describeHost(plan: LabPlan, index: number): LabHost {

@@ -4,7 +4,7 @@ import {z} from 'zod';
 import {labDirectory} from './places.ts';
 
 /** The shapes that a lab's cluster can have, see shape.ts. */
-export const shapeNames = ['three', 'two', 'foreign', 'bridge', 'ubuntu'] as const;
+export const shapeNames = ['three', 'two', 'foreign', 'bridge', 'ubuntu', 'systemd'] as const;
 
 /** The releases of Debian from which a lab's machines and containers can come, see suite.ts. */
 export const suiteNames = ['bookworm', 'trixie', 'forky'] as const;

@@ -44,12 +44,12 @@ export const foreignPasswords = {
 /**
  * The shape of a lab. `three`: a data node on each machine, and the monitor beside the third one. `two`: the third machine has only the monitor.
  * `foreign`: a cluster created manually, see foreign-cluster.ts. `bridge`: everything on one machine, see bridge-cluster.ts. `ubuntu`: three fresh VMs
- * without an image, and the user's own machine.
+ * without an image, and the user's own machine. `systemd`: the same with the image, and with systemd and ufw on the VMs, see boot-systemd.sh.
  */
 export function shapeOf(plan: LabPlan): Shape {
   if (plan.shape === 'foreign') return foreign;
   if (plan.shape === 'bridge') return bridge;
-  const isUbuntu = plan.shape === 'ubuntu';
+  const isUbuntu = hasLaptop(plan);
   const machines = machinesOf(plan).filter(machine => !isUbuntu || machine !== personsMachine);
   const server = (machine: number, container: string, port: number) => {
     return {machine, container, port, volume: `${plan.name}_${container}`};
@@ -68,7 +68,11 @@ export function shapeOf(plan: LabPlan): Shape {
   };
 }
 
-/** In the shape ubuntu: the machine of the person and of the application, and the VM that is in another subnet. */
+export function hasLaptop({shape}: Pick<LabPlan, 'shape'>): boolean {
+  return shape === 'ubuntu' || shape === 'systemd';
+}
+
+/** The laptop, which is the machine of the person and of the application, and the VM of the shape ubuntu that is in another subnet. */
 export const personsMachine = 4;
 export const distantMachine = 2;
 
@@ -78,7 +82,7 @@ export function hostName(plan: LabPlan, machine: number): string {
 
 /** How users log in to a machine. Only the bare labs and the shape bridge use root, whose cluster has its files in /opt. */
 export function accessTo(plan: LabPlan, machine: number): Access {
-  const user = plan.shape === 'bridge' || (plan.bare && plan.shape !== 'ubuntu') ? 'root' : 'oncall';
+  const user = plan.shape === 'bridge' || (plan.bare && !hasLaptop(plan)) ? 'root' : 'oncall';
   return shapeOf(plan).access?.[machine - 1] ?? {user, port: 22, loginShell: '/bin/bash', docker: ['docker']};
 }
 

@@ -13,6 +13,12 @@ const ownPrograms = [
 /** The newest Docker builds with BuildKit. The VMs of the shape ubuntu also serve a mirror, and have psql. */
 const newestPrograms = [...ownPrograms, 'mount', 'docker-buildx', 'docker-registry', 'python3', 'postgresql-client'];
 
+/** The VMs of the shape systemd, from Debian 13: the services of an Ubuntu server. */
+export const systemdPackages = [
+  ...['systemd', 'systemd-sysv', 'libpam-systemd', 'dbus', 'sudo', 'openssh-server', 'ufw', 'nftables', 'fail2ban'],
+  ...['python3-systemd', 'docker.io', 'docker-cli', 'docker-compose', 'iproute2', 'procps', 'ca-certificates', 'less'],
+];
+
 const suites: Readonly<Record<SuiteName, Suite>> = {
   bookworm: {debian: '12', postgres: 15, machinePackages: undefined},
   trixie: {debian: '13', postgres: 17, machinePackages: ownPrograms},

@@ -43,5 +43,5 @@ export function formatFirewallFix({monitor, nodes, settings}: DesiredCluster, pe
     const numbers = [address, ...resolved].filter(each => isIP(each) !== 0 && !isLoopback(each));
     return numbers.length === 0 ? [address] : numbers;
   });
-  return `open the ports ${ports.join(',')} between the VMs, in both directions. With ufw, type on every VM: ${formatUfwRules(addresses, ports)}`;
+  return `open the ports ${ports.join(',')} between the VMs, in both directions, and for the application. With ufw, type on every VM: ${formatUfwRules(addresses, ports)}`;
 }

@@ -19,13 +19,13 @@ const people = [
 ];
 
 /**
- * The account files of a virtual machine by name: this machine's system accounts without their passwords, and the lab's users. `loginShell` is for
+ * The account files of a virtual machine by name: the system accounts of `root` without their passwords, and the lab's users. `loginShell` is for
  * `ops`.
  */
-export function accountFiles(loginShell: string): Record<'passwd' | 'shadow' | 'group' | 'gshadow', string> {
+export function accountFiles(loginShell: string, root = ''): Record<'passwd' | 'shadow' | 'group' | 'gshadow', string> {
   const names = new Set(people.map(({name}) => name));
   const kept = (file: string) =>
-    readFileSync(file, 'utf8')
+    readFileSync(root + file, 'utf8')
       .split('\n')
       .filter(line => line !== '' && !names.has(line.split(':')[0] ?? ''));
   const passwd = kept('/etc/passwd').filter(line => isSystemAccount(line));

@@ -9,7 +9,7 @@ import {must, plainEnvironment, run} from '../command.ts';
 import {withLock} from '../lock.ts';
 import {cacheDirectory, repositoryDirectory, stateRoot} from '../places.ts';
 import {type SuiteName, suiteNames} from '../plan.ts';
-import {buildArguments, imageOf, imagePackages, machinePackages, packagesOf} from '../suite.ts';
+import {buildArguments, imageOf, imagePackages, machinePackages, packagesOf, systemdPackages} from '../suite.ts';
 import {proxies} from './packages.ts';
 import {killProcesses} from './processes.ts';
 
@@ -108,16 +108,19 @@ export async function savedImage({data, storageDriver}: Image, name: string): Pr
 /** Returns the root file system for machines with another Debian release than this machine; undefined if they share this machine's. */
 export async function prepareRoot(suite: SuiteName, say: (line: string) => void): Promise<string | undefined> {
   const packages = machinePackages(suite);
-  if (packages === undefined) return undefined;
+  return packages === undefined ? undefined : buildRoot(suite, withPackages(packages), say);
+}
+
+/** Returns the root file system for the VMs of the shape systemd. Its /var/cache has Docker's package, for a reinstall. */
+export function prepareSystemdRoot(say: (line: string) => void): Promise<string> {
+  const download = 'APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get download -qq -o APT::Sandbox::User=root docker.io';
+  const hook = `--customize-hook=cd "$1"/var/cache && ${download}`;
+  return buildRoot('trixie', [...withPackages(systemdPackages), hook], say);
+}
+
+function buildRoot(suite: SuiteName, options: readonly string[], say: (line: string) => void): Promise<string> {
   return withLock(lockOf(suite), async () => {
-    const argv = (target: string) => [
-      'mmdebstrap',
-      '--quiet',
-      '--variant=apt',
-      ...withPackages(packages),
-      suite,
-      target,
-    ];
+    const argv = (target: string) => ['mmdebstrap', '--quiet', '--variant=apt', ...options, suite, target];
     const folder = join(cacheDirectory(), `${keyOf(argv(''))}-root`);
     if (existsSync(folder)) return folder;
     say(`making the machines from packages of ${suite}`);

@@ -41,6 +41,10 @@ export function sshdConfiguration({port, from}: {port: number; from: string | un
   ].join('\n');
 }
 
+/** What Ubuntu's cloud image has otherwise. Its sshd is too old for the penalties. The first value of a setting counts. */
+export const cloudSettings =
+  'PasswordAuthentication no\nKbdInteractiveAuthentication no\nPerSourcePenalties no\nLogLevel INFO\n';
+
 async function keyPair(file: string, type: string, comment: string): Promise<void> {
   if (existsSync(file) && existsSync(`${file}.pub`)) return;
   writeFileSync(file, '');

@@ -22,7 +22,7 @@ import {accessTo, distantMachine, hostName, personsMachine, shapeOf} from '../sh
 import {waitUntil} from '../wait.ts';
 import {accountFiles} from './accounts.ts';
 import {createDiskImage, loseUnsyncedData, untilUnmounted} from './disk-images.ts';
-import {hostKeys, sshdConfiguration} from './keys.ts';
+import {cloudSettings, hostKeys, sshdConfiguration} from './keys.ts';
 import {cutCable, type Network, plugIn, portOf, unplug} from './network.ts';
 import {firstChild, killProcesses, labProcesses, leader, marks, readProcess} from './processes.ts';
 
@@ -42,7 +42,7 @@ export async function prepareMachine(plan: LabPlan, index: number, authorizedKey
   const {port, jump, loginShell} = accessTo(plan, index);
   const from = jump === undefined ? undefined : portOf(networkOf(plan), jump).address;
   const files = {
-    ...accountFiles(loginShell),
+    ...accountFiles(loginShell, hasSystemd(plan, index) ? plan.root : ''),
     hostname: `${hostName(plan, index)}\n`,
     hosts: hostsFile(plan, index),
     ...(isBareVm(plan, index) && {
@@ -57,6 +57,10 @@ export async function prepareMachine(plan: LabPlan, index: number, authorizedKey
     'ssh/sshd_config': sshdConfiguration({port, from}) + (isBareVm(plan, index) ? 'RekeyLimit 1M\n' : ''),
     // Debian's sudo reads this folder.
     'sudoers.d/ops': 'ops ALL=(root) NOPASSWD: /usr/bin/docker, /usr/local/bin/docker\n',
+    ...(hasSystemd(plan, index) && {
+      'ssh/sshd_config': cloudSettings + sshdConfiguration({port, from}),
+      'sudoers.d/oncall': 'oncall ALL=(ALL) NOPASSWD: ALL\n',
+    }),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(etc, name), text);
   const knownHosts = await hostKeys(join(etc, 'ssh'), address, port);
@@ -121,7 +125,11 @@ export async function restoreSnapshot(plan: LabPlan, index: number): Promise<voi
 /** The process number, as this machine sees it, of a running machine's first process. */
 export function firstProcess(lab: string, index: number): number | undefined {
   const outer = leader(lab, machineName(index));
-  return outer === undefined ? undefined : firstChild(outer);
+  const child = outer && firstChild(outer);
+  if (child === undefined || readProcess(String(outer), 'comm') === 'unshare\n') return child;
+  // The children of boot-systemd.sh see this machine's files and processes until one has become systemd.
+  const init = firstChild(child);
+  return readProcess(String(init), 'comm') === 'systemd\n' ? init : undefined;
 }
 
 /** The argv that runs a command in a machine as root, or undefined while the machine is off. It needs neither sshd nor the network. */
@@ -148,7 +156,8 @@ function sshdListens(plan: LabPlan, index: number): boolean {
   const pid = firstProcess(plan.name, index);
   if (pid === undefined) return false;
   const port = accessTo(plan, index).port.toString(16).toUpperCase().padStart(4, '0');
-  return new RegExp(`: 0+:${port} 0+:0000 0A `).test(readProcess(String(pid), 'net/tcp'));
+  const listens = new RegExp(`: 0+:${port} 0+:0000 0A `);
+  return ['net/tcp', 'net/tcp6'].some(file => listens.test(readProcess(String(pid), file)));
 }
 
 /** Whether the machine's sshd sends its greeting over the network within a second. */
@@ -215,8 +224,9 @@ function startFirstProcess(plan: LabPlan, index: number, namespace: string): Chi
   const name = machineName(index);
   const log = openSync(consoleLog(plan, index), 'a');
   const namespaces = ['--mount', '--uts', '--pid', '--ipc', '--fork', '--mount-proc', '--kill-child'];
-  const script = fileURLToPath(new URL('boot.sh', import.meta.url));
-  const argv = [`--net=/run/netns/${namespace}`, 'unshare', ...namespaces, 'bash', script];
+  const script = (file: string) => ['bash', fileURLToPath(new URL(file, import.meta.url))];
+  const boot = hasSystemd(plan, index) ? script('boot-systemd.sh') : ['unshare', ...namespaces, ...script('boot.sh')];
+  const argv = [`--net=/run/netns/${namespace}`, ...boot];
   const env = {
     ...plainEnvironment,
     ...marks(plan.name, name),
@@ -228,7 +238,7 @@ function startFirstProcess(plan: LabPlan, index: number, namespace: string): Chi
     VM_MIRROR: isBareVm(plan, index) ? join(dirname(plan.image.data), 'mirror') : '',
     VM_STORAGE_DRIVER: plan.newestDocker && isBareVm(plan, index) ? 'overlayfs' : plan.image.storageDriver,
     VM_CGROUP: `/${controlGroup(plan.name, index)}`,
-    VM_ROOT: plan.root ?? '',
+    VM_ROOT: plan.shape === 'systemd' && index === personsMachine ? '' : (plan.root ?? ''),
   };
   // Not `ip netns exec`: that mounts another /sys, without the control groups that dockerd needs.
   const child = spawn('nsenter', argv, {env, cwd: '/', detached: true, stdio: ['ignore', log, log]});
@@ -245,7 +255,8 @@ async function prepareDisk(plan: LabPlan, index: number, authorizedKey: string):
   writeFileSync(join(disk, 'root/.ssh/authorized_keys'), `${authorizedKey}\n`, {mode: 0o600});
   const docker = join(disk, 'docker');
   if (existsSync(docker)) return;
-  if (plan.compose !== undefined) cpSync(plan.compose, join(disk, 'home/oncall/.docker/cli-plugins/docker-compose'));
+  if (plan.compose !== undefined && !hasSystemd(plan, index))
+    cpSync(plan.compose, join(disk, 'home/oncall/.docker/cli-plugins/docker-compose'));
   if (isBareVm(plan, index)) {
     // The smallest disk that the manual allows.
     await createDiskImage(join(disk, 'system.img'), '20G');
@@ -272,11 +283,15 @@ function isBareVm(plan: LabPlan, index: number): boolean {
   return plan.shape === 'ubuntu' && index !== personsMachine;
 }
 
+function hasSystemd(plan: LabPlan, index: number): boolean {
+  return plan.shape === 'systemd' && index !== personsMachine;
+}
+
 function hostsFile(plan: LabPlan, own: number): string {
   const {domain} = shapeOf(plan);
   const others = machinesOf(plan).map(index => {
     const name = hostName(plan, index);
-    if (index === own && isBareVm(plan, own)) return `127.0.1.1 ${name}`;
+    if (index === own && (isBareVm(plan, own) || hasSystemd(plan, own))) return `127.0.1.1 ${name}`;
     return `${portOf(networkOf(plan), index).address} ${domain === undefined ? name : `${name}.${domain} ${name}`}`;
   });
   return ['127.0.0.1 localhost', '::1 localhost ip6-localhost ip6-loopback', ...others, ''].join('\n');

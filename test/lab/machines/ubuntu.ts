@@ -6,7 +6,7 @@ import {hostName, personsMachine} from '../shape.ts';
 import {diskDirectory} from './machine.ts';
 
 /**
- * Sets up the account `oncall` for the shape ubuntu. On its own machine it has a key, no ssh_config, and the VMs' host keys
+ * Sets up the account `oncall` for a shape with a laptop. On its own machine it has a key, no ssh_config, and the VMs' host keys
  * under their names, as after `ssh NAME`. `knownHosts` has the lines of each machine.
  */
 export function prepareAccounts(plan: LabPlan, knownHosts: readonly (readonly string[])[]): void {

@@ -1,0 +1,45 @@
+import {expect} from 'vitest';
+import {expectNoOutage, untilAlert} from '../cast/accounts.ts';
+import {overSsh, typeUfwCommands} from '../cast/administration.ts';
+import {chapter} from '../cast/chapter.ts';
+import {confirmAction, pressOn} from '../cast/keys.ts';
+import {attempt, lab, pgaf, status} from '../cast/person.ts';
+import {power, untilFenced, untilSettled} from '../cast/servers.ts';
+
+chapter('B in Safety takes a backup', async ({primary}) => {
+  const since = Date.now();
+  const robot = await pressOn(primary, 'b');
+  await robot.waitFor('all VMs are lost');
+  robot.press('B');
+  await confirmAction();
+  await pressOn(primary, 'b');
+  await robot.waitFor(/✔ all VMs are lost/);
+  await expectNoOutage(since);
+});
+
+chapter(
+  "recover refuses while ufw closes the monitor's port, and works after its commands",
+  async ({besideMonitor: lost}) => {
+    const since = Date.now();
+    const survivors = lab.nodes.filter(node => node !== lost);
+    const {port} = lab.monitor;
+    // Somebody has closed the port where nothing listens on it.
+    for (const vm of survivors) {
+      await overSsh(vm, `sudo sed -i "s/,${port},/,/" /etc/ufw/user.rules && sudo ufw reload`);
+      expect(await overSsh(vm, 'sudo ufw status')).not.toContain(`${port}`);
+    }
+    await power('off', lost);
+    await untilAlert(since, /pgaf recover/);
+    const {exitCode, stdout, stderr} = await attempt('recover --yes');
+    expect(exitCode, stdout + stderr).toBe(4);
+    await typeUfwCommands(stdout + stderr, survivors);
+    await expectNoOutage(since);
+
+    console.log(`  ${/done after.{0,150}/.exec((await pgaf('recover --yes')).replaceAll(/\s+/g, ' '))?.[0]}`);
+    await power('on', lost);
+    await untilFenced(lost);
+    await pgaf(`replace-node ${lost.name} --yes`);
+    expect((await untilSettled()).besideMonitor).not.toBe(lost);
+    expect((await status()).verdict).toMatchObject({toleratesFailures: 1});
+  },
+);
