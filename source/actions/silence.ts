@@ -1,4 +1,5 @@
 import {clusterClock} from '../cluster/cluster-clock.ts';
+import {workingWatchers} from '../cluster/readings/containers/watcher-reading.ts';
 import {
   type AlertSilence,
   formatOldWatchers,
@@ -6,8 +7,7 @@ import {
   longestSilenceMs,
   silenceInForce,
   watchersWithoutSilence,
-} from '../cluster/readings/silence.ts';
-import {workingWatchers} from '../cluster/readings/watcher-reading.ts';
+} from '../cluster/readings/notes/silence.ts';
 import {current, latest} from '../cluster/sample.ts';
 import {silenceStatements} from '../postgres/note-statements.ts';
 import {preciseDuration} from '../text/duration.ts';

@@ -1,4 +1,4 @@
-import type {ClusterNote} from '../cluster/readings/cluster-note.ts';
+import type {ClusterNote} from '../cluster/readings/notes/cluster-note.ts';
 import {current} from '../cluster/sample.ts';
 import {noteStatements} from '../postgres/note-statements.ts';
 import type {Situation, Step} from './action.ts';

@@ -1,4 +1,4 @@
-import {oldBackupSeconds} from '../cluster/readings/backup-readings.ts';
+import {oldBackupSeconds} from '../cluster/readings/backups/backup-readings.ts';
 import {databaseBytesOf} from './description.ts';
 import {isChecked} from './list-backups.ts';
 import type {StoredBackup} from './stored-backup.ts';

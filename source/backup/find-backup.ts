@@ -1,5 +1,5 @@
 import {join, resolve} from 'node:path';
-import {oldBackupSeconds} from '../cluster/readings/backup-readings.ts';
+import {oldBackupSeconds} from '../cluster/readings/backups/backup-readings.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {duration} from '../text/duration.ts';
 import {

@@ -1,7 +1,7 @@
 import {readdir} from 'node:fs/promises';
 import {join} from 'node:path';
 import {parseLsn} from '../cluster/lsn.ts';
-import type {BackupEntry, KnownBackup} from '../cluster/readings/backup-readings.ts';
+import type {BackupEntry, KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import {errorText, isMissing} from '../outcome/outcome.ts';
 import {partialSuffix} from './backups-folder.ts';
 import type {ScheduledBackup, StoredBackup} from './stored-backup.ts';

@@ -1,4 +1,4 @@
-import type {DamagedNode} from '../cluster/readings/backup-readings.ts';
+import type {DamagedNode} from '../cluster/readings/backups/backup-readings.ts';
 import {latest} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ServingNode} from '../exec/node-session.ts';

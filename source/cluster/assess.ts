@@ -16,7 +16,7 @@ import {afterBasics, withoutDivergedNode, withoutGoneMachine} from './fixes/rest
 import {typableFix} from './fixes/typable-names.ts';
 import {withTypedDocker} from './fixes/typed-docker.ts';
 import {loadOf} from './load/node-load.ts';
-import {withSilentHosts} from './readings/silent-part.ts';
+import {withSilentHosts} from './readings/timing/silent-part.ts';
 import {problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
 import {harmFirst, weighed} from './verdict/application-verdict.ts';

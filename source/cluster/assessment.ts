@@ -6,10 +6,10 @@ import type {FinishedFix} from './fixes/finished-fix.ts';
 import type {Fix} from './fixes/fix.ts';
 import type {NodeLoad} from './load/node-load.ts';
 import type {Lsn} from './lsn.ts';
-import type {ObservedProgress} from './readings/keeper-inspection.ts';
-import type {ScarceResource} from './readings/resource-consumers.ts';
-import type {RouterAssessment} from './readings/router-reading.ts';
-import type {WorkRates} from './readings/server-readings.ts';
+import type {ObservedProgress} from './readings/containers/keeper-inspection.ts';
+import type {RouterAssessment} from './readings/containers/router-reading.ts';
+import type {ScarceResource} from './readings/machine/resource-consumers.ts';
+import type {WorkRates} from './readings/postgres/server-readings.ts';
 import type {ReplicationState} from './replication-state.ts';
 
 /** The result of `assess`: the verdict, the nodes and the findings of one snapshot. */

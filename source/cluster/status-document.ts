@@ -2,7 +2,7 @@ import {machineOf} from './analysis/hosts/machines.ts';
 import type {AssessedSnapshot} from './assess.ts';
 import type {Assessment} from './assessment.ts';
 import {formatLsn} from './lsn.ts';
-import {silenceInForce, watchersWithoutSilence} from './readings/silence.ts';
+import {silenceInForce, watchersWithoutSilence} from './readings/notes/silence.ts';
 import {current, latest, problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
 

@@ -1,6 +1,6 @@
 import {newestAnywhere} from '../backup/tasks/every-backup.ts';
 import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
-import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
+import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import {latest} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {applicationRouter} from '../connect/application-router.ts';

@@ -1,4 +1,4 @@
-import type {ClusterNote} from '../cluster/readings/cluster-note.ts';
+import type {ClusterNote} from '../cluster/readings/notes/cluster-note.ts';
 import type {ClusterConfiguration} from './configuration.ts';
 
 /**

@@ -1,7 +1,7 @@
 import {realpath} from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import {watcherName} from '../cluster/readings/watcher-reading.ts';
+import {watcherName} from '../cluster/readings/containers/watcher-reading.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import {bootstrapSettings} from './bootstrap-settings.ts';
 import {

@@ -20,7 +20,7 @@ export function portsOf({port, readPort, pool}: RouterPorts): readonly number[] 
   return pool === undefined ? [port, readPort] : [port, readPort, pool.port];
 }
 
-export {routerContainer} from '../cluster/readings/router-reading.ts';
+export {routerContainer} from '../cluster/readings/containers/router-reading.ts';
 
 /** The schema of `bootstrap.router`. */
 export function routerSchema() {

@@ -1,5 +1,5 @@
 import {urlVariables} from '../bootstrap/files/application.ts';
-import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
+import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {type ConnectionDetails, routerUrl, urlsOf} from './connection-details.ts';
 import {loginTestCommand} from './connection-text.ts';

@@ -1,5 +1,5 @@
 import {urlVariables} from '../bootstrap/files/application.ts';
-import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
+import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {typedExec} from '../docker/container-command.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';

@@ -1,4 +1,4 @@
-import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
+import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import {duration} from '../text/duration.ts';
 
 export function lastBackupText(now: number, newest?: KnownBackup, hasArchive = false): string {

@@ -1,4 +1,4 @@
-import {unfinishedWork} from '../cluster/readings/work-note.ts';
+import {unfinishedWork} from '../cluster/readings/notes/work-note.ts';
 import {nodeFilterKeys} from './filters/node-filter-keys.ts';
 import {chosenIndex} from './incident/chosen-finding.ts';
 import {selectedFix} from './incident/selected-fix.ts';

@@ -3,7 +3,7 @@ import type {ActionRun} from '../actions/run/action-run.ts';
 import type {AuditReplicator} from '../audit/cluster-audit.ts';
 import type {Operator} from '../audit/operator.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
-import type {KnownBackup} from '../cluster/readings/backup-readings.ts';
+import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import type {AlertingSetup, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {ExecRecorder} from '../exec/exec-record.ts';

@@ -8,7 +8,7 @@ import {readHostFile} from '../bootstrap/survey/host/read-host-file.ts';
 import {nodeOf} from '../bootstrap/survey/membership.ts';
 import {readBack} from '../bootstrap/survey/read-back.ts';
 import {besideMonitorPriority, usualPriority} from '../cluster/analysis/failover/candidate-priority.ts';
-import {watcherName} from '../cluster/readings/watcher-reading.ts';
+import {watcherName} from '../cluster/readings/containers/watcher-reading.ts';
 import {systemFolder} from '../config/bootstrap-settings.ts';
 import {type ClusterConfiguration, defaultBootstrap, type HostConfiguration} from '../config/configuration.ts';
 import type {BootstrapDraft, HostDraft} from '../config/configuration-text.ts';

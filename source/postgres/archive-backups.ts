@@ -1,4 +1,4 @@
-import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
+import type {ArchiveBackups} from '../cluster/readings/backups/backup-readings.ts';
 import {numberOfFile, timelineOfFile} from '../cluster/wal-files.ts';
 import {runInContainer} from '../docker/container-command.ts';
 import {containerOwner} from '../docker/containers/owner.ts';

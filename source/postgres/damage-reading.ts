@@ -1,4 +1,4 @@
-import type {DamageReading} from '../cluster/readings/server-readings.ts';
+import type {DamageReading} from '../cluster/readings/postgres/server-readings.ts';
 import {dataScript} from '../docker/data/data-directory.ts';
 import {programText} from '../programs/program-text.ts';
 import {number, record, text} from '../text/json.ts';

@@ -1,4 +1,4 @@
-import type {InfrequentReading} from '../cluster/readings/server-readings.ts';
+import type {InfrequentReading} from '../cluster/readings/postgres/server-readings.ts';
 import {parseJsonObject, text} from '../text/json.ts';
 import {clientsQueries} from './clients/clients-queries.ts';
 import {parseClients} from './clients/parse-clients.ts';

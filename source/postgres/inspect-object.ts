@@ -5,7 +5,7 @@ import type {
   ObjectInspection,
   PrivilegeInspection,
   TableInspection,
-} from '../cluster/readings/object-inspection.ts';
+} from '../cluster/readings/postgres/object-inspection.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import {dockerExec} from '../docker/container-command.ts';
 import {programText} from '../programs/program-text.ts';

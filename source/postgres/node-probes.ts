@@ -1,4 +1,4 @@
-import type {NodeProbes, PeerFailure, ProbePlan} from '../cluster/readings/node-probes.ts';
+import type {NodeProbes, PeerFailure, ProbePlan} from '../cluster/readings/machine/node-probes.ts';
 import {dataScript} from '../docker/data/data-directory.ts';
 import {programText} from '../programs/program-text.ts';
 

@@ -1,5 +1,5 @@
-import {type ClusterNote, nextNoteText, noteParameter} from '../cluster/readings/cluster-note.ts';
-import {type AlertSilence, silenceParameter, silenceText} from '../cluster/readings/silence.ts';
+import {type ClusterNote, nextNoteText, noteParameter} from '../cluster/readings/notes/cluster-note.ts';
+import {type AlertSilence, silenceParameter, silenceText} from '../cluster/readings/notes/silence.ts';
 import {literal} from '../text/quoting.ts';
 
 /** Stores the next note on one node. */

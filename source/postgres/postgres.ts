@@ -1,11 +1,11 @@
 import type {NewSession} from '../cluster/application/attempts.ts';
-import {withCommitStall} from '../cluster/readings/commit-stall.ts';
-import type {MachineReading} from '../cluster/readings/machine-reading.ts';
-import {withPollInterval} from '../cluster/readings/poll-interval.ts';
-import {withReplayRate} from '../cluster/readings/replay-rate.ts';
-import type {InfrequentReading} from '../cluster/readings/server-readings.ts';
-import {withSlotTrends} from '../cluster/readings/slot-trend.ts';
-import {withWork} from '../cluster/readings/work-rates.ts';
+import {withSlotTrends} from '../cluster/readings/disk/slot-trend.ts';
+import type {MachineReading} from '../cluster/readings/machine/machine-reading.ts';
+import {withCommitStall} from '../cluster/readings/postgres/commit-stall.ts';
+import {withReplayRate} from '../cluster/readings/postgres/replay-rate.ts';
+import type {InfrequentReading} from '../cluster/readings/postgres/server-readings.ts';
+import {withWork} from '../cluster/readings/postgres/work-rates.ts';
+import {withPollInterval} from '../cluster/readings/timing/poll-interval.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {NodeIdentity} from '../cluster/snapshot.ts';

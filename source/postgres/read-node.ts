@@ -1,4 +1,4 @@
-import type {InfrequentReading} from '../cluster/readings/server-readings.ts';
+import type {InfrequentReading} from '../cluster/readings/postgres/server-readings.ts';
 import {failed, type Sample} from '../cluster/sample.ts';
 import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {SetupReading} from '../cluster/setup/setup-reading.ts';

@@ -1,4 +1,4 @@
-import type {TableSize, TableSizes} from '../cluster/readings/table-sizes.ts';
+import type {TableSize, TableSizes} from '../cluster/readings/disk/table-sizes.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import {dockerExec} from '../docker/container-command.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';

@@ -1,5 +1,5 @@
-import {noteParameter} from '../cluster/readings/cluster-note.ts';
-import {silenceParameter} from '../cluster/readings/silence.ts';
+import {noteParameter} from '../cluster/readings/notes/cluster-note.ts';
+import {silenceParameter} from '../cluster/readings/notes/silence.ts';
 import {waitsForLock, writesRows} from './clients/clients-queries.ts';
 import {busyQuery} from './load/busy-query.ts';
 

@@ -1,7 +1,7 @@
 import {parseLsn} from '../cluster/lsn.ts';
-import {parseClusterNote} from '../cluster/readings/cluster-note.ts';
-import type {ServerActivity} from '../cluster/readings/server-readings.ts';
-import {parseSilence} from '../cluster/readings/silence.ts';
+import {parseClusterNote} from '../cluster/readings/notes/cluster-note.ts';
+import {parseSilence} from '../cluster/readings/notes/silence.ts';
+import type {ServerActivity} from '../cluster/readings/postgres/server-readings.ts';
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import type {PostgresReading, ReplicationRow, ReplicationSlot} from '../cluster/servers/postgres-reading.ts';
 import {type JsonObject, number, parseJsonObject, record, text} from '../text/json.ts';

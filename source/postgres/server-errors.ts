@@ -1,11 +1,11 @@
-import {copyFailureIn} from '../cluster/readings/copy-failure.ts';
+import {copyFailureIn} from '../cluster/readings/containers/copy-failure.ts';
 import {
   type KeeperInspection,
   keeperInspectionMark,
   parseKeeperInspection,
   withEarlierInspection,
-} from '../cluster/readings/keeper-inspection.ts';
-import {logErrorsIn} from '../cluster/readings/log-errors.ts';
+} from '../cluster/readings/containers/keeper-inspection.ts';
+import {logErrorsIn} from '../cluster/readings/containers/log-errors.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {PostgresReading} from '../cluster/servers/postgres-reading.ts';
 import type {HostSnapshot} from '../cluster/snapshot.ts';

@@ -5,7 +5,7 @@ import {isCreatedByBootstrap} from '../bootstrap/files/compose-project.ts';
 import {imageFor} from '../bootstrap/files/extensions.ts';
 import {recordsOn, type UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
 import {problemOn} from '../bootstrap/survey/host/facts.ts';
-import {isUpgradeRunning, newestNote, upgradeNoteName} from '../cluster/readings/upgrade-note.ts';
+import {isUpgradeRunning, newestNote, upgradeNoteName} from '../cluster/readings/notes/upgrade-note.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {quoteWord} from '../text/quoting.ts';
 import {catchingUp, deletion, repeatedPostUpgrade} from './after-upgrade.ts';

@@ -5,7 +5,7 @@ import {hostsOf} from '../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
 import {currentTimeouts} from '../bootstrap/survey/current-timeouts.ts';
 import {ownPriority} from '../cluster/analysis/failover/candidate-priority.ts';
-import {roundOf} from '../cluster/readings/upgrade-note.ts';
+import {roundOf} from '../cluster/readings/notes/upgrade-note.ts';
 import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import {choiceOf} from '../config/schema/failover-schema.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';

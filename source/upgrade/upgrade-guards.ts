@@ -13,7 +13,7 @@ import {keptWalBytes, walToCome} from '../bootstrap/checks/wal-sizes.ts';
 import {builtImageNamed} from '../bootstrap/files/built-image.ts';
 import type {DesiredCluster, DesiredNode} from '../bootstrap/files/desired-cluster.ts';
 import {type BootstrapStep, titleOf} from '../bootstrap/plan/step.ts';
-import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
+import type {ArchiveBackups} from '../cluster/readings/backups/backup-readings.ts';
 import {readArchiveBackups} from '../postgres/archive-backups.ts';
 import {duration} from '../text/duration.ts';
 import {typedWord} from '../text/quoting.ts';

@@ -1,8 +1,8 @@
 import {isDeepStrictEqual} from 'node:util';
 import {isFirstTimeout} from '../cluster/analysis/monitor/reachability.ts';
 import {peerRetransmissions} from '../cluster/load/packet-loss.ts';
-import {clusterNoteOf} from '../cluster/readings/cluster-note.ts';
-import {poolQueueOf} from '../cluster/readings/router-reading.ts';
+import {poolQueueOf} from '../cluster/readings/containers/router-reading.ts';
+import {clusterNoteOf} from '../cluster/readings/notes/cluster-note.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';

@@ -1,6 +1,6 @@
 import type {ChartHistory} from '../cluster/charts/history.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
-import type {LocalBackups} from '../cluster/readings/backup-readings.ts';
+import type {LocalBackups} from '../cluster/readings/backups/backup-readings.ts';
 import type {AlertingSetup, Snapshot} from '../cluster/snapshot.ts';
 import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {LockAttempt} from '../monitor/hold-lock.ts';

@@ -1,5 +1,5 @@
 import {hostDelays, monitorDelays} from '../cluster/analysis/hosts/slow-answers.ts';
-import {type LateAnswer, withDelay} from '../cluster/readings/delays.ts';
+import {type LateAnswer, withDelay} from '../cluster/readings/timing/delays.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import {type PollRound, roundSeconds} from '../scheduling/poll-schedule.ts';
 

@@ -1,6 +1,6 @@
 import {containerOfRouter} from '../cluster/analysis/routers.ts';
-import {isTimeout} from '../cluster/readings/delays.ts';
-import {mayHaveNotes} from '../cluster/readings/start-script-revision.ts';
+import {mayHaveNotes} from '../cluster/readings/containers/start-script-revision.ts';
+import {isTimeout} from '../cluster/readings/timing/delays.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import {withinMs} from '../scheduling/timer.ts';

@@ -1,5 +1,5 @@
-import {archivingPrimary} from '../cluster/readings/archiving-primary.ts';
-import type {ArchiveBackups} from '../cluster/readings/backup-readings.ts';
+import {archivingPrimary} from '../cluster/readings/backups/archiving-primary.ts';
+import type {ArchiveBackups} from '../cluster/readings/backups/backup-readings.ts';
 import {current, failed, problemOf, type Sample} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {HostConfiguration} from '../config/configuration.ts';

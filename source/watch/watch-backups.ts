@@ -1,7 +1,7 @@
 import {isDeepStrictEqual} from 'node:util';
-import {isRestorable, mergeLists, summarizeBackups, thisMachine} from '../cluster/readings/backup-list.ts';
-import {awaitsWatcher} from '../cluster/readings/silent-part.ts';
-import {backupsOfWatchers, type WatcherBackups} from '../cluster/readings/watcher-reading.ts';
+import {isRestorable, mergeLists, summarizeBackups, thisMachine} from '../cluster/readings/backups/backup-list.ts';
+import {backupsOfWatchers, type WatcherBackups} from '../cluster/readings/containers/watcher-reading.ts';
+import {awaitsWatcher} from '../cluster/readings/timing/silent-part.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {isNothingCreated} from '../cluster/verdict/nothing-created.ts';
 import {poll} from '../scheduling/poller.ts';

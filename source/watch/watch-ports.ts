@@ -1,6 +1,6 @@
 import {watchedPorts} from '../cluster/analysis/hosts/watched-ports.ts';
 import {probePlans} from '../cluster/analysis/nodes/probe-plans.ts';
-import type {ClosedPort} from '../cluster/readings/closed-port.ts';
+import type {ClosedPort} from '../cluster/readings/machine/closed-port.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {HostConfiguration} from '../config/configuration.ts';
 import {closedPorts, type PortTester} from '../docker/machine/closed-ports.ts';

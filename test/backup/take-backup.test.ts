@@ -13,7 +13,7 @@ import type {WalRetentionSession} from '../../source/backup/retain-wal.ts';
 import {type BackupRequest, takeBackup} from '../../source/backup/take-backup.ts';
 import {fromUndamagedNode, knownDamage} from '../../source/backup/undamaged-source.ts';
 import {lacksZstd} from '../../source/backup/unpack-function.ts';
-import type {DamagedNode} from '../../source/cluster/readings/backup-readings.ts';
+import type {DamagedNode} from '../../source/cluster/readings/backups/backup-readings.ts';
 import type {ServingNode} from '../../source/exec/node-session.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';

@@ -7,8 +7,8 @@ import type {
   WraparoundCounter,
 } from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import type {SequenceUsage} from '../../source/cluster/readings/sequence.ts';
-import type {ServerActivity} from '../../source/cluster/readings/server-readings.ts';
+import type {SequenceUsage} from '../../source/cluster/readings/postgres/sequence.ts';
+import type {ServerActivity} from '../../source/cluster/readings/postgres/server-readings.ts';
 import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {accessRules, setupReading} from '../snapshots/setup.ts';

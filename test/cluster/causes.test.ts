@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {startFailureIn} from '../../source/cluster/causes/start-failure.ts';
-import {logErrorsIn} from '../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../source/cluster/readings/containers/log-errors.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {
   cluster,

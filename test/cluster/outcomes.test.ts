@@ -3,7 +3,7 @@ import {situationOf} from '../../source/actions/context.ts';
 import {switchover} from '../../source/actions/primary/switchover.ts';
 import type {ClientsReading} from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import type {PrimaryWorkload} from '../../source/cluster/readings/server-readings.ts';
+import type {PrimaryWorkload} from '../../source/cluster/readings/postgres/server-readings.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {withRouters} from '../snapshots/routers.ts';
 import {type SetupChanges, setupReading} from '../snapshots/setup.ts';

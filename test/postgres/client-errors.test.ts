@@ -4,7 +4,7 @@ import type pg from 'pg';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {isOfServer, type LoggedError, serverFaultOf} from '../../source/cluster/application/logged-error.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import {logErrorsIn} from '../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../source/cluster/readings/containers/log-errors.ts';
 import {withoutClientText} from '../../source/cluster/secrets/client-text.ts';
 import {statusDocument} from '../../source/cluster/status-document.ts';
 import {messagesQuery} from '../../source/postgres/clients/log-queries.ts';

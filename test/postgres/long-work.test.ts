@@ -7,7 +7,7 @@ import {
   type KeeperInspection,
   keeperInspectionMark,
   parseKeeperInspection,
-} from '../../source/cluster/readings/keeper-inspection.ts';
+} from '../../source/cluster/readings/containers/keeper-inspection.ts';
 import {findStallFunction, measureWorkFunction} from '../../source/docker/pg-autoctl/keeper-stall.ts';
 import {serverErrorsScript} from '../../source/postgres/server-errors.ts';
 import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';

@@ -1,6 +1,6 @@
 import {expect, onTestFinished, test} from 'vitest';
 import {startScript} from '../../source/bootstrap/files/start-script.ts';
-import {startScriptPath} from '../../source/cluster/readings/start-script-revision.ts';
+import {startScriptPath} from '../../source/cluster/readings/containers/start-script-revision.ts';
 import {startMirror} from '../lab/machines/own-mirror.ts';
 import {upgradeLab} from '../upgrade/upgrade-lab.ts';
 

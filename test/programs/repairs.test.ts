@@ -3,8 +3,8 @@ import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
 import {startScript} from '../../source/bootstrap/files/start-script.ts';
-import {emptyNote, nextNoteText} from '../../source/cluster/readings/cluster-note.ts';
-import {startScriptPath, startScriptRevision} from '../../source/cluster/readings/start-script-revision.ts';
+import {startScriptPath, startScriptRevision} from '../../source/cluster/readings/containers/start-script-revision.ts';
+import {emptyNote, nextNoteText} from '../../source/cluster/readings/notes/cluster-note.ts';
 import {
   parseRepairs,
   parseStartScriptRevision,

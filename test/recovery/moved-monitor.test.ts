@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parse} from 'yaml';
-import {emptyNote, nextNoteText, parseClusterNote} from '../../source/cluster/readings/cluster-note.ts';
+import {emptyNote, nextNoteText, parseClusterNote} from '../../source/cluster/readings/notes/cluster-note.ts';
 import {withMonitorMoved} from '../../source/config/moved-monitor.ts';
 
 const monitor = '        monitor: {container: pg_monitor, port: 6000} # not 5432\n';

@@ -6,7 +6,7 @@ import type {PasswordChangeContext} from '../../source/bootstrap/changes/request
 import {absenceChecks} from '../../source/bootstrap/checks/absence-checks.ts';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {proposeMonitorRenewal} from '../../source/bootstrap/recovery/renew-monitor.ts';
-import {startScriptPath} from '../../source/cluster/readings/start-script-revision.ts';
+import {startScriptPath} from '../../source/cluster/readings/containers/start-script-revision.ts';
 import type {MonitorNode} from '../../source/cluster/servers/monitor-reading.ts';
 import type {PostgresReading} from '../../source/cluster/servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';

@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import pg from 'pg';
 import {lookUpStatements} from '../../source/bootstrap/files/router/pool-files.ts';
 import {type Router, routerFiles, routerService} from '../../source/bootstrap/files/router/router-service.ts';
-import {routerRole} from '../../source/cluster/readings/router-reading.ts';
+import {routerRole} from '../../source/cluster/readings/containers/router-reading.ts';
 import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 import {freePort} from '../free-port.ts';
 import {must} from '../lab/command.ts';

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import type {AlertSilence} from '../../source/cluster/readings/silence.ts';
+import type {AlertSilence} from '../../source/cluster/readings/notes/silence.ts';
 import {failed, latest} from '../../source/cluster/sample.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {openAlerts, openPagerDuty, openWebhook, routingKey} from './receivers.ts';

@@ -1,4 +1,4 @@
-import type {WorkNote} from '../../source/cluster/readings/work-note.ts';
+import type {WorkNote} from '../../source/cluster/readings/notes/work-note.ts';
 
 /** The note of a bootstrap whose pgaf was killed. */
 export function leftWork(more: Partial<WorkNote> = {}): WorkNote {

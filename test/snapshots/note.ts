@@ -1,4 +1,4 @@
-import {type ClusterNote, emptyNote} from '../../source/cluster/readings/cluster-note.ts';
+import {type ClusterNote, emptyNote} from '../../source/cluster/readings/notes/cluster-note.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 
 /** Gives a note to every node that answers. */

@@ -1,4 +1,4 @@
-import type {RouterReading, RouterTraffic} from '../../source/cluster/readings/router-reading.ts';
+import type {RouterReading, RouterTraffic} from '../../source/cluster/readings/containers/router-reading.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {Container, Snapshot} from '../../source/cluster/snapshot.ts';
 

@@ -1,4 +1,4 @@
-import type {WatcherReading} from '../../source/cluster/readings/watcher-reading.ts';
+import type {WatcherReading} from '../../source/cluster/readings/containers/watcher-reading.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {Container, Snapshot} from '../../source/cluster/snapshot.ts';
 

@@ -5,7 +5,7 @@ import {actionKinds} from '../../source/actions/registry.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {finishFix} from '../../source/cluster/fixes/finished-fix.ts';
 import {advice, fixCommand, pgafCommand} from '../../source/cluster/fixes/fix.ts';
-import {logErrorsIn} from '../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../source/cluster/readings/containers/log-errors.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {chooseRepair} from '../../source/commands/act/repair.ts';

@@ -5,7 +5,7 @@ import {dirname, join} from 'node:path';
 import pg from 'pg';
 import {expect, onTestFinished, vi} from 'vitest';
 import {namedObject} from '../../source/cluster/causes/named-object.ts';
-import type {NamedObject} from '../../source/cluster/readings/object-inspection.ts';
+import type {NamedObject} from '../../source/cluster/readings/postgres/object-inspection.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {messagesQuery} from '../../source/postgres/clients/log-queries.ts';
 import {parseLog} from '../../source/postgres/clients/parse-log.ts';

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import type {TestRestore} from '../../source/backup/test-restore.ts';
-import type {ArchiveBackups} from '../../source/cluster/readings/backup-readings.ts';
+import type {ArchiveBackups} from '../../source/cluster/readings/backups/backup-readings.ts';
 import {archiveDoubt} from '../../source/upgrade/upgrade-guards.ts';
 
 const newestAt = Date.parse('2026-12-20T02:30:00Z');

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {startScript} from '../../source/bootstrap/files/start-script.ts';
-import {startScriptPath} from '../../source/cluster/readings/start-script-revision.ts';
+import {startScriptPath} from '../../source/cluster/readings/containers/start-script-revision.ts';
 import {enableChecksumsScript} from '../../source/postgres/enable-checksums.ts';
 import {startTimes} from '../bootstrap/quick/quick-lab.ts';
 import {primaryOf} from '../lab/clients/witness.ts';

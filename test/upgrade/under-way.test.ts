@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {type UpgradeNote, upgradePhases} from '../../source/cluster/readings/upgrade-note.ts';
+import {type UpgradeNote, upgradePhases} from '../../source/cluster/readings/notes/upgrade-note.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {newestOf, parseNodeData} from '../../source/upgrade/newest-data.ts';
 import {formatPause} from '../../source/upgrade/rehearsal/pause.ts';

@@ -1,5 +1,5 @@
 import {expect, test, vi} from 'vitest';
-import type {ArchiveBackups} from '../../source/cluster/readings/backup-readings.ts';
+import type {ArchiveBackups} from '../../source/cluster/readings/backups/backup-readings.ts';
 import type {Sample} from '../../source/cluster/sample.ts';
 import {watchArchive} from '../../source/watch/watch-archive.ts';
 import {mockHost} from '../backup/mock-host.ts';

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
-import {summarizeBackups} from '../../source/cluster/readings/backup-list.ts';
-import type {BackupEntry, LocalBackups} from '../../source/cluster/readings/backup-readings.ts';
+import {summarizeBackups} from '../../source/cluster/readings/backups/backup-list.ts';
+import type {BackupEntry, LocalBackups} from '../../source/cluster/readings/backups/backup-readings.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {watchBackups} from '../../source/watch/watch-backups.ts';
 import {cluster, container, host, sample} from '../cluster/example-cluster.ts';

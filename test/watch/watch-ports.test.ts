@@ -2,7 +2,7 @@ import {execFileSync} from 'node:child_process';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {formatUfwRules} from '../../source/cluster/fixes/firewall-fix.ts';
-import {startScriptPath} from '../../source/cluster/readings/start-script-revision.ts';
+import {startScriptPath} from '../../source/cluster/readings/containers/start-script-revision.ts';
 import {current} from '../../source/cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {good} from '../../source/outcome/outcome.ts';

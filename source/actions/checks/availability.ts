@@ -1,6 +1,6 @@
 import {primaryUnknownToMonitor} from '../../cluster/analysis/monitor/outdated-monitor.ts';
 import {runningUpgrade} from '../../cluster/analysis/upgrade.ts';
-import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import type {Availability, Request, Situation} from '../action.ts';
 import {isReachable, locateServer, monitorHost, monitorOf, nodeNamed, whyNotInspected} from './cluster-facts.ts';
 

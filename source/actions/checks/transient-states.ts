@@ -1,4 +1,4 @@
-import {isTimeout, longestDelaySeconds} from '../../cluster/readings/delays.ts';
+import {isTimeout, longestDelaySeconds} from '../../cluster/readings/timing/delays.ts';
 import {current, problemOf, type Sample} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {Situation} from '../action.ts';

@@ -1,5 +1,5 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {clusterNoteOf, type PlannedOutage} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf, type PlannedOutage} from '../../cluster/readings/notes/cluster-note.ts';
 import type {Situation, Step} from '../action.ts';
 import {monitorOf, nodeNamed} from '../checks/cluster-facts.ts';
 import {storeNoteSteps} from '../store-note.ts';

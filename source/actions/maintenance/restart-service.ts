@@ -3,7 +3,7 @@ import {
   type KeeperService,
   mostServiceRestarts,
   restartsOnSignal,
-} from '../../cluster/readings/keeper-process.ts';
+} from '../../cluster/readings/containers/keeper-process.ts';
 import {notedRestartScript} from '../../docker/pg-autoctl/keeper-process.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Check, CommandStep, Progress, Situation} from '../action.ts';

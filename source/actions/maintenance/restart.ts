@@ -1,4 +1,4 @@
-import {holdsStaleTimeline, restartsOnSignal} from '../../cluster/readings/keeper-process.ts';
+import {holdsStaleTimeline, restartsOnSignal} from '../../cluster/readings/containers/keeper-process.ts';
 import {formatRestartTime} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Check, CommandStep, Plan, Situation} from '../action.ts';

@@ -1,6 +1,6 @@
 import {ownPriority} from '../../cluster/analysis/failover/candidate-priority.ts';
-import {type ClusterNote, clusterNoteOf, type DroppedNode} from '../../cluster/readings/cluster-note.ts';
-import {isCreatedByPgaf} from '../../cluster/readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../../cluster/readings/containers/start-script-revision.ts';
+import {type ClusterNote, clusterNoteOf, type DroppedNode} from '../../cluster/readings/notes/cluster-note.ts';
 import {literal} from '../../text/quoting.ts';
 import type {Progress, Situation, Step} from '../action.ts';
 import {isSecondary, locateServer, monitorOf, nodeNamed, primaryOf, standbysOf} from '../checks/cluster-facts.ts';

@@ -112,13 +112,13 @@ function absolute(of: Check): Check {
 
 function plan(situation: Situation, name = '', deleteFirst: boolean): Plan {
   const place = locateServer(situation, name);
-  const {primary, successor} = (place && sourceSwitchover(situation, place)) ?? {};
+  const switchover = place && sourceSwitchover(situation, place);
   return {
     meaning: [
-      ...(primary === undefined || successor === undefined
+      ...(switchover === undefined
         ? []
         : [
-            `${primary.name} is damaged, so ${successor.name} becomes the primary before the copy`,
+            `${switchover.primary.name} is damaged, so ${switchover.successor.name} becomes the primary before the copy`,
             ...describeSwitchoverCost(situation, 'open transactions on the old primary are lost'),
           ]),
       `the data of ${name} is replaced by a new copy of the primary's (pg_basebackup)`,

@@ -1,4 +1,4 @@
-import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {typedWord} from '../../text/quoting.ts';

@@ -1,5 +1,5 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {sendsNothing} from '../../cluster/readings/router-reading.ts';
+import {sendsNothing} from '../../cluster/readings/containers/router-reading.ts';
 import {noLock} from '../../monitor/hold-lock.ts';
 import {good} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';

@@ -1,4 +1,4 @@
-import {longestDelaySeconds} from '../../cluster/readings/delays.ts';
+import {longestDelaySeconds} from '../../cluster/readings/timing/delays.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {Action, Situation} from '../action.ts';
 import {isNotReadOnly} from '../checks/availability.ts';

@@ -1,6 +1,6 @@
 import {onlyKeeperIsSilent} from '../../cluster/analysis/failover/countdown.ts';
 import {staleReportSeconds} from '../../cluster/analysis/replication/writable.ts';
-import {lacksFailoverGuards} from '../../cluster/readings/start-script-revision.ts';
+import {lacksFailoverGuards} from '../../cluster/readings/containers/start-script-revision.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {duration} from '../../text/duration.ts';

@@ -1,6 +1,6 @@
-import {groupCopies} from '../../cluster/readings/backup-list.ts';
-import type {KnownBackup} from '../../cluster/readings/backup-readings.ts';
-import {watcherName} from '../../cluster/readings/watcher-reading.ts';
+import {groupCopies} from '../../cluster/readings/backups/backup-list.ts';
+import type {KnownBackup} from '../../cluster/readings/backups/backup-readings.ts';
+import {watcherName} from '../../cluster/readings/containers/watcher-reading.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {reachWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';

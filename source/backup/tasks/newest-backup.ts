@@ -1,6 +1,6 @@
 import {resolve} from 'node:path';
-import {summarizeBackups} from '../../cluster/readings/backup-list.ts';
-import type {KnownBackup, LocalBackups} from '../../cluster/readings/backup-readings.ts';
+import {summarizeBackups} from '../../cluster/readings/backups/backup-list.ts';
+import type {KnownBackup, LocalBackups} from '../../cluster/readings/backups/backup-readings.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';

@@ -1,6 +1,6 @@
 import type {StepTools} from '../../actions/action.ts';
-import {dataSince} from '../../cluster/readings/data-since.ts';
-import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {dataSince} from '../../cluster/readings/backups/data-since.ts';
+import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {fewNames} from '../../text/words.ts';

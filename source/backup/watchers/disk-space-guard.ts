@@ -1,7 +1,7 @@
 import {mkdir, statfs} from 'node:fs/promises';
 import {type DiskUsage, freeParts, usableBytes} from '../../cluster/disk-budget.ts';
-import {freePart} from '../../cluster/readings/disk-trend.ts';
-import type {DiskShortageReport} from '../../cluster/readings/watcher-reading.ts';
+import type {DiskShortageReport} from '../../cluster/readings/containers/watcher-reading.ts';
+import {freePart} from '../../cluster/readings/disk/disk-trend.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {size} from '../../text/size.ts';
 import {thisWriter} from '../backups-folder.ts';

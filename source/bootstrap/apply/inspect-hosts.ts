@@ -1,6 +1,6 @@
 import type {StepTools} from '../../actions/action.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import {unfinishedWork, type WorkCommand} from '../../cluster/readings/work-note.ts';
+import {unfinishedWork, type WorkCommand} from '../../cluster/readings/notes/work-note.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';

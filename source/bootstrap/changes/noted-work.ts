@@ -1,6 +1,12 @@
 import type {ActionOutcome, SubActionRunner} from '../../actions/action.ts';
 import {missingParts} from '../../cluster/analysis/hosts/missing-parts.ts';
-import {lastWork, unfinishedWork, type WorkNote, workNoteName, workNoteText} from '../../cluster/readings/work-note.ts';
+import {
+  lastWork,
+  unfinishedWork,
+  type WorkNote,
+  workNoteName,
+  workNoteText,
+} from '../../cluster/readings/notes/work-note.ts';
 import {current} from '../../cluster/sample.ts';
 import {holdWorkNote, type NoteHolder} from '../../docker/machine/hold-work-note.ts';
 import type {BootstrapContext, HostInspection} from '../apply/inspect-hosts.ts';

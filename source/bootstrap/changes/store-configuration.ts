@@ -1,7 +1,7 @@
 import type {Action, Step} from '../../actions/action.ts';
 import {isNotReadOnly} from '../../actions/checks/availability.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
-import {watcherName} from '../../cluster/readings/watcher-reading.ts';
+import {watcherName} from '../../cluster/readings/containers/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {editConfiguration} from '../../config/edit-configuration.ts';
 import {withMonitorMoved} from '../../config/moved-monitor.ts';

@@ -5,7 +5,7 @@ import {containersIdentity} from '../../actions/checks/identity.ts';
 import {otherFormations} from '../../actions/members/member-locations.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {lockNames} from '../../cluster/planned-work.ts';
-import type {ArchiveBackups} from '../../cluster/readings/backup-readings.ts';
+import type {ArchiveBackups} from '../../cluster/readings/backups/backup-readings.ts';
 import {latest} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import type {Outcome} from '../../outcome/outcome.ts';

@@ -1,6 +1,6 @@
 import {formatOutageStart, outagesInForce} from '../../cluster/analysis/hosts/planned-outage.ts';
 import {primaryUnknownToMonitor} from '../../cluster/analysis/monitor/outdated-monitor.ts';
-import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {BootstrapChoices} from '../files/choices.ts';

@@ -1,4 +1,4 @@
-import {isLeftBehind, isUpgradeRunning, newestNote} from '../../cluster/readings/upgrade-note.ts';
+import {isLeftBehind, isUpgradeRunning, newestNote} from '../../cluster/readings/notes/upgrade-note.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {recordsOn} from '../files/upgrade-record.ts';

@@ -1,6 +1,6 @@
 import {createHash} from 'node:crypto';
 import {parse, Scalar, stringify} from 'yaml';
-import {startScriptPath} from '../../cluster/readings/start-script-revision.ts';
+import {startScriptPath} from '../../cluster/readings/containers/start-script-revision.ts';
 import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
 import {archiveMount} from './archive-files.ts';
 import {certificateMounts, sslOptions} from './certificates.ts';

@@ -1,4 +1,4 @@
-import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import {localSource} from '../../cluster/setup/open-rules.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {type DesiredCluster, type DesiredContainer, loginsOf} from './desired-cluster.ts';

@@ -1,10 +1,10 @@
 import {priorityShift} from '../../cluster/analysis/failover/candidate-priority.ts';
 import {lostPrimaryStates} from '../../cluster/analysis/failover/election.ts';
-import {noteParameter} from '../../cluster/readings/cluster-note.ts';
-import {restartingVersions} from '../../cluster/readings/keeper-process.ts';
-import {keptDays, listedCommits} from '../../cluster/readings/kept-commits.ts';
-import {slotLimitNote} from '../../cluster/readings/slot-limit.ts';
-import {startScriptRevision} from '../../cluster/readings/start-script-revision.ts';
+import {restartingVersions} from '../../cluster/readings/containers/keeper-process.ts';
+import {startScriptRevision} from '../../cluster/readings/containers/start-script-revision.ts';
+import {slotLimitNote} from '../../cluster/readings/disk/slot-limit.ts';
+import {noteParameter} from '../../cluster/readings/notes/cluster-note.ts';
+import {keptDays, listedCommits} from '../../cluster/readings/notes/kept-commits.ts';
 import {restartNotes} from '../../docker/pg-autoctl/keeper-process.ts';
 import {repairRecordName, wrapperFolderName} from '../../docker/pg-autoctl/start-script-facts.ts';
 import {programText} from '../../programs/program-text.ts';

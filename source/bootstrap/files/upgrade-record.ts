@@ -1,5 +1,5 @@
 import {z} from 'zod';
-import {upgradeNoteName, upgradePhases} from '../../cluster/readings/upgrade-note.ts';
+import {upgradeNoteName, upgradePhases} from '../../cluster/readings/notes/upgrade-note.ts';
 import {failoverSchema} from '../../config/schema/failover-schema.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {parseJson} from '../../text/json.ts';

@@ -1,5 +1,5 @@
 import {primaryOf} from '../../actions/checks/cluster-facts.ts';
-import {isOutdatedStartScript} from '../../cluster/readings/start-script-revision.ts';
+import {isOutdatedStartScript} from '../../cluster/readings/containers/start-script-revision.ts';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {composeFile, registrationOnly} from '../files/compose-file.ts';
 import {configurationLabel, isCreatedByBootstrap} from '../files/compose-project.ts';

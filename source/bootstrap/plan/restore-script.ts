@@ -1,8 +1,8 @@
 import {fetchFunction} from '../../backup/archive/recovery.ts';
 import {askDatabasesFunction} from '../../backup/check/closed-server.ts';
 import {unpackFunction} from '../../backup/unpack-function.ts';
-import {noteParameter} from '../../cluster/readings/cluster-note.ts';
-import {silenceParameter} from '../../cluster/readings/silence.ts';
+import {noteParameter} from '../../cluster/readings/notes/cluster-note.ts';
+import {silenceParameter} from '../../cluster/readings/notes/silence.ts';
 
 /** A file beside PGDATA that names the backup from which the data was restored. */
 export const restoredFromFile = 'restored-from';

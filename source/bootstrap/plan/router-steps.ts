@@ -1,5 +1,5 @@
 import {createHmac} from 'node:crypto';
-import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import {type RouterSettings, routerContainer} from '../../config/router-settings.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';

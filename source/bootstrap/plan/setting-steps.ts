@@ -1,5 +1,5 @@
 import {besideMonitorPriority, usualPriority} from '../../cluster/analysis/failover/candidate-priority.ts';
-import {lacksFailoverGuards} from '../../cluster/readings/start-script-revision.ts';
+import {lacksFailoverGuards} from '../../cluster/readings/containers/start-script-revision.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {literal} from '../../text/quoting.ts';

@@ -1,5 +1,5 @@
 import {lostTogether} from '../../cluster/analysis/failover/machine-loss.ts';
-import {type ClusterNote, clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
+import {type ClusterNote, clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {problemLine} from '../../outcome/outcome.ts';

@@ -4,7 +4,7 @@ import {check} from '../../actions/checks/check.ts';
 import {firstHostAnswers} from '../../actions/checks/step-host.ts';
 import {hasPrimaryToFollow} from '../../actions/members/joining.ts';
 import {primaryCanBeCopied} from '../../actions/setup/copy-guards.ts';
-import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import {good, problemLine} from '../../outcome/outcome.ts';
 import {bootstrapAction} from '../changes/bootstrap-action.ts';
 import {stepwisePlan} from '../changes/plan-action.ts';

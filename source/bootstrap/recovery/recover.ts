@@ -2,7 +2,7 @@ import type {Action, ActionOutcome, SubActionRunner} from '../../actions/action.
 import {mayChange} from '../../actions/checks/availability.ts';
 import {checkWithFix} from '../../actions/checks/check.ts';
 import {fixToResume, nothingChanged} from '../../actions/run/early-end.ts';
-import {clusterNoteOf, newestClusterNote} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf, newestClusterNote} from '../../cluster/readings/notes/cluster-note.ts';
 import {current} from '../../cluster/sample.ts';
 import {fewNames} from '../../text/words.ts';
 import {bootstrapAction} from '../changes/bootstrap-action.ts';

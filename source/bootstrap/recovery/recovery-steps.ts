@@ -2,7 +2,7 @@ import type {Action, CommandStep, Situation, Step} from '../../actions/action.ts
 import {mayChange} from '../../actions/checks/availability.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {parallelSteps} from '../../actions/run/parallel-steps.ts';
-import type {ClusterNote} from '../../cluster/readings/cluster-note.ts';
+import type {ClusterNote} from '../../cluster/readings/notes/cluster-note.ts';
 import {current} from '../../cluster/sample.ts';
 import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';

@@ -1,7 +1,7 @@
 import type {ActionOutcome, SubActionRunner} from '../../actions/action.ts';
 import {checkWithFix} from '../../actions/checks/check.ts';
 import {fixToResume} from '../../actions/run/early-end.ts';
-import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import {followRecovery} from '../../config/follow-recovery.ts';
 import {good, problemLine} from '../../outcome/outcome.ts';
 import {inspectWithProgress} from '../apply/inspect-hosts.ts';

@@ -1,5 +1,5 @@
-import {type ClusterNote, parseClusterNote} from '../../cluster/readings/cluster-note.ts';
-import {isCreatedByPgaf} from '../../cluster/readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../../cluster/readings/containers/start-script-revision.ts';
+import {type ClusterNote, parseClusterNote} from '../../cluster/readings/notes/cluster-note.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import {dockerByHost} from '../../config/configuration.ts';

@@ -1,7 +1,7 @@
 import type {Check} from '../../actions/action.ts';
 import {check, warning} from '../../actions/checks/check.ts';
-import type {VmPort} from '../../cluster/readings/closed-port.ts';
-import {lacksFencing} from '../../cluster/readings/start-script-revision.ts';
+import {lacksFencing} from '../../cluster/readings/containers/start-script-revision.ts';
+import type {VmPort} from '../../cluster/readings/machine/closed-port.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {closedPorts} from '../../docker/machine/closed-ports.ts';

@@ -1,4 +1,4 @@
-import {withConfiguredSlotLimit} from '../../cluster/readings/slot-limit.ts';
+import {withConfiguredSlotLimit} from '../../cluster/readings/disk/slot-limit.ts';
 import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import {dockerExec} from '../../docker/container-command.ts';

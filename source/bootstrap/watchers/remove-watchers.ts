@@ -1,5 +1,5 @@
 import type {CommandStep, Step} from '../../actions/action.ts';
-import {watcherName} from '../../cluster/readings/watcher-reading.ts';
+import {watcherName} from '../../cluster/readings/containers/watcher-reading.ts';
 import {keyMark} from '../../config/watchers-key.ts';
 import {watcherHome, withWatcherVolume} from '../../docker/watcher/watcher-volume.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';

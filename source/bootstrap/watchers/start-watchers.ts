@@ -1,6 +1,6 @@
 import type {CommandStep, FunctionStep, Progress, Situation, Step, StepTools} from '../../actions/action.ts';
 import {parallelSteps} from '../../actions/run/parallel-steps.ts';
-import {inOrderOfLead, watcherName, workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {inOrderOfLead, watcherName, workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {testedReceiversVariable} from '../../config/receivers.ts';
 import {keyMark} from '../../config/watchers-key.ts';

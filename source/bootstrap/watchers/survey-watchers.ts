@@ -1,4 +1,4 @@
-import {watcherName} from '../../cluster/readings/watcher-reading.ts';
+import {watcherName} from '../../cluster/readings/containers/watcher-reading.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {parseStored, type StoredConfiguration} from '../../config/shared/stored-configuration.ts';
 import {keyMark} from '../../config/watchers-key.ts';

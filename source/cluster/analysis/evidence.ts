@@ -1,7 +1,7 @@
 import type {Problem} from '../../outcome/outcome.ts';
 import type {NodeDamage, NodeProgress} from '../assessment.ts';
-import {lateAfterSeconds} from '../readings/poll-interval.ts';
-import {type SilentPart, silentPart} from '../readings/silent-part.ts';
+import {lateAfterSeconds} from '../readings/timing/poll-interval.ts';
+import {type SilentPart, silentPart} from '../readings/timing/silent-part.ts';
 import {current, latest, problemOf, type Sample} from '../sample.ts';
 import type {MonitorNode, MonitorReading} from '../servers/monitor-reading.ts';
 import type {PostgresReading} from '../servers/postgres-reading.ts';

@@ -1,4 +1,4 @@
-import type {RouterAssessment, RouterReading} from '../readings/router-reading.ts';
+import type {RouterAssessment, RouterReading} from '../readings/containers/router-reading.ts';
 import {current, problemOf} from '../sample.ts';
 import type {Container, HostSnapshot} from '../snapshot.ts';
 import type {Evidence} from './evidence.ts';

@@ -1,4 +1,4 @@
-import {isLeftBehind, isUpgradeRunning, newestNote, type UpgradeNote} from '../readings/upgrade-note.ts';
+import {isLeftBehind, isUpgradeRunning, newestNote, type UpgradeNote} from '../readings/notes/upgrade-note.ts';
 import {current} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 

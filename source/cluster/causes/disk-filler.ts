@@ -3,7 +3,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {ClientsReading} from '../application/clients-reading.ts';
 import {nodeClientsOf} from '../application/node-clients.ts';
 import {advice, type Fix} from '../fixes/fix.ts';
-import {hasTrend} from '../readings/disk-trend.ts';
+import {hasTrend} from '../readings/disk/disk-trend.ts';
 import {fixToEndSession, formatBlamedSession} from '../sessions/blamed-session.ts';
 import {formatClient} from '../sessions/session.ts';
 import type {Filesystem} from '../snapshot.ts';

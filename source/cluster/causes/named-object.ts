@@ -16,7 +16,7 @@ import type {
   ObjectInspection,
   PrivilegeInspection,
   TableInspection,
-} from '../readings/object-inspection.ts';
+} from '../readings/postgres/object-inspection.ts';
 import {current, latest, problemOf} from '../sample.ts';
 import type {HostSnapshot, Snapshot} from '../snapshot.ts';
 

@@ -5,7 +5,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import {nodeClientsOf} from '../application/node-clients.ts';
 import type {RuleFinding} from '../assessment.ts';
 import {loadOf} from '../load/node-load.ts';
-import type {MachineResource, ResourceConsumer, ScarceResource} from '../readings/resource-consumers.ts';
+import type {MachineResource, ResourceConsumer, ScarceResource} from '../readings/machine/resource-consumers.ts';
 import {current, latest} from '../sample.ts';
 import {formatClient} from '../sessions/session.ts';
 import type {HostSnapshot} from '../snapshot.ts';

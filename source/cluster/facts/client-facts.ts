@@ -8,7 +8,7 @@ import {type BusyGroup, isIdle} from '../load/load-readings.ts';
 import {formatFactor, formatLatency, waitNames} from '../load/load-text.ts';
 import {loadOf, type StatementLoad} from '../load/node-load.ts';
 import {clientName} from '../load/statement-loads.ts';
-import {poolQueueOf} from '../readings/router-reading.ts';
+import {poolQueueOf} from '../readings/containers/router-reading.ts';
 import {current} from '../sample.ts';
 import {formatBlamedSession} from '../sessions/blamed-session.ts';
 import {formatClient} from '../sessions/session.ts';

@@ -4,7 +4,7 @@ import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {isProduction} from '../environment.ts';
 import {advice, formatFix, pgafCommand} from '../fixes/fix.ts';
-import {workingWatchers} from '../readings/watcher-reading.ts';
+import {workingWatchers} from '../readings/containers/watcher-reading.ts';
 
 const receiverSteps = advice`Correct the receiver, and test it on the machine that sends the alerts: ${pgafCommand('serve', '--test')}. Then restart monitoring: ${pgafCommand('serve', '--install')}`;
 export const receiverFix = formatFix(receiverSteps);

@@ -5,11 +5,11 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {advice, type Fix, pgafCommand} from '../fixes/fix.ts';
-import {archivingPrimary} from '../readings/archiving-primary.ts';
-import {oldBackupSeconds} from '../readings/backup-readings.ts';
-import {dataSince} from '../readings/data-since.ts';
-import {undoWindow} from '../readings/undo-window.ts';
-import {knownBackups, workingWatchers} from '../readings/watcher-reading.ts';
+import {archivingPrimary} from '../readings/backups/archiving-primary.ts';
+import {oldBackupSeconds} from '../readings/backups/backup-readings.ts';
+import {dataSince} from '../readings/backups/data-since.ts';
+import {undoWindow} from '../readings/backups/undo-window.ts';
+import {knownBackups, workingWatchers} from '../readings/containers/watcher-reading.ts';
 import {latest, problemOf} from '../sample.ts';
 
 /** The age limit for a pgBackRest backup is one day longer, because many users take one backup a week. */

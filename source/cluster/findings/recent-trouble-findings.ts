@@ -8,7 +8,7 @@ import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {readLogFix} from '../fixes/exec-command.ts';
 import {advice} from '../fixes/fix.ts';
-import {clusterNoteOf} from '../readings/cluster-note.ts';
+import {clusterNoteOf} from '../readings/notes/cluster-note.ts';
 import type {ClusterEvent} from '../servers/monitor-reading.ts';
 
 /** Reports recent trouble that is over for now: nodes that fail repeatedly, and a network that was cut. Times use the monitor's clock. */

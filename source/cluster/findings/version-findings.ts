@@ -4,7 +4,7 @@ import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {endOfSupport} from '../end-of-support.ts';
 import {advice, pgafCommand} from '../fixes/fix.ts';
-import {isCreatedByPgaf, isOutdatedStartScript, lacksReplayWait} from '../readings/start-script-revision.ts';
+import {isCreatedByPgaf, isOutdatedStartScript, lacksReplayWait} from '../readings/containers/start-script-revision.ts';
 import {current, latest} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 

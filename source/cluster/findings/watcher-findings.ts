@@ -3,7 +3,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {advice, fixCommand, inspectionCommand} from '../fixes/fix.ts';
-import {hungSeconds, workingWatchers} from '../readings/watcher-reading.ts';
+import {hungSeconds, workingWatchers} from '../readings/containers/watcher-reading.ts';
 import {current} from '../sample.ts';
 import type {HostSnapshot} from '../snapshot.ts';
 

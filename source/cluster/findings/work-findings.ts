@@ -5,7 +5,7 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction} from '../fixes/fix.ts';
-import {formatWorkNote, unfinishedWork, type WorkNote} from '../readings/work-note.ts';
+import {formatWorkNote, unfinishedWork, type WorkNote} from '../readings/notes/work-note.ts';
 import {current} from '../sample.ts';
 
 /** Reports a bootstrap or change that has not ended. One that runs is reported only while it creates the cluster. */

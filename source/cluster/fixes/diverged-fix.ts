@@ -1,5 +1,5 @@
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
-import {isCreatedByPgaf} from '../readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../readings/containers/start-script-revision.ts';
 import {advice, type Fix, fixAction} from './fix.ts';
 
 /** A container of pgaf begins a missed rewind within this time, unless it has the start script of an older pgaf. */

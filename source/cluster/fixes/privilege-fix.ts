@@ -2,7 +2,7 @@ import {identifier} from '../../text/quoting.ts';
 import type {LoggedError} from '../application/logged-error.ts';
 import {type NodeClients, sqlOn} from '../application/node-clients.ts';
 import {privilegeInspectionOf} from '../causes/named-object.ts';
-import type {PrivilegeInspection} from '../readings/object-inspection.ts';
+import type {PrivilegeInspection} from '../readings/postgres/object-inspection.ts';
 import {advice, asConditional, type Fix} from './fix.ts';
 
 /**

@@ -1,7 +1,7 @@
 import {literal} from '../../text/quoting.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import {sqlOn} from '../application/node-clients.ts';
-import type {TableInspection} from '../readings/object-inspection.ts';
+import type {TableInspection} from '../readings/postgres/object-inspection.ts';
 import type {FixStep} from './fix.ts';
 import {forEachRow} from './psql-command.ts';
 

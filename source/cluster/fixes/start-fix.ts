@@ -1,6 +1,6 @@
 import {lostTogether} from '../analysis/failover/machine-loss.ts';
 import type {MonitorReachability} from '../analysis/monitor/reachability.ts';
-import {isCreatedByPgaf} from '../readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../readings/containers/start-script-revision.ts';
 import {current} from '../sample.ts';
 import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';
 import {advice, asConditional, type Fix, fixAction, fixCommand, inspectionCommand} from './fix.ts';

@@ -1,8 +1,8 @@
 import type {Lsn} from '../lsn.ts';
-import type {ClusterNote} from '../readings/cluster-note.ts';
-import type {ProgressRate} from '../readings/progress-rate.ts';
-import type {PrimaryWorkload, ServerActivity, TransactionCounters} from '../readings/server-readings.ts';
-import type {AlertSilence} from '../readings/silence.ts';
+import type {ClusterNote} from '../readings/notes/cluster-note.ts';
+import type {AlertSilence} from '../readings/notes/silence.ts';
+import type {ProgressRate} from '../readings/postgres/progress-rate.ts';
+import type {PrimaryWorkload, ServerActivity, TransactionCounters} from '../readings/postgres/server-readings.ts';
 
 /** One reading of psql inside a data node's container. */
 export type PostgresReading = {

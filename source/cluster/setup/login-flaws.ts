@@ -2,7 +2,7 @@ import {identifier} from '../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {sqlOn} from '../application/node-clients.ts';
 import {advice, asConditional, type FixStep, pgafCommand} from '../fixes/fix.ts';
-import {routerRole} from '../readings/router-reading.ts';
+import {routerRole} from '../readings/containers/router-reading.ts';
 import {current} from '../sample.ts';
 import type {ServerWithSetup, SetupFlaw} from './flaw.ts';
 import type {ClosedLogin} from './setup-reading.ts';

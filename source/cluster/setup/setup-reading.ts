@@ -1,5 +1,5 @@
-import type {KeeperProcess, MonitorConnectivity} from '../readings/keeper-process.ts';
-import type {SequenceUsage} from '../readings/sequence.ts';
+import type {KeeperProcess, MonitorConnectivity} from '../readings/containers/keeper-process.ts';
+import type {SequenceUsage} from '../readings/postgres/sequence.ts';
 import type {AccessRule, HbaLogin} from './access-rules.ts';
 
 /** The setup of a container's PostgreSQL according to its files. The files apply at the next start, and may differ from what is in effect now. */

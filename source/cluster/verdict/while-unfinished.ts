@@ -1,6 +1,6 @@
 import {hasNoPrimaryYet, missingParts} from '../analysis/hosts/missing-parts.ts';
 import type {Assessment, RuleFinding} from '../assessment.ts';
-import {formatWorkNote, unfinishedWork} from '../readings/work-note.ts';
+import {formatWorkNote, unfinishedWork} from '../readings/notes/work-note.ts';
 import type {Snapshot} from '../snapshot.ts';
 import {notCreated} from './nothing-created.ts';
 

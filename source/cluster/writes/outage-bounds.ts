@@ -1,5 +1,5 @@
 import type {AssessedSnapshot} from '../assess.ts';
-import {clusterNoteOf} from '../readings/cluster-note.ts';
+import {clusterNoteOf} from '../readings/notes/cluster-note.ts';
 import {askedFor, type Outage} from './outage.ts';
 import {aloneAt, firstStandbyAt, type LatestNodeAnswer, lastReportAt, type reportedOutage} from './write-evidence.ts';
 

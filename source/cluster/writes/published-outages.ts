@@ -1,5 +1,5 @@
 import {clusterClock} from '../cluster-clock.ts';
-import {hungSeconds} from '../readings/watcher-reading.ts';
+import {hungSeconds} from '../readings/containers/watcher-reading.ts';
 import type {Snapshot} from '../snapshot.ts';
 import {type Outage, overlaps, type PublishedOutages, shifted} from './outage.ts';
 

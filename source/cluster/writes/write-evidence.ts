@@ -2,7 +2,7 @@ import {historiesOf} from '../analysis/failover/primary-history.ts';
 import {parseSynchronousStandbyNames} from '../analysis/replication/synchronous.ts';
 import type {AssessedSnapshot} from '../assess.ts';
 import {clusterClock} from '../cluster-clock.ts';
-import {lateAfterSeconds} from '../readings/poll-interval.ts';
+import {lateAfterSeconds} from '../readings/timing/poll-interval.ts';
 import {canTakeWrites} from '../replication-state.ts';
 import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {Outage} from './outage.ts';

@@ -4,7 +4,7 @@ import {newestAnywhere} from '../../backup/tasks/every-backup.ts';
 import {leftLines, type SurvivingCopies, teardown} from '../../bootstrap/changes/teardown.ts';
 import type {DesiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {type ClusterRemains, remainsOn} from '../../bootstrap/survey/host/remains.ts';
-import {archivingPrimary} from '../../cluster/readings/archiving-primary.ts';
+import {archivingPrimary} from '../../cluster/readings/backups/archiving-primary.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {bad} from '../../outcome/outcome.ts';
 import {readArchiveBackups} from '../../postgres/archive-backups.ts';

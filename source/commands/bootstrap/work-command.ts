@@ -1,6 +1,6 @@
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
-import type {WorkCommand} from '../../cluster/readings/work-note.ts';
+import type {WorkCommand} from '../../cluster/readings/notes/work-note.ts';
 
 /**
  * The command that continues an order. `backup` is the one that it restores, because `latest` may mean another one by then. Undefined for a new password

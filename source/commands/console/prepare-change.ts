@@ -13,7 +13,7 @@ import {isCreatedByBootstrap} from '../../bootstrap/files/compose-project.ts';
 import {planSentences} from '../../bootstrap/plan/plan-sentences.ts';
 import {unconfirmedSteps} from '../../bootstrap/plan/unconfirmed-steps.ts';
 import {survivingMembers} from '../../bootstrap/recovery/surviving-members.ts';
-import {clusterNoteOf} from '../../cluster/readings/cluster-note.ts';
+import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {followRecovery} from '../../config/follow-recovery.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';

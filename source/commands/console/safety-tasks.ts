@@ -7,7 +7,7 @@ import {chooseTestedBackup, testAndRecord} from '../../backup/tasks/test-backup.
 import type {TestRestore} from '../../backup/test-restore.ts';
 import {alertTest, testWatcher} from '../../bootstrap/watchers/test-watcher.ts';
 import {watcherProgram} from '../../bootstrap/watchers/watcher-files.ts';
-import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import {receiverName} from '../../config/receivers.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
 import {dockerExec} from '../../docker/container-command.ts';

@@ -1,5 +1,5 @@
-import {summarizeBackups} from '../../cluster/readings/backup-list.ts';
-import type {BackupEntry, LocalBackups} from '../../cluster/readings/backup-readings.ts';
+import {summarizeBackups} from '../../cluster/readings/backups/backup-list.ts';
+import type {BackupEntry, LocalBackups} from '../../cluster/readings/backups/backup-readings.ts';
 import {current} from '../../cluster/sample.ts';
 import type {AlertingSetup, Snapshot} from '../../cluster/snapshot.ts';
 

@@ -1,7 +1,7 @@
 import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
-import {routerRows} from '../../cluster/readings/router-reading.ts';
-import {silenceLines} from '../../cluster/readings/silence.ts';
+import {routerRows} from '../../cluster/readings/containers/router-reading.ts';
+import {silenceLines} from '../../cluster/readings/notes/silence.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';

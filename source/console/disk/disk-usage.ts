@@ -1,5 +1,5 @@
-import {fillRate, freePart} from '../../cluster/readings/disk-trend.ts';
-import {databaseBytes} from '../../cluster/readings/table-sizes.ts';
+import {fillRate, freePart} from '../../cluster/readings/disk/disk-trend.ts';
+import {databaseBytes} from '../../cluster/readings/disk/table-sizes.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Filesystem, HostSnapshot} from '../../cluster/snapshot.ts';
 import type {ConsoleState} from '../store.ts';

@@ -1,5 +1,5 @@
 import {explainedCodes} from '../../cluster/codes/codes.ts';
-import {formatPlaces, isRestorable} from '../../cluster/readings/backup-list.ts';
+import {formatPlaces, isRestorable} from '../../cluster/readings/backups/backup-list.ts';
 import {latest} from '../../cluster/sample.ts';
 import {frameworks} from '../../connect/frameworks.ts';
 import {duration} from '../../text/duration.ts';

@@ -5,7 +5,7 @@ import {
   limitedResources,
   type MachineMemory,
   type ResourceLimit,
-} from '../../cluster/readings/container-checks.ts';
+} from '../../cluster/readings/containers/container-checks.ts';
 import {keptCommitsLine, parseKeptCommits} from '../data/kept-commits.ts';
 import {stateLines} from '../pg-autoctl/node-identity.ts';
 import {

@@ -1,4 +1,4 @@
-import {startScriptPath} from '../../cluster/readings/start-script-revision.ts';
+import {startScriptPath} from '../../cluster/readings/containers/start-script-revision.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import {shownCommand} from '../../ssh/quote.ts';
 import {isJsonObject, number, parseJson, record, text} from '../../text/json.ts';

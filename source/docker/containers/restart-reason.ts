@@ -1,5 +1,5 @@
-import {type CopyFailure, copyFailureIn} from '../../cluster/readings/copy-failure.ts';
-import {logErrorsIn} from '../../cluster/readings/log-errors.ts';
+import {type CopyFailure, copyFailureIn} from '../../cluster/readings/containers/copy-failure.ts';
+import {logErrorsIn} from '../../cluster/readings/containers/log-errors.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {isInLoop} from './restart-loop.ts';

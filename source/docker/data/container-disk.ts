@@ -1,5 +1,5 @@
-import {dataCopyOn, type PgafDataCopy} from '../../cluster/readings/data-copies.ts';
-import {isFilling, withTrend} from '../../cluster/readings/disk-trend.ts';
+import {dataCopyOn, type PgafDataCopy} from '../../cluster/readings/backups/data-copies.ts';
+import {isFilling, withTrend} from '../../cluster/readings/disk/disk-trend.ts';
 import {current, type Sample} from '../../cluster/sample.ts';
 import type {DiskReading, Filesystem, HostSnapshot} from '../../cluster/snapshot.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';

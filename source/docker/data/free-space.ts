@@ -1,4 +1,4 @@
-import {freePart} from '../../cluster/readings/disk-trend.ts';
+import {freePart} from '../../cluster/readings/disk/disk-trend.ts';
 import type {DiskReading, Filesystem} from '../../cluster/snapshot.ts';
 
 /** The first word of each output line that reports free disk space. */

@@ -1,5 +1,5 @@
-import type {ContainerChecks} from '../../cluster/readings/container-checks.ts';
-import {listedCommits} from '../../cluster/readings/kept-commits.ts';
+import type {ContainerChecks} from '../../cluster/readings/containers/container-checks.ts';
+import {listedCommits} from '../../cluster/readings/notes/kept-commits.ts';
 import {programText} from '../../programs/program-text.ts';
 
 /** The last step of a reclone. Its arguments are PGDATA and the old data. */

@@ -1,4 +1,4 @@
-import type {ClosedPort, VmPort} from '../../cluster/readings/closed-port.ts';
+import type {ClosedPort, VmPort} from '../../cluster/readings/machine/closed-port.ts';
 import {programText} from '../../programs/program-text.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 

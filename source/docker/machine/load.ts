@@ -1,4 +1,4 @@
-import {type MachineReading, withBusyPart} from '../../cluster/readings/machine-reading.ts';
+import {type MachineReading, withBusyPart} from '../../cluster/readings/machine/machine-reading.ts';
 import type {Sample} from '../../cluster/sample.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import {type Poller, poll} from '../../scheduling/poller.ts';

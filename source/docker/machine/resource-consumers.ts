@@ -1,4 +1,4 @@
-import {machineResources, type ResourceConsumer} from '../../cluster/readings/resource-consumers.ts';
+import {machineResources, type ResourceConsumer} from '../../cluster/readings/machine/resource-consumers.ts';
 import type {Sample} from '../../cluster/sample.ts';
 import {good} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';

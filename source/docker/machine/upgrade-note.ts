@@ -1,4 +1,4 @@
-import {type UpgradeNote, upgradeNoteName, upgradePhases} from '../../cluster/readings/upgrade-note.ts';
+import {type UpgradeNote, upgradeNoteName, upgradePhases} from '../../cluster/readings/notes/upgrade-note.ts';
 
 /**
  * Prints the lines of `upgrade.json` that say how far an upgrade is. Arguments: the name of the cluster, and the folders that may have its files besides

@@ -1,4 +1,4 @@
-import {newestWorkNote, parseWorkNote, type WorkNote} from '../../cluster/readings/work-note.ts';
+import {newestWorkNote, parseWorkNote, type WorkNote} from '../../cluster/readings/notes/work-note.ts';
 
 /**
  * Keeps the note in the file `$1` for as long as pgaf lives. Each line of input is the next note, and is answered when it is on the disk. An empty line

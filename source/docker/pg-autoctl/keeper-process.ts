@@ -1,4 +1,4 @@
-import type {KeeperProcess} from '../../cluster/readings/keeper-process.ts';
+import type {KeeperProcess} from '../../cluster/readings/containers/keeper-process.ts';
 import {programText} from '../../programs/program-text.ts';
 
 /** pgaf notes the time of each restart of a service of pg_autoctl in a file. The file's name is this, and then the name of the service. */

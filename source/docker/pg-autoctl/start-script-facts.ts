@@ -1,5 +1,5 @@
-import type {ContainerChecks} from '../../cluster/readings/container-checks.ts';
-import {startScriptPath} from '../../cluster/readings/start-script-revision.ts';
+import type {ContainerChecks} from '../../cluster/readings/containers/container-checks.ts';
+import {startScriptPath} from '../../cluster/readings/containers/start-script-revision.ts';
 
 /** The file beside PGDATA in which the start script records its repairs: `SECONDS CODE acted` or `SECONDS CODE failed`. */
 export const repairRecordName = '.pgaf-repairs';

@@ -1,4 +1,4 @@
-import type {RouterRefusal} from '../../cluster/readings/router-reading.ts';
+import type {RouterRefusal} from '../../cluster/readings/containers/router-reading.ts';
 import type {Sample} from '../../cluster/sample.ts';
 import {good} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';

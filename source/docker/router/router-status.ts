@@ -1,4 +1,4 @@
-import {poolStates, type RouterReading} from '../../cluster/readings/router-reading.ts';
+import {poolStates, type RouterReading} from '../../cluster/readings/containers/router-reading.ts';
 import {failed, type Sample} from '../../cluster/sample.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';

@@ -1,5 +1,5 @@
 import type {LoggedError} from '../../cluster/application/logged-error.ts';
-import type {RouterTraffic} from '../../cluster/readings/router-reading.ts';
+import type {RouterTraffic} from '../../cluster/readings/containers/router-reading.ts';
 import {latest, type Sample} from '../../cluster/sample.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';

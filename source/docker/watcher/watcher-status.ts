@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type {WatcherReading} from '../../cluster/readings/watcher-reading.ts';
+import type {WatcherReading} from '../../cluster/readings/containers/watcher-reading.ts';
 import {failed, type Sample} from '../../cluster/sample.ts';
 import {bad, good} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';

@@ -1,4 +1,4 @@
-import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import {tunnelSourcePorts} from '../../cluster/sessions/tunnel-ports.ts';
 import {isAsking, isPoolCheck, isRouterCheck} from '../router-signals.ts';
 import {logEnd, messagesQuery} from './log-queries.ts';

@@ -7,7 +7,7 @@ import {
   type SlowWrites,
   type WraparoundCounter,
 } from '../../cluster/application/clients-reading.ts';
-import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import type {BlamedSession, ClientSessions} from '../../cluster/sessions/blamed-session.ts';
 import {kindOf} from '../../cluster/sessions/session.ts';

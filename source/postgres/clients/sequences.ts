@@ -1,4 +1,4 @@
-import type {SequenceUsage} from '../../cluster/readings/sequence.ts';
+import type {SequenceUsage} from '../../cluster/readings/postgres/sequence.ts';
 import {latest, type Sample} from '../../cluster/sample.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import {number, parseJsonObject, text} from '../../text/json.ts';

@@ -1,7 +1,7 @@
 import {type BusyGroup, waitOf} from '../../cluster/load/load-readings.ts';
 import {youngSeconds} from '../../cluster/load/load-totals.ts';
 import {isWrite, statementBytes, withoutValues} from '../../cluster/load/statement-text.ts';
-import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {kindOf} from '../../cluster/sessions/session.ts';
 import {number, text} from '../../text/json.ts';

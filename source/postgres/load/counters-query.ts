@@ -1,6 +1,6 @@
 import type {CountedStatement, CountersReading} from '../../cluster/load/load-readings.ts';
 import {clientName} from '../../cluster/load/statement-loads.ts';
-import {routerRole} from '../../cluster/readings/router-reading.ts';
+import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {dataScript} from '../../docker/data/data-directory.ts';
 import {number, parseJsonObject, records, text, texts} from '../../text/json.ts';

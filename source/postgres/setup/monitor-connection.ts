@@ -1,4 +1,4 @@
-import type {MonitorConnectivity} from '../../cluster/readings/keeper-process.ts';
+import type {MonitorConnectivity} from '../../cluster/readings/containers/keeper-process.ts';
 
 /**
  * Shell lines that print one line for `parseMonitorConnection`, after `prefix`. They read the monitor's connection string in the file `configuration`, and

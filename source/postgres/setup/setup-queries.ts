@@ -1,4 +1,4 @@
-import {slotLimitNote} from '../../cluster/readings/slot-limit.ts';
+import {slotLimitNote} from '../../cluster/readings/disk/slot-limit.ts';
 import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
 import {usualErrorsQuery} from '../clients/log-queries.ts';
 

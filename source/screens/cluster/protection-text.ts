@@ -1,9 +1,9 @@
-import {archivingPrimary} from '../../cluster/readings/archiving-primary.ts';
-import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
-import {formatTimeLeft, silenceInForce, watchersWithoutSilence} from '../../cluster/readings/silence.ts';
-import {awaitsWatcher} from '../../cluster/readings/silent-part.ts';
-import {undoWindow} from '../../cluster/readings/undo-window.ts';
-import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {archivingPrimary} from '../../cluster/readings/backups/archiving-primary.ts';
+import {undoWindow} from '../../cluster/readings/backups/undo-window.ts';
+import type {RouterAssessment} from '../../cluster/readings/containers/router-reading.ts';
+import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
+import {formatTimeLeft, silenceInForce, watchersWithoutSilence} from '../../cluster/readings/notes/silence.ts';
+import {awaitsWatcher} from '../../cluster/readings/timing/silent-part.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import type {Span} from '../../terminal/span.ts';

@@ -1,5 +1,5 @@
 import {memo, type ReactNode} from 'react';
-import {routerRows} from '../../cluster/readings/router-reading.ts';
+import {routerRows} from '../../cluster/readings/containers/router-reading.ts';
 import {isWatchingAction} from '../../console/pane/pane-state.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import {type Span, spansWidth} from '../../terminal/span.ts';

@@ -1,5 +1,5 @@
 import type {ReactNode} from 'react';
-import type {TableSize} from '../../cluster/readings/table-sizes.ts';
+import type {TableSize} from '../../cluster/readings/disk/table-sizes.ts';
 import {latest, problemOf} from '../../cluster/sample.ts';
 import {type DiskContents, diskUsages, sizedHost} from '../../console/disk/disk-usage.ts';
 import type {ScreenByName} from '../../console/screen.ts';

@@ -1,6 +1,6 @@
 import type {NodeAssessment} from '../../cluster/assessment.ts';
-import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
-import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import type {RouterAssessment} from '../../cluster/readings/containers/router-reading.ts';
+import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import {current} from '../../cluster/sample.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {ConsoleState} from '../../console/store.ts';

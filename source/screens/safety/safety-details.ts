@@ -1,6 +1,6 @@
-import {formatPlaces} from '../../cluster/readings/backup-list.ts';
-import {silenceLines} from '../../cluster/readings/silence.ts';
-import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {formatPlaces} from '../../cluster/readings/backups/backup-list.ts';
+import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
+import {silenceLines} from '../../cluster/readings/notes/silence.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import {diskUsages} from '../../console/disk/disk-usage.ts';
 import type {SafetyTopic} from '../../console/safety/safety-screen.ts';

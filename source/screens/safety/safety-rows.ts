@@ -1,10 +1,10 @@
 import type {Finding} from '../../cluster/assessment.ts';
 import type {FindingCode} from '../../cluster/codes/finding-code.ts';
-import {archivingPrimary} from '../../cluster/readings/archiving-primary.ts';
-import {isRestorable, thisMachine} from '../../cluster/readings/backup-list.ts';
-import {oldBackupSeconds} from '../../cluster/readings/backup-readings.ts';
-import {undoWindow} from '../../cluster/readings/undo-window.ts';
-import {workingWatchers} from '../../cluster/readings/watcher-reading.ts';
+import {archivingPrimary} from '../../cluster/readings/backups/archiving-primary.ts';
+import {isRestorable, thisMachine} from '../../cluster/readings/backups/backup-list.ts';
+import {oldBackupSeconds} from '../../cluster/readings/backups/backup-readings.ts';
+import {undoWindow} from '../../cluster/readings/backups/undo-window.ts';
+import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import {formatMachineLoss} from '../../cluster/verdict/fatal-loss.ts';
 import {diskUsages} from '../../console/disk/disk-usage.ts';

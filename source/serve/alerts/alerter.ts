@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import type {AssessedSnapshot} from '../../cluster/assess.ts';
-import type {AlertSilence} from '../../cluster/readings/silence.ts';
-import type {FormerLeaderStatus, LeaderStatus} from '../../cluster/readings/watcher-reading.ts';
+import type {FormerLeaderStatus, LeaderStatus} from '../../cluster/readings/containers/watcher-reading.ts';
+import type {AlertSilence} from '../../cluster/readings/notes/silence.ts';
 import {withoutClientText} from '../../cluster/secrets/client-text.ts';
 import type {FailingReceiver} from '../../cluster/snapshot.ts';
 import {type PublishedOutages, shifted} from '../../cluster/writes/outage.ts';

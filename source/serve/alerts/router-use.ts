@@ -1,5 +1,5 @@
 import {type AssessedSnapshot, assess} from '../../cluster/assess.ts';
-import type {RouterAssessment} from '../../cluster/readings/router-reading.ts';
+import type {RouterAssessment} from '../../cluster/readings/containers/router-reading.ts';
 import {current} from '../../cluster/sample.ts';
 import {withoutClientText} from '../../cluster/secrets/client-text.ts';
 import type {AlertMemory} from './memory.ts';

@@ -1,5 +1,5 @@
 import {setTimeout} from 'node:timers/promises';
-import type {WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
+import type {WatcherStatus} from '../../cluster/readings/containers/watcher-reading.ts';
 
 /** A backup belongs to the watcher that has begun it, whoever leads afterwards. The next leader waits for it. */
 export type BackupOwnership = {

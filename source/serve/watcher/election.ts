@@ -1,4 +1,4 @@
-import type {LeaderStatus} from '../../cluster/readings/watcher-reading.ts';
+import type {LeaderStatus} from '../../cluster/readings/containers/watcher-reading.ts';
 
 /** A watcher that has answered in the last seconds. `rank` is the place of its host in `inOrderOfLead`. */
 export type LeaderCandidate = {

@@ -1,5 +1,5 @@
 import {join} from 'node:path';
-import type {FormerLeaderStatus} from '../../cluster/readings/watcher-reading.ts';
+import type {FormerLeaderStatus} from '../../cluster/readings/containers/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {replaceFile} from '../../config/state-files.ts';
 import {draftThread} from '../alerts/alert.ts';

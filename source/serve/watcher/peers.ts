@@ -1,4 +1,4 @@
-import {inOrderOfLead, type WatcherReading} from '../../cluster/readings/watcher-reading.ts';
+import {inOrderOfLead, type WatcherReading} from '../../cluster/readings/containers/watcher-reading.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {dockerExec} from '../../docker/container-command.ts';

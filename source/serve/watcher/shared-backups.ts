@@ -11,7 +11,7 @@ import {copyBackup} from '../../backup/watchers/copy-backup.ts';
 import type {LocalWatcher} from '../../backup/watchers/direct-copy.ts';
 import {type DiskSpaceGuard, guardDiskSpace} from '../../backup/watchers/disk-space-guard.ts';
 import {backupsOfWatcher} from '../../backup/watchers/watcher-backups.ts';
-import type {WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
+import type {WatcherStatus} from '../../cluster/readings/containers/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';

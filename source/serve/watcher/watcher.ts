@@ -1,7 +1,11 @@
 import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {uptime} from 'node:os';
-import {inOrderOfLead, type LeaderStatus, type WatcherStatus} from '../../cluster/readings/watcher-reading.ts';
+import {
+  inOrderOfLead,
+  type LeaderStatus,
+  type WatcherStatus,
+} from '../../cluster/readings/containers/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {parseStored} from '../../config/shared/stored-configuration.ts';
 import {replaceFile} from '../../config/state-files.ts';

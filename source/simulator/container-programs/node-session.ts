@@ -1,6 +1,6 @@
 import {dropSlotStatement} from '../../cluster/fixes/sql-fixes.ts';
-import {noteParameter} from '../../cluster/readings/cluster-note.ts';
-import {silenceParameter} from '../../cluster/readings/silence.ts';
+import {noteParameter} from '../../cluster/readings/notes/cluster-note.ts';
+import {silenceParameter} from '../../cluster/readings/notes/silence.ts';
 import {infrequentMark, prepareInfrequent} from '../../postgres/infrequent-reading.ts';
 import {answerMark, prepareStatement, statementName} from '../../postgres/reading-query.ts';
 import {announcement} from '../../postgres/router-signals.ts';

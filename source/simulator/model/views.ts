@@ -1,4 +1,4 @@
-import {startScriptPath} from '../../cluster/readings/start-script-revision.ts';
+import {startScriptPath} from '../../cluster/readings/containers/start-script-revision.ts';
 import {callFunction} from '../monitor-functions/functions.ts';
 import {autoctlFiles} from './machines/container-files.ts';
 import {homeDirectory} from './machines/paths.ts';

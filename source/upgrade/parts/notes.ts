@@ -1,7 +1,7 @@
 import type {Step} from '../../actions/action.ts';
 import {type DesiredContainer, folderOn} from '../../bootstrap/files/desired-cluster.ts';
 import {type UpgradeRecord, upgradeRecordText} from '../../bootstrap/files/upgrade-record.ts';
-import {isLeftBehind, roundOf, upgradeNoteName} from '../../cluster/readings/upgrade-note.ts';
+import {isLeftBehind, roundOf, upgradeNoteName} from '../../cluster/readings/notes/upgrade-note.ts';
 import {commandLine} from '../upgrade-context.ts';
 import {scriptStep, writing} from './host-scripts.ts';
 import {lostHosts, missingServers, oneOfEachHost, type UpgradeHosts} from './upgrade-hosts.ts';

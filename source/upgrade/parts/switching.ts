@@ -5,7 +5,7 @@ import {newStanza} from '../../bootstrap/files/archive-files.ts';
 import {composeCommand} from '../../bootstrap/files/compose-file.ts';
 import type {DesiredContainer} from '../../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
-import {routerContainer} from '../../cluster/readings/router-reading.ts';
+import {routerContainer} from '../../cluster/readings/containers/router-reading.ts';
 import {exchangeScript} from '../scripts/exchange.ts';
 import {commandLine} from '../upgrade-context.ts';
 import {dockerLine, type HostScript, inVolume, scriptStep, withContainer, writing} from './host-scripts.ts';

@@ -1,7 +1,7 @@
 import type {PoolQueue} from '../../cluster/load/load-readings.ts';
 import type {PeerRetransmissions} from '../../cluster/load/packet-loss.ts';
-import type {MachineReading} from '../../cluster/readings/machine-reading.ts';
-import type {ProbePlan} from '../../cluster/readings/node-probes.ts';
+import type {MachineReading} from '../../cluster/readings/machine/machine-reading.ts';
+import type {ProbePlan} from '../../cluster/readings/machine/node-probes.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
 import type {FreeSpace} from '../../docker/data/free-space.ts';

@@ -2,7 +2,7 @@ import {assessLoad} from '../../cluster/load/assess-load.ts';
 import {emptyMemory, withCounters, withMoment} from '../../cluster/load/load-memory.ts';
 import {packetLossThreshold} from '../../cluster/load/packet-loss.ts';
 import {usualKey} from '../../cluster/load/usual-load.ts';
-import {scarceResourcesOn} from '../../cluster/readings/scarce-resources.ts';
+import {scarceResourcesOn} from '../../cluster/readings/machine/scarce-resources.ts';
 import {current} from '../../cluster/sample.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {dockerExec} from '../../docker/container-command.ts';

@@ -1,7 +1,7 @@
 import {isReceivingWal} from '../../cluster/analysis/failover/machine-loss.ts';
-import {withCommitStall} from '../../cluster/readings/commit-stall.ts';
-import {withReplayRate} from '../../cluster/readings/replay-rate.ts';
-import {withWork} from '../../cluster/readings/work-rates.ts';
+import {withCommitStall} from '../../cluster/readings/postgres/commit-stall.ts';
+import {withReplayRate} from '../../cluster/readings/postgres/replay-rate.ts';
+import {withWork} from '../../cluster/readings/postgres/work-rates.ts';
 import {current, failed, problemOf} from '../../cluster/sample.ts';
 import type {HostSnapshot, NodeIdentity} from '../../cluster/snapshot.ts';
 import {watchDisk} from '../../docker/data/container-disk.ts';

@@ -1,6 +1,6 @@
-import {mayHaveNotes} from '../../cluster/readings/start-script-revision.ts';
-import {isUpgradeRunning} from '../../cluster/readings/upgrade-note.ts';
-import {workNoteName} from '../../cluster/readings/work-note.ts';
+import {mayHaveNotes} from '../../cluster/readings/containers/start-script-revision.ts';
+import {isUpgradeRunning} from '../../cluster/readings/notes/upgrade-note.ts';
+import {workNoteName} from '../../cluster/readings/notes/work-note.ts';
 import {latest, type Sample} from '../../cluster/sample.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import {systemFolder} from '../../config/bootstrap-settings.ts';

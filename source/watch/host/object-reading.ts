@@ -1,5 +1,5 @@
 import {hasOtherOwner, namedObject} from '../../cluster/causes/named-object.ts';
-import type {NamedObject} from '../../cluster/readings/object-inspection.ts';
+import type {NamedObject} from '../../cluster/readings/postgres/object-inspection.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import {portInside} from '../../docker/containers/published-ports.ts';
 import {inspectionArgv, parseObjectInspection} from '../../postgres/inspect-object.ts';

@@ -1,5 +1,5 @@
 import {probePlans} from '../../cluster/analysis/nodes/probe-plans.ts';
-import type {NodeProbes, ProbePlan} from '../../cluster/readings/node-probes.ts';
+import type {NodeProbes, ProbePlan} from '../../cluster/readings/machine/node-probes.ts';
 import {latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {runInContainer} from '../../docker/container-command.ts';

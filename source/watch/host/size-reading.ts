@@ -1,4 +1,4 @@
-import {freePart} from '../../cluster/readings/disk-trend.ts';
+import {freePart} from '../../cluster/readings/disk/disk-trend.ts';
 import {current, failed, latest} from '../../cluster/sample.ts';
 import {portInside} from '../../docker/containers/published-ports.ts';
 import {readTableSizes} from '../../postgres/read-table-sizes.ts';

@@ -6,7 +6,7 @@ import {reclone} from '../../../source/actions/members/reclone.ts';
 import {promotion} from '../../../source/actions/primary/promotion.ts';
 import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {chooseSource} from '../../../source/backup/choose-source.ts';
-import {copyFailureIn} from '../../../source/cluster/readings/copy-failure.ts';
+import {copyFailureIn} from '../../../source/cluster/readings/containers/copy-failure.ts';
 import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {parseDisk} from '../../../source/docker/data/container-disk.ts';
 import {bad} from '../../../source/outcome/outcome.ts';

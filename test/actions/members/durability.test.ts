@@ -4,7 +4,7 @@ import {drop} from '../../../source/actions/members/drop.ts';
 import {reclone} from '../../../source/actions/members/reclone.ts';
 import {rejoin} from '../../../source/actions/members/rejoin.ts';
 import {withLoweredDurability} from '../../../source/actions/run/lowered-durability.ts';
-import {type DroppedNode, parseClusterNote} from '../../../source/cluster/readings/cluster-note.ts';
+import {type DroppedNode, parseClusterNote} from '../../../source/cluster/readings/notes/cluster-note.ts';
 import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import {withNote} from '../../snapshots/note.ts';
 import {at, monitorNode, monitorReading} from '../../snapshots/snapshot.ts';

@@ -4,7 +4,7 @@ import {outageEnd} from '../../../source/actions/maintenance/outage-end.ts';
 import {coldStart} from '../../../source/actions/procedures/cold-start.ts';
 import {coldStop} from '../../../source/actions/procedures/cold-stop.ts';
 import {rollingRestart} from '../../../source/actions/procedures/rolling-restart.ts';
-import {emptyNote} from '../../../source/cluster/readings/cluster-note.ts';
+import {emptyNote} from '../../../source/cluster/readings/notes/cluster-note.ts';
 import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Container, HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {events} from '../../screens/fixtures/events.ts';

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {awaitWatchersBackup} from '../../../source/backup/watchers/await-backup.ts';
-import type {WatcherStatus} from '../../../source/cluster/readings/watcher-reading.ts';
+import type {WatcherStatus} from '../../../source/cluster/readings/containers/watcher-reading.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import {readingOf} from '../../../source/simulator/model/observer.ts';
 import {sample} from '../../cluster/example-cluster.ts';

@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {recordsOn, upgradeRecordText} from '../../../source/bootstrap/files/upgrade-record.ts';
-import {newestNote, upgradeNoteName} from '../../../source/cluster/readings/upgrade-note.ts';
+import {newestNote, upgradeNoteName} from '../../../source/cluster/readings/notes/upgrade-note.ts';
 import {parseUpgradeNote, upgradeNoteScript} from '../../../source/docker/machine/upgrade-note.ts';
 
 /** Format 1, as it is on the hosts. */

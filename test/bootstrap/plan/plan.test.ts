@@ -10,7 +10,7 @@ import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {ContainerSurvey, HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import type {RegistryAnswer} from '../../../source/bootstrap/survey/image/registry-answer.ts';
 import {parseSoftware} from '../../../source/bootstrap/survey/image/software.ts';
-import {startScriptRevision} from '../../../source/cluster/readings/start-script-revision.ts';
+import {startScriptRevision} from '../../../source/cluster/readings/containers/start-script-revision.ts';
 import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 import {bareHost, bareServer, encrypting, encryptingHosts, hosts, madeHost, madeHostOf, orders} from '../fixtures.ts';

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {ArchiveBackups} from '../../../source/cluster/readings/backup-readings.ts';
+import type {ArchiveBackups} from '../../../source/cluster/readings/backups/backup-readings.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {type SetupChanges, setupReading} from '../../snapshots/setup.ts';
 import {cluster, failedSample, now, sample} from '../example-cluster.ts';

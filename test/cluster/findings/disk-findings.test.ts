@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import type {ClientsReading} from '../../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {fillRate, isFilling, withTrend} from '../../../source/cluster/readings/disk-trend.ts';
+import {fillRate, isFilling, withTrend} from '../../../source/cluster/readings/disk/disk-trend.ts';
 import {current, type Sample} from '../../../source/cluster/sample.ts';
 import type {DiskReading, Filesystem, HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {statusDocument} from '../../../source/cluster/status-document.ts';

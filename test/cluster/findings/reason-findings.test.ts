@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {logErrorsIn} from '../../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../../source/cluster/readings/containers/log-errors.ts';
 import type {ReplicationState} from '../../../source/cluster/replication-state.ts';
 import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';

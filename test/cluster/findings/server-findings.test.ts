@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {ServerActivity} from '../../../source/cluster/readings/server-readings.ts';
+import type {ServerActivity} from '../../../source/cluster/readings/postgres/server-readings.ts';
 import {cluster, host, monitorNode, now, primaryReading, sample, standbyReading} from '../example-cluster.ts';
 
 const idle: ServerActivity = {oldestTransactionSeconds: undefined, baseBackups: 0};

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {noChoices} from '../../../source/bootstrap/files/choices.ts';
-import {parseWorkNote, type WorkNote, workNoteText} from '../../../source/cluster/readings/work-note.ts';
+import {parseWorkNote, type WorkNote, workNoteText} from '../../../source/cluster/readings/notes/work-note.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {chooseRepair} from '../../../source/commands/act/repair.ts';
 import {requestOfFixStep, requestOfVerb} from '../../../source/commands/bootstrap/verb-request.ts';

@@ -4,7 +4,7 @@ import {emptyMemory, withCounters, withMoment} from '../../../source/cluster/loa
 import type {BusyGroup, CountersReading} from '../../../source/cluster/load/load-readings.ts';
 import {changeCommand} from '../../../source/cluster/load/statement-text.ts';
 import {emptyBaseline} from '../../../source/cluster/load/usual-load.ts';
-import {clusterNoteOf} from '../../../source/cluster/readings/cluster-note.ts';
+import {clusterNoteOf} from '../../../source/cluster/readings/notes/cluster-note.ts';
 import {noteStatements} from '../../../source/postgres/note-statements.ts';
 import {cluster, primaryReading} from '../example-cluster.ts';
 

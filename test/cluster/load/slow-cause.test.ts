@@ -3,7 +3,7 @@ import {resetStatements} from '../../../source/bootstrap/files/router/pool-files
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Slowdown, StatementLoad} from '../../../source/cluster/load/node-load.ts';
 import {isFraming} from '../../../source/cluster/load/statement-text.ts';
-import type {ResourceConsumer} from '../../../source/cluster/readings/resource-consumers.ts';
+import type {ResourceConsumer} from '../../../source/cluster/readings/machine/resource-consumers.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import {withoutClientText} from '../../../source/cluster/secrets/client-text.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';

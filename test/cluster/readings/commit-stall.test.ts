@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import {parseLsn} from '../../../source/cluster/lsn.ts';
-import {withCommitStall} from '../../../source/cluster/readings/commit-stall.ts';
+import {withCommitStall} from '../../../source/cluster/readings/postgres/commit-stall.ts';
 import type {Sample} from '../../../source/cluster/sample.ts';
 import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import {cluster, failedSample, host, now, primaryReading, replicationRow, sample} from '../example-cluster.ts';

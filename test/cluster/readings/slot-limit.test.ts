@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {withConfiguredSlotLimit} from '../../../source/cluster/readings/slot-limit.ts';
+import {withConfiguredSlotLimit} from '../../../source/cluster/readings/disk/slot-limit.ts';
 
 test.each([
   ['raised', '9000MB', '64MB'],

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {parseLsn} from '../../../source/cluster/lsn.ts';
-import {withWork} from '../../../source/cluster/readings/work-rates.ts';
+import {withWork} from '../../../source/cluster/readings/postgres/work-rates.ts';
 import {current, type Sample} from '../../../source/cluster/sample.ts';
 import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import {failedSample, primaryReading, sample, standbyReading} from '../example-cluster.ts';

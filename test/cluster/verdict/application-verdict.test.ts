@@ -3,7 +3,7 @@ import type {ClientsReading} from '../../../source/cluster/application/clients-r
 import {assess} from '../../../source/cluster/assess.ts';
 import type {BusyGroup} from '../../../source/cluster/load/load-readings.ts';
 import type {NodeLoad} from '../../../source/cluster/load/node-load.ts';
-import type {ServerActivity} from '../../../source/cluster/readings/server-readings.ts';
+import type {ServerActivity} from '../../../source/cluster/readings/postgres/server-readings.ts';
 import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {stageOf} from '../../../source/serve/alerts/conditions.ts';
 import {withPoolTraffic, withRouters} from '../../snapshots/routers.ts';

@@ -1,7 +1,7 @@
 import {setImmediate} from 'node:timers/promises';
 import {describe, expect, test} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
-import {summarizeBackups} from '../../../source/cluster/readings/backup-list.ts';
+import {summarizeBackups} from '../../../source/cluster/readings/backups/backup-list.ts';
 import {commandList, fixedWords} from '../../../source/commands/command-line/command-list.ts';
 import {pageCommands} from '../../../source/commands/console/page-commands.ts';
 import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';

@@ -3,7 +3,7 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {withKills} from '../../../source/cluster/readings/container-checks.ts';
+import {withKills} from '../../../source/cluster/readings/containers/container-checks.ts';
 import {checksScript, parseChecks} from '../../../source/docker/containers/checks.ts';
 
 const lines = [

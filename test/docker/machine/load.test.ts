@@ -3,7 +3,7 @@ import {totalmem} from 'node:os';
 import {expect, test} from 'vitest';
 import {machineOf} from '../../../source/cluster/analysis/hosts/machines.ts';
 import {assess} from '../../../source/cluster/assess.ts';
-import {type MachineReading, withBusyPart} from '../../../source/cluster/readings/machine-reading.ts';
+import {type MachineReading, withBusyPart} from '../../../source/cluster/readings/machine/machine-reading.ts';
 import {current, type Sample} from '../../../source/cluster/sample.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {machineLine, parseMachine, watchMachine} from '../../../source/docker/machine/load.ts';

@@ -4,7 +4,7 @@ import {mkdtempSync, rmSync, utimesSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {type WorkNote, workNoteText} from '../../../source/cluster/readings/work-note.ts';
+import {type WorkNote, workNoteText} from '../../../source/cluster/readings/notes/work-note.ts';
 import {holdWorkNoteScript, parseWorkNotes, readWorkNoteScript} from '../../../source/docker/machine/work-note.ts';
 import {leftWork} from '../../snapshots/left-work.ts';
 

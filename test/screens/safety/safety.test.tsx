@@ -1,8 +1,8 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
-import {mergeLists, summarizeBackups} from '../../../source/cluster/readings/backup-list.ts';
-import type {BackupEntry} from '../../../source/cluster/readings/backup-readings.ts';
-import type {LeaderStatus} from '../../../source/cluster/readings/watcher-reading.ts';
+import {mergeLists, summarizeBackups} from '../../../source/cluster/readings/backups/backup-list.ts';
+import type {BackupEntry} from '../../../source/cluster/readings/backups/backup-readings.ts';
+import type {LeaderStatus} from '../../../source/cluster/readings/containers/watcher-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {good} from '../../../source/outcome/outcome.ts';
 import {type SafetyInput, safetyRows} from '../../../source/screens/safety/safety-rows.ts';

@@ -1,6 +1,6 @@
 import {setImmediate} from 'node:timers/promises';
 import {assess} from '../../../source/cluster/assess.ts';
-import type {LeaderStatus} from '../../../source/cluster/readings/watcher-reading.ts';
+import type {LeaderStatus} from '../../../source/cluster/readings/containers/watcher-reading.ts';
 import {type Alerter, type AlerterEnvironment, openAlerter} from '../../../source/serve/alerts/alerter.ts';
 import type {DeliveryFailure} from '../../../source/serve/alerts/delivery/transport.ts';
 import {readState} from '../../../source/serve/alerts/stored-state.ts';

@@ -1,5 +1,5 @@
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
-import {freePart} from '../../../source/cluster/readings/disk-trend.ts';
+import {freePart} from '../../../source/cluster/readings/disk/disk-trend.ts';
 import {current, problemOf, type Sample} from '../../../source/cluster/sample.ts';
 import type {PostgresReading} from '../../../source/cluster/servers/postgres-reading.ts';
 import {containerOwner} from '../../../source/docker/containers/owner.ts';

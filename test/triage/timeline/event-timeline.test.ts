@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {AuditEntry} from '../../../source/audit/audit-entries.ts';
-import {logErrorsIn} from '../../../source/cluster/readings/log-errors.ts';
+import {logErrorsIn} from '../../../source/cluster/readings/containers/log-errors.ts';
 import {replicationStates} from '../../../source/cluster/replication-state.ts';
 import type {ClusterEvent} from '../../../source/cluster/servers/monitor-reading.ts';
 import {levelOfServerLog} from '../../../source/logs/severity.ts';

@@ -1,4 +1,4 @@
-import {mostRouterClients, routerRole} from '../../../cluster/readings/router-reading.ts';
+import {mostRouterClients, routerRole} from '../../../cluster/readings/containers/router-reading.ts';
 import {networkText, parseNetwork} from '../../../cluster/setup/network.ts';
 import type {PoolSettings} from '../../../config/router-settings.ts';
 import {signalNames} from '../../../postgres/router-signals.ts';

@@ -1,4 +1,4 @@
-import {mostRouterClients} from '../../../cluster/readings/router-reading.ts';
+import {mostRouterClients} from '../../../cluster/readings/containers/router-reading.ts';
 import {localSource} from '../../../cluster/setup/open-rules.ts';
 import type {RouterPorts} from '../../../config/router-settings.ts';
 import {uriHost} from '../../../monitor/connection/connection-string.ts';

@@ -1,4 +1,4 @@
-import {upgradeNoteName} from '../../../cluster/readings/upgrade-note.ts';
+import {upgradeNoteName} from '../../../cluster/readings/notes/upgrade-note.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {portsOf, routerContainer} from '../../../config/router-settings.ts';

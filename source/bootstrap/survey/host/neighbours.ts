@@ -1,4 +1,4 @@
-import type {VmPort} from '../../../cluster/readings/closed-port.ts';
+import type {VmPort} from '../../../cluster/readings/machine/closed-port.ts';
 import type {MonitorReading} from '../../../cluster/servers/monitor-reading.ts';
 import {closedPorts, type PortTester} from '../../../docker/machine/closed-ports.ts';
 import {clusterPorts} from '../../files/cluster-ports.ts';

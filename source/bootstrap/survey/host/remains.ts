@@ -1,6 +1,6 @@
-import {upgradeNoteName} from '../../../cluster/readings/upgrade-note.ts';
-import {watcherName} from '../../../cluster/readings/watcher-reading.ts';
-import {workNoteName} from '../../../cluster/readings/work-note.ts';
+import {watcherName} from '../../../cluster/readings/containers/watcher-reading.ts';
+import {upgradeNoteName} from '../../../cluster/readings/notes/upgrade-note.ts';
+import {workNoteName} from '../../../cluster/readings/notes/work-note.ts';
 import {problemOf} from '../../../cluster/sample.ts';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import {routerContainer} from '../../../config/router-settings.ts';

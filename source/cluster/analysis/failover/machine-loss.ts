@@ -1,4 +1,4 @@
-import {clusterNoteOf} from '../../readings/cluster-note.ts';
+import {clusterNoteOf} from '../../readings/notes/cluster-note.ts';
 import {current, problemOf} from '../../sample.ts';
 import type {PostgresReading} from '../../servers/postgres-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../snapshot.ts';

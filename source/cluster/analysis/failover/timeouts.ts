@@ -1,5 +1,5 @@
 import {duration} from '../../../text/duration.ts';
-import type {MonitorConnectivity} from '../../readings/keeper-process.ts';
+import type {MonitorConnectivity} from '../../readings/containers/keeper-process.ts';
 import {latest} from '../../sample.ts';
 import {defaultMonitorSettings, type MonitorSettings} from '../../servers/monitor-reading.ts';
 import type {Snapshot} from '../../snapshot.ts';

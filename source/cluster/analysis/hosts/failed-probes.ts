@@ -1,5 +1,5 @@
 import {memoize} from '../../../scheduling/memoize.ts';
-import type {NodeProbes, PeerFailure} from '../../readings/node-probes.ts';
+import type {NodeProbes, PeerFailure} from '../../readings/machine/node-probes.ts';
 import {latest} from '../../sample.ts';
 import type {Evidence, NodeEvidence} from '../evidence.ts';
 

@@ -1,5 +1,5 @@
 import type {Assessment, MachineAssessment} from '../../assessment.ts';
-import {freePart} from '../../readings/disk-trend.ts';
+import {freePart} from '../../readings/disk/disk-trend.ts';
 import {current, type Sample} from '../../sample.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
 import type {Evidence} from '../evidence.ts';

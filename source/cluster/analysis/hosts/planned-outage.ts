@@ -1,5 +1,5 @@
 import {duration} from '../../../text/duration.ts';
-import {clusterNoteOf, type PlannedOutage} from '../../readings/cluster-note.ts';
+import {clusterNoteOf, type PlannedOutage} from '../../readings/notes/cluster-note.ts';
 import {canTakeWrites} from '../../replication-state.ts';
 import {latest} from '../../sample.ts';
 import type {Snapshot} from '../../snapshot.ts';

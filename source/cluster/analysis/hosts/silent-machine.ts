@@ -1,5 +1,5 @@
 import type {ProblemKind} from '../../../outcome/outcome.ts';
-import {lateAfterSeconds} from '../../readings/poll-interval.ts';
+import {lateAfterSeconds} from '../../readings/timing/poll-interval.ts';
 import {current, problemOf, type Sample} from '../../sample.ts';
 import type {HostSnapshot, Snapshot} from '../../snapshot.ts';
 

@@ -1,4 +1,4 @@
-import {delayOf, hasOutlasted, type LateAnswer, lateSeconds, silentSeconds} from '../../readings/delays.ts';
+import {delayOf, hasOutlasted, type LateAnswer, lateSeconds, silentSeconds} from '../../readings/timing/delays.ts';
 import {current, latest} from '../../sample.ts';
 import type {MonitorNode} from '../../servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../../snapshot.ts';

@@ -1,5 +1,5 @@
-import type {VmPort} from '../../readings/closed-port.ts';
-import {isCreatedByPgaf} from '../../readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../../readings/containers/start-script-revision.ts';
+import type {VmPort} from '../../readings/machine/closed-port.ts';
 import {current, latest} from '../../sample.ts';
 import {isLoopback} from '../../setup/network.ts';
 import type {HostSnapshot, Snapshot} from '../../snapshot.ts';

@@ -1,7 +1,7 @@
 import {counted} from '../../../text/words.ts';
 import {isOfDamagedPage} from '../../application/logged-error.ts';
 import type {NodeDamage} from '../../assessment.ts';
-import {knownBackups} from '../../readings/watcher-reading.ts';
+import {knownBackups} from '../../readings/containers/watcher-reading.ts';
 import {latest} from '../../sample.ts';
 import type {HostSnapshot, Snapshot} from '../../snapshot.ts';
 

@@ -1,5 +1,5 @@
 import {duration} from '../../../text/duration.ts';
-import type {KeeperInspection} from '../../readings/keeper-inspection.ts';
+import type {KeeperInspection} from '../../readings/containers/keeper-inspection.ts';
 import {current} from '../../sample.ts';
 import type {NodeEvidence} from '../evidence.ts';
 import {silentAfterSeconds} from '../failover/countdown.ts';

@@ -1,4 +1,4 @@
-import type {ProbePeer, ProbePlan} from '../../readings/node-probes.ts';
+import type {ProbePeer, ProbePlan} from '../../readings/machine/node-probes.ts';
 import {canTakeWrites} from '../../replication-state.ts';
 import {current, latest, problemOf} from '../../sample.ts';
 import type {MonitorNode} from '../../servers/monitor-reading.ts';

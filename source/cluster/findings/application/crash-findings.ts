@@ -6,7 +6,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord, formatPostgresLog} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixCommand, pgafCommand} from '../../fixes/fix.ts';
-import type {ContainerMemory} from '../../readings/container-checks.ts';
+import type {ContainerMemory} from '../../readings/containers/container-checks.ts';
 import {latest} from '../../sample.ts';
 
 /** How long the finding stays after a crash, because a server that has crashed often crashes again. */

@@ -8,7 +8,7 @@ import type {FindingKind} from '../../codes/finding-kind.ts';
 import {advice, asConditional, type Fix, fixAction, pgafCommand} from '../../fixes/fix.ts';
 import {isIdle} from '../../load/load-readings.ts';
 import {clientName} from '../../load/statement-loads.ts';
-import {poolQueueOf} from '../../readings/router-reading.ts';
+import {poolQueueOf} from '../../readings/containers/router-reading.ts';
 import {current} from '../../sample.ts';
 import {cancelFix, lockQueueOf} from '../../sessions/lock-queue.ts';
 import {formatClient, protectionReason} from '../../sessions/session.ts';

@@ -5,7 +5,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix} from '../../fixes/fix.ts';
 import {formatSqlExample} from '../../fixes/psql-command.ts';
-import type {SequenceUsage} from '../../readings/sequence.ts';
+import type {SequenceUsage} from '../../readings/postgres/sequence.ts';
 import {current} from '../../sample.ts';
 import {readAge} from '../../verdict/node-facts.ts';
 import {formatTimeLeft} from './wraparound-findings.ts';

@@ -10,7 +10,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {Fix} from '../../fixes/fix.ts';
 import {advice, fixAction} from '../../fixes/fix.ts';
-import {waitsForReplay} from '../../readings/commit-stall.ts';
+import {waitsForReplay} from '../../readings/postgres/commit-stall.ts';
 import {fixToEndSession, formatBlamedSession, formatSessionState} from '../../sessions/blamed-session.ts';
 import type {ClientExperience} from '../../verdict/experience.ts';
 import {firstHarmful} from '../../verdict/harm.ts';

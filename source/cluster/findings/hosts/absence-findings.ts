@@ -9,7 +9,7 @@ import {clusterClock} from '../../cluster-clock.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
 import {withoutLostMachines} from '../../fixes/start-fix.ts';
-import {clusterNoteOf} from '../../readings/cluster-note.ts';
+import {clusterNoteOf} from '../../readings/notes/cluster-note.ts';
 import {current} from '../../sample.ts';
 
 /** Reports the VMs that an operator has taken out, has given up or may have to give up, and those that need a reboot. */

@@ -4,8 +4,8 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import {advice, type Fix, fixCommand, inspectionCommand} from '../../fixes/fix.ts';
-import type {ResourceLimit} from '../../readings/container-checks.ts';
-import type {MachineResource} from '../../readings/resource-consumers.ts';
+import type {ResourceLimit} from '../../readings/containers/container-checks.ts';
+import type {MachineResource} from '../../readings/machine/resource-consumers.ts';
 
 /** A resource gets a finding when 90 % of it are in use. */
 export function isNearLimit(used: number, limit: number): boolean {

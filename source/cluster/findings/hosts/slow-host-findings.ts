@@ -8,7 +8,7 @@ import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, inspectionCommand} from '../../fixes/fix.ts';
 import {loadOf} from '../../load/node-load.ts';
 import {packetLossThreshold} from '../../load/packet-loss.ts';
-import {type LateAnswer, longestDelaySeconds} from '../../readings/delays.ts';
+import {type LateAnswer, longestDelaySeconds} from '../../readings/timing/delays.ts';
 import {current, latest} from '../../sample.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
 

@@ -7,7 +7,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixAction, fixCommand, joinFixes} from '../../fixes/fix.ts';
-import {isCreatedByPgaf} from '../../readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../../readings/containers/start-script-revision.ts';
 import {statesOf} from '../../replication-state.ts';
 import {skewFindings} from '../hosts/clock-findings.ts';
 import {monitorDownFindings} from './monitor-down-findings.ts';

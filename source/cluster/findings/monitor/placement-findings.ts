@@ -6,7 +6,7 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {advice, fixAction} from '../../fixes/fix.ts';
 import {withoutMonitorMachine} from '../../fixes/start-fix.ts';
-import {isCreatedByPgaf} from '../../readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../../readings/containers/start-script-revision.ts';
 
 /** R19: the monitor and a node share a VM. If that node is the primary, nobody is left to promote a standby when the VM is lost. */
 export function placementFindings(

@@ -9,7 +9,7 @@ import {containerWord} from '../../fixes/exec-command.ts';
 import type {Fix} from '../../fixes/fix.ts';
 import {advice, asConditional, inspectionCommand} from '../../fixes/fix.ts';
 import {rollBackPrepared} from '../../fixes/sql-fixes.ts';
-import type {ServerActivity} from '../../readings/server-readings.ts';
+import type {ServerActivity} from '../../readings/postgres/server-readings.ts';
 import {canTakeWrites} from '../../replication-state.ts';
 import {fixToEndSession, formatBlamedSession, formatSessionState} from '../../sessions/blamed-session.ts';
 import {readAge} from '../../verdict/node-facts.ts';

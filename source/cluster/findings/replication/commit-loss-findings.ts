@@ -10,7 +10,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, inspectionCommand} from '../../fixes/fix.ts';
-import {type KeptCommits, keptDays, listedCommits} from '../../readings/kept-commits.ts';
+import {type KeptCommits, keptDays, listedCommits} from '../../readings/notes/kept-commits.ts';
 import {latest} from '../../sample.ts';
 import {fixToEndSession, formatBlamedSession, formatSessionState} from '../../sessions/blamed-session.ts';
 

@@ -9,7 +9,7 @@ import {nodeClientsOf} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice} from '../../fixes/fix.ts';
-import {disregardsLag} from '../../readings/start-script-revision.ts';
+import {disregardsLag} from '../../readings/containers/start-script-revision.ts';
 import {latest} from '../../sample.ts';
 import {fixToEndSession, formatBlamedSession, formatSessionState} from '../../sessions/blamed-session.ts';
 

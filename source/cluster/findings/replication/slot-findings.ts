@@ -11,7 +11,7 @@ import {advice, asConditional, type Fix, fixAction} from '../../fixes/fix.ts';
 import {formatPsqlExample} from '../../fixes/psql-command.ts';
 import {fixToRestoreNode} from '../../fixes/restore-node.ts';
 import {dropSlot, dropSlotStatement} from '../../fixes/sql-fixes.ts';
-import {slotGrowth} from '../../readings/slot-trend.ts';
+import {slotGrowth} from '../../readings/disk/slot-trend.ts';
 import {current, latest, problemOf} from '../../sample.ts';
 import type {ReplicationSlot} from '../../servers/postgres-reading.ts';
 import type {Filesystem} from '../../snapshot.ts';

@@ -7,7 +7,7 @@ import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixCommand, inspectionCommand, pgafCommand} from '../../fixes/fix.ts';
-import type {RouterAssessment} from '../../readings/router-reading.ts';
+import type {RouterAssessment} from '../../readings/containers/router-reading.ts';
 import {poolConnections} from '../../setup/pool-connections.ts';
 
 /** Reports the pool of a running router that does not serve its clients, although the router sends writes to the primary. */

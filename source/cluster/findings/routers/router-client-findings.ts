@@ -6,7 +6,7 @@ import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, inspectionCommand, pgafCommand} from '../../fixes/fix.ts';
-import {mostRouterClients, type RouterTraffic} from '../../readings/router-reading.ts';
+import {mostRouterClients, type RouterTraffic} from '../../readings/containers/router-reading.ts';
 import {current} from '../../sample.ts';
 import {isInNetwork} from '../../setup/network.ts';
 import type {HostSnapshot} from '../../snapshot.ts';

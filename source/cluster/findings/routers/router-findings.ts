@@ -7,7 +7,12 @@ import type {RuleFinding} from '../../assessment.ts';
 import {clusterClock} from '../../cluster-clock.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixCommand, inspectionCommand, pgafCommand} from '../../fixes/fix.ts';
-import {type RouterAssessment, type RouterReading, routerRole, sendsNothing} from '../../readings/router-reading.ts';
+import {
+  type RouterAssessment,
+  type RouterReading,
+  routerRole,
+  sendsNothing,
+} from '../../readings/containers/router-reading.ts';
 import {current, problemOf} from '../../sample.ts';
 import {closedLoginLabels, reopen} from '../../setup/login-flaws.ts';
 import type {HostSnapshot} from '../../snapshot.ts';

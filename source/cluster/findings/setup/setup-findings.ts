@@ -5,7 +5,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction, joinFixes} from '../../fixes/fix.ts';
 import {formatSqlExample, monitorPsqlCommand} from '../../fixes/psql-command.ts';
-import {isCreatedByPgaf} from '../../readings/start-script-revision.ts';
+import {isCreatedByPgaf} from '../../readings/containers/start-script-revision.ts';
 import {isOnMachine} from '../../setup/access-comparison.ts';
 import {type AccessRule, matches, ruleText} from '../../setup/access-rules.ts';
 import {formatFilePosition, inFiles, type ServerWithSetup} from '../../setup/flaw.ts';

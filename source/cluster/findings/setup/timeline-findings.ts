@@ -3,7 +3,7 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, fixAction, joinFixes} from '../../fixes/fix.ts';
-import {holdsStaleTimeline, restartsOnSignal} from '../../readings/keeper-process.ts';
+import {holdsStaleTimeline, restartsOnSignal} from '../../readings/containers/keeper-process.ts';
 import {latest} from '../../sample.ts';
 import {serverOf} from '../../setup/flaws.ts';
 

@@ -14,7 +14,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction} from '../../fixes/fix.ts';
 import {monitorPsqlCommand} from '../../fixes/psql-command.ts';
-import type {MonitorConnectivity} from '../../readings/keeper-process.ts';
+import type {MonitorConnectivity} from '../../readings/containers/keeper-process.ts';
 import {type ServerWithSetup, setParameters} from '../../setup/flaw.ts';
 
 /**

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type {AssessedSnapshot} from '../../../cluster/assess.ts';
-import type {FormerLeaderStatus} from '../../../cluster/readings/watcher-reading.ts';
+import type {FormerLeaderStatus} from '../../../cluster/readings/containers/watcher-reading.ts';
 import {duration} from '../../../text/duration.ts';
 import {type Alert, type AlertDraft, alertSchema, consoleLabel, draftThread, plainLine, repeated} from '../alert.ts';
 import {isIsolated} from '../isolation.ts';

@@ -1,5 +1,5 @@
 import {moreDiskSpace} from '../../../backup/watchers/disk-space-guard.ts';
-import {type DiskShortageReport, workingWatchers} from '../../../cluster/readings/watcher-reading.ts';
+import {type DiskShortageReport, workingWatchers} from '../../../cluster/readings/containers/watcher-reading.ts';
 import {counted} from '../../../text/words.ts';
 import type {AlertInput, RuleResult} from '../alert-input.ts';
 import type {AlertMemory} from '../memory.ts';

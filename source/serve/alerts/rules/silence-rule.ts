@@ -1,5 +1,5 @@
 import type {AssessedSnapshot} from '../../../cluster/assess.ts';
-import {formatTimeLeft, lastSilence, silenceInForce} from '../../../cluster/readings/silence.ts';
+import {formatTimeLeft, lastSilence, silenceInForce} from '../../../cluster/readings/notes/silence.ts';
 import {utcText} from '../../../text/utc-text.ts';
 import type {AlertDraft} from '../alert.ts';
 import type {AlertDecision} from '../alert-input.ts';

@@ -1,4 +1,4 @@
-import {workingWatchers} from '../../../cluster/readings/watcher-reading.ts';
+import {workingWatchers} from '../../../cluster/readings/containers/watcher-reading.ts';
 import {current, problemOf} from '../../../cluster/sample.ts';
 import {togetherMs} from '../../../cluster/writes/track-outages.ts';
 import {duration} from '../../../text/duration.ts';

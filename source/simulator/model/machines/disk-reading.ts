@@ -1,4 +1,4 @@
-import type {ContainerChecks} from '../../../cluster/readings/container-checks.ts';
+import type {ContainerChecks} from '../../../cluster/readings/containers/container-checks.ts';
 import type {DiskReading} from '../../../cluster/snapshot.ts';
 import type {World} from '../world.ts';
 import {dataDirectory, homeDirectory} from './paths.ts';

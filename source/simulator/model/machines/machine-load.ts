@@ -1,4 +1,4 @@
-import type {MachineReading} from '../../../cluster/readings/machine-reading.ts';
+import type {MachineReading} from '../../../cluster/readings/machine/machine-reading.ts';
 import {machineMark} from '../../../docker/machine/load.ts';
 import type {World} from '../world.ts';
 import {memory} from './disk-reading.ts';

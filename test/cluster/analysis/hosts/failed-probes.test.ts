@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {probePlans} from '../../../../source/cluster/analysis/nodes/probe-plans.ts';
 import {assess} from '../../../../source/cluster/assess.ts';
-import type {NodeProbes, PeerFailure} from '../../../../source/cluster/readings/node-probes.ts';
+import type {NodeProbes, PeerFailure} from '../../../../source/cluster/readings/machine/node-probes.ts';
 import type {HostSnapshot} from '../../../../source/cluster/snapshot.ts';
 import {
   cluster,

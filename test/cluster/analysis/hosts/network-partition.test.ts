@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../../source/cluster/assess.ts';
-import type {KeeperInspection} from '../../../../source/cluster/readings/keeper-inspection.ts';
+import type {KeeperInspection} from '../../../../source/cluster/readings/containers/keeper-inspection.ts';
 import type {MonitorNode} from '../../../../source/cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../../../source/cluster/snapshot.ts';
 import {cluster, failedSample, host, monitorNode, now, sample} from '../../example-cluster.ts';

@@ -5,8 +5,8 @@ import {
   type KeeperInspection,
   parseKeeperInspection,
   withEarlierInspection,
-} from '../../../../source/cluster/readings/keeper-inspection.ts';
-import {withReplayRate} from '../../../../source/cluster/readings/replay-rate.ts';
+} from '../../../../source/cluster/readings/containers/keeper-inspection.ts';
+import {withReplayRate} from '../../../../source/cluster/readings/postgres/replay-rate.ts';
 import type {Sample} from '../../../../source/cluster/sample.ts';
 import type {MonitorNode} from '../../../../source/cluster/servers/monitor-reading.ts';
 import type {PostgresReading} from '../../../../source/cluster/servers/postgres-reading.ts';

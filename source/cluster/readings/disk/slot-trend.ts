@@ -1,5 +1,5 @@
-import {current, type Sample} from '../sample.ts';
-import type {PostgresReading, ReplicationSlot} from '../servers/postgres-reading.ts';
+import {current, type Sample} from '../../sample.ts';
+import type {PostgresReading, ReplicationSlot} from '../../servers/postgres-reading.ts';
 
 /** The growth of a slot comes from the readings of the last `windowMs`, one every `stepMs`. They must span at least `shortestMs`. */
 const windowMs = 300_000;

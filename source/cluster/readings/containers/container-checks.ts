@@ -1,4 +1,4 @@
-import type {KeptCommits} from './kept-commits.ts';
+import type {KeptCommits} from '../notes/kept-commits.ts';
 
 /** Facts about a container beside its disks, such as its memory and certificate. An absent field is not known. */
 export type ContainerChecks = {

@@ -1,6 +1,6 @@
-import type {LoggedError} from '../application/logged-error.ts';
-import type {PoolQueue} from '../load/load-readings.ts';
-import {current, type Sample} from '../sample.ts';
+import type {LoggedError} from '../../application/logged-error.ts';
+import type {PoolQueue} from '../../load/load-readings.ts';
+import {current, type Sample} from '../../sample.ts';
 
 /** The name of a router's container, which is the same on every machine. */
 export function routerContainer({name}: {name: string}): string {

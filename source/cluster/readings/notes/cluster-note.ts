@@ -1,5 +1,5 @@
-import {number, parseJsonObject, records, text} from '../../text/json.ts';
-import {latest, type Sample} from '../sample.ts';
+import {number, parseJsonObject, records, text} from '../../../text/json.ts';
+import {latest, type Sample} from '../../sample.ts';
 
 /**
  * What operators have decided about whole VMs. Every node keeps it as JSON in a parameter of PostgreSQL, so that any pgaf reads it while the monitor is

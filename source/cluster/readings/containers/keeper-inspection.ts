@@ -1,6 +1,6 @@
-import {current, type Sample} from '../sample.ts';
+import {current, type Sample} from '../../sample.ts';
+import {type ProgressRate, rateAfter} from '../postgres/progress-rate.ts';
 import type {CopyFailure} from './copy-failure.ts';
-import {type ProgressRate, rateAfter} from './progress-rate.ts';
 
 /** `findStallFunction` says what each means. `work` stands for all phases. */
 const stalls = ['zombie', 'shutdown', 'idle', 'work'] as const;

@@ -1,5 +1,5 @@
-import {current, failed, latest, problemOf} from '../sample.ts';
-import type {HostSnapshot, Snapshot} from '../snapshot.ts';
+import {current, failed, latest, problemOf} from '../../sample.ts';
+import type {HostSnapshot, Snapshot} from '../../snapshot.ts';
 
 /** The part that does not answer when psql is silent. `unknown` means that it may be SSH, Docker or PostgreSQL. */
 export type SilentPart = 'ssh' | 'postgres' | 'unknown';

@@ -1,5 +1,5 @@
-import {current} from '../sample.ts';
-import type {HostSnapshot} from '../snapshot.ts';
+import {current} from '../../sample.ts';
+import type {HostSnapshot} from '../../snapshot.ts';
 
 /** A `temporary` copy is in a container, which ends itself before the disk is full. A `backup` is one that a watcher writes within its budget. */
 export type PgafDataCopy = 'temporary' | 'backup';

@@ -1,5 +1,5 @@
-import {current, type Sample} from '../sample.ts';
-import type {PostgresReading} from '../servers/postgres-reading.ts';
+import {current, type Sample} from '../../sample.ts';
+import type {PostgresReading} from '../../servers/postgres-reading.ts';
 
 /** Two readings that are more than this many milliseconds apart are not compared. */
 const furthestApart = 5000;

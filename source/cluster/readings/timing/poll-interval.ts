@@ -1,5 +1,5 @@
-import {current, latest, type Sample} from '../sample.ts';
-import type {PostgresReading} from '../servers/postgres-reading.ts';
+import {current, latest, type Sample} from '../../sample.ts';
+import type {PostgresReading} from '../../servers/postgres-reading.ts';
 
 /** Adds to a sample the usual time between two answers of psql. A busy server then counts as late only if it is slower than usual. */
 export function withPollInterval(

@@ -1,5 +1,5 @@
-import {current, latest} from '../sample.ts';
-import type {HostSnapshot, Snapshot} from '../snapshot.ts';
+import {current, latest} from '../../sample.ts';
+import type {HostSnapshot, Snapshot} from '../../snapshot.ts';
 
 /** The host of the primary, if the primary runs with `archive_mode` on. */
 export function archivingPrimary({hosts}: Pick<Snapshot, 'hosts'>): HostSnapshot | undefined {

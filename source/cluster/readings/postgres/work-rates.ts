@@ -1,5 +1,5 @@
-import {current, type Sample} from '../sample.ts';
-import type {PostgresReading} from '../servers/postgres-reading.ts';
+import {current, type Sample} from '../../sample.ts';
+import type {PostgresReading} from '../../servers/postgres-reading.ts';
 import type {CounterSample, PrimaryWorkload} from './server-readings.ts';
 
 /** A rate over a shorter time is mostly noise. */

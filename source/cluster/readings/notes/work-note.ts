@@ -1,5 +1,5 @@
-import {number, parseJsonObject, text, texts} from '../../text/json.ts';
-import {current, type Sample} from '../sample.ts';
+import {number, parseJsonObject, text, texts} from '../../../text/json.ts';
+import {current, type Sample} from '../../sample.ts';
 
 /** The commands that can be continued. Text from a host becomes a command, so nothing that deletes a cluster or gives up a VM is among them. */
 const workVerbs = [

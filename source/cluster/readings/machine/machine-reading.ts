@@ -1,4 +1,4 @@
-import {current, type Sample} from '../sample.ts';
+import {current, type Sample} from '../../sample.ts';
 
 /** The load of a whole VM, as its kernel counts it. */
 export type MachineReading = {

@@ -1,7 +1,7 @@
-import {current, latest, type Sample} from '../sample.ts';
-import type {PublishedOutages} from '../writes/outage.ts';
-import type {LocalBackups} from './backup-readings.ts';
-import type {AlertSilence} from './silence.ts';
+import {current, latest, type Sample} from '../../sample.ts';
+import type {PublishedOutages} from '../../writes/outage.ts';
+import type {LocalBackups} from '../backups/backup-readings.ts';
+import type {AlertSilence} from '../notes/silence.ts';
 
 /** The name of a watcher's container, and of its volume. A watcher is the `pgaf serve` on a VM of the cluster. */
 export function watcherName({name}: {name: string}): string {

@@ -1,5 +1,5 @@
-import {current, type Sample} from '../sample.ts';
-import type {PostgresReading} from '../servers/postgres-reading.ts';
+import {current, type Sample} from '../../sample.ts';
+import type {PostgresReading} from '../../servers/postgres-reading.ts';
 import {rateAfter} from './progress-rate.ts';
 
 /** Adds the replay rate to a standby's sample. The measurement restarts when the server restarts or resumes streaming. */

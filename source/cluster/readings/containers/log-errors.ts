@@ -1,6 +1,6 @@
-import {serverFaultOf} from '../application/logged-error.ts';
-import {startFailureIn} from '../causes/start-failure.ts';
-import {maskPasswords} from '../secrets/mask-passwords.ts';
+import {serverFaultOf} from '../../application/logged-error.ts';
+import {startFailureIn} from '../../causes/start-failure.ts';
+import {maskPasswords} from '../../secrets/mask-passwords.ts';
 
 /** How many of the last errors are kept. */
 const most = 5;

@@ -1,6 +1,6 @@
-import type {ClientsReading} from '../application/clients-reading.ts';
-import type {BusyGroup} from '../load/load-readings.ts';
-import type {Lsn} from '../lsn.ts';
+import type {ClientsReading} from '../../application/clients-reading.ts';
+import type {BusyGroup} from '../../load/load-readings.ts';
+import type {Lsn} from '../../lsn.ts';
 
 /** Facts from a node's catalogs that rarely change. pgaf reads them every few seconds. */
 export type InfrequentReading = {

@@ -1,6 +1,6 @@
-import {latest, type Sample} from '../sample.ts';
-import type {DiskReading, Filesystem} from '../snapshot.ts';
-import {withKills} from './container-checks.ts';
+import {latest, type Sample} from '../../sample.ts';
+import type {DiskReading, Filesystem} from '../../snapshot.ts';
+import {withKills} from '../containers/container-checks.ts';
 
 /** The fill rate of a disk comes from the readings of the last `windowMs`. These readings must span at least `shortestMs`. */
 const windowMs = 180_000;

@@ -1,5 +1,5 @@
-import {current, latest} from '../sample.ts';
-import type {Snapshot} from '../snapshot.ts';
+import {current, latest} from '../../sample.ts';
+import type {Snapshot} from '../../snapshot.ts';
 
 /**
  * How far back `pgaf undo` reaches. `since` is the oldest backup whose WAL a node still has; null if there is none. `leftBytes` is how much more WAL

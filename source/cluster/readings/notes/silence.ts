@@ -1,9 +1,9 @@
-import {duration} from '../../text/duration.ts';
-import {number, parseJsonObject, text} from '../../text/json.ts';
-import {utcText} from '../../text/utc-text.ts';
-import {fewNames} from '../../text/words.ts';
-import {type ClusterTime, clusterClock} from '../cluster-clock.ts';
-import {latest, type Sample} from '../sample.ts';
+import {duration} from '../../../text/duration.ts';
+import {number, parseJsonObject, text} from '../../../text/json.ts';
+import {utcText} from '../../../text/utc-text.ts';
+import {fewNames} from '../../../text/words.ts';
+import {type ClusterTime, clusterClock} from '../../cluster-clock.ts';
+import {latest, type Sample} from '../../sample.ts';
 
 /**
  * A person's decision that no alert is sent until a time. Every node keeps it as JSON in a parameter of PostgreSQL, and the watchers remember it. The

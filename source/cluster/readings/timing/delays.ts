@@ -1,5 +1,5 @@
-import type {Problem} from '../../outcome/outcome.ts';
-import {current, latest, problemOf, type Sample} from '../sample.ts';
+import type {Problem} from '../../../outcome/outcome.ts';
+import {current, latest, problemOf, type Sample} from '../../sample.ts';
 
 /** An answer that came late, and came. `at` is when it arrived, by the local clock. */
 export type LateAnswer = {source: string; at: number; seconds: number};

@@ -1,4 +1,4 @@
-import {maskPasswords} from '../secrets/mask-passwords.ts';
+import {maskPasswords} from '../../secrets/mask-passwords.ts';
 
 /** A pg_basebackup of pg_autoctl that has failed. `at` is by the clock of its host, and absent if the log was read without timestamps. */
 export type CopyFailure = {error: string; at?: number};

@@ -1,5 +1,5 @@
-import {latest} from '../sample.ts';
-import type {Snapshot} from '../snapshot.ts';
+import {latest} from '../../sample.ts';
+import type {Snapshot} from '../../snapshot.ts';
 
 /** Since when the cluster has its present files: no node has older ones. A restore and an upgrade replace them all. Undefined until every node has said it. */
 export function dataSince({hosts}: Pick<Snapshot, 'hosts'>): number | undefined {

@@ -1,5 +1,5 @@
-import {latest} from '../sample.ts';
-import type {Container, HostSnapshot} from '../snapshot.ts';
+import {latest} from '../../sample.ts';
+import type {Container, HostSnapshot} from '../../snapshot.ts';
 import type {ContainerChecks} from './container-checks.ts';
 
 /** Where a container of `pgaf bootstrap` has its start script. */

@@ -1,6 +1,6 @@
-import {current} from '../sample.ts';
-import type {HostSnapshot} from '../snapshot.ts';
-import {freePart, secondsUntilFull} from './disk-trend.ts';
+import {current} from '../../sample.ts';
+import type {HostSnapshot} from '../../snapshot.ts';
+import {freePart, secondsUntilFull} from '../disk/disk-trend.ts';
 import type {MachineResource} from './resource-consumers.ts';
 
 /** The resources that a host lacks now. pgaf asks who takes them only then, because the answer costs the host a look at every process. */
