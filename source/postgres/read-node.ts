@@ -123,7 +123,7 @@ async function readAs(
   }
 
   let isLate = false;
-  // The script goes on: on an overloaded machine its answer may still come, and a new one would take as long.
+  // Report the timeout, but let the script run. An overloaded VM may still answer, and a retry would be just as slow.
   const cancel = timer.after(deadlineMs, () => {
     isLate = true;
     const problem = {

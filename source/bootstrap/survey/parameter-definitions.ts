@@ -27,8 +27,18 @@ export function parseDefinition({name, type, unit, min, max, choices}: JsonObjec
 
 /** Each unit in bytes or in microseconds. */
 const units: Readonly<Record<string, number>> = {
-  ...{B: 1, kB: 1024, '8kB': 8192, MB: 1024 ** 2, GB: 1024 ** 3, TB: 1024 ** 4},
-  ...{us: 1, ms: 1000, s: 1e6, min: 6e7, h: 3.6e9, d: 8.64e10},
+  B: 1,
+  kB: 1024,
+  '8kB': 8192,
+  MB: 1024 ** 2,
+  GB: 1024 ** 3,
+  TB: 1024 ** 4,
+  us: 1,
+  ms: 1000,
+  s: 1e6,
+  min: 6e7,
+  h: 3.6e9,
+  d: 8.64e10,
 };
 
 /** PostgreSQL takes every beginning of these words that is not ambiguous. */

@@ -28,7 +28,7 @@ import {silentMachineCodes} from '../findings/hosts/silent-machine-findings.ts';
 import {slowHostCodes} from '../findings/hosts/slow-host-findings.ts';
 import {unreachableCodes} from '../findings/hosts/unreachable-findings.ts';
 import {latentRiskCodes} from '../findings/latent-risk-findings.ts';
-import {electionCodes} from '../findings/monitor/election-findings.ts';
+import {electionCodes} from '../findings/monitor/election-codes.ts';
 import {monitorDownCodes} from '../findings/monitor/monitor-down-findings.ts';
 import {monitorCodes} from '../findings/monitor/monitor-findings.ts';
 import {noReportCodes} from '../findings/monitor/no-report-findings.ts';
