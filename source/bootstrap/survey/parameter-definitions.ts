@@ -1,4 +1,5 @@
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {parameterValue} from '../../postgres/setup/parameter-value.ts';
 import {type JsonObject, text, texts} from '../../text/json.ts';
 
 /** What pg_settings says about a parameter of an extension. PostgreSQL knows those only once it has loaded the extension's library. */
@@ -24,22 +25,6 @@ export function parseDefinition({name, type, unit, min, max, choices}: JsonObjec
     choices: texts(choices).map(each => each.toLowerCase()),
   };
 }
-
-/** Each unit in bytes or in microseconds. */
-const units: Readonly<Record<string, number>> = {
-  B: 1,
-  kB: 1024,
-  '8kB': 8192,
-  MB: 1024 ** 2,
-  GB: 1024 ** 3,
-  TB: 1024 ** 4,
-  us: 1,
-  ms: 1000,
-  s: 1e6,
-  min: 6e7,
-  h: 3.6e9,
-  d: 8.64e10,
-};
 
 /** PostgreSQL takes every beginning of these words that is not ambiguous. */
 const truthValues = /^(?:t|tr|tru|true|f|fa|fal|fals|false|y|ye|yes|n|no|on|of|off|1|0)$/i;
@@ -74,8 +59,8 @@ function expectedInstead(value: string, {type, unit, range: [least, most], choic
   const expected = `a number from ${least} to ${most}${unit === undefined ? '' : ` (${unit})`}`;
   // A hexadecimal or octal number is left to PostgreSQL.
   if (/^\s*[-+]?0[x\d]/i.test(value)) return undefined;
-  const [, digits, suffix = ''] = /^\s*([-+]?[\d.]+(?:e[-+]?\d+)?)\s*([a-z]*)\s*$/i.exec(value) ?? [];
-  const amount = Number(digits) * (suffix === '' ? 1 : Number(units[suffix]) / Number(units[unit ?? '']));
-  const rounded = type === 'integer' ? Math.round(amount) : amount;
-  return rounded >= least && rounded <= most ? undefined : expected;
+  const [number, suffix] = /^\s*[-+]?[\d.]+(?:e[-+]?\d+)?\s*([a-z]*)\s*$/i.exec(value) ?? [];
+  if (number === undefined || (suffix !== '' && unit === undefined)) return expected;
+  const amount = Number(parameterValue(value, type, unit));
+  return amount >= least && amount <= most ? undefined : expected;
 }
