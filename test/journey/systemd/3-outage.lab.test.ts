@@ -15,8 +15,6 @@ chapter(
       exitCode: 4,
       stderr: expect.stringMatching(/planned\s+outage,\s+begun\s+by\s+\S+@/),
     });
-    const areSettled = async () => (await overSsh(vm, 'pgrep -u oncall -cxf "sleep 10" || true')) === '0';
-    await waitUntil('no poller has just started', minutes, areSettled);
     await overSsh(vm, 'sudo systemctl stop docker');
     await theConsole().waitFor(/outage/);
     // Docker stays stopped for longer than an alert would wait.

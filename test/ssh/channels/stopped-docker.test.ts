@@ -1,7 +1,9 @@
-import {spawnSync} from 'node:child_process';
-import {mkdirSync, writeFileSync} from 'node:fs';
+import {spawn, spawnSync} from 'node:child_process';
+import {once} from 'node:events';
+import {existsSync, mkdirSync, writeFileSync} from 'node:fs';
+import {createServer} from 'node:http';
 import {join} from 'node:path';
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test} from 'vitest';
 import {dockerExec} from '../../../source/docker/container-command.ts';
 import {dockerProblem} from '../../../source/docker/docker-problem.ts';
 import {identityOutside} from '../../../source/docker/pg-autoctl/identify.ts';
@@ -10,12 +12,16 @@ import {temporaryFolder} from '../../robot/driver/console-program.ts';
 import {closeAfterTest, open} from '../hosts.ts';
 import {startServer} from '../ssh-server.ts';
 
-/** Runs a command behind the guard, on a host whose systemctl prints these states of docker.socket and docker.service. */
-function guarded(states: string, {hasSystemd = true, variables = {}} = {}) {
+/** A host whose systemctl prints these states of docker.socket and docker.service. */
+function hostWith(states: string, {hasSystemd = true, variables = {}} = {}) {
   const folder = temporaryFolder();
   if (hasSystemd) mkdirSync(join(folder, 'systemd/system'), {recursive: true});
   writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\nprintf '%s\\n' ${states}; exit 3\n`, {mode: 0o755});
-  const env = {PATH: `${folder}:/usr/bin:/bin`, ...variables};
+  return {folder, env: {PATH: `${folder}:/usr/bin:/bin`, DOCKER_CONFIG: folder, ...variables}};
+}
+
+function guarded(...host: Parameters<typeof hostWith>) {
+  const {folder, env} = hostWith(...host);
   return spawnSync('sh', ['-c', `${stoppedDockerGuard(folder)}cat`], {env, input: 'ran', encoding: 'utf8'});
 }
 
@@ -37,6 +43,46 @@ test.each([
   ['the user has another Docker', 'active inactive', {variables: {DOCKER_HOST: 'unix:///elsewhere'}}],
 ])('the command runs with its input if %s', (_, states, host) => {
   expect(guarded(states, host)).toMatchObject({status: 0, stdout: 'ran', stderr: ''});
+});
+
+/** Starts a script as sshd does, on a host whose Docker runs. It prints its DOCKER_HOST, and then waits for the end of its input. */
+async function startBesideDocker(dockerConfig = '{}') {
+  const {folder, env} = hostWith('active active');
+  writeFileSync(join(folder, 'config.json'), dockerConfig);
+  const daemon = createServer((_request, response) => response.end('OK')).listen(join(folder, 'docker.sock'));
+  daemon.keepAliveTimeout = 0;
+  const pinged = new Promise(resolve => daemon.on('request', (_request, response) => response.on('close', resolve)));
+  await once(daemon, 'listening');
+  const script = spawn('sh', ['-c', `${stoppedDockerGuard(folder)}echo "$DOCKER_HOST"; cat`], {env, detached: true});
+  const closed = once(script, 'close');
+  onTestFinished(async () => {
+    script.stdin.end();
+    await Promise.all([closed, new Promise(resolve => daemon.close(resolve))]);
+  });
+  const [printed] = await once(script.stdout, 'data');
+  return {daemon, pinged, script, socket: String(printed).trim().replace('unix://', '')};
+}
+
+test('a running command loses its path to docker.socket when Docker begins to shut down', async () => {
+  const {daemon, pinged, script, socket} = await startBesideDocker();
+  await pinged;
+  expect(existsSync(socket)).toBe(true);
+  daemon.closeIdleConnections();
+  await expect.poll(() => existsSync(socket)).toBe(false);
+  expect(daemon.listening).toBe(true);
+  expect(script.exitCode).toBe(null);
+});
+
+test('the connection that waits for the shutdown ends with the command', async () => {
+  const {pinged, script, socket} = await startBesideDocker();
+  await pinged;
+  expect(existsSync(socket)).toBe(true);
+  script.stdin.end();
+  await expect.poll(() => existsSync(socket), {timeout: 30_000}).toBe(false);
+});
+
+test('a user who has chosen a Docker context keeps it', async () => {
+  expect((await startBesideDocker('{"currentContext": "remote"}')).socket).toBe('');
 });
 
 test('every reading from Docker is guarded, and a command that starts Docker is not', async () => {
