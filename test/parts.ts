@@ -110,8 +110,12 @@ export const parts: readonly Part[] = [
   {
     command: 'test:soak',
     name: 'repairs',
-    minutes: 50,
-    files: ['lab/{lab,bridge,foreign-faults}.lab', 'programs/{activation,repairs}.lab'],
+    minutes: 60,
+    files: [
+      'lab/{lab,bridge,foreign-faults}.lab',
+      'programs/{activation,repairs}.lab',
+      'upgrade/without-checksums.lab',
+    ],
   },
   {
     command: 'test:soak',

@@ -1,7 +1,6 @@
 import {expect, test} from 'vitest';
 import {startScript} from '../../source/bootstrap/files/start-script.ts';
 import {startScriptPath} from '../../source/cluster/readings/containers/start-script-revision.ts';
-import {enableChecksumsScript} from '../../source/postgres/enable-checksums.ts';
 import {startTimes} from '../bootstrap/quick/quick-lab.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {outrunStandbys} from '../lab/faults/bulk-write.ts';
@@ -10,7 +9,7 @@ import {patience, recoveryLab} from '../recovery/recovery-lab.ts';
 import {lostRows} from '../soak/promises/of-cluster.ts';
 
 // One story, in order. The previous release creates a cluster with routers, pools, watchers and an archive, and this pgaf takes it over.
-const previousRelease = 'd1d867d9';
+const previousRelease = 'aa6e3d7c';
 const {cluster, writers, status, type, commitOn, besideMonitor, untilRecorded, recover, expectWhole} =
   recoveryLab(previousRelease);
 const limits = {timeout: patience};
@@ -25,15 +24,12 @@ test("the previous release's state and audit log are read, and its backup serves
   expect(await sql('select count(*) from sold')).toBe('500');
 });
 
-const slotLimit = 'show max_slot_wal_keep_size';
-
-test('apply limits the replication slots, and restarts no PostgreSQL', limits, async () => {
-  expect(await sql(slotLimit)).toBe('-1');
+test('apply renews the watchers, restarts no PostgreSQL, and loses no row', limits, async () => {
   const before = await startTimes(cluster().lab);
   expect(before).not.toContain('');
-  await type('apply', '--yes');
+  expect(await type('apply', '--yes')).toContain('watcher');
   expect(await startTimes(cluster().lab)).toEqual(before);
-  for (const node of cluster().lab.nodes) expect(await cluster().ask(node, slotLimit)).toMatch(/^\d+[MG]B$/);
+  await expectWhole();
 });
 
 test('after apply --rolling, it fails over during an import, and loses no row', limits, async () => {
@@ -50,35 +46,6 @@ test('after apply --rolling, it fails over during an import, and loses no row', 
   await lab.fault('heal');
   await lab.fault('poweron', primary.host);
   await expectWhole();
-});
-
-test('a rolling change turns on data checksums, and no switchover runs while the nodes differ', limits, async () => {
-  const {lab, ask, pgaf} = cluster();
-  const onAll = () => Promise.all(lab.nodes.map(node => ask(node, 'show data_checksums')));
-  expect(await onAll()).toEqual(['off', 'off', 'off']);
-  const primary = await primaryOf(lab);
-  const first = lab.nodes.find(({name}) => name !== primary.name) ?? expect.unreachable();
-  // As after a run that was interrupted behind its first node.
-  await type('maintenance', 'on', first.name, '--yes');
-  await lab.dockerExec(first.host, first.container, ['sh', '-c', enableChecksumsScript]);
-  await type('maintenance', 'off', first.name, '--yes');
-  expect(await pgaf('promote', first.name, '--yes')).toMatchObject({
-    exitCode: 4,
-    stderr: expect.stringContaining('--checksums'),
-  });
-
-  await type('rolling-restart', '--checksums', '--yes');
-  expect(await onAll()).toEqual(['on', 'on', 'on']);
-  for (const {host, container} of lab.nodes) {
-    const readAll = [
-      'sh',
-      '-c',
-      'pg_basebackup --pgdata=- --format=tar --wal-method=none --checkpoint=fast >/dev/null',
-    ];
-    expect(await lab.dockerExec(host, container, readAll)).toMatchObject({exitCode: 0});
-  }
-  await expectWhole();
-  expect((await status()).findings).not.toContainEqual(expect.objectContaining({code: 'no-checksums'}));
 });
 
 test('update gives every server a new image, and loses no row', limits, async () => {
