@@ -43,5 +43,6 @@ export function formatFirewallFix({monitor, nodes, settings}: DesiredCluster, pe
     const numbers = [address, ...resolved].filter(each => isIP(each) !== 0 && !isLoopback(each));
     return numbers.length === 0 ? [address] : numbers;
   });
-  return `open the ports ${ports.join(',')} between the VMs, in both directions, and for the application. With ufw, type on every VM: ${formatUfwRules(addresses, ports)}`;
+  const ofApplication = clusterPorts(nodes, settings.router);
+  return `open the ports ${ports.join(',')} between the VMs, and ${ofApplication.join(',')} for the application's address. With ufw, type on every VM: ${formatUfwRules(addresses, ports)}`;
 }

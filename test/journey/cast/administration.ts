@@ -32,7 +32,9 @@ export async function openFirewall(robot: Robot): Promise<void> {
   await robot.waitFor('Refused: ', 5 * minutes);
   const command = await typeUfwCommands(robot.screen(), lab.nodes);
   const laptop = lab.hosts().find(({name}) => name === 'laptop')?.address;
-  await Promise.all(lab.nodes.map(vm => overSsh(vm, command.replace(/from \S+/, `from ${laptop}`))));
+  const [, ports] = /([\d,]+)\s+for\s+the\s+application/.exec(robot.screen()) ?? expect.unreachable();
+  const forApplication = command.replace(/from .*/, `from ${laptop} to any port ${ports}`);
+  await Promise.all(lab.nodes.map(vm => overSsh(vm, forApplication)));
   robot.press('esc');
   await robot.waitUntilGone('Refused: ');
 }
