@@ -79,7 +79,10 @@ if [ ! -e /home/oncall ]; then
   systemctl --root=/ enable ssh.socket
   systemctl --root=/ mask console-getty.service apt-daily.timer apt-daily-upgrade.timer fstrim.timer
   # Keepers that report late look dead to the monitor, so the containers come first, as in boot.sh.
-  for slice in system user; do printf '[Slice]\nCPUWeight=12\n' | install -Dm644 /dev/stdin "/etc/systemd/system/$slice.slice.d/lab.conf"; done
+  for directory in /etc/systemd/system/{system,user}.slice.d; do
+    mkdir -p "$directory"
+    printf '[Slice]\nCPUWeight=12\n' >"$directory/lab.conf"
+  done
   ufw allow 22/tcp
   sed -i 's/^ENABLED=.*/ENABLED=yes/' /etc/ufw/ufw.conf
 fi
