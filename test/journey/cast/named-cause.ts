@@ -14,7 +14,7 @@ export async function expectNamedCause(cause: string, at: number): Promise<void>
     attempt('triage --details').then(({stdout}) => stdout),
     printed(`report --at ${new Date(at + toleranceMs).toISOString()}`),
   ]);
-  const [summary = ''] = report.replaceAll('\\', '').split('\n## ');
+  const [summary = ''] = report.replaceAll('\\', '').split('\n## Writes');
   console.log(`${text}\n${summary}`.replaceAll(/^/gm, '  '));
   for (const account of [text, timeline.replaceAll(/\s+/g, ' '), summary]) {
     expect.soft(account).toContain(cause);

@@ -18,9 +18,13 @@ mkdir -p "$root" "$VM_DISK"/{system,work}
 mount -t overlay -o "lowerdir=$VM_ROOT,upperdir=$VM_DISK/system,workdir=$VM_DISK/work" overlay "$root"
 mkdir -p "$root/var/lib/docker"
 mount --bind "$VM_DISK/docker" "$root/var/lib/docker"
-for layer in "$VM_IMAGE"/overlay2/*/diff; do
-  mount --bind -o ro "$layer" "$root/var/lib/docker/${layer#"$VM_IMAGE"/}"
-done
+# All VMs share the layers of the image. Docker unmounts them when it stops, so its unit mounts them before each start.
+mkdir -p "$root/opt/image" "$root/etc/systemd/system/docker.service.d"
+mount --bind -o ro "$VM_IMAGE" "$root/opt/image"
+cat >"$root/etc/systemd/system/docker.service.d/lab.conf" <<'UNIT'
+[Service]
+ExecStartPre=sh -ec 'cd /opt/image; for layer in overlay2/*/diff; do mountpoint -q /var/lib/docker/$$layer || mount --bind -o ro $$layer /var/lib/docker/$$layer; done'
+UNIT
 
 # The kernel is this machine's. The VM may change only the settings of its own network, and has no real device.
 mount -t proc proc "$root/proc"
