@@ -25,7 +25,7 @@ chapter(
     const {port} = lab.monitor;
     // Somebody has closed the port where nothing listens on it.
     for (const vm of survivors) {
-      await overSsh(vm, `sudo sed -i "s/,${port},/,/" /etc/ufw/user.rules && sudo ufw reload`);
+      await overSsh(vm, `sudo sed -i -E "s/,${port}([ ,])/\\1/" /etc/ufw/user.rules && sudo ufw reload`);
       expect(await overSsh(vm, 'sudo ufw status')).not.toContain(`${port}`);
     }
     await power('off', lost);
