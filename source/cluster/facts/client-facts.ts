@@ -38,10 +38,7 @@ export function commitFacts(evidence: Evidence, groups: readonly Group[]): reado
       usualCommits > 0 ? `, usually ${formatFactor(usualCommits)}${perSecond > 0 ? '' : ' a second'}` : '';
     const parts = [
       `${perSecond > 0 ? `${formatFactor(perSecond)} a second` : last}${usually}`,
-      // A time far below the usual one means that no sample has met a commit, so it lacks the wait for disk and standby.
-      ...(writeMs === undefined || writeMs < (usualWriteMs ?? 0) / 4
-        ? []
-        : [formatLatency({of: 'write', ms: writeMs, usualMs: usualWriteMs})]),
+      ...(writeMs === undefined ? [] : [formatLatency({of: 'write', ms: writeMs, usualMs: usualWriteMs})]),
       ...(rolledBack.fraction > 0 ? [`${Math.round(100 * rolledBack.fraction)} % are rolled back`] : []),
     ];
     const slower = writeMs !== undefined && usualWriteMs ? degree(writeMs / usualWriteMs - 1, 5) : 0;

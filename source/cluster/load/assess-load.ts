@@ -47,10 +47,11 @@ export function assessLoad(
   const {moments, tally} = window;
   const statements = statementLoads(window, usual);
   const batches = new Set(statements.filter(isBatch).map(({key}) => key));
-  const times = {
-    writeMs: writeMsOf(tally, key => batches.has(key)),
-    usualWriteMs: isKnown(usual) ? writeMsOf(usual.tally, key => isUsualBatch(usual, key)) : undefined,
-  };
+  const writeMs = writeMsOf(tally, key => batches.has(key));
+  const usualWriteMs = isKnown(usual) ? writeMsOf(usual.tally, key => isUsualBatch(usual, key)) : undefined;
+  // If no sample has met a commit, the time lacks the wait for disk and standby. It is then under 1 ms, and far below the usual one.
+  const lacksCommit = (writeMs ?? 0) < Math.min(1, (usualWriteMs ?? 0) / 4);
+  const times = {writeMs: lacksCommit ? undefined : writeMs, usualWriteMs};
   const lingering =
     before.slowdown !== undefined && at - before.slowdown.seenAt < lingersMs ? before.slowdown : undefined;
   const isLossy = losesPackets(window, elsewhere, (lingering ?? other)?.isLossy === true);

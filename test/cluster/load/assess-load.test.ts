@@ -151,6 +151,19 @@ test.each<[string, readonly Work[]]>([
   }
 });
 
+test('the time of a write is unknown while it is too short to include a commit', () => {
+  const {loads} = watched(
+    1,
+    [
+      {...steady, to: 60},
+      {...steady, ms: 0.1, from: 60},
+    ],
+    85,
+  );
+  expect(loads[55]?.writeMs).toBeGreaterThan(2);
+  expect(loads.at(-1)).toMatchObject({writeMs: undefined, usualWriteMs: expect.any(Number)});
+});
+
 test('without a baseline only a very slow write counts, and the next pgaf reads the saved baseline', () => {
   const late = (ms: number, usual = emptyBaseline) => watched(1, [{...steady, ms}], 12, usual).loads.at(-1)?.slowdown;
   expect(late(300)).toBeUndefined();
