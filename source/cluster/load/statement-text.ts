@@ -40,7 +40,7 @@ export function changeCommand(text: string): string | undefined {
 
 /** pg_autoctl, pgaf and the start script keep their notes in parameters, set those of replication, and have roles and a schema of their own. */
 const ofCluster =
-  /\b(?:pgaf[._]|pgautofailover|autoctl_node)|^alter system (?:re)?set (?:synchronous_standby_names|default_transaction_read_only|max_slot_wal_keep_size|wal_sender_timeout)\b/i;
+  /\b(?:pgaf[._]|pgautofailover|autoctl_node)|^alter system (?:re)?set (?:synchronous_standby_names|default_transaction_read_only|max_slot_wal_keep_size|wal_sender_timeout)\b|^alter system reset primary_(?:conninfo|slot_name)\b/i;
 
 /** Whether the cluster's own programs run such a statement. An administrator has the same role, so that alone does not tell. */
 export function isClusterUpkeep(text: string): boolean {

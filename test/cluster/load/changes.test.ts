@@ -31,6 +31,7 @@ function changesAfter(text: string, role: 'shop' | 'docker', busyGroups: readonl
 test.each([
   'ALTER SYSTEM SET synchronous_standby_names TO ?',
   'ALTER SYSTEM SET default_transaction_read_only TO ?',
+  'ALTER SYSTEM RESET primary_conninfo',
   'ALTER USER "pgautofailover_replicator" PASSWORD ?',
   'alter system set max_slot_wal_keep_size = ?',
   'create schema if not exists pgaf_pool',
