@@ -6,6 +6,7 @@ import {assess} from '../../source/cluster/assess.ts';
 import {commandBehind} from '../../source/cluster/causes/changes.ts';
 import {namedObject} from '../../source/cluster/causes/named-object.ts';
 import {clusterFacts} from '../../source/cluster/facts/facts.ts';
+import {workFigures} from '../../source/cluster/facts/figures.ts';
 import type {BusyGroup} from '../../source/cluster/load/load-readings.ts';
 import type {StatementLoad} from '../../source/cluster/load/node-load.ts';
 import {tablesIn} from '../../source/cluster/load/statement-text.ts';
@@ -37,13 +38,14 @@ function busy(more: Partial<BusyGroup>): BusyGroup {
 type Seen = {
   quiet?: number;
   stopped?: string[];
+  meanCommits?: number;
   groups?: BusyGroup[];
   primary?: Partial<ClientsReading>;
   standby?: Partial<ClientsReading>;
 };
 
 /** The application has written for a minute, until `quiet` seconds ago. */
-function judged({quiet = 0, stopped, groups = [], primary = {}, standby = {}}: Seen) {
+function judged({quiet = 0, stopped, meanCommits, groups = [], primary = {}, standby = {}}: Seen) {
   const {currentLsn: lsn} = primaryReading();
   if (lsn === undefined) throw new Error('a primary has a position');
   const counted = {ended: 0, commits: 0, rollbacks: 0, time: 0, lsn};
@@ -58,8 +60,8 @@ function judged({quiet = 0, stopped, groups = [], primary = {}, standby = {}}: S
       writing: {since: lastAt - 60_000, lastAt, longestPauseMs: 1000},
     },
   });
-  const load =
-    stopped && sample({latest: {}, busy: 0, statements: [], changes: [], isComplete: true, isSuspect: false, stopped});
+  const calm = {latest: {}, busy: 0, statements: [], changes: [], isComplete: true, isSuspect: false};
+  const load = (stopped ?? meanCommits) && sample({...calm, stopped, commits: meanCommits});
   const hosts = [
     host(1, {postgres: sample(reading), ...(load && {load}), ...withClients(primary)}),
     host(2, withClients(standby)),
@@ -68,7 +70,12 @@ function judged({quiet = 0, stopped, groups = [], primary = {}, standby = {}}: S
   const snapshot = cluster({hosts});
   const assessment = assess(snapshot, now);
   const facts = clusterFacts(snapshot, now).map(({kind, text}) => `${kind}: ${text}`);
-  return {...assessment, facts, situation: situationOf({snapshot, assessment, now})};
+  return {
+    ...assessment,
+    facts,
+    figures: workFigures(snapshot, now),
+    situation: situationOf({snapshot, assessment, now}),
+  };
 }
 
 const holder = busy({pid: 99, application: 'migrate', wait: 'client'});
@@ -115,6 +122,12 @@ describe('the facts of triage', () => {
     });
     const facts = clusterFacts(cluster({hosts: [host(1, {load}), host(2), host(3)]}), now);
     expect(facts.find(({kind}) => kind === 'statement')?.text.slice(0, words.length)).toBe(words);
+  });
+
+  test('the line of the commits and the figures of the work give one rate, the mean', () => {
+    const {facts, figures} = judged({meanCommits: 8});
+    expect(facts).toContain('commits: 8 a second');
+    expect(figures).toContainEqual({name: 'commits/s', now: 8, usual: null});
   });
 
   test('errors whose text is not kept are counted', () => {

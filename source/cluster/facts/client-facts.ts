@@ -14,6 +14,7 @@ import {formatBlamedSession} from '../sessions/blamed-session.ts';
 import {formatClient} from '../sessions/session.ts';
 import {commitsOf} from '../writes/commits.ts';
 import {degree, largest, type TriageFact} from './fact.ts';
+import {meanCommitRate} from './figures.ts';
 
 const total = (all: readonly {count: number}[]) => all.reduce((sum, {count}) => sum + count, 0);
 
@@ -22,7 +23,7 @@ export function commitFacts(evidence: Evidence, groups: readonly Group[]): reado
     const {primary} = group;
     if (primary?.postgres === undefined) return [];
     const {perSecond: counted, quietSeconds, rolledBack} = commitsOf(evidence, group);
-    const perSecond = counted ?? 0;
+    const perSecond = counted ? meanCommitRate(evidence, group) || counted : 0;
     const {usualCommits = 0, writeMs, usualWriteMs, rates, usualRates} = loadOf(primary.host, evidence.now) ?? {};
     // A vacuum commits too, and only the counters of the statements tell it from the application.
     const isMissed = rates?.writes === 0 && rates.seconds * (usualRates?.writes ?? 0) >= 5;

@@ -1,5 +1,5 @@
-import {gatherEvidence} from '../analysis/evidence.ts';
-import {groupsOf} from '../analysis/group.ts';
+import {type Evidence, gatherEvidence} from '../analysis/evidence.ts';
+import {type Group, groupsOf} from '../analysis/group.ts';
 import {loadOf} from '../load/node-load.ts';
 import {latest} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
@@ -20,16 +20,12 @@ export function workFigures(snapshot: Snapshot, now: number): readonly WorkloadF
   const group = groupsOf(evidence).find(({primary}) => primary?.postgres !== undefined);
   if (group?.primary === undefined) return [];
   const {host} = group.primary;
-  const {rates, usualRates, commits, usualCommits, writeMs, usualWriteMs} = loadOf(host, now) ?? {};
+  const {rates, usualRates, usualCommits, writeMs, usualWriteMs} = loadOf(host, now) ?? {};
   const {server} = latest(host?.nodeSetup)?.value ?? {};
   const usualErrors = server && Object.values(server.usualErrors ?? {}).reduce((sum, count) => sum + count, 0);
-  const {perSecond, rolledBack} = commitsOf(evidence, group);
-  const ended = commits ?? perSecond;
-  // The rate counts transaction IDs, less the rollbacks that the statistics show. Reads hide those there.
-  const share = Math.max(...(group.primary.postgres?.work?.shares ?? [1]));
-  const unseen = share === 0 ? 1 : Math.min(1, (1 - rolledBack.fraction) / share);
+  const {rolledBack} = commitsOf(evidence, group);
   const all = [
-    ['commits/s', ended && ended * unseen, usualCommits],
+    ['commits/s', meanCommitRate(evidence, group), usualCommits],
     ['writes/s', rates?.writes, usualRates?.writes],
     ['reads/s', rates?.reads, usualRates?.reads],
     ['ms/write', writeMs || undefined, usualWriteMs],
@@ -37,6 +33,16 @@ export function workFigures(snapshot: Snapshot, now: number): readonly WorkloadF
     ['% rollbacks', rolledBack.fraction > 0 ? 100 * rolledBack.fraction : undefined, undefined],
   ] as const;
   return all.flatMap(([name, value, usual = null]) => (value === undefined ? [] : {name, now: value, usual}));
+}
+
+/** The commits in a second, over the last samples of the load. A single second says little about an irregular application. */
+export function meanCommitRate(evidence: Evidence, group: Group): number | undefined {
+  const {perSecond, rolledBack} = commitsOf(evidence, group);
+  const ended = loadOf(group.primary?.host, evidence.now)?.commits ?? perSecond;
+  // The rate counts transaction IDs, less the rollbacks that the statistics show. Reads hide those there.
+  const share = Math.max(...(group.primary?.postgres?.work?.shares ?? [1]));
+  const unseen = share === 0 ? 1 : Math.min(1, (1 - rolledBack.fraction) / share);
+  return ended && ended * unseen;
 }
 
 /** A figure stands out if it is this many times its usual value, or that part of it, and if the difference is not tiny. */
