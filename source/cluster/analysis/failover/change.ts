@@ -118,7 +118,7 @@ function followChange(group: Group, history: PrimaryHistory, monitor: MonitorEvi
   }
   const isOnItsWay = (node: GroupNode) =>
     isMoving(node) &&
-    isReporting(node) &&
+    canAdvance(node) &&
     isIn(node, rejoiningStates) &&
     !inMaintenance(node) &&
     !last.settled.has(node.row?.id ?? -1);
@@ -184,7 +184,7 @@ function joinChange(group: Group): ClusterChange | undefined {
     'demoted',
     'report_lsn',
   ];
-  const node = group.nodes.find(each => isReporting(each) && isIn(each, joining));
+  const node = group.nodes.find(each => canAdvance(each) && isIn(each, joining));
   const settling = group.primary?.row;
   const unchecked = group.nodes.find(each => each !== group.primary && awaitsHealthCheck(each));
   if (node !== undefined) return change('join', node, `${node.name} joins: ${formatState(node)}`);
@@ -250,6 +250,14 @@ function formatChangeDirection({from, to}: ClusterChange): string {
   if (to === null) return from === null ? '' : ` from ${from}`;
   if (from === to) return ` back to ${to}`;
   return from === null ? ` to ${to}` : ` ${from} -> ${to}`;
+}
+
+/** pg_autoctl demotes a stopped primary at once. If one still reports its old state, something prevents that, such as a read-only disk. */
+function canAdvance(node: GroupNode): boolean {
+  const {row, problem} = node;
+  const isStuck =
+    row?.assignedState === 'demoted' && canTakeWrites(row.reportedState) && problem?.kind === 'postgres-down';
+  return isReporting(node) && !isStuck;
 }
 
 function isMoving(node: GroupNode): boolean {
