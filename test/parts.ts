@@ -86,8 +86,11 @@ export const parts: readonly Part[] = [
   {
     command: 'test:soak',
     name: 'lost-vms',
-    minutes: 75,
-    files: ['recovery/{new-address,other-losses,reboot}.lab', 'bootstrap/quick/{name-server,settings,two-nodes}.lab'],
+    minutes: 68,
+    files: [
+      'recovery/{new-address,other-losses,planned-outage}.lab',
+      'bootstrap/quick/{name-server,settings,two-nodes}.lab',
+    ],
   },
   {
     command: 'test:soak',
