@@ -199,7 +199,7 @@ function formatState(step: StepRun, {action, steps}: ActionRun): string | undefi
     case 'skipped':
       return `already done: ${step.title ?? command}`;
     case 'failed':
-      return `failed${step.exitCode === null ? '' : ` with exit status ${step.exitCode}`}: ${step.title ?? command}`;
+      return `failed${step.exitCode ? ` with exit status ${step.exitCode}` : ''}: ${step.title ?? command}`;
     case 'unknown':
       return `outcome not known: ${step.title ?? command}`;
     case 'succeeded':
