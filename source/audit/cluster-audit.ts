@@ -27,10 +27,11 @@ export async function readClusterAudit(
   file: string,
   since: number,
   hostOf?: AuditHostLookup,
+  waitMs = patienceMs,
 ): Promise<Outcome<readonly AuditEntry[]>> {
   const own = await readAuditEnd(file, ({at}) => !(Date.parse(at) < since));
   if (!own.ok) return own;
-  const others = await withinMs(exchangeLines(connectedCopies(cluster, hostOf), own.value.lines, {since}), patienceMs);
+  const others = await withinMs(exchangeLines(connectedCopies(cluster, hostOf), own.value.lines, {since}), waitMs);
   return good(auditEntries(mergedLines(own.value.lines, others?.news ?? [])));
 }
 

@@ -17,7 +17,7 @@ import {
   receiverKey,
 } from './alerts/alerter.ts';
 import {stageOf} from './alerts/conditions.ts';
-import type {ActionLogReader} from './alerts/recorded-actions.ts';
+import {type ActionLogReader, outcomeMs} from './alerts/recorded-actions.ts';
 import {claimant, claimCluster} from './claim.ts';
 import {identityOf, openFormerClusters, stateFileOf} from './former-clusters.ts';
 import {type ClusterWatch, type WatchEnvironment, watchCluster} from './watch-cluster.ts';
@@ -168,7 +168,8 @@ function serveCluster(
   const log = (line: string) => environment.log(`${name}: ${line}`);
   const stateFile = stateFileOf(environment.stateFolder, name);
   const readActions: ActionLogReader = async since => {
-    const entries = await readClusterAudit(configuration, auditFile(environment.stateFolder, name), since, watch.host);
+    const file = auditFile(environment.stateFolder, name);
+    const entries = await readClusterAudit(configuration, file, since, watch.host, outcomeMs);
     return entries.ok ? entries.value : [];
   };
   const alerter = openAlerter({...configuration, ...subject}, stateFile, {...environment, log, readActions});

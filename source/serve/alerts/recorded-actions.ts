@@ -7,6 +7,8 @@ export type RecordedActions = readonly AuditEntry[] | 'reading';
 /** Reads everybody's actions since a time of the machine's clock. A log that cannot be read has none. */
 export type ActionLogReader = (since: number) => Promise<readonly AuditEntry[]>;
 
+/** How long an alert waits for an action's outcome. The action syncs the disks before it records that, and busy VMs are slow to send their log. */
+export const outcomeMs = 60_000;
 const againMs = 2000;
 /** The clock of the operator's machine may be this far behind. */
 const skewMs = 60_000;
@@ -25,7 +27,9 @@ export function followActions(
     if (at >= nextAt) {
       nextAt = Number.POSITIVE_INFINITY;
       void read(now - (at - planned.beganAt) - skewMs).then(entries => {
-        [asked.entries, nextAt] = [entries, at + againMs];
+        // The log never shrinks, so a shorter answer is one that the VMs have failed to give.
+        if (asked.entries === 'reading' || entries.length >= asked.entries.length) asked.entries = entries;
+        nextAt = at + againMs;
       });
     }
     return asked.entries;

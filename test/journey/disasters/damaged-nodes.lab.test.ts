@@ -71,10 +71,15 @@ chapter(
     await expect
       .poll(async () => (await attempt(`reclone ${standby.name} --dry-run`)).exitCode, {interval: 3000})
       .toBe(0);
+    const since = Date.now();
     const failed = await attemptCopy(`reclone ${standby.name}`);
     expect(failed).toMatchObject({
       exitCode: 1,
       text: expect.stringMatching(/pg_basebackup has failed on .*checksum verification failed/),
+    });
+    expect(await untilAlert(since, /Re-clone/)).toMatchObject({
+      urgency: 'normal',
+      title: expect.stringContaining('has failed'),
     });
 
     const repairs = await repairUntilHealthy(6);

@@ -7,7 +7,7 @@ import {type AlertInput, newIncident, type RuleResult} from '../alert-input.ts';
 import {alertableFindings, asReported, withoutGone} from '../alerted-findings.ts';
 import {isReducedOnPurpose, isSteered} from '../conditions.ts';
 import {type AlertMemory, awaitsRecoveryAlert, type PlannedActionMemory} from '../memory.ts';
-import {runsOf} from '../recorded-actions.ts';
+import {outcomeMs, runsOf} from '../recorded-actions.ts';
 import {asLine, causeLines, effectLine, formatOutage} from '../wording.ts';
 import {unreportedOutages, withOutagesReported, withoutSum} from '../write-gap.ts';
 
@@ -17,8 +17,6 @@ const excusedMs = 30 * 60_000;
 const settleMs = 20_000;
 /** How long to wait after a planned action while the monitor is silent. Restarting the monitor releases the lock, although the action continues. */
 const withoutMonitorMs = 60_000;
-/** An action syncs the disks after it has released the lock, and only then records its outcome. */
-const outcomeMs = 60_000;
 const wellSeconds = 3;
 const mostWorks = 4;
 const unfinishedText = 'it still runs, or its pgaf has ended before it could record the result';
