@@ -61,8 +61,9 @@ function commandOf({action, node, options = [], at}: ActionFixStep): readonly st
 }
 
 /** The command of an offer that only continues what somebody has begun. `pgaf repair` may run it. */
-export function continuationOf({finding, move}: FixOffer): ActionFixStep | undefined {
-  return finding?.code === 'unfinished-work' && move?.kind === 'action' && move.use === 'now' ? move : undefined;
+export function continuationOf({finding, move, command}: FixOffer): ActionFixStep | undefined {
+  const isContinued = finding?.code === 'unfinished-work' && command !== undefined;
+  return isContinued && move?.kind === 'action' && move.use === 'now' ? move : undefined;
 }
 
 function isOffered(move: FixStep, first: Finding | undefined): boolean {

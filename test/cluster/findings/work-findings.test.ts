@@ -117,6 +117,15 @@ test('pgaf repair --yes never changes the passwords, and only applies the rest o
   expect(repairOf('finishing').continuation).toMatchObject({action: 'apply'});
 });
 
+test('pgaf repair moves a damaged primary before it continues a replace-node', () => {
+  const damage = {checksumFailures: {count: 1, agoSeconds: 60, database: 'shop'}};
+  const damaged = cluster({hosts: {1: {seldom: sample({setupStamp: '', damage})}}});
+  const situation = withNotes(damaged, leftWork({verb: 'replace-node', operand: 'pg_node2', phase: 'changing'}));
+  const chosen = chooseRepair(situation, 'unfinished-work', true);
+  expect(chosen).toMatchObject({action: {kind: {id: 'switchover'}}});
+  expect(chosen.continuation).toBeUndefined();
+});
+
 test.each([{verb: 'teardown'}, {verb: 'recover'}, {operand: '--force'}, {format: 2}])(
   'a work note with %j is ignored',
   more => {
