@@ -8,7 +8,8 @@ import {isInLoop} from './restart-loop.ts';
 const restMs = 30_000;
 /** The pause between two reads of a log that has not named a reason yet. pg_autoctl tries for some seconds before it gives up. */
 const soonMs = 5000;
-const deadlineMs = 3000;
+/** A container in a restart loop may keep its VM busy, as when it copies the data again and again. */
+const deadlineMs = 8000;
 /** The number of log lines to read. pg_autoctl tries five times before it exits, and logs the reason each time. */
 const lines = '100';
 
@@ -23,6 +24,8 @@ type Reason = {
   lastWords: readonly string[];
   copyFailure: CopyFailure | undefined;
 };
+
+const unread: Reason = {at: 0, finishedAt: undefined, stalePidfile: undefined, lastWords: [], copyFailure: undefined};
 
 /**
  * Reads from a container's log why the container exits. This applies to containers that keep restarting or have exited with an error, and only to those
@@ -42,7 +45,11 @@ export function searchReasons(
       if (before !== undefined && (isSame || now() - before.at < (isNamed ? restMs : soonMs))) continue;
       const argv = [...docker, 'logs', '--tail', lines, container.name];
       const outcome = await host.run(argv, {deadlineMs, signal});
-      const words = outcome.ok ? outcome.value.stdout + outcome.value.stderr : '';
+      if (!outcome.ok) {
+        read.set(container.id, {...unread, ...before, at: now()});
+        continue;
+      }
+      const words = outcome.value.stdout + outcome.value.stderr;
       read.set(container.id, {
         at: now(),
         finishedAt: container.finishedAt,

@@ -3,7 +3,7 @@ import {formatFix} from '../../../source/cluster/fixes/fix.ts';
 import {stalePidfileFix} from '../../../source/cluster/fixes/stale-pidfile.ts';
 import type {Container} from '../../../source/cluster/snapshot.ts';
 import {pidfileIn, searchReasons} from '../../../source/docker/containers/restart-reason.ts';
-import {good} from '../../../source/outcome/outcome.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../../source/ssh/host-connection.ts';
 
 const container: Container = {
@@ -70,6 +70,21 @@ test('a log that names no reason yet is read again after a few seconds', async (
   stderr = '08:00:05 1 FATAL This node has been dropped from the monitor';
   now = 6000;
   expect((await search([container], signal))[0]?.lastWords).toEqual(['This node has been dropped from the monitor']);
+});
+
+test('a reading of the log that times out is repeated, and does not erase a known reason', async () => {
+  const late = bad('timeout', 'docker logs did not end');
+  const answers = [late, good({exitCode: 0, signal: null, stdout: '', stderr: '08:00:01 1 FATAL it gave up\n'}), late];
+  let now = 0;
+  const search = searchReasons({run: async () => answers.shift() ?? late}, ['docker'], () => now);
+  const words = [];
+  for (const finishedAt of [1, 1, 2]) {
+    now += 40_000;
+    const ended: Container = {...container, state: 'exited', exitCode: 12, restarts: 0, finishedAt};
+    words.push((await search([ended], new AbortController().signal))[0]?.lastWords);
+  }
+  expect(words).toEqual([undefined, ['it gave up'], ['it gave up']]);
+  expect(answers).toEqual([]);
 });
 
 test('a container is recreated only if a volume keeps its configuration', () => {
