@@ -44,5 +44,5 @@ export function formatFirewallFix({monitor, nodes, settings}: DesiredCluster, pe
     return numbers.length === 0 ? [address] : numbers;
   });
   const ofApplication = clusterPorts(nodes, settings.router);
-  return `open the ports ${ports.join(',')} between the VMs in both directions, and ${ofApplication.join(',')} for the application's address. With ufw, type on every VM: ${formatUfwRules(addresses, ports)}`;
+  return `open the ports ${ports.join(',')} between the VMs in both directions, and ${ofApplication.join(',')} for the application. With ufw, type on every VM: ${formatUfwRules(addresses, ports)}`;
 }

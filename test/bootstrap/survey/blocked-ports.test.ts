@@ -167,7 +167,7 @@ test('the fix for a closed port lets every VM reach every port of the cluster', 
   const cluster = {...orders, settings: {...orders.settings, router: {port: 5000, readPort: 5001}}};
   const survey = bareHost('vm1', {cutOff: ['10.0.0.12:5432']});
   const [advice, command] = portsCheck(cluster, survey, [survey]).remedy?.split('type on every VM: ') ?? [];
-  expect(advice).toContain("and 5432,5000,5001 for the application's address");
+  expect(advice).toContain('and 5432,5000,5001 for the application');
   const {stdout} = spawnSync('sh', ['-c', `sudo() { echo "$@"; }; ${command}`], {encoding: 'utf8'});
   expect(stdout.trim().split('\n')).toEqual(
     [11, 12, 13].map(vm => `ufw allow proto tcp from 10.0.0.${vm} to any port 5432,6000,5000,5001`),
