@@ -20,7 +20,7 @@ import {coldStart} from '../../source/actions/procedures/cold-start.ts';
 import {coldStop} from '../../source/actions/procedures/cold-stop.ts';
 import {rollingRestart} from '../../source/actions/procedures/rolling-restart.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
-import {cancel, terminate, terminateIdle, terminateLike} from '../../source/actions/sessions/signal.ts';
+import {cancel, cancelLike, terminate, terminateIdle, terminateLike} from '../../source/actions/sessions/signal.ts';
 import {setPriority} from '../../source/actions/settings/set-priority.ts';
 import {setQuorum} from '../../source/actions/settings/set-quorum.ts';
 import {setSyncStandbys} from '../../source/actions/settings/set-sync-standbys.ts';
@@ -151,16 +151,17 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
     }),
   );
 
-  test('`cancel` ends a statement, and `terminate` ends sessions in three ways', {timeout}, async () => {
+  test('`cancel` ends statements in two ways, and `terminate` ends sessions in three', {timeout}, async () => {
     const shop = await openShop(lab, primary);
     try {
-      for (const kind of [cancel, terminate, terminateLike, terminateIdle]) {
+      for (const kind of [cancel, cancelLike, terminate, terminateLike, terminateIdle]) {
+        const isCancel = kind === cancel || kind === cancelLike;
         const session = await shop.open();
         const {rows} = await session.query('select pg_backend_pid() as pid');
         const errorOf = (sql: string) => session.query(sql).then(() => 'no error', String);
-        const slept = kind === cancel ? errorOf('select pg_sleep(600)') : undefined;
+        const slept = isCancel ? errorOf('select pg_sleep(600)') : undefined;
         await done(kind, {node: primary.name, value: kind === terminateIdle ? '0' : String(rows[0].pid)});
-        expect(await (slept ?? errorOf('select 1')), kind.id).toMatch(kind === cancel ? /canceling/ : /connection/);
+        expect(await (slept ?? errorOf('select 1')), kind.id).toMatch(isCancel ? /canceling/ : /connection/);
       }
     } finally {
       await shop.closeAll();
