@@ -119,7 +119,8 @@ test(
   async () => {
     expect(await touchedBy(lab, () => routed.remove())).toEqual(routers);
     isRouted = false;
-    expect(await routed.files('vm1')).toEqual(['docker-compose.yml', 'gate.sh', 'pgpass', 'secrets.env']);
+    const ofNodes = ['docker-compose.yml', 'gate.sh', 'pgpass', 'secrets.env', `${lab.name}.work`];
+    expect(await routed.files('vm1')).toEqual(ofNodes);
   },
   patience,
 );
