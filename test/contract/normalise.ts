@@ -11,6 +11,8 @@ const accidents: readonly (readonly [RegExp, string])[] = [
   // The timeouts for a dead monitor depend on who created the cluster.
   [/&?(keepalives_\w+|tcp_user_timeout)=\d+/g, ''],
   [/\?&/g, '?'],
+  // So does the directory of pg_ctl, which pgaf's start script replaces with that of its wrappers.
+  [/(?<="pg_ctl": ")[^"]*(?=pg_ctl")/g, ''],
   [/\bpid \d+/g, 'pid N'],
   [/"pid": \d+/g, '"pid": N'],
   [/"semId": \d+/g, '"semId": N'],
