@@ -19,6 +19,11 @@ export function latest<T>(sample: Sample<T> | undefined): {value: T; at: number}
   return 'value' in sample ? {value: sample.value, at: sample.at} : sample.last;
 }
 
+/** The earliest time at which the value of a sample may have been true. */
+export function askedAt(sample: Sample<unknown>): number {
+  return sample.at - ('value' in sample ? (sample.tookMs ?? 0) : 0);
+}
+
 export function problemOf<T>(sample: Sample<T> | undefined): Problem | undefined {
   return sample !== undefined && 'error' in sample ? sample.error : undefined;
 }

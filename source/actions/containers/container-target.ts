@@ -20,6 +20,7 @@ import {withinGroupOfNode} from '../checks/one-group.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {docker} from '../commands.ts';
 import {nodeSettled} from '../maintenance/node-settled.ts';
+import {listTimeOf} from '../run/late-readings.ts';
 
 /** pg_autoctl and PostgreSQL get this many seconds for a clean shutdown before Docker kills them. Docker's default of 10 s can be too short. */
 const graceSeconds = 60;
@@ -101,7 +102,7 @@ function stateOf(inspected: Container | undefined): string {
 
 /** The progress of a container command that has had no effect, as far as the last list of containers shows. */
 export function unchangedContainer(now: Situation, name: string | undefined, words: string): Progress {
-  const listedAt = locateServer(now, name)?.host.containers?.at ?? now.now;
+  const listedAt = listTimeOf(locateServer(now, name)?.host, now);
   return {state: 'unchanged', message: `the container of ${name} ${words}`, listedAt};
 }
 

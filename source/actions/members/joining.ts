@@ -21,6 +21,7 @@ import {
 import {describeNode} from '../checks/guards.ts';
 import {lastReport} from '../checks/node-fault.ts';
 import {docker, ownerIn} from '../commands.ts';
+import {listTimeOf} from '../run/late-readings.ts';
 import {containerAtLocation, isSilent, isStopped, silentSeconds} from './leaving.ts';
 
 /** A standby that stays in one state for this many seconds without streaming or other progress is stuck, and needs help. */
@@ -113,7 +114,10 @@ export function joinProgress(now: Situation, place: ServerLocation): Progress {
     return {
       state: 'unchanged',
       message: `${place.container} has exited with status ${ended}: its log (l) says why`,
-      listedAt: now.snapshot.hosts.find(({name}) => name === place.host.name)?.containers?.at ?? now.now,
+      listedAt: listTimeOf(
+        now.snapshot.hosts.find(({name}) => name === place.host.name),
+        now,
+      ),
     };
   if (node === undefined) return {state: 'pending', waitingFor: `${place.container} to register with the monitor`};
   const failure = failedCopyOn(now, place.host.name);

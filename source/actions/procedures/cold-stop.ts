@@ -40,6 +40,7 @@ import {
   monitorServesOnlyThis,
   unconfiguredNodeLocations,
 } from '../members/member-locations.ts';
+import {listTimeOf} from '../run/late-readings.ts';
 import {monitorWouldStart, wouldStart} from '../setup/setup-guards.ts';
 import {canReachAll, writesByItself} from './procedure.ts';
 
@@ -238,7 +239,7 @@ function verify(_before: Situation, now: Situation): Progress {
     ? {
         state: 'unchanged',
         message: `${first.container} is ${containerAtLocation(now, first)?.state ?? 'not known to docker'}`,
-        listedAt: first.host.containers?.at ?? now.now,
+        listedAt: listTimeOf(first.host, now),
       }
     : {state: 'unchanged', message: `${first.container} cannot be reached: ${first.host.name} does not answer`};
 }

@@ -1,6 +1,6 @@
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {loadOf, type Slowdown} from '../load/node-load.ts';
-import {current} from '../sample.ts';
+import {askedAt, current} from '../sample.ts';
 import type {ClosedAddress, LoginAttempt} from './attempts.ts';
 import {isOfServer, type LoggedError, ofWalReceiver} from './logged-error.ts';
 import {type NodeClients, nodeClientsOf} from './node-clients.ts';
@@ -36,7 +36,7 @@ export function inPresentRole(evidence: Evidence, node: NodeEvidence, isPrimary:
       !(isPrimary && error.severity === 'FATAL' && ofWalReceiver.test(error.text)));
   const served = nodeClientsOf(evidence, node);
   const attempt = current(login);
-  const loginAgo = login !== undefined && 'value' in login ? ago(login.at - (login.tookMs ?? 0)) : 0;
+  const loginAgo = login !== undefined && 'value' in login ? ago(askedAt(login)) : 0;
   const slowdown = loadOf(node.host, now)?.slowdown;
   return {
     ...served,

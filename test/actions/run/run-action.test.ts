@@ -370,8 +370,8 @@ describe('a confirmed action', () => {
 });
 
 describe('a restart of a container whose host lists its containers late', () => {
-  const listed = (listedAt: number) => {
-    const containers = {value: [container('pg_node2')], at: listedAt, source: 'docker vm2'};
+  const listed = (listedAt: number, tookMs = 0) => {
+    const containers = {value: [container('pg_node2')], at: listedAt, tookMs, source: 'docker vm2'};
     return snapshot({hosts: [host(1), host(2, {containers}), host(3)]});
   };
 
@@ -387,6 +387,12 @@ describe('a restart of a container whose host lists its containers late', () => 
 
   it('has not failed because of the list from before the command', async () => {
     const cluster = await restarted();
+    expect(cluster.last()).toMatchObject({phase: 'running', steps: [{state: 'succeeded'}]});
+  });
+
+  it('has not failed because of a list that was asked for before the command, and arrived after it', async () => {
+    const cluster = await restarted();
+    await cluster.see(listed(at + 8500, 9000), 1000);
     expect(cluster.last()).toMatchObject({phase: 'running', steps: [{state: 'succeeded'}]});
   });
 

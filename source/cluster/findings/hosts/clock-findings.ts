@@ -3,7 +3,7 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {clusterClock} from '../../cluster-clock.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
-import {current, type Sample} from '../../sample.ts';
+import {askedAt, current, type Sample} from '../../sample.ts';
 
 /** Clocks that differ by at most this many milliseconds count as equal. */
 const toleratedSkew = 2000;
@@ -38,12 +38,11 @@ export function clockOffsets({snapshot}: Pick<Evidence, 'snapshot'>): (ClockOffs
   const offsetOf = (sample: Sample<{serverTime: number}> | undefined) => {
     const reading = current(sample);
     if (sample === undefined || reading === undefined || !Number.isFinite(reading.serverTime)) return undefined;
-    const askedAt = sample.at - ('value' in sample ? (sample.tookMs ?? 0) : 0);
     // Skip a sample from before the simulated clock last jumped or changed its pace.
-    if (snapshot.time !== undefined && askedAt < snapshot.time.steadySince) return undefined;
+    if (snapshot.time !== undefined && askedAt(sample) < snapshot.time.steadySince) return undefined;
     return {
       offset: reading.serverTime - clusterClock(snapshot, sample.at),
-      most: reading.serverTime - clusterClock(snapshot, askedAt),
+      most: reading.serverTime - clusterClock(snapshot, askedAt(sample)),
     };
   };
   const offsets = new Map<string, ClockOffset>();
