@@ -24,11 +24,11 @@ import {runTunnel} from './connect-tunnel.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {reportProblem} from './io/report-problem.ts';
 
-const unreached = bad('not-connected', 'no host can be reached, so pgaf does not know the nodes', {
-  remedy: '`pgaf config check` says why',
+const unreached = bad('not-connected', 'no host has answered, so pgaf knows neither the nodes nor the login', {
+  remedy: 'try again, or type `pgaf config check` to see why',
 });
 
-/** `pgaf connect`: prints what an application needs to connect to the cluster. The exit status is 69 when no host is reachable. */
+/** `pgaf connect`: prints what an application needs to connect to the cluster. The exit status is 69 when no host answers. */
 export async function connectCommand(
   configuration: ClusterConfiguration,
   {
@@ -80,7 +80,7 @@ export async function connectCommand(
   try {
     await collector.settled(answerMs);
     const handover = await currentHandover(configuration, collector, database, reader);
-    const isReached = collector.snapshot().hosts.some(({link}) => link !== undefined && 'value' in link);
+    const isReached = handover.isAnswered;
     if (tunnel)
       return isReached
         ? await runTunnel({configuration, collector, handover}, framework, io)

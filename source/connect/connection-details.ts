@@ -15,6 +15,8 @@ import type {NodeStorage} from './node-storage.ts';
 
 /** The connection details of a cluster for the developers of an application. */
 export type ConnectionDetails = {
+  /** Whether any host has answered. If none has, the rest is incomplete. */
+  isAnswered: boolean;
   nodes: DatabaseAddress['nodes'];
   /** The routers that run on the VMs. The router on the monitor's VM is last, because it forwards through the other routers. */
   routers: readonly {address: string; port: number; readPort: number; poolPort?: number}[];
@@ -60,7 +62,9 @@ export function connectionDetailsOf(
   const [path = usualPath] = [...withFile, ...facts.hosts].flatMap(each => each.path ?? []);
   const others = [...new Set(facts.hosts.flatMap(each => each.others ?? []))];
   const sslMode = file?.sslMode ?? uri?.sslMode ?? 'prefer';
+  const isAnswered = facts.hosts.some(({unreachable}) => unreachable === undefined);
   return {
+    isAnswered,
     nodes,
     routers: hosts
       .filter(({name}) => facts.hosts.some(({host, hasRouter}) => host === name && hasRouter))
@@ -98,7 +102,8 @@ export function connectionDetailsOf(
       ...(file !== undefined && nodes.some(node => !places.includes(placeOf(node)))
         ? [`${path} does not name every node yet: \`pgaf apply\` updates it.`]
         : []),
-      ...(file === undefined ? userNotes(described, facts, path) : []),
+      ...(isAnswered ? [] : ['No host has answered, so pgaf could not read the login of the application.']),
+      ...(isAnswered && file === undefined ? userNotes(described, facts, path) : []),
       ...(others.length === 0
         ? []
         : [`Other databases: ${others.join(', ')}. Type \`pgaf connect --database ${typedWord(others[0])}\`.`]),

@@ -80,7 +80,13 @@ async function hostFacts(
   database: string | undefined,
   isReader: boolean,
 ): Promise<HostFacts> {
-  const run = (argv: readonly string[]) => connection.run(argv, {deadlineMs});
+  // A file that could not be read in time must not count as missing.
+  let unanswered: Problem | undefined;
+  const run = async (argv: readonly string[]) => {
+    const answer = await connection.run(argv, {deadlineMs});
+    if (!answer.ok) unanswered ??= answer.problem;
+    return answer;
+  };
   const [folder, inspected] = await Promise.all([
     surveyFolder({name: cluster, settings: bootstrap}, docker, run),
     node && run([...docker, 'container', 'inspect', '--format', storageFormat, node.container]),
@@ -105,7 +111,7 @@ async function hostFacts(
   const path = (chosen ?? files[0])?.path;
   return {
     host: name,
-    unreachable: undefined,
+    unreachable: chosen === undefined ? unanswered : undefined,
     application: chosen?.settings,
     ...(path !== undefined && {path}),
     others: files.flatMap(each => (each === chosen ? [] : (each.settings?.database ?? []))),
