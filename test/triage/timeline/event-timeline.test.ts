@@ -3,8 +3,11 @@ import {describe, expect, test} from 'vitest';
 import type {AuditEntry} from '../../../source/audit/audit-entries.ts';
 import {logErrorsIn} from '../../../source/cluster/readings/containers/log-errors.ts';
 import {replicationStates} from '../../../source/cluster/replication-state.ts';
+import {failed} from '../../../source/cluster/sample.ts';
 import type {ClusterEvent} from '../../../source/cluster/servers/monitor-reading.ts';
+import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {levelOfServerLog} from '../../../source/logs/severity.ts';
+import {bad} from '../../../source/outcome/outcome.ts';
 import {runCommand} from '../../../source/simulator/model/command.ts';
 import {type EventTimeline, eventTimelineOf} from '../../../source/triage/timeline/event-timeline.ts';
 import {secondsWithoutWrites} from '../../../source/triage/timeline/failovers.ts';
@@ -143,6 +146,24 @@ test('a power cut is in the timeline, when a console was open', () => {
   const observations = play(['5 poweroff vm1', '60 poweron vm1'], 120).map(({snapshot, now}) => ({snapshot, at: now}));
   const texts = textsOf(eventTimelineOf({events: [], facts: recordedTimeline(observations, at => at).facts}));
   expect(texts).toEqual(['pgaf does not reach vm1', 'pgaf reaches vm1 again']);
+});
+
+test('a host that only one of two consoles cannot reach is in the timeline once, and so is its later power cut', () => {
+  const observations = play(['30 poweroff vm1', '60 poweron vm1'], 120).map(({snapshot, now}) => ({snapshot, at: now}));
+  const refused = bad('configuration', 'the login is refused').problem;
+  let link: HostSnapshot['link'];
+  const ofBoth = observations.flatMap(({snapshot, at}) => {
+    link = failed(link, refused, at, 'ssh');
+    const hosts = snapshot.hosts.map(each => ({...each, link}));
+    return [
+      {snapshot, at},
+      {snapshot: {...snapshot, hosts}, at},
+    ];
+  });
+  const texts = recordedTimeline(ofBoth, at => at).facts.map(({text}) => text);
+  const lossOf = (name: string) => [`pgaf does not reach ${name}`, `pgaf reaches ${name} again`];
+  expect(texts.filter(text => text.includes('vm2'))).toEqual(lossOf('vm2'));
+  expect(texts.filter(text => text.includes('vm1'))).toEqual([...lossOf('vm1'), ...lossOf('vm1')]);
 });
 
 test('commits that waited for a standby are in the timeline, when a console was open', () => {
