@@ -41,5 +41,7 @@ chapter(
     await pgaf(`replace-node ${lost.name} --yes`);
     expect((await untilSettled()).besideMonitor).not.toBe(lost);
     expect((await status()).verdict).toMatchObject({toleratesFailures: 1});
+    // A fault before this alert would belong to the same incident.
+    await untilAlert(since, /the incident is over[\s\S]*power or network/);
   },
 );
