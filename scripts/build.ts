@@ -15,7 +15,7 @@ import {programFiles} from './program-files.ts';
  * of `pgaf demo`.
  */
 const root = fileURLToPath(new URL('..', import.meta.url));
-const {version, engines} = JSON.parse(await readFile(`${root}package.json`, 'utf8'));
+const {version, engines, pinnedNode} = JSON.parse(await readFile(`${root}package.json`, 'utf8'));
 
 const dist = `${root}dist`;
 const {outputFiles, metafile} = await build({
@@ -27,7 +27,8 @@ const {outputFiles, metafile} = await build({
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node22',
+  // The VMs run the same bundle.
+  target: `node${pinnedNode['linux-x64'].version}`,
   jsx: 'automatic',
   // Identifiers are not minified, because ssh2 recognizes one of its classes by name.
   minifyWhitespace: true,
@@ -66,7 +67,11 @@ const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'ut
   platform: 'node',
   target: 'node10',
   supported: {'dynamic-import': true},
-  define: {PGAF_OLDEST_NODE: JSON.stringify(engines.node.replace(/^>=/, '')), PGAF_PROGRAM: '"./program.js"'},
+  define: {
+    PGAF_OLDEST_NODE: engines.node.replace(/^>=/, ''),
+    PGAF_PINNED_NODE: JSON.stringify(pinnedNode['linux-x64'].version),
+    PGAF_PROGRAM: '"./program.js"',
+  },
   banner: '#!/usr/bin/env node',
 });
 

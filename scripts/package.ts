@@ -4,7 +4,7 @@ import {ownTarball} from '../source/install/own-tarball.ts';
 
 /**
  * Writes pgaf-VERSION-linux-x64.tar.gz and -arm64: the built program with a Node of its own. `npm run package -- x64` writes one of them.
- * Node is the one that the project is built with; npm has it for each kind of CPU.
+ * It is the Node for the VMs, which npm has for each kind of CPU.
  */
 const root = fileURLToPath(new URL('..', import.meta.url));
 const {version} = JSON.parse(await readFile(`${root}package.json`, 'utf8'));

@@ -1,11 +1,11 @@
-// Runs a script of the project on a bare machine: installs what package-lock.json names when it is missing, builds, then runs it with
-// the project's own Node. Has to work with any Node that npm works with, so it is plain JavaScript without dependencies.
+// Runs a script of the project on a bare machine: installs what package-lock.json names when it is missing, builds, then runs it.
+// It has to tell an old Node what to install, so it is plain JavaScript without dependencies.
 import {spawnSync} from 'node:child_process';
 import {existsSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
-import {node, provideNode} from './project-node.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+const node = process.execPath;
 
 const scripts = {
   build: () => run(node, ['scripts/build.ts']),
@@ -87,8 +87,16 @@ if (process.platform === 'win32') {
   console.error('On Windows, pgaf needs WSL 2. Install Node and npm inside WSL, and run the command there.');
   process.exit(78);
 }
+const oldest = Number(JSON.parse(readFileSync(`${root}package.json`, 'utf8')).engines.node.replace('>=', ''));
+if (Number.parseInt(process.versions.node, 10) < oldest) {
+  console.error(`pgaf needs Node ${oldest} or newer, and this is ${process.versions.node}.`);
+  console.error('Install it from https://nodejs.org, and run the command again.');
+  process.exit(78);
+}
 if (!isInstalled()) install();
-if (!provideNode()) process.exit(78);
+// These can ship pgaf to a VM, and the lab's machines cannot download its Node.
+if (/^(test:(slow|lab|all|soak)|lab|bench|start)$/.test(name) || (name === 'test' && argv.length > 0))
+  run(node, ['scripts/keep-pinned-node.ts']);
 script(...argv);
 
 /** Whether the first argument names a part or test files, and not an option or a saved episode. */
@@ -121,12 +129,7 @@ function install() {
 function run(command, argv) {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     if (process.listenerCount(signal) === 0) process.on(signal, () => {});
-  const path = `${root}node_modules/node/bin:${process.env.PATH}`;
-  const {status, signal, error} = spawnSync(command, argv, {
-    cwd: root,
-    stdio: 'inherit',
-    env: {...process.env, PATH: path},
-  });
+  const {status, signal, error} = spawnSync(command, argv, {cwd: root, stdio: 'inherit'});
   if (error) console.error(error.message);
   if (status !== 0) process.exit(status ?? (signal === 'SIGINT' ? 130 : 1));
 }

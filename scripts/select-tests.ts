@@ -3,8 +3,7 @@ import {type TestFile, testFiles} from '../test/suites.ts';
 
 /** What a command runs. The time of each part is printed at the end. */
 type Selection =
-  | {parts: readonly (Pick<Part, 'name' | 'journey'> & {files: readonly TestFile[]})[]}
-  | {refusal: string};
+  {parts: readonly (Pick<Part, 'name' | 'journey'> & {files: readonly TestFile[]})[]} | {refusal: string};
 
 /** Chooses the test files of an npm script. A word is the name of one of its parts, or else a part of a path. */
 export function selectTests(command: string, words: readonly string[]): Selection {

@@ -11,7 +11,7 @@ permissions:
 jobs:
   list:
     runs-on: ubuntu-latest
-    container: node:24-bookworm
+    container: node:26-bookworm
     outputs:
       parts: ${{ steps.list.outputs.parts }}
     steps:
@@ -29,7 +29,7 @@ jobs:
     timeout-minutes: 150
     # The same container as in test.yml.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /var/lib/pgaf-lab
     steps:
       - uses: actions/checkout@v4

@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 90
     # The lab needs root on Debian 12, and starts Docker daemons in network namespaces of its own.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # --init collects the processes that the lab leaves without a parent. The volume gives its Docker daemons a filesystem that is no overlay.
       options: --privileged --init --volume /var/lib/pgaf-lab
     steps:

@@ -27,11 +27,11 @@ export function filterReport(stderr: string): {unpackedBytes: number | undefined
   return {unpackedBytes: bytes === undefined ? undefined : Number(bytes), rest};
 }
 
-/** zstd, if both the node's image and this Node.js have it. Node.js has it from 22.15 on. */
+/** zstd, if the node's image has it. */
 export async function compressionOn(place: NodeContainer, signal: AbortSignal): Promise<BackupCompression> {
   const answer = await place.host.run(connectedArgv(place, ['zstd', '--version']), {deadlineMs: 30_000, signal});
   const hasProgram = answer.ok && answer.value.exitCode === 0 && /zst/i.test(answer.value.stdout);
-  return hasProgram && 'createZstdDecompress' in zlib ? zstd : gzip;
+  return hasProgram ? zstd : gzip;
 }
 
 /** The stream that turns a file of a backup into a plain tar file. */

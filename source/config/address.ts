@@ -6,8 +6,7 @@ import {isInNetwork} from '../cluster/setup/network.ts';
  * address in decimal, with a length only if the configuration has one.
  */
 export type ConfiguredAddress =
-  | {kind: 'keyword' | 'name'; text: string}
-  | {kind: 'network'; text: string; network: string};
+  {kind: 'keyword' | 'name'; text: string} | {kind: 'network'; text: string; network: string};
 
 /** Why a text is no address, as the end of a message about the configuration. */
 export type AddressMistake = {kind: 'mistake'; cause: string};

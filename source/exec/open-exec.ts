@@ -63,7 +63,7 @@ export function dockerRefusal(status: number, formatIntroduction: string, place:
   if (![1, 125, 126, 127].includes(status)) return undefined;
   const line = formatIntroduction.trimStart().split('\n', 1)[0] ?? '';
   const isMissing = place.docker.some(word =>
-    new RegExp(`(^|[\\s:])${escaped(word)}: (command )?not found`).test(line),
+    new RegExp(`(^|[\\s:])${RegExp.escape(word)}: (command )?not found`).test(line),
   );
   if (!isMissing && !refusals.test(line)) return undefined;
   const problem = dockerProblem({
@@ -78,7 +78,3 @@ export function dockerRefusal(status: number, formatIntroduction: string, place:
 
 const refusals =
   /^(Error response from daemon|error during connect|(Got )?permission denied while trying|(Cannot|failed to) connect to |sudo: |Error: (no such|no container|can only create exec|unable to connect))/i;
-
-function escaped(text: string): string {
-  return text.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&');
-}

@@ -20,7 +20,8 @@ const downloadMs = 15 * 60_000;
 
 /**
  * The Node that package.json pins for a system such as linux-x64: from the installed pgaf or the checkout, or else from npm. It is recognized by its
- * checksum, because another build, even of the same version, may need libraries that a VM lacks.
+ * checksum, because another build, even of the same version, may need libraries that a VM lacks. It is older than `engines` for the same reason: from
+ * Node 25 on, the official builds need libatomic, which the images of existing clusters lack, and which only root can install on a VM.
  */
 export async function pinnedNode(packageFolder: string, system: string): Promise<Outcome<NodeFiles>> {
   const manifest = manifestSchema.parse(JSON.parse(await readFile(join(packageFolder, 'package.json'), 'utf8')));

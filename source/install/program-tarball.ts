@@ -5,6 +5,7 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {pipeline} from 'node:stream/promises';
 import {createGzip} from 'node:zlib';
+import {singleQuoted} from '../text/quoting.ts';
 import type {NodeFiles} from './pinned-node.ts';
 import {pieceBytes, tarPieces} from './tar.ts';
 import {readTarball, type Tarball} from './tarball-file.ts';
@@ -12,7 +13,9 @@ import {readTarball, type Tarball} from './tarball-file.ts';
 /** The contents of an archive: pgaf's package folder with the built program, and a Node.js binary for the other machine. */
 type ProgramParts = {
   packageFolder: string;
-  node: NodeFiles;
+  node: NodeFiles | undefined;
+  /** For an installation on this machine: the path of the user's Node. It may need libraries beside it, so it is started where it is. */
+  usersNode?: string;
   /** The name of the archive's top folder. */
   name: string;
 };
@@ -22,9 +25,9 @@ export const heapOptions: readonly string[] = ['--max-semi-space-size=8', '--max
 /** glibc otherwise keeps the freed memory of each of Node's threads apart. */
 export const mallocArenas = '1';
 
-/** Starts pgaf with the bundled Node.js, also when called through a symbolic link. The machine needs nothing but a shell. */
-const launcher = `#!/bin/sh
-# Starts pgaf with the Node in this folder.
+/** Starts pgaf, also when called through a symbolic link. The bundled Node takes over when an update has deleted the user's. */
+const launcher = (usersNode: string): string => `#!/bin/sh
+# Starts pgaf with the first Node that exists.
 self=$0
 case $self in (*/*) ;; (*) self=./$self ;; esac
 while [ -L "$self" ]; do
@@ -34,16 +37,22 @@ done
 folder=\${self%/*}
 case $NODE_OPTIONS in (*-space-size*) heap= ;; (*) heap='${heapOptions.join(' ')}' ;; esac
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-${mallocArenas}}"
-exec "$folder/node/bin/node" $heap "$folder/dist/cli.js" "$@"
+node=${singleQuoted(usersNode)}
+[ -x "$node" ] || node=$folder/node/bin/node
+[ -x "$node" ] || node=node
+exec "$node" $heap "$folder/dist/cli.js" "$@"
 `;
 
 /** Builds a .tar.gz that runs on any Linux with glibc and the CPU architecture of the bundled Node.js. */
-export async function programTarball({packageFolder, node, name}: ProgramParts): Promise<Tarball> {
-  const files = [
-    {path: 'pgaf', isProgram: true, content: Buffer.from(launcher)},
-    {path: 'node/bin/node', isProgram: true, content: node.program},
-    {path: 'node/LICENSE', isProgram: false, content: Buffer.from(node.licence)},
+export async function programTarball({packageFolder, node, usersNode = '', name}: ProgramParts): Promise<Tarball> {
+  const files: {path: string; isProgram: boolean; content: NodeFiles['program']}[] = [
+    {path: 'pgaf', isProgram: true, content: Buffer.from(launcher(usersNode))},
   ];
+  if (node !== undefined)
+    files.push(
+      {path: 'node/bin/node', isProgram: true, content: node.program},
+      {path: 'node/LICENSE', isProgram: false, content: Buffer.from(node.licence)},
+    );
   for (const file of await packageFiles(packageFolder))
     files.push({path: file, isProgram: false, content: await readFile(path.join(packageFolder, file))});
   const inFolder = files.map(file => ({...file, path: `${name}/${file.path}`}));

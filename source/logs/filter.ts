@@ -21,7 +21,7 @@ export function parseFilter(input: string): Outcome<LineFilter> {
     return good({matches: () => true, ranges: () => [], inverted: false, within: undefined});
 
   const pattern = /^\/(.+?)\/?$/.exec(body)?.[1];
-  const source = pattern ?? body.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
+  const source = pattern ?? RegExp.escape(body);
   const exact = hasCapital(pattern === undefined ? body : pattern.replace(/\\./g, ''));
   const flags = exact ? '' : 'i';
   try {

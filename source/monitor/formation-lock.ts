@@ -8,9 +8,7 @@ import {monitorStatements} from './statements.ts';
 
 /** The result of locking a formation: pgaf holds the lock until `release` or a lost connection, somebody else holds it, or the monitor did not answer. */
 export type FormationLock =
-  | {kind: 'held'; lost: Promise<unknown>; release(): Promise<void>}
-  | {kind: 'taken'; by: string}
-  | {kind: 'unknown'};
+  {kind: 'held'; lost: Promise<unknown>; release(): Promise<void>} | {kind: 'taken'; by: string} | {kind: 'unknown'};
 
 /** The first key of pgaf's advisory locks: an arbitrary number that no other program uses. The second key stands for the formation. */
 const lockClass = 7_061_996;

@@ -22,7 +22,7 @@ export function storedLines(bytes: Buffer): {lines: readonly StoredLine[]; isWho
     const unpacked = isPacked && !isCompressed(part) ? lost : unpack(part);
     const {plain} = unpacked;
     isWhole &&= unpacked.isWhole;
-    for (let start = plain.subarray(0, 3).equals(byteOrderMark) ? 3 : 0; start < plain.length; ) {
+    for (let start = plain.subarray(0, 3).equals(byteOrderMark) ? 3 : 0; start < plain.length;) {
       const next = plain.indexOf(lineFeed, start);
       const end = next === -1 ? plain.length : next;
       if (end > start && plain.subarray(start, end).includes('"format"')) {
@@ -57,7 +57,7 @@ const partMark = Buffer.from('1f8b080000000000', 'hex');
 
 export function partsOf(bytes: Buffer): readonly Buffer[] {
   const parts: Buffer[] = [];
-  for (let from = 0; from < bytes.length; ) {
+  for (let from = 0; from < bytes.length;) {
     const next = bytes.indexOf(partMark, from + 1);
     const end = next === -1 ? bytes.length : next;
     parts.push(bytes.subarray(from, end));

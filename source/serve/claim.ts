@@ -11,9 +11,7 @@ import {withinMs} from '../scheduling/timer.ts';
 
 /** The result of claiming a cluster for this `pgaf serve`. `unknown` means that the state folder allows no claim, so the watch runs without one. */
 export type ClusterClaim =
-  | {kind: 'held'; release(): void}
-  | {kind: 'taken'; by: string}
-  | {kind: 'unknown'; why: string};
+  {kind: 'held'; release(): void} | {kind: 'taken'; by: string} | {kind: 'unknown'; why: string};
 
 /** The longest path of a socket on macOS. Linux allows a few more bytes. */
 const longestPath = 103;

@@ -99,7 +99,7 @@ class DeviceSink implements FrameSink {
     if (this.#gone) return false;
     const bytes = encoder.encode(torn ? cancelSequence + text : text);
     let offset = 0;
-    for (let waited = 0; offset < bytes.length && waited < longestFinishMs; ) {
+    for (let waited = 0; offset < bytes.length && waited < longestFinishMs;) {
       try {
         offset += this.#device.write(bytes, offset);
       } catch (error) {

@@ -3,8 +3,7 @@ export type WrittenTime = {day: WrittenDay | undefined; clockMs: number; zone: s
 
 /** The month counts from 1, and the weekday from Sunday as 0. */
 export type WrittenDay =
-  | {daysAgo: number}
-  | {year: number | undefined; month: number; day: number; weekday: number | undefined};
+  {daysAgo: number} | {year: number | undefined; month: number; day: number; weekday: number | undefined};
 
 const units: readonly (readonly [RegExp, number])[] = [
   [/^(?:s|secs?|seconds?)$/i, 1000],

@@ -23,8 +23,7 @@ import type {UpgradeContext} from './upgrade-context.ts';
 
 /** What the user has asked for. `continue` is `pgaf upgrade` alone. */
 export type UpgradeRequest =
-  | {kind: 'rehearse' | 'upgrade'; target: UpgradeTarget}
-  | {kind: 'continue' | 'back' | 'delete-old'};
+  {kind: 'rehearse' | 'upgrade'; target: UpgradeTarget} | {kind: 'continue' | 'back' | 'delete-old'};
 
 /** Looks at the hosts, changes nothing, and returns the action that fits the order and the state of the upgrade. */
 export async function proposeUpgrade(

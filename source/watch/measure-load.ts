@@ -72,7 +72,7 @@ export async function measureRates(
     hasLooked = true;
   });
   const isOver = over.then(() => true);
-  for (let asked = 0; asked < mostRateQuestions; ) {
+  for (let asked = 0; asked < mostRateQuestions;) {
     const lacking = hosts.filter(lacksRates);
     if (hasLooked && lacking.length === 0) return;
     for (const host of lacking) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
@@ -42,8 +42,8 @@ function situation(name: string, formation: string): Situation {
 }
 
 describe.each(actionKinds.map(kind => [kind.id, kind] as const))('hostile names in %s', (_, kind) => {
-  test('keeps a hostile name one word of the command, or one literal of its SQL', () => {
-    fc.assert(
+  test('keeps a hostile name one word of the command, or one literal of its SQL', async () => {
+    await fc.assert(
       fc.property(names, names, (name, formation) => {
         const plain = kind.of(requestOf(kind, 'NAMEOFNODE')).plan(situation('NAMEOFNODE', 'NAMEOFFORMATION')).steps;
         const steps = kind.of(requestOf(kind, name)).plan(situation(name, formation)).steps;
@@ -66,8 +66,8 @@ describe.each(actionKinds.map(kind => [kind.id, kind] as const))('hostile names 
     );
   });
 
-  test('draws a hostile name without its control characters', () => {
-    fc.assert(
+  test('draws a hostile name without its control characters', async () => {
+    await fc.assert(
       fc.property(names, name => {
         const of = situation(name, 'default');
         const state = consoleState(of.snapshot, of.assessment, {
@@ -81,8 +81,8 @@ describe.each(actionKinds.map(kind => [kind.id, kind] as const))('hostile names 
   });
 });
 
-test('an SQL literal reads back as the original text', () => {
-  fc.assert(
+test('an SQL literal reads back as the original text', async () => {
+  await fc.assert(
     fc.property(fc.string(), text => {
       const sql = literal(text);
       const escaped = sql.startsWith('E');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, onTestFinished, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
@@ -31,9 +31,9 @@ const incidents = fc.record({
   isDamaged: fc.boolean(),
 });
 
-test('no fix offers to drop a node whose VM answers', () => {
+test('no fix offers to drop a node whose VM answers', async () => {
   const [wrong, offered] = [new Set<string>(), new Set<string>()];
-  for (const {steps, isDamaged} of fc.sample(fc.noBias(incidents), {seed: 7, numRuns: runsOf(240)})) {
+  for (const {steps, isDamaged} of await fc.sample(fc.noBias(incidents), {seed: 7, numRuns: runsOf(240)})) {
     const world = settledWorld(4);
     const observer = createObserver(world);
     const done: string[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {targetLines} from '../../source/backup/archive/recovery.ts';
 import {parseStanzas, type RecoveryWindow, readWindow, recoveryTo} from '../../source/backup/archive/stanza.ts';
@@ -73,8 +73,8 @@ test.each([
   expect(parseStanzas(output)).toMatchObject({problem: {message: expect.stringMatching(message)}});
 });
 
-test("the parser of pgBackRest's output never throws", () => {
-  fc.assert(
+test("the parser of pgBackRest's output never throws", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.jsonValue()), value => typeof parseStanzas(JSON.stringify(value)).ok === 'boolean'),
   );
 });

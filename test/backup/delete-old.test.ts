@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {beforeEach, expect, onTestFinished, test} from 'vitest';
 import type {BackupDescription} from '../../source/backup/description.ts';
 import {findBackup} from '../../source/backup/find-backup.ts';
@@ -140,12 +140,12 @@ test('the in-use mark of a dead process protects no backup, and that of another 
   expect(await leftAfter(3, 1, {runs: false, now: Date.now() + 8 * 86_400_000})).toBe('3');
 });
 
-test('retention always keeps the configured number of good backups, and the one just taken', () => {
+test('retention always keeps the configured number of good backups, and the one just taken', async () => {
   const kinds = fc.record({
     isVerified: fc.boolean(),
     trial: fc.constantFrom(undefined, passedTestRestore, failedTestRestore),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(kinds, {minLength: 1}), fc.integer({min: 1, max: 4}), fc.nat(), (all, keep, place) => {
       const backups = all.map(({isVerified, trial}, index) => ({
         ...{name: `${20 - index}`, folder: '', ...(trial && {trial})},

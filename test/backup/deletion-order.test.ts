@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {ExaminedBackup} from '../../source/backup/deletion-order.ts';
 import {outdatedBackups} from '../../source/backup/schedule/delete-old.ts';
@@ -48,16 +48,16 @@ function expectedOrder(backups: readonly ExaminedBackup[]): readonly string[] {
   ];
 }
 
-test('a full disk deletes failed and unverified backups first, and keeps the newest that passed its test restore', () => {
-  fc.assert(
+test('a full disk deletes failed and unverified backups first, and keeps the newest that passed its test restore', async () => {
+  await fc.assert(
     fc.property(anyBackups, backups => {
       expect(namesOf(spare(backups))).toEqual(expectedOrder(backups).slice(0, -1));
     }),
   );
 });
 
-test('the space for a new backup is taken in the same order, and never costs the last backup', () => {
-  fc.assert(
+test('the space for a new backup is taken in the same order, and never costs the last backup', async () => {
+  await fc.assert(
     fc.property(anyBackups, anyDisk, fc.nat(600), (backups, disk, bytes) => {
       const doomed = namesOf(deletionsForNewBackup(backups, disk, bytes).doomed);
       expect(doomed).toEqual(expectedOrder(backups).slice(0, -1).slice(0, doomed.length));
@@ -65,8 +65,8 @@ test('the space for a new backup is taken in the same order, and never costs the
   );
 });
 
-test('the space for an undo is taken in the same order, and costs neither the best two nor the backup that has just arrived', () => {
-  fc.assert(
+test('the space for an undo is taken in the same order, and costs neither the best two nor the backup that has just arrived', async () => {
+  await fc.assert(
     fc.property(anyBackups, anyDisk, (backups, disk) => {
       const doomed = namesOf(deletionsForUndo(backups, disk).doomed);
       const mayGo = expectedOrder(backups)
@@ -77,8 +77,8 @@ test('the space for an undo is taken in the same order, and costs neither the be
   );
 });
 
-test('retention deletes in the same order, and never the backup that a full disk would keep', () => {
-  fc.assert(
+test('retention deletes in the same order, and never the backup that a full disk would keep', async () => {
+  await fc.assert(
     fc.property(anyBackups, fc.integer({min: 1, max: 4}), (all, keep) => {
       const backups = all.filter(({isDamaged}) => !isDamaged);
       const outdated = backups[0] === undefined ? [] : namesOf(outdatedBackups(backups, backups[0], keep));

@@ -65,7 +65,7 @@ function builtConsole(args: readonly string[]): Subject & {close(): void} {
     quitKeys: ['ctrl-c', 'ctrl-c'],
     open: (columns, rows) =>
       openRobot({
-        command: join(root, 'node_modules/node/bin/node'),
+        command: process.execPath,
         args: [...heapOptions, join(root, 'dist/cli.js'), ...args],
         env: {XDG_STATE_HOME: home, XDG_CACHE_HOME: home, MALLOC_ARENA_MAX: mallocArenas},
         columns,

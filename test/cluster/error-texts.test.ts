@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {logReasons} from '../../source/cluster/analysis/nodes/log-reasons.ts';
 import {errorTexts, explainError} from '../../source/cluster/codes/error-texts.ts';
@@ -80,8 +80,8 @@ test('an unknown message gets no explanation', () => {
   expect(explain(['the toaster is on fire'])).toMatchObject({problem: {message: 'pgaf knows no such message'}});
 });
 
-test('the pasted text is never printed', () => {
-  fc.assert(
+test('the pasted text is never printed', async () => {
+  await fc.assert(
     fc.property(fc.string(), text => {
       expect(page(`${text} secret-value: deadlock detected ${text}`)).toMatch(
         /^(?![\s\S]*secret-value)[\s\S]*different orders/,

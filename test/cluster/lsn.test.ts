@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {formatLsn, lsnDistance, parseLsn} from '../../source/cluster/lsn.ts';
 
@@ -6,8 +6,8 @@ const positions = fc.bigInt({min: 1n, max: 0xffff_ffff_ffff_ffffn});
 const text = (position: bigint) =>
   `${(position >> 32n).toString(16).toUpperCase()}/${(position & 0xffff_ffffn).toString(16).toUpperCase()}`;
 
-test('an LSN is formatted as PostgreSQL prints it', () => {
-  fc.assert(
+test('an LSN is formatted as PostgreSQL prints it', async () => {
+  await fc.assert(
     fc.property(positions, position => {
       const lsn = parseLsn(text(position));
       expect(lsn === undefined ? undefined : formatLsn(lsn)).toBe(text(position));
@@ -15,8 +15,8 @@ test('an LSN is formatted as PostgreSQL prints it', () => {
   );
 });
 
-test('the distance between two LSNs is their difference in bytes, with its sign', () => {
-  fc.assert(
+test('the distance between two LSNs is their difference in bytes, with its sign', async () => {
+  await fc.assert(
     fc.property(positions, fc.integer({min: -1_000_000_000, max: 1_000_000_000}), (position, bytes) => {
       const ahead = parseLsn(text(position + BigInt(bytes)));
       const behind = parseLsn(text(position));

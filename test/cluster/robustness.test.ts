@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {barrierKinds, type ClientsReading, messageKinds} from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
@@ -149,8 +149,8 @@ const nearlySound: fc.Arbitrary<Snapshot> = fc
 
 const anySnapshot = fc.oneof(snapshots, nearlySound);
 
-test('a verdict that is not healthy has a finding with a fix', () => {
-  fc.assert(
+test('a verdict that is not healthy has a finding with a fix', async () => {
+  await fc.assert(
     fc.property(anySnapshot, snapshot => {
       const {verdict, findings} = assess(snapshot, now);
       for (const {title, remedy} of findings) expect(`${title} ${remedy}`).not.toMatch(/undefined|NaN|\s$/);
@@ -163,9 +163,9 @@ test('a verdict that is not healthy has a finding with a fix', () => {
   );
 });
 
-test('"No alarm" never stands beside a warning, or under a verdict that is not healthy', () => {
+test('"No alarm" never stands beside a warning, or under a verdict that is not healthy', async () => {
   let seen = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anySnapshot, snapshot => {
       const assessment = assess(snapshot, now);
       if (!verdictLines(snapshot, assessment, now).includes(checkedText)) return;
@@ -180,8 +180,8 @@ test('"No alarm" never stands beside a warning, or under a verdict that is not h
 
 const isSound = (sample: Sample<unknown> | undefined) => sample !== undefined && 'value' in sample;
 
-test('every snapshot gets an assessment, which can be written as JSON', () => {
-  fc.assert(
+test('every snapshot gets an assessment, which can be written as JSON', async () => {
+  await fc.assert(
     fc.property(snapshots, snapshot => {
       const assessment = assess(snapshot, now);
       const document = JSON.parse(JSON.stringify(statusDocument(snapshot, assessment, now)));
@@ -194,8 +194,8 @@ test('every snapshot gets an assessment, which can be written as JSON', () => {
   );
 });
 
-test('never healthy while a sample is missing or failed, or the monitor or a node was read long ago', () => {
-  fc.assert(
+test('never healthy while a sample is missing or failed, or the monitor or a node was read long ago', async () => {
+  await fc.assert(
     fc.property(snapshots, snapshot => {
       if (assess(snapshot, now).verdict.level !== 'healthy') return;
       const old = (sample: Sample<unknown> | undefined) => sample !== undefined && now - sample.at > 5000;
@@ -235,8 +235,8 @@ test('one failed sample is enough to take the healthy verdict away', () => {
   for (const snapshot of broken) expect(assess(snapshot, now).verdict.level).not.toBe('healthy');
 });
 
-test('a node is writable only on evidence: its own current answer, or a fresh, healthy row of the monitor', () => {
-  fc.assert(
+test('a node is writable only on evidence: its own current answer, or a fresh, healthy row of the monitor', async () => {
+  await fc.assert(
     fc.property(snapshots, snapshot => {
       for (const node of assess(snapshot, now).nodes.filter(each => each.writable === true)) {
         const own = snapshot.hosts.find(
@@ -253,8 +253,8 @@ test('a node is writable only on evidence: its own current answer, or a fresh, h
   );
 });
 
-test('the verdict says that writes are possible only when some node proves it', () => {
-  fc.assert(
+test('the verdict says that writes are possible only when some node proves it', async () => {
+  await fc.assert(
     fc.property(snapshots, snapshot => {
       const {verdict, nodes: all} = assess(snapshot, now);
       if (verdict.writable === true) expect(all.some(node => node.writable === true)).toBe(true);

@@ -1,6 +1,6 @@
 import {lookup} from 'node:dns/promises';
 import {BlockList, isIP} from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {stringify} from 'yaml';
 import {isInNetwork} from '../../source/cluster/setup/network.ts';
@@ -81,7 +81,7 @@ const byte = fc.oneof(fc.nat(12), fc.nat(255));
 test('an accepted network of IPv4 is the one that a person means, and the one that the C library reads', async () => {
   const part = fc.tuple(byte, fc.constantFrom(1, 1, 1, 3)).map(([value, width]) => String(value).padStart(width, '0'));
   await fc.assert(
-    fc.asyncProperty(fc.array(part, {minLength: 1, maxLength: 4}), fc.nat(32), async (parts, length) => {
+    fc.property(fc.array(part, {minLength: 1, maxLength: 4}), fc.nat(32), async (parts, length) => {
       const address = parseAddress(`${parts.join('.')}/${length}`);
       // With an 8 or a 9 in an octal number the text is no address, and the C library would ask DNS for it.
       if (parts.some(each => /^0\d*[89]/.test(each))) return address.kind === 'mistake';
@@ -96,8 +96,8 @@ test('an accepted network of IPv4 is the one that a person means, and the one th
   );
 });
 
-test('every usual address is one host, and no network holds an address of the other version', () => {
-  fc.assert(
+test('every usual address is one host, and no network holds an address of the other version', async () => {
+  await fc.assert(
     fc.property(fc.ipV4(), fc.ipV6(), (four, six) => {
       fc.pre(isIP(six) === 6);
       expect([parseAddress(four), parseAddress(six)]).toMatchObject([{text: `${four}/32`}, {text: `${six}/128`}]);
@@ -107,7 +107,7 @@ test('every usual address is one host, and no network holds an address of the ot
   );
 });
 
-test('an accepted address is one plain word, and stays the same when it is parsed again', () => {
+test('an accepted address is one plain word, and stays the same when it is parsed again', async () => {
   const pieces = fc.constantFrom(
     '10',
     '0',
@@ -126,7 +126,7 @@ test('an accepted address is one plain word, and stays the same when it is parse
     '%',
     '"',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string({unit: pieces}), fc.string({unit: 'binary'})), text => {
       const address = parseAddress(text);
       if (address.kind === 'mistake') return;

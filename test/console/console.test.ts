@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, it, test, vi} from 'vitest';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {confirmationOf} from '../../source/actions/run/action-run.ts';
@@ -297,10 +297,10 @@ describe('random key presses', () => {
     },
   );
 
-  it('never start an action whose confirmation was not typed since its dialog opened', () => {
+  it('never start an action whose confirmation was not typed since its dialog opened', async () => {
     let steps = 0;
     let started = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pressed, {minLength: 40, maxLength: 60}), many => {
         const cluster = consoleOnSnapshots();
         for (const key of many.flat()) {

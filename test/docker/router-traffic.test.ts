@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {parseRouterTraffic} from '../../source/docker/router/router-traffic.ts';
@@ -62,10 +62,10 @@ test('older errors are not counted, but show since when an error has come withou
   expect(parsed(...older).errors).toEqual([]);
 });
 
-test('no text of a log makes the parser throw', () => {
+test('no text of a log makes the parser throw', async () => {
   const text = fc.string({unit: 'binary'});
-  fc.assert(
-    fc.property(text, text, text, (...parts) => {
+  await fc.assert(
+    fc.property(fc.tuple(text, text, text), parts => {
       expect(parsed(line(...parts), `clients ${parts.join(' ')}`).errors.length).toBeLessThan(3);
     }),
   );

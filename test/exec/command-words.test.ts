@@ -1,5 +1,5 @@
 import {execFileSync} from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {autoctlCandidates, completeAutoctl} from '../../source/exec/autoctl-completion.ts';
 import {commandWords} from '../../source/exec/command-words.ts';
@@ -25,9 +25,9 @@ describe('splitting a line into arguments', () => {
     expect(commandWords(line).ok).toBe(false);
   });
 
-  test('reverses quoting, and agrees with a shell', () => {
+  test('reverses quoting, and agrees with a shell', async () => {
     const words = fc.array(fc.stringMatching(/^[ -~äé]{1,12}$/), {minLength: 1, maxLength: 5});
-    fc.assert(
+    await fc.assert(
       fc.property(words, argv => {
         const line = quoteArgv(argv);
         expect(line.ok && commandWords(line.value)).toEqual({ok: true, value: argv});

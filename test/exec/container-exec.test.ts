@@ -1,5 +1,5 @@
 import {execFileSync} from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {HostConfiguration} from '../../source/config/configuration.ts';
 import {type ExecContainer, execCommands} from '../../source/exec/container-exec.ts';
@@ -58,7 +58,7 @@ describe('the argv of a session', () => {
     expect(afterLoss).not.toContain('-e');
   });
 
-  test('arguments reach the program unchanged', () => {
+  test('arguments reach the program unchanged', async () => {
     const words = fc.array(
       fc.string({unit: fc.constantFrom('a', ' ', "'", '"', '$', '`', '\\', '\n', ';', '(', '*', 'é', '\u001b')}),
       {
@@ -66,7 +66,7 @@ describe('the argv of a session', () => {
         maxLength: 4,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(words, argv => {
         // An end-to-end check: a program that prints its arguments takes the place of docker.
         const place = {...node, docker: ['printf', '<%s>']};

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {EscapeRecogniser} from '../../source/exec/escape.ts';
 
@@ -45,9 +45,9 @@ describe('the escape sequence `~.`', () => {
     expect(feed('a long line of a paste\r', '~', '.').left).toBe(true);
   });
 
-  test('lets other bytes pass unchanged, in any chunks', () => {
+  test('lets other bytes pass unchanged, in any chunks', async () => {
     const pieces = fc.array(fc.uint8Array({maxLength: 40}), {maxLength: 30});
-    fc.assert(
+    await fc.assert(
       fc.property(pieces, parts => {
         const given = Buffer.concat(parts).toString('latin1');
         fc.pre(!given.includes('~'));
@@ -56,9 +56,9 @@ describe('the escape sequence `~.`', () => {
     );
   });
 
-  test('keys one by one: everything before `~.` at the beginning of a line is sent, `~~` as one', () => {
+  test('keys one by one: everything before `~.` at the beginning of a line is sent, `~~` as one', async () => {
     const keys = fc.array(fc.constantFrom('~', '.', '\r', '\n', 'a', ' '), {maxLength: 30});
-    fc.assert(
+    await fc.assert(
       fc.property(keys, typed => {
         expect(feed(...typed)).toEqual(asSshDoes(typed));
       }),

@@ -1,7 +1,6 @@
 import {execFileSync, spawnSync} from 'node:child_process';
 import {
   appendFileSync,
-  copyFileSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -9,13 +8,14 @@ import {
   readFileSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import {join} from 'node:path';
 import {buffer} from 'node:stream/consumers';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
 import {programTarball} from '../../source/install/program-tarball.ts';
-import {consoleEnvironment, consoleProgram, temporaryFolder} from '../robot/driver/console-program.ts';
+import {consoleEnvironment, consoleProgram, nodeOfVms, temporaryFolder} from '../robot/driver/console-program.ts';
 import {openRobot} from '../robot/driver/robot.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -60,23 +60,39 @@ describe('the built program', () => {
     ).toEqual([]);
   });
 
-  test('takes the Node of its checkout in place of an old one, or else says which version is needed', () => {
-    const old = 'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"18.19.1"})';
+  test.each(['18.19.1', '24.0.0', '25.9.0'])('and the scripts tell a user of Node %s what to install', found => {
+    const old = `data:text/javascript,Object.defineProperty(process.versions,"node",{value:"${found}"})`;
+    for (const argv of [
+      [consoleProgram.bundle, '--version'],
+      [join(root, 'scripts/run.mjs'), 'build'],
+    ])
+      expect(spawnSync(consoleProgram.node, ['--import', old, ...argv], {encoding: 'utf8'})).toMatchObject({
+        status: 78,
+        stderr: expect.stringMatching(`^pgaf needs Node 26 or newer,? and this is ${found}[^]+https://nodejs.org`),
+      });
+  });
+
+  test("starts with the user's Node, and with its own when that is gone", async () => {
     const folder = temporaryFolder();
-    const [node, alone] = [join(folder, 'node'), join(folder, 'cli.js')];
-    copyFileSync(consoleProgram.node, node);
-    copyFileSync(consoleProgram.bundle, alone);
-    const start = (launcher: string) => spawnSync(node, ['--import', old, launcher, '--version'], {encoding: 'utf8'});
-    expect(start(consoleProgram.bundle)).toMatchObject({status: 0, stdout: expect.stringMatching(/^\d+\.\d+/)});
-    expect(start(alone)).toMatchObject({
-      status: 78,
-      stderr: expect.stringMatching(/^pgaf needs Node 22\.\d+ or newer and this is 18\.19\.1: install .*\n$/),
-    });
+    const usersNode = join(folder, "user's node");
+    writeFileSync(usersNode, '#!/bin/sh\necho user\n', {mode: 0o755});
+    const node = {program: Buffer.from('#!/bin/sh\necho own\n'), licence: ''};
+    const archive = await programTarball({packageFolder: root, node, usersNode, name: 'pgaf'});
+    execFileSync('tar', ['-xzf', '-', '-C', folder], {input: await buffer(archive.pieces())});
+    const start = () => execFileSync(join(folder, 'pgaf/pgaf'), {encoding: 'utf8'});
+    expect(start()).toBe('user\n');
+    rmSync(usersNode);
+    expect(start()).toBe('own\n');
+  });
+
+  test('ships a Node that needs only the libraries of glibc and C++, which every VM and PostgreSQL image has', () => {
+    const needed = execFileSync('ldd', [nodeOfVms], {encoding: 'utf8'}).match(/\S+(?= =>)/g);
+    expect(needed?.filter(name => !/^lib(c|dl|m|pthread|stdc\+\+|gcc_s)\.so/.test(name))).toEqual([]);
   });
 
   test('runs from its tarball on a machine without Node', async () => {
     const folder = temporaryFolder();
-    const node = {program: readFileSync(consoleProgram.node), licence: ''};
+    const node = {program: readFileSync(nodeOfVms), licence: ''};
     const archive = await programTarball({packageFolder: root, node, name: 'pgaf'});
     execFileSync('tar', ['-xzf', '-', '-C', folder], {input: await buffer(archive.pieces())});
     expectComplete(join(folder, 'pgaf'));

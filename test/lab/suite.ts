@@ -7,7 +7,7 @@ type Suite = {debian: string; postgres: number; machinePackages: readonly string
 /** The machines of the usual lab run this machine's own programs; those of a newer release need all of these. The last three are login shells. */
 const ownPrograms = [
   ...['docker.io', 'docker-cli', 'docker-compose', 'iptables', 'openssh-server', 'openssh-client', 'iproute2'],
-  ...['procps', 'ca-certificates', 'less', 'python3-minimal', 'tmux', 'sudo', 'fish', 'tcsh', 'zsh'],
+  ...['libatomic1', 'procps', 'ca-certificates', 'less', 'python3-minimal', 'tmux', 'sudo', 'fish', 'tcsh', 'zsh'],
 ];
 
 /** The newest Docker builds with BuildKit. The VMs of the shape ubuntu also serve a mirror, and have psql. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parseFilter} from '../../source/logs/filter.ts';
 import {filterMistake} from '../../source/logs/filter-mistake.ts';
@@ -17,9 +17,9 @@ test.each([
   expect(filterMistake(input)?.at).toBe(at);
 });
 
-test('every invalid filter has an error position, and a valid one has none', () => {
+test('every invalid filter has an error position, and a valid one has none', async () => {
   const text = fc.string({unit: fc.constantFrom(...'ab()[]{}?<=*+\\/!-^,1'), maxLength: 12});
-  fc.assert(
+  await fc.assert(
     fc.property(text, input => {
       const mistake = filterMistake(input);
       expect(mistake === undefined).toBe(parseFilter(input).ok);

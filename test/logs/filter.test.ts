@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {type LineFilter, parseFilter} from '../../source/logs/filter.ts';
 
@@ -46,8 +46,8 @@ describe('a log filter', () => {
     expect(parseFilter('/a(b')).toMatchObject({ok: false, problem: {message: expect.stringContaining('a(b')}});
   });
 
-  test('plain text is found wherever it stands, whatever characters it holds', () => {
-    fc.assert(
+  test('plain text is found wherever it stands, whatever characters it holds', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string({minLength: 1}), fc.string(), (before, text, after) => {
         fc.pre(!/^[!/\\]/.test(text));
         expect(filter(text).matches(before + text + after)).toBe(true);

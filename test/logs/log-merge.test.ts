@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {LogEntry} from '../../source/logs/log-entry.ts';
 import {LogMerge} from '../../source/logs/log-merge.ts';
@@ -87,9 +87,9 @@ describe('merged logs', () => {
     ]);
   });
 
-  test('lose nothing, keep everything once, and are sorted wherever nothing was late', () => {
+  test('lose nothing, keep everything once, and are sorted wherever nothing was late', async () => {
     const step = fc.record({source: fc.nat(3), order: fc.nat(50), wait: fc.nat(20), close: fc.boolean()});
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), fc.integer({min: 0, max: 60}), fc.nat(10), (steps, patienceMs, disorderMs) => {
         const given: {entry: LogEntry; isLate: boolean}[] = [];
         const merge = new LogMerge({patienceMs, disorderMs}, (entry, _source, isLate) => given.push({entry, isLate}));
@@ -114,9 +114,9 @@ describe('merged logs', () => {
     );
   });
 
-  test('that have all ended are in stable time order', () => {
+  test('that have all ended are in stable time order', async () => {
     const order = fc.nat(20);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(order), {maxLength: 5}), logs => {
         const {merge, given} = merging(Number.POSITIVE_INFINITY, 20);
         const expected = logs.flatMap((orders, source) => orders.map(each => ({each, source})));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {ClusterEvent} from '../../source/cluster/servers/monitor-reading.ts';
 import {EventCursor} from '../../source/monitor/event-cursor.ts';
@@ -18,11 +18,11 @@ const event = (id: number): ClusterEvent => ({
   description: '',
 });
 
-test('every event is read once, also one that committed late, and more than a page at once', () => {
+test('every event is read once, also one that committed late, and more than a page at once', async () => {
   // Each event: the time at which its id is taken, and how long its transaction lasts (less than the cursor waits).
   const commits = fc.array(fc.record({taken: fc.nat(20_000), lasts: fc.nat(900)}), {maxLength: 80});
   const readTimes = fc.array(fc.nat(20_000), {maxLength: 60});
-  fc.assert(
+  await fc.assert(
     fc.property(commits, readTimes, fc.integer({min: 1, max: 10}), (transactions, times, page) => {
       const table = transactions
         .sort((left, right) => left.taken - right.taken)

@@ -47,7 +47,7 @@ export async function startFakeMonitor(): Promise<FakeMonitor> {
     let buffer = Buffer.alloc(0);
     let started = false;
     let parameters: (string | null)[] = [];
-    socket.on('data', chunk => {
+    socket.on('data', (chunk: Buffer) => {
       buffer = Buffer.concat([buffer, chunk]);
       for (;;) {
         const header = started ? 1 : 0;

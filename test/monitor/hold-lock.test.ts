@@ -16,7 +16,7 @@ function stage(...answers: readonly ('held' | 'taken' | 'unknown')[]) {
     const connection = Promise.withResolvers<unknown>();
     connections.push(connection);
     held += 1;
-    connection.promise.then(() => {
+    void connection.promise.then(() => {
       held -= 1;
     });
     return {kind, lost: connection.promise, release: async () => connection.resolve('released')};

@@ -46,7 +46,7 @@ async function inDemo(
 ): Promise<void> {
   const home = mkdtempSync(join(tmpdir(), 'pgaf-pictures-'));
   const robot = openRobot({
-    command: `${root}node_modules/node/bin/node`,
+    command: process.execPath,
     args: [`${root}dist/cli.js`, 'demo', ...options],
     env: {...consoleEnvironment(home), COLORTERM: 'truecolor', TERM: 'xterm-256color', LANG: 'C.UTF-8', TZ: 'UTC'},
     columns,

@@ -12,7 +12,7 @@ import {
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, onTestFinished, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {tar} from '../../source/install/tar.ts';
@@ -54,8 +54,10 @@ test('a recording is read back with the same meaning as what was seen', () => {
   }
 });
 
-test('an invalid line of a recording is skipped', () => {
-  fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), line => new ObservationReader().read(line) === undefined));
+test('an invalid line of a recording is skipped', async () => {
+  await fc.assert(
+    fc.property(fc.oneof(fc.string(), fc.json()), line => new ObservationReader().read(line) === undefined),
+  );
   expect(new ObservationReader().read((lines[0] ?? '').slice(0, 500))).toBe(undefined);
 });
 

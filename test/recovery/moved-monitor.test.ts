@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parse} from 'yaml';
 import {emptyNote, nextNoteText, parseClusterNote} from '../../source/cluster/readings/notes/cluster-note.ts';
@@ -33,11 +33,11 @@ test('hosts that another cluster may share by an anchor stay as they are', () =>
   expect(withMonitorMoved(file('', monitor).replace('hosts:', 'hosts: &ours'), 'shop', 'vm3', 'vm1')).toBeUndefined();
 });
 
-test('the cluster note keeps any name, and other JSON never throws', () => {
+test('the cluster note keeps any name, and other JSON never throws', async () => {
   const isKept = fc.property(fc.string({minLength: 1}), fc.jsonValue(), (node, other) => {
     const note = {...emptyNote, lost: [{node, address: node, at: 1, isCleared: false}]};
     expect(parseClusterNote(nextNoteText(note))).toEqual({...note, serial: 1});
     expect(parseClusterNote(JSON.stringify({format: 1, lost: other, outages: [other]}))?.isRecovering).toBe(false);
   });
-  fc.assert(isKept, {seed: 1});
+  await fc.assert(isKept, {seed: 1});
 });

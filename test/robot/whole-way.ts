@@ -44,7 +44,7 @@ export async function answerQuestions(
   isOver: (screen: string) => boolean,
   receiver = '',
 ): Promise<void> {
-  for (let answered = 0; ; ) {
+  for (let answered = 0; ;) {
     const lines = () => robot.transcript().filter(byte => byte === 10).length;
     await robot.waitFor(screen => isOver(screen) || (lines() > answered && isQuestion(robot)));
     if (isOver(robot.screen())) return;

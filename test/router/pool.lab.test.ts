@@ -228,9 +228,9 @@ test(
 test(
   'the pools of an older pgaf are findings, and their fixes end the sharing of sessions',
   async () => {
-    const program = await released('1c4da363', temporaryFolder());
+    const [node, program] = await released('1c4da363', temporaryFolder());
     const olderPgaf: Pgaf = (home, ...argv) =>
-      promisify(execFile)(process.execPath, [program, ...argv], {cwd: home, env: {...plainEnvironment, HOME: home}});
+      promisify(execFile)(node, [program, ...argv], {cwd: home, env: {...plainEnvironment, HOME: home}});
     await olderPgaf(temporaryFolder(), '--config', routed.file, 'apply', '--rolling', '--yes');
     await beside.start(olderPgaf);
     const [set, read] = ["set app.tenant = 'A'", "select current_setting('app.tenant', true) as tenant"];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {anotherPrimary} from '../../source/actions/primary/new-primary.ts';
 import {promotion} from '../../source/actions/primary/promotion.ts';
@@ -105,10 +105,10 @@ test('a switchover waits for the routers, and names one that does not follow', (
   for (const router of [followed, 'exited'] as const) expect(after(router, 1).state).toBe('done');
 });
 
-test('an old status means that a router hangs, and other text is not a status', () => {
+test('an old status means that a router hangs, and other text is not a status', async () => {
   expect(parseRouterStatus('99.1|90.0|a|b|a=primary b=standby')).toMatchObject({problem: {kind: 'router-hangs'}});
   expect(parseRouterStatus('90.2|90.0|||a=silent')).toMatchObject({value: {writes: undefined, reads: []}});
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({unit: 'binary'}), text => parseRouterStatus(`1|1|a\u001b${text}|b|a=primary`) === undefined),
   );
 });

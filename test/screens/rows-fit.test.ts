@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, it} from 'vitest';
 import {switchover} from '../../source/actions/primary/switchover.ts';
 import type {ActionRun} from '../../source/actions/run/action-run.ts';
@@ -222,8 +222,8 @@ const states: fc.Arbitrary<ConsoleState> = fc
 
 const sizes = fc.record({columns: fc.integer({min: 1, max: 210}), rows: fc.integer({min: 1, max: 60})});
 
-it("no row is wider than the window, there are never more rows, and only pgaf's own styles reach the terminal", () => {
-  fc.assert(
+it("no row is wider than the window, there are never more rows, and only pgaf's own styles reach the terminal", async () => {
+  await fc.assert(
     fc.property(
       states,
       sizes,
@@ -250,8 +250,8 @@ it("no row is wider than the window, there are never more rows, and only pgaf's 
   );
 });
 
-it('every node of three shows at 80x24, and so does the worst finding, whatever else there is to say', () => {
-  fc.assert(
+it('every node of three shows at 80x24, and so does the worst finding, whatever else there is to say', async () => {
+  await fc.assert(
     fc.property(findings, events, (found, happened) => {
       const worst: Finding = {
         code: 'R03',
@@ -288,8 +288,8 @@ it('an unknown number is a question mark, never a zero', () => {
   expect(row?.replace('pg_node2', '').replaceAll(/10\.0\.0\.\d+:\d+|vm2|24 h/g, '')).not.toMatch(/\d/);
 });
 
-it('an action can be confirmed only after its last effect and its last warning have been visible', () => {
-  fc.assert(
+it('an action can be confirmed only after its last effect and its last warning have been visible', async () => {
+  await fc.assert(
     fc.property(
       sizes,
       fc.integer({min: 1, max: 30}),

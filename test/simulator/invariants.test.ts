@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {createRandom} from '../../source/simulator/engine/random.ts';
 import type {World} from '../../source/simulator/model/world.ts';
@@ -14,8 +14,8 @@ const harmless = meddlings.filter(({kind}) => kind !== 'settings' && kind !== 'd
 // The seed is fixed. With enough faults pg_auto_failover 2.x itself promotes two nodes at once (the next report passes over an unhealthy candidate in
 // fast_forward), and so does the simulation.
 describe('the simulator under random faults', () => {
-  test("keeps the invariants of the real monitor's tables", () => {
-    fc.assert(
+  test("keeps the invariants of the real monitor's tables", async () => {
+    await fc.assert(
       fc.property(fc.nat(1000), steps(meddlings), (seed, list) => {
         const world = settledWorld(seed);
         let lastEvent = world.monitor.lastEventId();
@@ -31,8 +31,8 @@ describe('the simulator under random faults', () => {
     );
   });
 
-  test('commits are never acknowledged on two nodes while they are synchronous', () => {
-    fc.assert(
+  test('commits are never acknowledged on two nodes while they are synchronous', async () => {
+    await fc.assert(
       fc.property(fc.nat(1000), steps(harmless), (seed, list) => {
         const world = settledWorld(seed);
         for (const [what, where, seconds] of list) {

@@ -123,7 +123,7 @@ export function inventEpisode(seed: number): Episode {
       role: 'primary',
       moment: {seconds: 0},
     });
-  for (const count = 2 + dice.below(4); steps.length < count; ) steps.push(inventStep(dice, shape, steps.at(-1)));
+  for (const count = 2 + dice.below(4); steps.length < count;) steps.push(inventStep(dice, shape, steps.at(-1)));
   // The standbys are far behind when the other steps come. The last seed of a cluster is odd, so no update shares the slow link.
   const [first, ...later] = steps;
   if (seed % 2 === 0 && first !== undefined)

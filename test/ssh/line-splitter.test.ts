@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {LineSplitter} from '../../source/ssh/line-splitter.ts';
 
@@ -33,8 +33,8 @@ const logText = fc
   .map(parts => parts.join(''));
 
 describe('the lines of a stream', () => {
-  test('are the same however the bytes arrive', () => {
-    fc.assert(
+  test('are the same however the bytes arrive', async () => {
+    await fc.assert(
       fc.property(logText, fc.array(fc.nat(5000)), fc.integer({min: 1, max: 60}), (text, places, maxLineLength) => {
         const bytes = Buffer.from(text, 'utf8');
         expect(split(cut(bytes, places), maxLineLength)).toMatchObject({
@@ -45,8 +45,8 @@ describe('the lines of a stream', () => {
     );
   });
 
-  test('are what a plain split gives when none is too long', () => {
-    fc.assert(
+  test('are what a plain split gives when none is too long', async () => {
+    await fc.assert(
       fc.property(logText, fc.array(fc.nat(5000)), (text, places) => {
         const expected = Buffer.from(text, 'utf8').toString('utf8').split('\n');
         if (expected.at(-1) === '') expected.pop();
@@ -78,8 +78,8 @@ describe('the lines of a stream', () => {
     ]);
   });
 
-  test('a batch is called plain only when every line of it is printable ASCII', () => {
-    fc.assert(
+  test('a batch is called plain only when every line of it is printable ASCII', async () => {
+    await fc.assert(
       fc.property(logText, fc.array(fc.nat(5000)), (text, places) => {
         const splitter = new LineSplitter((lines, plain) => {
           if (plain) for (const line of lines) expect(line).toMatch(/^[\x20-\x7e]*$/);

@@ -1,6 +1,6 @@
 import {spawnSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {quoteArgv} from '../../source/ssh/quote.ts';
 
@@ -63,13 +63,13 @@ describe('a quoted command line', () => {
     expect(argumentsSeenBy(shell, [nasty])).toEqual(nasty);
   });
 
-  test.each(shells)('reaches the program unchanged through %s: random text', shell => {
+  test.each(shells)('reaches the program unchanged through %s: random text', async shell => {
     const character = fc.oneof(
       fc.constantFrom(...nasty),
       fc.string({unit: 'binary', maxLength: 8}).map(text => text.replaceAll('\0', '')),
     );
     const word = fc.array(character, {maxLength: 4}).map(parts => parts.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(word, {minLength: 1, maxLength: 30}), {minLength: 20, maxLength: 20}), argvs => {
         expect(argumentsSeenBy(shell, argvs)).toEqual(argvs.flat());
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {KeyDecoder, type KeyEvent} from '../../source/terminal/key-decoder.ts';
 
@@ -53,7 +53,7 @@ describe('the decoder of keys', () => {
     expect(decode(`${bytes}q`)).toEqual(['q']);
   });
 
-  test('gives the same events for every way to cut the same bytes', () => {
+  test('gives the same events for every way to cut the same bytes', async () => {
     const piece = fc.oneof(
       fc.constantFrom(
         'j',
@@ -78,7 +78,7 @@ describe('the decoder of keys', () => {
       ),
       fc.string({maxLength: 3}),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, {maxLength: 12}), fc.array(fc.nat(60), {maxLength: 20}), (pieces, cuts) => {
         const bytes = Buffer.from(pieces.join(''));
         const edges = [0, ...cuts.filter(cut => cut < bytes.length).sort((one, other) => one - other), bytes.length];

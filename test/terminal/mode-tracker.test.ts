@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {TerminalModeTracker} from '../../source/terminal/mode-tracker.ts';
 
@@ -34,7 +34,7 @@ describe('the terminal modes that a program leaves behind', () => {
     expect(modes.undo()).toBe('\x1b[m');
   });
 
-  test('are found in any chunks', () => {
+  test('are found in any chunks', async () => {
     const part = fc.constantFrom(
       'a',
       '\x1b',
@@ -59,7 +59,7 @@ describe('the terminal modes that a program leaves behind', () => {
       '=',
       'é',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, {maxLength: 60}), fc.array(fc.nat(59)), (parts, cuts) => {
         const text = parts.join('');
         const at = [...new Set(cuts)].sort((a, b) => a - b);

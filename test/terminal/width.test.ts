@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import stringWidth from 'string-width';
 import {describe, expect, test} from 'vitest';
 import {createStyle} from '../../source/terminal/style.ts';
@@ -42,16 +42,16 @@ describe('the display width of text', () => {
     expect(displayWidth(value)).toBe(width);
   });
 
-  test('fitTo is exact for every text and width', () => {
-    fc.assert(
+  test('fitTo is exact for every text and width', async () => {
+    await fc.assert(
       fc.property(text, fc.nat(20), fc.constantFrom<'left' | 'right'>('left', 'right'), (value, width, align) => {
         expect(displayWidth(fitTo(value, width, align))).toBe(width);
       }),
     );
   });
 
-  test('truncate never exceeds the width, and keeps what fits', () => {
-    fc.assert(
+  test('truncate never exceeds the width, and keeps what fits', async () => {
+    await fc.assert(
       fc.property(text, fc.nat(20), (value, width) => {
         const short = truncate(value, width);
         expect(displayWidth(short)).toBeLessThanOrEqual(width);
@@ -78,8 +78,8 @@ describe('the display width of text', () => {
     expect(padEnd('long', 2)).toBe('long');
   });
 
-  test('wrapped rows fit and lose nothing but blanks', () => {
-    fc.assert(
+  test('wrapped rows fit and lose nothing but blanks', async () => {
+    await fc.assert(
       fc.property(plain, fc.integer({min: 2, max: 12}), (value, width) => {
         const rows = wrapText(value, width);
         for (const row of rows) expect(displayWidth(row)).toBeLessThanOrEqual(width);
@@ -89,8 +89,8 @@ describe('the display width of text', () => {
     expect(wrapText('no quorum standby is left', 12)).toEqual(['no quorum', 'standby is', 'left']);
   });
 
-  test('hard rows fit and lose nothing at all', () => {
-    fc.assert(
+  test('hard rows fit and lose nothing at all', async () => {
+    await fc.assert(
       fc.property(plain, fc.integer({min: 2, max: 12}), (value, width) => {
         const rows = hardRows(value, width);
         for (const row of rows) expect(displayWidth(row)).toBeLessThanOrEqual(width);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {displayWidth} from '../../source/terminal/width.ts';
 import {wordRows} from '../../source/terminal/word-rows.ts';
@@ -12,9 +12,9 @@ test.each([
   expect(wordRows(text, columns)).toEqual(rows);
 });
 
-test('no character is lost, and every row fits', () => {
+test('no character is lost, and every row fits', async () => {
   const text = fc.string({unit: fc.constantFrom('a', ' ', 'bc', '字', '-')});
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.integer({min: 2, max: 12}), (line, columns) => {
       const rows = wordRows(line, columns);
       expect(rows.join('')).toBe(line);

@@ -1,5 +1,5 @@
 import {execFileSync} from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {lsnAt} from '../../source/cluster/lsn.ts';
 import {lossLines} from '../../source/commands/undo/undo-text.ts';
@@ -82,9 +82,9 @@ test('a moment is shown in both zones and as an age', () => {
   expect(formatTime(now + 600_000, now, utc)).toBe('2026-12-20 13:45:00 UTC (in 10 min)');
 });
 
-test('no text is read as an invalid time, or throws', () => {
+test('no text is read as an invalid time, or throws', async () => {
   const unit = fc.constantFrom(...'0129-:T +Zm./', '2026-', 'pm', 'Dec', 'ago', '99999999w', 'CET', 'Asia/');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({unit}), text => {
       expect(JSON.stringify(enteredTime('--at', text, now))).not.toMatch(/NaN|null/);
     }),
@@ -106,8 +106,8 @@ describe.each([
 ])('on a machine in %s', zone => {
   beforeEach(() => void vi.stubEnv('TZ', zone));
 
-  test.skipIf(process.platform !== 'linux')('what GNU date prints for a moment is read as that moment', () => {
-    const moments = fc.sample(seconds, 200);
+  test.skipIf(process.platform !== 'linux')('what GNU date prints for a moment is read as that moment', async () => {
+    const moments = await fc.sample(seconds, {numRuns: 200});
     const zoned = ['%F %T %Z [7] LOG:  x', '%FT%T%:z', '%a %b %e %T %Z %Y', '%a, %d %b %Y %T %z', `%F %T ${zone}`];
     for (const format of [...zoned, '%F %T', '%B %-d, %Y %-I:%M:%S %p', '%d.%m.%Y %T', '%b %e %T', '%T']) {
       const input = moments.map(at => `@${at}\n`).join('');
@@ -123,10 +123,10 @@ describe.each([
     }
   });
 
-  test('a time that pgaf has printed means the same moment, also without its day', () => {
+  test('a time that pgaf has printed means the same moment, also without its day', async () => {
     const lsn = lsnAt(1n);
     if (lsn === undefined) throw new Error('1 is a position');
-    fc.assert(
+    await fc.assert(
       fc.property(seconds, fc.integer({min: 0, max: 80_000}), (second, age) => {
         const [at, later] = [second * 1000, (second + age) * 1000];
         const commits = [{transactions: [7], at, lsn, whole: lsn, changes: [], additions: []}] as const;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {safeLine, safeMessage, safeMessageLines} from '../../source/text/safe-line.ts';
 import {harmful, hostileLines} from './hostile-lines.ts';
@@ -37,7 +37,7 @@ describe('a line of untrusted text', () => {
     expect(kept).toEqual([]);
   });
 
-  test('has nothing that a terminal obeys, whatever comes in, and stays as it is when it comes again', () => {
+  test('has nothing that a terminal obeys, whatever comes in, and stays as it is when it comes again', async () => {
     const piece = fc.constantFrom(
       ...[
         '\x1b',
@@ -59,7 +59,7 @@ describe('a line of untrusted text', () => {
       ],
       ...['\u202e', '\u2028', '\u200b', '\u200d', '\ufe0f', '\ufeff', '\ud83d', '😀'],
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(piece, fc.string({unit: 'binary'}))), parts => {
         const line = safeLine(parts.join(''));
         expect(line).not.toMatch(harmful);

@@ -2,7 +2,7 @@ import {execFileSync} from 'node:child_process';
 import {readdirSync, readFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {gunzipSync} from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
 import {typableNames} from '../../source/cluster/fixes/typable-names.ts';
@@ -59,7 +59,7 @@ test.each(['--force', 'a\x1b[2Jb'])(
   },
 );
 
-test('a shell reads every command of the triage with the name of its node as one word', () => {
+test('a shell reads every command of the triage with the name of its node as one word', async () => {
   const odd = fc.string({unit: fc.constantFrom(...'ab $&;\'"`\\*!()#~'), minLength: 1}).map(text => `n${text}x`);
   const commandsWith = (name: string) => {
     const renamed = withOddNames(snapshot, number => (number === '2' ? name : `pg_node${number}`));
@@ -69,7 +69,7 @@ test('a shell reads every command of the triage with the name of its node as one
   };
   const plain = commandsWith('plain');
   expect(plain).toContain('plain');
-  fc.assert(
+  await fc.assert(
     fc.property(odd, name => {
       expect(commandsWith(name)).toEqual(plain.map(word => (word === 'plain' ? name : word)));
     }),
@@ -101,13 +101,13 @@ test.each(['actions', 'bootstrap', 'cluster', 'console', 'screens', 'triage'])(
   },
 );
 
-test('JSON has no raw control character, and means the same', () => {
+test('JSON has no raw control character, and means the same', async () => {
   const check = (text: string) => {
     expect(jsonText({[text]: text}, 2)).not.toMatch(raw);
     expect(JSON.parse(jsonText({[text]: text}, 2))).toEqual({[text]: text});
   };
   for (const [, line] of hostileLines) check(line);
-  fc.assert(fc.property(fc.string({unit: 'binary'}), check));
+  await fc.assert(fc.property(fc.string({unit: 'binary'}), check));
 });
 
 test('no command prints JSON in another way', () => {

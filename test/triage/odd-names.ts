@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const pieces = [
   ...['"', "'", '\\', '$$', '$(touch x)', '`', '!', ';', '--', '%s', '.', ',', '=', '  ', ' ', '*'],
@@ -6,7 +6,7 @@ const pieces = [
 ];
 
 /** Key words, and generated names that mean something to SQL, a shell or a terminal. `more` are further pieces of those. */
-export function oddNames(count: number, more: readonly string[] = []): readonly string[] {
+export async function oddNames(count: number, more: readonly string[] = []): Promise<readonly string[]> {
   const generated = fc
     .array(fc.constantFrom(...pieces, ...more), {minLength: 2, maxLength: 5})
     .map(all => `n${all.join('')}z`);
@@ -16,7 +16,7 @@ export function oddNames(count: number, more: readonly string[] = []): readonly 
       'order',
       'x: `pgaf drop pg_node1`',
       ...more.map(each => `a${each}z`),
-      ...fc.sample(generated, count),
+      ...(await fc.sample(generated, {numRuns: count})),
     ]),
   ];
 }

@@ -9,7 +9,7 @@ import {screenText} from './screen-text.ts';
 
 const programs = serverPrograms();
 
-describe.skipIf(programs === undefined)('the fix for "permission denied" on a real server', () => {
+describe.skipIf(programs === undefined)('the fix for "permission denied" on a real server', async () => {
   let server: IncidentServer;
   beforeAll(async () => {
     server = await startIncidentServer(programs ?? '');
@@ -185,7 +185,7 @@ describe.skipIf(programs === undefined)('the fix for "permission denied" on a re
     expect(commandOn(screen)).toBeUndefined();
   });
 
-  test.each(oddNames(12))('works for a role, a schema and a table called %j', async name => {
+  test.each(await oddNames(12))('works for a role, a schema and a table called %j', async name => {
     const odd = pg.escapeIdentifier(name);
     await server.admin.query(`create role ${odd} login; create schema ${odd}; grant usage on schema ${odd} to ${odd};
       create table ${odd}.other (); grant all on ${odd}.other to ${odd}; create table ${odd}.${odd} (${odd} serial)`);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {redact} from '../../source/triage/report/redact.ts';
 import {plantedSecrets} from './planted-secrets.ts';
@@ -70,8 +70,8 @@ test('a password that is a word does not take that word out of everything', () =
   expect(files.map(({text}) => text)).toEqual(['PGPASSWORD=***', 'postgres is ready']);
 });
 
-test('any password in a URI is gone, whatever stands around it', () => {
-  fc.assert(
+test('any password in a URI is gone, whatever stands around it', async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^[A-Za-z0-9!$%^*+-]{8,20}$/), fc.string(), (password, around) => {
       const text = `${around} postgres://app:${password}@db/orders ${around}`;
       fc.pre(!around.includes(password));

@@ -40,7 +40,7 @@ function shown(step: FixStep | undefined): string {
   return commandLines(asTypedInShell(line), 70).map(safeLine).join('\n         ');
 }
 
-describe.skipIf(programs === undefined)('an SQL fix on a real server', () => {
+describe.skipIf(programs === undefined)('an SQL fix on a real server', async () => {
   let server: IncidentServer;
   beforeAll(async () => {
     server = await startIncidentServer(programs ?? '');
@@ -57,7 +57,7 @@ describe.skipIf(programs === undefined)('an SQL fix on a real server', () => {
     return stepsFor({}, {nodeSetup: sample(setupReading(0, {server: null, sequences}))});
   };
 
-  test.each(oddNames(2, ['\n', '://']))('from the catalogs works twice with the name %j', async name => {
+  test.each(await oddNames(2, ['\n', '://']))('from the catalogs works twice with the name %j', async name => {
     const odd = pg.escapeIdentifier(name);
     const {admin, answer} = server;
     await admin.query(`create role ${odd} nologin valid until '2000-01-01' connection limit 0`);
@@ -102,7 +102,7 @@ describe.skipIf(programs === undefined)('an SQL fix on a real server', () => {
     expect(await answer('select count(*)::int from pg_replication_slots')).toBe(0);
   });
 
-  test.each(oddNames(5))('from the log works twice with the name %j', async name => {
+  test.each(await oddNames(5))('from the log works twice with the name %j', async name => {
     const odd = pg.escapeIdentifier(name);
     const web = await server.session('web');
     await web.query(`create schema ${odd}; set search_path = ${odd}; set enable_seqscan = off;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
 import {orProblem, outputOf, psqlProgram, withPsql} from '../../source/undo/psql.ts';
 import {createTables, newTablesOf} from '../../source/undo/revert/new-tables.ts';
@@ -219,7 +219,7 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
       value: expect.arrayContaining([expect.objectContaining({kind: 'TABLE', name: 'invoices'})]),
     });
     const place = fc.nat(archive.length - 1);
-    fc.assert(
+    await fc.assert(
       fc.property(place, place, fc.nat(255), (end, changed, byte) => {
         expect(parseDump(archive.subarray(0, end)).ok).toBe(false);
         expect(() => parseDump(Buffer.from(archive).fill(byte, changed, changed + 1))).not.toThrow();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {lsnAt} from '../../source/cluster/lsn.ts';
 import {destroys, type LossList, type ObjectChange} from '../../source/undo/loss.ts';
@@ -80,8 +80,8 @@ test.each<[string, Step[], string[]]>([
   expect(listOf(steps).losses.map(partText).reverse()).toEqual(lines),
 );
 
-test('a script is found in a steady stream of the same commits, and the stream alone has no fast line', () => {
-  fc.assert(
+test('a script is found in a steady stream of the same commits, and the stream alone has no fast line', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({min: 40, max: 400}), (seed, meanMs) => {
       const dice = diceOf(seed);
       let at = 0;

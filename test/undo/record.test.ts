@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parseLsn} from '../../source/cluster/lsn.ts';
 import {CatalogTracker} from '../../source/undo/wal/catalogs.ts';
 import {heapChange} from '../../source/undo/wal/heap.ts';
 import {lossReader} from '../../source/undo/wal/losses.ts';
 
-test('bytes that are no WAL record list no loss, and stop nothing', () => {
+test('bytes that are no WAL record list no loss, and stop nothing', async () => {
   const from = parseLsn('0/1');
   if (from === undefined) throw new Error('it is an LSN');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({minLength: 24, maxLength: 400}), fc.nat(2 ** 24), (random, position) => {
       const bytes = Buffer.from(random);
       // With its own length and the manager of tables, the record gets past the first checks.

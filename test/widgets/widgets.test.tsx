@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {createRef, type ReactNode, useState} from 'react';
 import {describe, expect, test} from 'vitest';
 import type {Column} from '../../source/terminal/columns.ts';
@@ -258,8 +258,8 @@ describe('Dialog', () => {
     ]);
   });
 
-  test('stays inside the window, whatever its title is', () => {
-    fc.assert(
+  test('stays inside the window, whatever its title is', async () => {
+    await fc.assert(
       fc.property(
         fc.string({unit: 'grapheme-ascii', maxLength: 40}),
         fc.integer({min: 8, max: 60}),

@@ -157,7 +157,7 @@ export function runSteps(running: StepContext): {ended: Promise<void>; cleanedUp
   }
 
   async function runAll(): Promise<void> {
-    for (let index = 0; index < run().plan.steps.length; ) {
+    for (let index = 0; index < run().plan.steps.length;) {
       const {steps} = run().plan;
       const commands = steps.slice(index, endOfStep(steps, index));
       const succeeded = await Promise.all(commands.map((step, offset) => runStep(step, index + offset)));

@@ -58,7 +58,7 @@ async function search(
   time: number,
 ): Promise<Outcome<Commits>> {
   let found: Commits = {hasLater: false};
-  for (let [low, high] = [0, files.length]; low < high; ) {
+  for (let [low, high] = [0, files.length]; low < high;) {
     const middle = Math.floor((low + high) / 2);
     let [next, here]: [number, Commits] = [middle, {hasLater: false}];
     for (; next < high && here.last === undefined && !here.hasLater; next++) {

@@ -7,8 +7,7 @@ import type {NodeSurvey} from '../survey/node-surveys.ts';
 
 /** An extension of the list, an extension that a database has, or a library without which PostgreSQL does not start. */
 export type ExtensionRequirement =
-  | {kind: 'listed' | 'library'; name: string}
-  | {kind: 'used'; name: string; database: string};
+  {kind: 'listed' | 'library'; name: string} | {kind: 'used'; name: string; database: string};
 
 /** What an image has to have. What the present containers lack too is not asked of it, unless the list names it. */
 export function extensionNeeds(

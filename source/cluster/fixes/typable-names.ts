@@ -43,10 +43,7 @@ function isTypable(name: string): boolean {
 /** Returns a function that replaces ambiguous node names in the commands of a text, so that the user can type the commands as shown. */
 export function typableNames(...cluster: Parameters<typeof uniqueNames>): (text: string) => string {
   const replacements = [...uniqueNames(...cluster)].map(([name, unique]) => {
-    const typed = new RegExp(
-      `((?:^|[^\\w:]):[a-z][a-z -]* )${typedWord(name).replaceAll(/[^\w]/g, '\\$&')}(?![\\w@-])`,
-      'g',
-    );
+    const typed = new RegExp(`((?:^|[^\\w:]):[a-z][a-z -]* )${RegExp.escape(typedWord(name))}(?![\\w@-])`, 'g');
     return {typed, unique};
   });
   return text =>

@@ -16,7 +16,7 @@ export function withoutClientText(assessed: AssessedSnapshot): AssessedSnapshot 
   if (replacements.length === 0) return assessed;
   // A finding quotes a log after a colon. One pass replaces all texts, so that none is found again inside another one.
   const told = new Map(replacements.map(([logged, text]) => [plainText(logged), text]));
-  const quotes = new RegExp(`(?<=: )(?:${[...told.keys()].map(literally).join('|')})(?!\\w)`, 'g');
+  const quotes = new RegExp(`(?<=: )(?:${[...told.keys()].map(RegExp.escape).join('|')})(?!\\w)`, 'g');
   const clean = (text: string) => text.replaceAll(quotes, logged => told.get(logged) ?? '…');
   const {verdict, findings} = assessed.assessment;
   return {
@@ -73,8 +73,4 @@ function formatClientMessage(message: string): string {
   // With an odd number of quotes, the log has cut the value, and the end of the message is a part of it.
   const end = parts.length % 2 === 0 ? /^(?: [a-z-]+)*/.exec(parts.at(-1) ?? '')?.[0] : undefined;
   return `${words}"…"${end ?? ''}`;
-}
-
-function literally(text: string): string {
-  return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 }

@@ -21,7 +21,7 @@ export function matching(secret: RegExp): SecretEnd {
 export function argumentsEnd(text: string, start: number): number {
   let hasLiteral = false;
   let at = start;
-  for (let depth = 1; at < text.length && text[at] !== ';' && (hasLiteral || at < start + 300); ) {
+  for (let depth = 1; at < text.length && text[at] !== ';' && (hasLiteral || at < start + 300);) {
     if (text[at] === "'") {
       hasLiteral = true;
       at = quotedEnd(text, at, false);

@@ -38,8 +38,7 @@ export type UndoOptions = ActOptions & {
 
 /** What the user has asked for: a line of the list, or a table at a time. */
 type UndoSelector =
-  | {transaction: string | undefined}
-  | {time: EnteredTime; database: string; table: string | undefined};
+  {transaction: string | undefined} | {time: EnteredTime; database: string; table: string | undefined};
 
 /** `pgaf undo [ID]`: lists what destroyed data, shows the difference, and changes it back. */
 export async function undoCommand(

@@ -80,7 +80,7 @@ export function parameterWords(name: string, value: string): readonly string[] |
     ? /\s*(?:"((?:[^"]|"")*)"|([^\s,"][^\s,]*))\s*(,|$)/y
     : /\s*(?:"((?:[^"]|"")*)"|([^\s,"][^,]*))\s*(,|$)/y;
   const words: string[] = [];
-  for (let separator: string | undefined = ','; separator === ','; ) {
+  for (let separator: string | undefined = ','; separator === ',';) {
     const [, quoted, plain = '', end] = word.exec(list) ?? [];
     if (end === undefined) return undefined;
     words.push(quoted?.replaceAll('""', '"') ?? (isIdentifiers ? plain.toLowerCase() : plain.trim()));

@@ -139,7 +139,7 @@ class Found {
 
   #matches(criteria: readonly string[]): boolean {
     if (this.#final === 'unused' && criteria.some(word => /^!?final$/i.test(word))) this.#final = 'wanted';
-    for (let index = 0; index < criteria.length; ) {
+    for (let index = 0; index < criteria.length;) {
       const criterion = criteria[index]?.toLowerCase() ?? '';
       const negated = criterion.startsWith('!');
       const name = negated ? criterion.slice(1) : criterion;

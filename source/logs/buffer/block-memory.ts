@@ -71,7 +71,7 @@ export class BlockMemory {
   /** The parts of the buffer that hold a range of bytes. A range has several parts if it crosses the end of a piece. */
   #parts(place: number, length: number): readonly Uint8Array[] {
     const parts: Uint8Array[] = [];
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const at = (place + done) % this.#size;
       const index = Math.floor(at / pieceBytes);
       const piece = this.#pieces[index] ?? new Uint8Array(Math.min(pieceBytes, this.#size - index * pieceBytes));

@@ -199,7 +199,7 @@ const lineEnd = Buffer.from('\n');
 const special = /[^\n\x20-\x7e]/;
 
 function* linesOf(bytes: Buffer): Generator<Buffer> {
-  for (let from = 0; from <= bytes.length; ) {
+  for (let from = 0; from <= bytes.length;) {
     const found = bytes.indexOf(newline, from);
     const end = found === -1 ? bytes.length : found;
     yield bytes.subarray(from, end);

@@ -17,8 +17,7 @@ export type OtherHost = {
 
 /** The result of connecting through the other hosts. `answers` names a host through which the monitor answered, but refused the login. */
 export type RelayedConnection =
-  | {ok: true; value: {connection: MonitorConnection; way: MonitorRoute}}
-  | {ok: false; answers: string | undefined};
+  {ok: true; value: {connection: MonitorConnection; way: MonitorRoute}} | {ok: false; answers: string | undefined};
 
 /** The monitor's address and password as each host's keeper has them. Cached, because a monitor that is down is retried many times. */
 export type NodeMonitorSettings = Map<string, Partial<ConnectionTarget>>;

@@ -41,7 +41,7 @@ export function openBackupOwnership(
       return ended.finally(() => running.delete(ended));
     },
     async free(signal) {
-      for (const began = elapsed(); isTaken() && !signal.aborted && elapsed() - began < longestWaitMs; )
+      for (const began = elapsed(); isTaken() && !signal.aborted && elapsed() - began < longestWaitMs;)
         await setTimeout(pollMs);
     },
     isOwn: () => running.size > 0,

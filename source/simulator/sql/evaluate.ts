@@ -16,9 +16,7 @@ export type CallArguments = {positional: readonly SqlValue[]; named: ReadonlyMap
 
 /** The result of an SQL function: its value, an error, or undefined if there is no such function. */
 export type FunctionResult =
-  | {ok: true; value: SqlValue; type: SqlType; notices?: readonly ServerNotice[]}
-  | SqlFailure
-  | undefined;
+  {ok: true; value: SqlValue; type: SqlType; notices?: readonly ServerNotice[]} | SqlFailure | undefined;
 
 /** The objects of a simulated database: its scalar functions, and its tables, views and set-returning functions. */
 export type SqlCatalog = {
@@ -27,8 +25,7 @@ export type SqlCatalog = {
 };
 
 type EvaluationResult =
-  | {ok: true; value: SqlValue; type: SqlType; name: string; notices: readonly ServerNotice[]}
-  | SqlFailure;
+  {ok: true; value: SqlValue; type: SqlType; name: string; notices: readonly ServerNotice[]} | SqlFailure;
 
 /** Runs a select on a catalog. */
 export function evaluateSelect(select: SelectStatement, catalog: SqlCatalog): StatementResult {
@@ -203,7 +200,7 @@ function isLike(text: string, pattern: string): boolean {
   let at = 0;
   let from = 0;
   let lastAny = -1;
-  for (let index = 0; index < text.length; ) {
+  for (let index = 0; index < text.length;) {
     const wanted = pattern[at];
     if (wanted === '%') {
       lastAny = at;

@@ -231,7 +231,7 @@ export async function markConflicts(
     ...tables.flatMap(kinRules),
   ];
   const uniques = tables.flatMap(uniqueRules);
-  for (let isMarking = true; isMarking; ) {
+  for (let isMarking = true; isMarking;) {
     // A value may not fit the present type of its column. PostgreSQL refuses that row when it is written.
     const counts = (await psql.attempt(uniques)).flatMap(({rows}) => rows);
     counts.push(...(await psql.runAll(rules)));

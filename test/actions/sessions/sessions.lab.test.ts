@@ -38,7 +38,7 @@ const openOnLab = () => openConsole({configuration: lab.configFile, home: tempor
 
 /** Opens sleeping sessions until PostgreSQL refuses three in a row, because a health check may briefly hold the last connection. */
 async function leak(): Promise<void> {
-  for (let refused = 0; refused < 3; ) {
+  for (let refused = 0; refused < 3;) {
     const session = await shop.open().catch(() => undefined);
     refused = session === undefined ? refused + 1 : 0;
     void session?.query('select pg_sleep(600)').catch(() => undefined);

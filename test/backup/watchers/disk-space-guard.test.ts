@@ -1,7 +1,7 @@
 import {mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, onTestFinished, test} from 'vitest';
 import {backupName, thisWriter} from '../../../source/backup/backups-folder.ts';
 import type {BackupDescription} from '../../../source/backup/description.ts';
@@ -105,9 +105,9 @@ test('a disk that is nearly full costs as few backups as it must, and none that 
   expect([vm.names(), vm.room.news()]).toMatchObject([before.toSpliced(1, 1), {kind: 'emergency', backups: 6}]);
 });
 
-test('a new backup leaves a fifth of the disk free, and never costs the newest good one', () => {
+test('a new backup leaves a fifth of the disk free, and never costs the newest good one', async () => {
   const stored = fc.array(fc.tuple(fc.integer({min: 1, max: 100}), fc.boolean()), {maxLength: 8});
-  fc.assert(
+  await fc.assert(
     fc.property(stored, fc.nat(500), fc.nat(200), (all, freeBytes, bytes) => {
       const backups = all.map(([size, isChecked], index) => ({
         name: `${index}`,

@@ -24,7 +24,7 @@ async function measure(): Promise<void> {
   const pane = new LogPane({...names, showsNames: false}, () => undefined);
   const container = {host: writingHost(), docker: ['docker'], container: 'pg_node1', offsetMs: 0};
   const feed = feedLogs([container], pane, {now: Date.now, random: Math.random});
-  for (let next = lines / 10; next <= lines; ) {
+  for (let next = lines / 10; next <= lines;) {
     await delay(30);
     // Drawing reads the visible lines back from their block.
     pane.window(50);
@@ -83,7 +83,7 @@ function writeLines(): void {
 /** The reader may be slower. */
 function write(bytes: Buffer): void {
   const clock = new Int32Array(new SharedArrayBuffer(4));
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     try {
       done += writeSync(1, bytes, done);
     } catch (error) {

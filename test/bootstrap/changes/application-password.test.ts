@@ -2,7 +2,7 @@ import {execFileSync} from 'node:child_process';
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {applicationPasswordChange} from '../../../source/bootstrap/changes/application-password.ts';
@@ -107,9 +107,9 @@ describe('--application-password', () => {
     expect(await read('new', several, 'billing')).toMatchObject({value: {user: 'billing_app'}});
   });
 
-  test('takes only passwords that a shell reads from application.env unchanged', () => {
+  test('takes only passwords that a shell reads from application.env unchanged', async () => {
     const printable = fc.string({unit: fc.constantFrom(...'aZ9_.,:@%+=/^!?*-~$#&'), minLength: 8, maxLength: 10});
-    const passwords = fc.sample(printable, 300).filter(each => passwordFault(each) === undefined);
+    const passwords = (await fc.sample(printable, {numRuns: 300})).filter(each => passwordFault(each) === undefined);
     const script = passwords.map(each => `${applicationFile(shop, database, each)}echo "$PGPASSWORD"`).join('\n');
     expect(passwords.length).toBeGreaterThan(10);
     expect(execFileSync('sh', {input: script, encoding: 'utf8'}).trimEnd().split('\n')).toEqual(passwords);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parse} from 'yaml';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
@@ -7,7 +7,7 @@ import {orders} from '../fixtures.ts';
 import {hardNames} from './unsafe-values.ts';
 
 const lab = await sharedLab();
-const names = ['pay$day', ...fc.sample(hardNames, {seed: 5, numRuns: 12})];
+const names = ['pay$day', ...(await fc.sample(hardNames, {seed: 5, numRuns: 12}))];
 
 /** This script runs in a node's container. It passes each argument once through psql, and once through pg_autoctl's configuration. */
 const carry = `

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {parse} from 'yaml';
 import {composeFile} from '../../../source/bootstrap/files/compose-file.ts';
@@ -9,8 +9,8 @@ import {clusterOf, orders} from '../fixtures.ts';
 import {hardNames} from './unsafe-values.ts';
 
 describe('a value of the configuration', () => {
-  test('reaches the container unchanged, whichever YAML version Compose reads', () => {
-    fc.assert(
+  test('reaches the container unchanged, whichever YAML version Compose reads', async () => {
+    await fc.assert(
       fc.property(hardNames, fc.constantFrom('1.1', '1.2'), (formation, version) => {
         const file = parse(composeFile({...orders, formation}, 'vm1'), {version});
         // Compose replaces `$$` with `$`.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {unansweredProblem} from '../../../source/bootstrap/apply/restore-backup.ts';
 import {builtImageNamed, dockerfile, dockerfileOf, withPackages} from '../../../source/bootstrap/files/built-image.ts';
@@ -155,9 +155,9 @@ test.for(['a"b', 'a b', 'a;b', '$a', '-a', 'a\n', ''])('%j is refused as the nam
     expect(extensionsSchema().safeParse([entry]).success).toBe(false);
 });
 
-test('the name of an image leads back to exactly its packages', () => {
+test('the name of an image leads back to exactly its packages', async () => {
   const name = fc.stringMatching(/^[a-c3](-with-|[a-c3-]){0,3}[a-c3]$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(name), fc.array(name), (former, packages) => {
       const image = builtImageNamed(withPackages(withPackages('pgaf-postgres:17', former), packages));
       const installed = image && dockerfileOf(image).match(/(?<= postgresql-17-)\S+/g);

@@ -4,7 +4,6 @@ import {released} from '../../lab/program/released.ts';
 import {labOfShape} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {closeRobotsAfterEach} from '../../robot/driver/close-robots.ts';
-import {consoleProgram} from '../../robot/driver/console-program.ts';
 import {confirm} from '../../robot/driver/open-demo.ts';
 import {openRobot} from '../../robot/driver/robot.ts';
 import {answerQuestions} from '../../robot/whole-way.ts';
@@ -161,7 +160,7 @@ test('a teardown removes pgaf from the VMs', {timeout}, async () => {
 
 test('`update` installs pgaf on the VMs of a cluster of c0a15398', {timeout}, async () => {
   await output("sed -i '/serial:/d; /urgentAfterSeconds:/d' pgaf.yaml");
-  await output(`${consoleProgram.node} ${await released('c0a15398', lab().directory)} bootstrap --yes`);
+  await output(`${(await released('c0a15398', lab().directory)).join(' ')} bootstrap --yes`);
   await output(`${pgaf} update --yes`);
   await loseLaptop();
   expect(await output(`${onVm} audit`, vms[0])).toMatch(/Bootstrap[\s\S]*Update, by .*: done/);

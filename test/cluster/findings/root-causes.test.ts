@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {gatherEvidence} from '../../../source/cluster/analysis/evidence.ts';
 import {situationsOf} from '../../../source/cluster/analysis/situation.ts';
@@ -65,17 +65,17 @@ test('the table of causes has no cycle', () => {
   expect(rowNames.filter(name => causeTable[name].replacesAll).flatMap(causesOf)).toEqual([]);
 });
 
-test('the order in which the rules report does not matter', () => {
+test('the order in which the rules report does not matter', async () => {
   const shuffled = findings.chain(all => fc.tuple(fc.constant(all), fc.shuffledSubarray(all, {minLength: all.length})));
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, ([one, other]) => void expect(rootCauses(other)).toEqual(rootCauses(one))),
     runs,
   );
 });
 
-test('a further finding never makes the verdict better', () => {
+test('a further finding never makes the verdict better', async () => {
   const writes = [false, null, true];
-  fc.assert(
+  await fc.assert(
     fc.property(findings, all => {
       const [before, after] = [verdictWith(all.slice(1)), verdictWith(all)];
       expect(worseFirst.indexOf(after.level)).toBeLessThanOrEqual(worseFirst.indexOf(before.level));
@@ -85,8 +85,8 @@ test('a further finding never makes the verdict better', () => {
   );
 });
 
-test('hiding a finding never hides its severity or its effect on writes, and the worst comes first', () => {
-  fc.assert(
+test('hiding a finding never hides its severity or its effect on writes, and the worst comes first', async () => {
+  await fc.assert(
     fc.property(findings, all => {
       const shown = rootCauses(all);
       expect(worst(shown, 'stops', effects)).toBe(worst(all, 'stops', effects));

@@ -1,10 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {assessLoad} from '../../../source/cluster/load/assess-load.ts';
 import {emptyMemory, withCounters, withMoment} from '../../../source/cluster/load/load-memory.ts';
 import type {BusyGroup, CountedStatement} from '../../../source/cluster/load/load-readings.ts';
 import {emptyBaseline} from '../../../source/cluster/load/usual-load.ts';
 import {encodeLoads, parseLoads} from '../../../source/watch/saved-load.ts';
+import {throwsOf} from '../../dice.ts';
 import {primaryReading} from '../example-cluster.ts';
 
 /** A statement that starts at random moments, in the seconds from `from` to `to`, and takes about `ms`. */
@@ -22,7 +23,7 @@ function watched(
   hasStandby = (_second: number) => true,
   firstSample = 0,
 ) {
-  const throws = fc.sample(fc.noBias(fc.integer({min: 1, max: 1e6})), {seed, numRuns: 40_000});
+  const throws = throwsOf(seed, 40_000, 1, 1e6);
   const chance = () => (throws.pop() ?? 5e5) / 1e6;
   const calls = work.flatMap(({id, perSecond, ms, from = 0, to = seconds, application = 'api'}) => {
     const all = [];
@@ -202,7 +203,7 @@ test('the next pgaf knows what has changed lately', () => {
   expect(watched(1, [steady], 2, parseLoads(file, 1000).get('primary')).loads.at(-1)?.changes).toEqual(changes);
 });
 
-test('no load.json makes its parser throw, or gives a figure that is not a number', () => {
+test('no load.json makes its parser throw, or gives a figure that is not a number', async () => {
   const server = fc.record({
     key: fc.string(),
     server: fc.jsonValue(),
@@ -214,7 +215,7 @@ test('no load.json makes its parser throw, or gives a figure that is not a numbe
     fc.json(),
     fc.array(server).map(servers => JSON.stringify({format: 1, at: 0, servers})),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(file, source => {
       const sums = [...parseLoads(source, 0).values()].flatMap(({tally}) => [
         tally.server,

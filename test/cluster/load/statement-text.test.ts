@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {changeCommand, withoutValues} from '../../../source/cluster/load/statement-text.ts';
 
@@ -8,7 +8,7 @@ test('a session and pg_stat_statements give the same text', () => {
   expect(withoutValues('select "a 1", t2.b from t2 where c = $1 and d > $2 and e = $3')).toBe(withoutValues(typed));
 });
 
-test('a normalized statement has no literal value, wherever it is truncated', () => {
+test('a normalized statement has no literal value, wherever it is truncated', async () => {
   const value = fc
     .array(fc.constantFrom('ZZ', "'", '\\', '"', '--', '/*', '$', '\n', ' '))
     .map(parts => `${parts.join('')}ZZ`);
@@ -17,7 +17,7 @@ test('a normalized statement has no literal value, wherever it is truncated', ()
     value.map(text => `E'${text.replaceAll(/['\\]/g, '\\$&')}'`),
     value.map(text => `$tag$${text}$tag$`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(quoted, {minLength: 1}), fc.nat(200), (values, length) => {
       expect(withoutValues(`insert into t values (${values.join(', ')})`.slice(0, length))).not.toContain('Z');
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {maskArgv, maskPasswords} from '../../../source/cluster/secrets/mask-passwords.ts';
 import {quoteArgv} from '../../../source/ssh/quote.ts';
@@ -174,8 +174,8 @@ describe('a password that a person may choose', () => {
     'a setting of pg_autoctl': text => ['pg_autoctl', 'config', 'set', 'replication.password', text],
   };
 
-  test.each(Object.entries(ways))('is gone from %s', (_, way) => {
-    fc.assert(
+  test.each(Object.entries(ways))('is gone from %s', async (_, way) => {
+    await fc.assert(
       fc.property(password, text => {
         const argv = maskArgv(way(text));
         expect(argv.join(' ')).not.toContain('Qz');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {ServerSession} from '../../../source/cluster/sessions/session.ts';
 import {kindOf} from '../../../source/cluster/sessions/session.ts';
@@ -34,8 +34,8 @@ test('a prepared transaction is a root, although it has no session', () => {
   expect(tree([waiting(7, 0)])).toEqual(['0 0 blocks 1', '1 7 blocks 0']);
 });
 
-test('every session is listed once, also in a deadlock and behind a blocker that is gone', () => {
-  fc.assert(
+test('every session is listed once, also in a deadlock and behind a blocker that is gone', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({min: 1, max: 14}), {maxLength: 12}), blockers => {
       const sessions = blockers.map((blocker, index) => waiting(index + 1, blocker));
       const listed = sessionRows(on(sessions), {order: 0}).map(({session}) => session.pid);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {Obstacle} from '../../../source/cluster/application/obstacle.ts';
 import type {ClientExperience} from '../../../source/cluster/verdict/experience.ts';
@@ -155,8 +155,8 @@ test.each<Kind>([
     {writesLost: fc.constant(0.3)},
     () => ({to: 'sessions', sign: 'closed'}),
   ],
-])("the harm agrees with the application's log when %s", (_when, differences, obstacleOf) => {
-  const stories = fc.sample(fc.record<Story>({...usual, ...differences}), {seed: 101, numRuns: 200});
+])("the harm agrees with the application's log when %s", async (_when, differences, obstacleOf) => {
+  const stories = await fc.sample(fc.record<Story>({...usual, ...differences}), {seed: 101, numRuns: 200});
   const wrong = stories.flatMap(story => {
     const requests = requestsOf(story);
     const harm = harmOf(obstacleOf(story), countersOf(story, requests));

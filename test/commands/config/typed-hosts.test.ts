@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parseTypedHosts} from '../../../source/init/typed-hosts.ts';
 import {initPlace} from './init-place.ts';
@@ -10,7 +10,7 @@ function parsed(line: string) {
   return hosts.ok ? hosts.value.map(({name, given}) => ({name, ...given})) : hosts.problem.message;
 }
 
-test('`config init` accepts every spelling of a list of hosts', () => {
+test('`config init` accepts every spelling of a list of hosts', async () => {
   const host = fc.record({
     name: fc.oneof(
       fc.domain().map(name => `db${name}`),
@@ -20,7 +20,7 @@ test('`config init` accepts every spelling of a list of hosts', () => {
     port: fc.integer({min: 1, max: 65_535}),
   });
   const list = fc.array(fc.tuple(host, fc.nat(5)), {minLength: 1, maxLength: 4});
-  fc.assert(
+  await fc.assert(
     fc.property(list, fc.constantFrom(', ', ' , ', '; '), (hosts, separator) => {
       const texts = hosts.map(([{name, user, port}, form]) => {
         const whole = `${user}@${name.includes(':') ? `[${name}]` : name}:${port}`;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {parameterMistake, parameterWords} from '../../../source/config/schema/server-parameters.ts';
 
@@ -25,9 +25,9 @@ describe('the value of a PostgreSQL parameter', () => {
     expect(parameterWords(name, value)).toEqual(words);
   });
 
-  test('of a list survives being written as PostgreSQL writes it', () => {
+  test('of a list survives being written as PostgreSQL writes it', async () => {
     const word = fc.string({minLength: 1, unit: fc.constantFrom('a', 'B', '"', "'", ',', ' ', '\\', '$')});
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(word, {minLength: 1, maxLength: 4}),
         fc.constantFrom('search_path', 'shared_preload_libraries'),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {lastEventsOf, parseContainerEvent} from '../../../source/docker/containers/events.ts';
 import {container} from '../../cluster/example-cluster.ts';
@@ -14,11 +14,11 @@ test('reads the events of Docker and of podman', () => {
   });
 });
 
-test('a line that is no container event is ignored', () => {
+test('a line that is no container event is ignored', async () => {
   expect(
     parseContainerEvent('{"Type":"network","Action":"connect","Actor":{"Attributes":{"name":"a"}},"time":1}'),
   ).toBe(undefined);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json()), line => {
       const event = parseContainerEvent(line);
       expect(event === undefined || Number.isFinite(event.at)).toBe(true);

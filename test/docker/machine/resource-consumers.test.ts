@@ -1,7 +1,7 @@
 import {execFileSync} from 'node:child_process';
 import {mkdirSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {consumersScript, parseConsumers} from '../../../source/docker/machine/resource-consumers.ts';
 import {temporaryFolder} from '../../robot/driver/console-program.ts';
@@ -56,9 +56,11 @@ test('the script sums up processes, cgroups, peers and directories between its t
   ]);
 });
 
-test('no output makes the parser throw', () => {
+test('no output makes the parser throw', async () => {
   const line = fc
     .tuple(fc.constantFrom('ports', 'disk', ''), fc.nat(), fc.constantFrom('-', id.slice(0, 12)), fc.string())
     .map(words => words.join(' '));
-  fc.assert(fc.property(fc.array(line), lines => parseConsumers(lines.join('\n')).every(({amount}) => amount >= 0)));
+  await fc.assert(
+    fc.property(fc.array(line), lines => parseConsumers(lines.join('\n')).every(({amount}) => amount >= 0)),
+  );
 });

@@ -16,7 +16,7 @@ const insert = (
 /** node-postgres, with the timeout and the retries of docs/application.md. Any other error ends the program. */
 async function writeWithRetries(): Promise<void> {
   const pool = new pg.Pool({connectionString: url, connectionTimeoutMillis: 3000}).on('error', () => undefined);
-  for (let id = randomUUID(); ; ) {
+  for (let id = randomUUID(); ;) {
     const sentAt = Date.now();
     try {
       const {rows} = await pool.query(insert(id));

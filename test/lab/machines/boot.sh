@@ -1,7 +1,7 @@
 #!/bin/bash
 # The first process of a virtual machine. Runs in namespaces of its own (mount, uts, pid, ipc; the network one is entered before).
 # From the environment: VM_NAME, VM_DISK (folder), VM_ETC (files that go over a copy of /etc), VM_REPOSITORY, VM_IMAGE (seed of
-# /var/lib/docker, or nothing), VM_MIRROR (folder for mirror.sh, or nothing), VM_STORAGE_DRIVER, VM_CGROUP, VM_ROOT (another root file system than this machine's, or nothing).
+# /var/lib/docker, or nothing), VM_MIRROR (folder for mirror.sh, or nothing), VM_STORAGE_DRIVER, VM_CGROUP, VM_ROOT (another root file system than this machine's, or nothing), VM_NODE (this machine's Node, for that root).
 set -eu
 mount --make-rprivate /
 
@@ -12,7 +12,9 @@ if [ -n "$VM_ROOT" ]; then
     mkdir -p "$VM_ROOT$path"
     mount --rbind "$path" "$VM_ROOT$path"
   done
-  mkdir -p "$VM_ROOT/mnt/before"
+  mkdir -p "$VM_ROOT${VM_NODE%/*}" "$VM_ROOT/mnt/before"
+  [ -e "$VM_ROOT$VM_NODE" ] || touch "$VM_ROOT$VM_NODE"
+  mount --bind -o ro "$VM_NODE" "$VM_ROOT$VM_NODE"
   cd "$VM_ROOT"
   pivot_root . mnt/before
   cd /

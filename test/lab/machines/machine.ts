@@ -234,6 +234,7 @@ function startFirstProcess(plan: LabPlan, index: number, namespace: string): Chi
     VM_DISK: diskDirectory(plan, index),
     VM_ETC: etcDirectory(plan, index),
     VM_REPOSITORY: repositoryDirectory,
+    VM_NODE: process.execPath,
     VM_IMAGE: isBareVm(plan, index) ? '' : plan.image.data,
     VM_MIRROR: isBareVm(plan, index) ? join(dirname(plan.image.data), 'mirror') : '',
     VM_STORAGE_DRIVER: plan.newestDocker && isBareVm(plan, index) ? 'overlayfs' : plan.image.storageDriver,

@@ -35,7 +35,7 @@ export async function initConfiguration(
 
 /** Answers by a part of the question, and everything else by Enter, until the program has ended. */
 async function acceptAll(robot: Robot, answers: Readonly<Record<string, string>>): Promise<void> {
-  for (let answered = 0; ; ) {
+  for (let answered = 0; ;) {
     const lines = () => robot.transcript().filter(byte => byte === 10).length;
     const question = () => robot.row(robot.cursor().y).trimEnd();
     const isOver = (screen: string) => /^status \d+$/m.test(screen);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {BlockMemory} from '../../../source/logs/buffer/block-memory.ts';
 import {OverflowFile} from '../../../source/logs/buffer/overflow-file.ts';
@@ -16,8 +16,8 @@ function held(memory: BlockMemory, given: readonly Uint8Array[], places: readonl
   });
 }
 
-test('a block store returns the newest bytes, and stays within its memory limit', () => {
-  fc.assert(
+test('a block store returns the newest bytes, and stays within its memory limit', async () => {
+  await fc.assert(
     fc.property(blocks, fc.integer({min: 1, max: 100}), (given, size) => {
       const memory = new BlockMemory(size);
       const places = given.map(block => memory.append(block));
@@ -30,8 +30,8 @@ test('a block store returns the newest bytes, and stays within its memory limit'
   );
 });
 
-test('a block store with a file returns everything, and the newest bytes after the file fails', () => {
-  fc.assert(
+test('a block store with a file returns everything, and the newest bytes after the file fails', async () => {
+  await fc.assert(
     fc.property(blocks, blocks, fc.integer({min: 1, max: 100}), (given, later, size) => {
       const file = new OverflowFile();
       const memory = new BlockMemory(size, file);

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {EntryRing} from '../../../source/logs/buffer/entry-ring.ts';
 import {LogView} from '../../../source/logs/buffer/log-view.ts';
 import {anEntry} from '../an-entry.ts';
 
-test('an unfiltered view has every log entry except the copies of events, in order', () => {
-  fc.assert(
+test('an unfiltered view has every log entry except the copies of events, in order', async () => {
+  await fc.assert(
     fc.property(fc.integer({min: 1, max: 700}), fc.uniqueArray(fc.nat(699)), (count, chosen) => {
       const ring = new EntryRing(1024 * 1024);
       const view = new LogView(ring);

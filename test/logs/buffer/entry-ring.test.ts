@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {EntryRing} from '../../../source/logs/buffer/entry-ring.ts';
 import {LogView} from '../../../source/logs/buffer/log-view.ts';
@@ -57,10 +57,10 @@ test('a ring with a file for the overflow keeps everything', () => {
   file.close();
 });
 
-test('a search with a text hint finds the same entries as one without', () => {
+test('a search with a text hint finds the same entries as one without', async () => {
   const words = fc.array(fc.constantFrom('a', 'b', 'ab', 'ba', ' '), {maxLength: 6}).map(parts => parts.join(''));
   const searches = fc.constantFrom('ab', 'ba b', '/a.*b/', '/b+a/', '/[^b]a/', '/^a/', '/a\\b/', '!ab');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(words, {minLength: 1, maxLength: 40}), searches, (texts, search) => {
       const ring = new EntryRing(roomy);
       // More entries than fit into one block.
@@ -127,7 +127,7 @@ test('a view around an older entry has what is near it at once', () => {
   expect([view.count, view.positionOf(20_000)]).toEqual([50, 20]);
 });
 
-test('a filter lets the same entries through, however the bytes are cut', () => {
+test('a filter lets the same entries through, however the bytes are cut', async () => {
   const line = fc.constantFrom(
     '10:00:00 7 INFO  Hello',
     '10:00:01 7 ERROR Lost',
@@ -135,7 +135,7 @@ test('a filter lets the same entries through, however the bytes are cut', () => 
     '2026-05-04 10:20:30 UTC [42] WARNING:  x',
     '2026-05-04 10:20:30 UTC [42] DETAIL:  Hello',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), fc.nat(), fc.constantFrom(...logLevels), (lines, place, level) => {
       const passes = entryFilter({level, matches: text => /Hello|further/.test(text)});
       const bytes = Buffer.from(lines.join('\n'));

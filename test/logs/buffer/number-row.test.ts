@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {NumberRow} from '../../../source/logs/buffer/number-row.ts';
 
-test('an array of numbers grows at both ends and drops its oldest, like a plain array', () => {
+test('an array of numbers grows at both ends and drops its oldest, like a plain array', async () => {
   const change = fc.record({
     how: fc.constantFrom('append', 'prepend', 'drop'),
     count: fc.integer({min: 0, max: 3000}),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, {maxLength: 30}), changes => {
       const row = new NumberRow();
       let expected: number[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {LineDecoder} from '../../../source/logs/encoding/line-decoder.ts';
 import type {LineTextOptions} from '../../../source/logs/encoding/line-text.ts';
@@ -141,13 +141,13 @@ describe('the lines of a log, decoded from bytes', () => {
     expect(guesses).toEqual(['windows-1251']);
   });
 
-  test('do not depend on chunks either where more is held back than is needed to guess', () => {
+  test('do not depend on chunks either where more is held back than is needed to guess', async () => {
     const damaged = Buffer.concat([Buffer.from('größer '), Buffer.from([0xe4, 10])]);
     const filling = Buffer.from(`${'x'.repeat(999)}\n`.repeat(1100));
     const bytes = Buffer.concat([damaged, filling, damaged, encodeText('Ещё\n', 'koi8-r'), filling, damaged]);
     const whole = guessedLinesOf([bytes]);
     expect(whole.guesses).toEqual(['koi8-r']);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat()), places => {
         expect(guessedLinesOf(cut(bytes, places))).toEqual(whole);
       }),
@@ -165,8 +165,8 @@ describe('the lines of a log, decoded from bytes', () => {
       ),
   );
 
-  test('do not depend on how they are cut into chunks', () => {
-    fc.assert(
+  test('do not depend on how they are cut into chunks', async () => {
+    await fc.assert(
       fc.property(fc.array(piece, {maxLength: 12}), fc.array(fc.nat()), (pieces, places) => {
         const bytes = Buffer.concat(pieces);
         expect(linesOf(cut(bytes, places), {longest: 30})).toEqual(linesOf([bytes], {longest: 30}));
@@ -177,7 +177,7 @@ describe('the lines of a log, decoded from bytes', () => {
   });
 });
 
-test('entries do not depend on how their bytes are cut into chunks', () => {
+test('entries do not depend on how their bytes are cut into chunks', async () => {
   const time = '2026-05-04 10:20:30.125 UTC';
   const line = fc.constantFrom(
     '10:00:00 7 INFO  Hello ➜',
@@ -198,7 +198,7 @@ test('entries do not depend on how their bytes are cut into chunks', () => {
       ['\n', '\r\n', '\r'].map(lineEnd => ({encoding, lineEnd})),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), saved, fc.array(fc.nat()), (lines, {encoding, lineEnd}, places) => {
       const text = lines.join(lineEnd);
       const bytes = encodeText(encoding === 'utf-8' ? text : text.replaceAll('➜', ''), encoding);

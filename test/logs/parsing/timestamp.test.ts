@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {compareStamps, TimestampReader} from '../../../source/logs/parsing/timestamp.ts';
 
@@ -28,7 +28,7 @@ test('a line without a timestamp is not taken for one', () => {
   }
 });
 
-test('the fast parser of timestamps agrees with Date, and orders to the nanosecond', () => {
+test('the fast parser of timestamps agrees with Date, and orders to the nanosecond', async () => {
   const reader = new TimestampReader();
   const moment = fc.tuple(
     fc.date({min: new Date('2000-01-01'), max: new Date('2100-01-01'), noInvalidDate: true}),
@@ -36,7 +36,7 @@ test('the fast parser of timestamps agrees with Date, and orders to the nanoseco
   );
   const stampOf = ([date, nanoseconds]: [Date, number]) =>
     date.toISOString().replace('Z', `${String(nanoseconds).padStart(6, '0')}Z`);
-  fc.assert(
+  await fc.assert(
     fc.property(moment, moment, (left, right) => {
       expect(reader.split(`${stampOf(left)} x`)?.at).toBe(left[0].getTime());
       const expected = left[0].getTime() - right[0].getTime() || left[1] - right[1];

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {ResumePoint} from '../../../source/logs/sources/resume-point.ts';
 
-test('every line once, however often the log is read again, also when many share one timestamp', () => {
+test('every line once, however often the log is read again, also when many share one timestamp', async () => {
   // Small steps of time, many of them zero: lines with the same timestamp.
   const log = fc.array(fc.integer({min: 0, max: 2}), {maxLength: 60}).map(steps => {
     let time = 0;
@@ -12,7 +12,7 @@ test('every line once, however often the log is read again, also when many share
     });
   });
   const readings = fc.array(fc.record({upTo: fc.nat(60), overlap: fc.nat(10)}), {maxLength: 8});
-  fc.assert(
+  await fc.assert(
     fc.property(log, readings, (lines, attempts) => {
       const point = new ResumePoint();
       const got: number[] = [];

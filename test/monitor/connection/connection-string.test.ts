@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {
   type ConnectionTarget,
@@ -66,8 +66,8 @@ describe('connection strings as libpq reads them', () => {
     },
   );
 
-  test('any password survives both notations', () => {
-    fc.assert(
+  test('any password survives both notations', async () => {
+    await fc.assert(
       fc.property(fc.string({minLength: 1, unit: 'grapheme'}), password => {
         expect(parse(`postgres://u:${encodeURIComponent(password)}@h:1/d`).password).toBe(password);
         const quoted = password.replace(/[\\']/g, '\\$&');

@@ -1,16 +1,9 @@
-import {Duplex, PassThrough} from 'node:stream';
+import {Duplex, duplexPair} from 'node:stream';
 import {expect, test, vi} from 'vitest';
 import {TunnelError, TunnelSocket} from '../../../source/monitor/connection/tunnel-socket.ts';
 import {bad, good} from '../../../source/outcome/outcome.ts';
 
 const soon = {timeout: 60_000, interval: 5};
-
-/** A channel whose two directions a test can see. */
-function channel(): {stream: Duplex; sent: PassThrough; received: PassThrough} {
-  const sent = new PassThrough();
-  const received = new PassThrough();
-  return {stream: Duplex.from({readable: received, writable: sent}), sent, received};
-}
 
 async function connected(stream: Duplex): Promise<TunnelSocket> {
   const socket = new TunnelSocket(async () => good(stream));
@@ -19,25 +12,25 @@ async function connected(stream: Duplex): Promise<TunnelSocket> {
 }
 
 test('a tunnel carries bytes both ways, and their end', async () => {
-  const {stream, sent, received} = channel();
+  const [stream, server] = duplexPair();
   const socket = await connected(stream);
   socket.write('to the server');
-  await vi.waitFor(() => expect(sent.read()?.toString()).toBe('to the server'), soon);
+  await vi.waitFor(() => expect(server.read()?.toString()).toBe('to the server'), soon);
   let got = '';
   socket.on('data', chunk => {
     got += String(chunk);
   });
-  received.write('to the client');
+  server.write('to the client');
   await vi.waitFor(() => expect(got).toBe('to the client'), soon);
-  received.end();
+  server.end();
   await new Promise(resolve => socket.once('close', resolve));
 });
 
 test('a large answer that is read slowly arrives whole', async () => {
-  const {stream, received} = channel();
+  const [stream, server] = duplexPair();
   const socket = await connected(stream);
   const expected = Buffer.alloc(3_000_000, 'abcdefg');
-  received.end(expected);
+  server.end(expected);
   const chunks: Buffer[] = [];
   for await (const chunk of socket) {
     chunks.push(chunk);
@@ -54,7 +47,7 @@ test('a tunnel that cannot be opened is an error that carries the reason', async
 });
 
 test('a channel that breaks, or closes early, closes the socket; a write after that fails instead of waiting forever', async () => {
-  const {stream} = channel();
+  const [stream] = duplexPair();
   const socket = await connected(stream);
   socket.on('error', () => undefined);
   stream.destroy();
@@ -72,7 +65,7 @@ test('a channel that closes without an end or an error closes the socket', async
 });
 
 test('a channel that opens after the socket was destroyed is closed', async () => {
-  const {stream} = channel();
+  const [stream] = duplexPair();
   const opened = Promise.withResolvers<void>();
   const socket = new TunnelSocket(async () => {
     await opened.promise;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {parseProcesses} from '../../../source/postgres/sessions/process-list.ts';
 import {parseSessions} from '../../../source/postgres/sessions/sessions-query.ts';
@@ -45,9 +45,9 @@ test('a session has its ages by the clock of its server, its table by name, and 
   expect(JSON.stringify(parsed)).not.toContain('hunter2');
 });
 
-test('a statement that has failed gives no list, and no line makes a parser throw', () => {
+test('a statement that has failed gives no list, and no line makes a parser throw', async () => {
   expect(parseSessions([], String)).toBeUndefined();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.json(), fc.string())), lines => {
       expect(parseSessions([server, ...lines], String)?.maxConnections).toBe(100);
       expect(parseProcesses(lines.join('\n')).source).toBe('processes');

@@ -8,7 +8,9 @@ import {openRobot, type Robot, type RobotOptions} from './robot.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Node and the built console: what an installed `pgaf` runs. */
-export const consoleProgram = {node: join(root, 'node_modules/node/bin/node'), bundle: join(root, 'dist/cli.js')};
+export const consoleProgram = {node: process.execPath, bundle: join(root, 'dist/cli.js')};
+/** The Node that pgaf ships to the VMs. The scripts of the slow tests download it. */
+export const nodeOfVms = join(root, 'node_modules/node/bin/node');
 
 /** Creates a folder for one test, and deletes it afterwards. */
 export function temporaryFolder(): string {

@@ -1,5 +1,5 @@
 import {existsSync} from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test, vi} from 'vitest';
 import {closeRobotsAfterEach} from './close-robots.ts';
 import {keyBytes, pasteBytes} from './key-bytes.ts';
@@ -85,8 +85,8 @@ describe("the test terminal's keys", () => {
     expect(keyBytes('alt-up')).toBe('\x1b\x1b[A');
   });
 
-  test('every printable character is its own key', () => {
-    fc.assert(
+  test('every printable character is its own key', async () => {
+    await fc.assert(
       fc.property(fc.string({unit: 'grapheme-ascii', minLength: 1, maxLength: 1}), key => keyBytes(key) === key),
     );
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {LogPane} from '../../../source/console/log/log-pane.ts';
 import {LogScreen} from '../../../source/screens/log/log-screen.tsx';
@@ -30,9 +30,9 @@ test('a match beyond the edge of the window is in sight, and so is the beginning
   expect(shown(message, 'waited')).toMatch(/Active node 3 found failover candidate node 2 …waited/);
 });
 
-test('every match that has space is in sight', () => {
+test('every match that has space is in sight', async () => {
   const word = fc.stringMatching(/^[a-z]{1,12}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, {maxLength: 60}), fc.array(word, {maxLength: 60}), (before, behind) => {
       expect(shown([...before, 'NEEDLE', ...behind].join(' '), 'NEEDLE')).toContain('NEEDLE');
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {type LeaderCandidate, shouldLead} from '../../../source/serve/watcher/election.ts';
 
@@ -19,8 +19,8 @@ function round(
   });
 }
 
-test('watchers that hear each other have exactly one leader after one second, and keep it', () => {
-  fc.assert(
+test('watchers that hear each other have exactly one leader after one second, and keep it', async () => {
+  await fc.assert(
     fc.property(watchers, all => {
       const next = round(all, 10, () => true);
       expect(next.filter(each => each.lead)).toHaveLength(1);
@@ -29,8 +29,8 @@ test('watchers that hear each other have exactly one leader after one second, an
   );
 });
 
-test('however the watchers are connected, one leads after two seconds', () => {
-  fc.assert(
+test('however the watchers are connected, one leads after two seconds', async () => {
+  await fc.assert(
     fc.property(watchers, fc.array(fc.boolean(), {minLength: 9, maxLength: 9}), (all, links) => {
       const hears = (a: LeaderCandidate, b: LeaderCandidate) => links[a.rank * 3 + b.rank] === true;
       expect(round(round(all, 10, hears), 11, hears).some(each => each.lead)).toBe(true);

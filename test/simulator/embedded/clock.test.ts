@@ -24,7 +24,7 @@ function machine() {
       now += milliseconds;
     },
     pass(milliseconds: number) {
-      for (const end = now + milliseconds; ; ) {
+      for (const end = now + milliseconds; ;) {
         const next = due.toSorted((one, other) => one.at - other.at)[0];
         if (next === undefined || next.at > end) {
           now = end;

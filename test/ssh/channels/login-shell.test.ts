@@ -4,7 +4,7 @@ import {writeFileSync} from 'node:fs';
 import path from 'node:path';
 import {PassThrough, type Readable} from 'node:stream';
 import {promisify} from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {CommandOutputFilter} from '../../../source/ssh/channels/command-output.ts';
 import {lineForLoginShell, outputMark, playLoginShell, scriptOf} from '../../../source/ssh/channels/login-shell.ts';
@@ -66,11 +66,11 @@ describe('a login shell passes a command on to /bin/sh unchanged', () => {
     });
   }
 
-  test('for any arguments, in short pieces without special characters', () => {
+  test('for any arguments, in short pieces without special characters', async () => {
     const word = fc
       .string({unit: 'binary', maxLength: 300})
       .filter(text => !text.includes('\0') && text.isWellFormed());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, {maxLength: 5}), words => {
         const line = lineOf(['sh', '-c', 'exec "$@"', 'sh', ...words]);
         const pieces = line.match(/'[^']*'/g) ?? [];

@@ -3,7 +3,7 @@ import {createHmac, randomBytes} from 'node:crypto';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {afterAll, describe, expect, test} from 'vitest';
 import {
   fingerprint,
@@ -98,8 +98,8 @@ describe('a host key', () => {
     expect(knownKeyTypes(lines, 'vm2')).toEqual(['ssh-rsa', 'ssh-ed25519']);
   });
 
-  test('can be written and read back under any name', () => {
-    fc.assert(
+  test('can be written and read back under any name', async () => {
+    await fc.assert(
       fc.property(fc.domain(), fc.integer({min: 1, max: 65_535}), (domain, port) => {
         const name = knownHostsName(domain, port, undefined);
         expect(judge(line(name, ours), name)).toEqual({kind: 'known'});
@@ -108,8 +108,8 @@ describe('a host key', () => {
     );
   });
 
-  test('patterns agree with a plain definition of them, and never take long', () => {
-    fc.assert(
+  test('patterns agree with a plain definition of them, and never take long', async () => {
+    await fc.assert(
       fc.property(
         fc.string({unit: fc.constantFrom('a', 'b', '.', '*', '?'), maxLength: 8}),
         fc.string({unit: fc.constantFrom('a', 'b', '.'), minLength: 1, maxLength: 8}),

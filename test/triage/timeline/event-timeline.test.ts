@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {AuditEntry} from '../../../source/audit/audit-entries.ts';
 import {logErrorsIn} from '../../../source/cluster/readings/containers/log-errors.ts';
@@ -295,8 +295,8 @@ const anyEvents: fc.Arbitrary<ClusterEvent[]> = fc
       })),
   );
 
-test('any events give a timeline in order of time, without a negative length', () => {
-  fc.assert(
+test('any events give a timeline in order of time, without a negative length', async () => {
+  await fc.assert(
     fc.property(anyEvents, events => {
       const {lines, failovers} = eventTimelineOf({events});
       expect(lines.map(({at}) => at)).toEqual(lines.map(({at}) => at).toSorted((one, other) => one - other));

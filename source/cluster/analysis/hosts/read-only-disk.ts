@@ -16,5 +16,5 @@ export function readOnlyDiskOf(evidence: Evidence, node: NodeEvidence): string |
     return undefined;
   const errors = errorsOf(evidence, node);
   const line = errors?.lines.findLast(each => each.endsWith(': Read-only file system'));
-  return line && `${errors?.source}: ${line}`;
+  return errors && line && `${errors.source}: ${line}`;
 }

@@ -58,7 +58,7 @@ export function closedPortFindings({snapshot: {closedPorts = []}}: Evidence): re
   if (first === undefined) return [];
   const sources = [...new Set(closedPorts.map(({from}) => from))];
   const ports = [...new Set(closedPorts.map(({port}) => port))].sort((one, other) => one - other);
-  const addresses = closedPorts.map(({fromAddress}) => fromAddress).sort();
+  const addresses = closedPorts.map(({fromAddress}) => fromAddress).sort((one, other) => (one < other ? -1 : 1));
   const open = inspectionCommand(first, formatUfwRules(addresses, ports));
   const repeat = others.length === 0 ? '' : `. Repeat that on ${others.join(' and ')}`;
   const paths = Map.groupBy(closedPorts, ({from, address}) => `from ${from} to ${address}`);

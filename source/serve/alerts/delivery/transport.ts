@@ -123,7 +123,8 @@ export async function call(
       if (socket.connecting) socket.prependOnceListener('connect', ask);
       else ask();
     });
-    request.on('proxyConnect', ({statusCode}: {statusCode: number}) => {
+    // Only a tunnel has a status: an http request goes to the proxy as it is.
+    request.on('proxyConnect', ({statusCode = 200}: {statusCode?: number}) => {
       if (statusCode !== 200) resolve({why: `${unreached}: the proxy answered with status ${statusCode}`});
     });
     request.on('finish', () => {

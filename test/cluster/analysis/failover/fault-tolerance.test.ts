@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {type Redundancy, toleratedFailures} from '../../../../source/cluster/analysis/failover/fault-tolerance.ts';
 
@@ -43,9 +43,9 @@ test.each([
   expect(toleratedFailures(redundancy)).toBe(failures);
 });
 
-test('a silent quorum standby always means that no failure is tolerated by an election', () => {
+test('a silent quorum standby always means that no failure is tolerated by an election', async () => {
   const counts = fc.nat({max: 5});
-  fc.assert(
+  await fc.assert(
     fc.property(counts, counts, counts, fc.integer({min: 1, max: 3}), (nss, quorum, asynchronous, missing) => {
       expect(
         toleratedFailures(sound(nss, quorum, {asynchronous, missing, registered: quorum + asynchronous + missing})),
@@ -54,8 +54,8 @@ test('a silent quorum standby always means that no failure is tolerated by an el
   );
 });
 
-test('one more healthy quorum standby never lowers the number of tolerated failures', () => {
-  fc.assert(
+test('one more healthy quorum standby never lowers the number of tolerated failures', async () => {
+  await fc.assert(
     fc.property(fc.nat({max: 3}), fc.integer({min: 2, max: 6}), (nss, quorum) => {
       expect(toleratedFailures(sound(nss, quorum + 1))).toBeGreaterThanOrEqual(toleratedFailures(sound(nss, quorum)));
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {synchronousStandbyNames} from '../../../../source/cluster/analysis/replication/standby-names.ts';
 import {parseSynchronousStandbyNames} from '../../../../source/cluster/analysis/replication/synchronous.ts';
@@ -139,8 +139,8 @@ const group = fc.uniqueArray(
   {selector: node => node.id, maxLength: 9},
 );
 
-test('synchronous_standby_names has each quorum standby of a writable group once, the highest priority first', () => {
-  fc.assert(
+test('synchronous_standby_names has each quorum standby of a writable group once, the highest priority first', async () => {
+  await fc.assert(
     fc.property(group, fc.nat({max: 4}), (members, numberSyncStandbys) => {
       const asked = parseSynchronousStandbyNames(synchronousStandbyNames(members, numberSyncStandbys));
       if (asked === undefined) return;
@@ -156,8 +156,8 @@ test('synchronous_standby_names has each quorum standby of a writable group once
   );
 });
 
-test('synchronous_standby_names does not depend on the order of the rows, or on nodes that are being dropped', () => {
-  fc.assert(
+test('synchronous_standby_names does not depend on the order of the rows, or on nodes that are being dropped', async () => {
+  await fc.assert(
     fc.property(group, fc.nat({max: 4}), (members, numberSyncStandbys) => {
       const names = synchronousStandbyNames(members, numberSyncStandbys);
       const kept = members.filter(node => node.assignedState !== 'dropped');
