@@ -33,7 +33,7 @@ async function demoRuns(command: string, searchPath: string): Promise<void> {
 /** An unpacked pgaf has the notices of its libraries, and every file that its README links to. */
 function expectComplete(folder: string): void {
   const notices = readFileSync(join(folder, 'dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
-  const bundled = ['ink', 'react', 'pg', 'ssh2', 'yaml', 'zod', 'string-width', 'https-proxy-agent'];
+  const bundled = ['ink', 'react', 'pg', 'ssh2', 'yaml', 'zod', 'string-width'];
   // The notice of an alias has the name of the package that is installed in its place.
   const titleOf = (name: string) => `${name} ${devDependencies[name]}`.replace(/^\S+ npm:(.+)@/, '$1 ');
   expect(bundled.filter(name => !notices.includes(`\n== ${titleOf(name)} (`))).toEqual([]);

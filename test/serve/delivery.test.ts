@@ -1,6 +1,7 @@
 import {existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
+import {createServer as createTcpServer} from 'node:net';
 import {join} from 'node:path';
-import {expect, test, vi} from 'vitest';
+import {expect, onTestFinished, test, vi} from 'vitest';
 import {type AlertReceiver, receiversOf} from '../../source/config/receivers.ts';
 import {bad} from '../../source/outcome/outcome.ts';
 import {alertOf} from '../../source/serve/alerts/alert.ts';
@@ -8,9 +9,9 @@ import {withAlert, withoutFinished} from '../../source/serve/alerts/delivery/out
 import {proxyFor} from '../../source/serve/alerts/delivery/proxy.ts';
 import {type DeliveryRetry, retryAfter} from '../../source/serve/alerts/delivery/retry.ts';
 import {send} from '../../source/serve/alerts/delivery/send.ts';
-import {call, runWith, withheld} from '../../source/serve/alerts/delivery/transport.ts';
+import {call, connectMs, runWith, withheld} from '../../source/serve/alerts/delivery/transport.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
-import {openProxy} from './private-network.ts';
+import {openProxy, portOf} from './private-network.ts';
 import {openSlack, openWebhook} from './receivers.ts';
 import {patience, start, webhookAt} from './run-alerter.ts';
 
@@ -233,6 +234,30 @@ test('an http address is reached through its proxy, and a proxy that refuses doe
   expect(await call({url: new URL(webhook.url.replace('http', 'https')), body: '{}', variables})).toEqual({
     why: 'cannot be reached through the proxy of HTTPS_PROXY: the proxy answered with status 407',
   });
+});
+
+test.each([
+  ['says nothing', ''],
+  ['opens a tunnel to a silent server', 'HTTP/1.1 200 OK\r\n\r\n'],
+  ['refuses', 'HTTP/1.1 403 No\r\n\r\n'],
+])('the connection to a proxy that %s is closed when the attempt ends', async (_title, answer) => {
+  const [asked, closed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const proxy = createTcpServer(socket => {
+    socket.on('error', () => undefined).on('close', () => closed.resolve());
+    socket.once('data', () =>
+      socket.write(answer, () =>
+        answer.includes('200') ? socket.once('data', () => asked.resolve()) : asked.resolve(),
+      ),
+    );
+  });
+  const variables = {HTTPS_PROXY: `127.0.0.1:${await portOf(proxy)}`};
+  vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']});
+  onTestFinished(() => void vi.useRealTimers());
+  const called = call({url: new URL('https://127.0.0.1:1'), body: '{}', variables});
+  await asked.promise;
+  vi.advanceTimersByTime(connectMs);
+  expect(await called).toEqual({why: expect.stringContaining('cannot be reached through the proxy of HTTPS_PROXY')});
+  await closed.promise;
 });
 
 test('a permanent error is tried 13 times in the first hour, and then every 15 minutes', () => {

@@ -1,19 +1,19 @@
 import {execFileSync} from 'node:child_process';
 import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
-import {createServer, request as forward, type Server} from 'node:http';
+import {createServer, request as forward} from 'node:http';
 import {createServer as createTlsServer} from 'node:https';
-import {connect} from 'node:net';
+import {connect, type Server} from 'node:net';
 import {join} from 'node:path';
 import {pipeline} from 'node:stream';
 import {text} from 'node:stream/consumers';
 import {onTestFinished} from 'vitest';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
-async function portOf(server: Pick<Server, 'listen' | 'address' | 'close' | 'closeAllConnections'>): Promise<number> {
+export async function portOf(server: Server & {closeAllConnections?(): void}): Promise<number> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => {
-    server.closeAllConnections();
+    server.closeAllConnections?.();
     server.close();
   });
   const address = server.address();

@@ -1,8 +1,8 @@
 import {spawn} from 'node:child_process';
-import type {ClientRequest, IncomingMessage} from 'node:http';
+import type {Agent, ClientRequest, IncomingMessage} from 'node:http';
 import type {RequestOptions} from 'node:https';
 import type {EnvironmentVariables} from '../../../config/receivers.ts';
-import {hostOf, type NamedProxy, proxyFor} from './proxy.ts';
+import {type NamedProxy, proxyFor} from './proxy.ts';
 import {secretParts, withReason} from './refusal.ts';
 
 export type DeliveryFailure = {
@@ -100,6 +100,8 @@ export async function call(
     ...(token === undefined ? {} : {authorization: `Bearer ${token}`}),
   };
   const fail = (error: unknown) => {
+    if (error instanceof Error && 'statusCode' in error)
+      return resolve({why: `${unreached}: the proxy answered with status ${error.statusCode}`});
     // The message of an error may name the host, which can be a secret too.
     const code = codeOf(error) ?? 'the URL or the response is not valid';
     const advice = /SELF_SIGNED|UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)/.test(code)
@@ -108,8 +110,8 @@ export async function call(
     resolve({why: `${unreached}: ${code}${advice}`});
   };
   try {
-    const route = proxy.value === undefined ? {agent: false} : await routeThrough(proxy.value, url, ending.signal);
-    const request = open(url, {method: body === undefined ? 'GET' : 'POST', headers, signal: ending.signal, ...route});
+    const agent = proxy.value !== undefined && (await agentThrough(proxy.value, url, ending.signal));
+    const request = open(url, {method: body === undefined ? 'GET' : 'POST', headers, signal: ending.signal, agent});
     request.on('socket', socket => {
       // A server that does not answer must not keep pgaf from exiting.
       socket.unref();
@@ -122,10 +124,6 @@ export async function call(
       // The request waits for the same event to be written.
       if (socket.connecting) socket.prependOnceListener('connect', ask);
       else ask();
-    });
-    // Only a tunnel has a status: an http request goes to the proxy as it is.
-    request.on('proxyConnect', ({statusCode = 200}: {statusCode?: number}) => {
-      if (statusCode !== 200) resolve({why: `${unreached}: the proxy answered with status ${statusCode}`});
     });
     request.on('finish', () => {
       clearTimeout(deadline);
@@ -155,14 +153,18 @@ export async function call(
   });
 }
 
-async function routeThrough({url: proxy}: NamedProxy, url: URL, signal: AbortSignal): Promise<RequestOptions> {
-  if (url.protocol === 'http:') return {agent: new (await import('http-proxy-agent')).HttpProxyAgent(proxy, {signal})};
-  const {checkServerIdentity} = await import('node:tls');
-  return {
-    agent: new (await import('https-proxy-agent')).HttpsProxyAgent(proxy, {signal}),
-    // The agent does not tell TLS the host if that is an IP address. The certificate would then be compared with the name of the proxy.
-    checkServerIdentity: (_, certificate) => checkServerIdentity(hostOf(url), certificate),
-  };
+async function agentThrough({url: {href}}: NamedProxy, url: URL, signal: AbortSignal): Promise<Agent> {
+  const {Agent: Base}: {Agent: typeof Agent} = await (url.protocol === 'https:'
+    ? import('node:https')
+    : import('node:http'));
+  // Node does not end a tunnel that is still being opened when its request is aborted.
+  return new (class extends Base {
+    override createConnection(...words: Parameters<Agent['createConnection']>) {
+      const socket = super.createConnection(...words);
+      signal.addEventListener('abort', () => socket?.destroy());
+      return socket;
+    }
+  })({proxyEnv: {http_proxy: href, https_proxy: href}});
 }
 
 function codeOf(error: unknown): string | undefined {
