@@ -41,7 +41,8 @@ export type HostFacts = {
   hasRouter?: boolean;
 };
 
-const deadlineMs = 8000;
+/** Only connected hosts are asked, so this is for a busy host and not for a dead one. */
+const deadlineMs = 15_000;
 
 /** Asks all hosts in parallel how to connect, and changes nothing. `database` selects the application; the default is the first one. */
 export async function findConnection(

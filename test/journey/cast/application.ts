@@ -49,12 +49,10 @@ export function startWriter(way: string, driver: 'node' | 'psql', url: string): 
 
 /** Starts the router that `pgaf connect node` generates, and a writer for that setting and for the multi-host URL. */
 export async function startApplication(): Promise<void> {
-  const [routed, direct] = await Promise.all([
-    printed('connect node'),
-    printed('connect psql'),
-    loadRouterImage(lab, ['laptop']),
-  ]);
+  const routed = await printed('connect node');
+  const direct = await printed('connect psql');
   // The laptop reaches no mirror. The lab has built this image from the same Dockerfile.
+  await loadRouterImage(lab, ['laptop']);
   await output("cd orders-router && echo 'FROM pgaf-router:13' >Dockerfile && DOCKER_BUILDKIT=0 docker compose up -d");
   startWriter('router', 'node', routed);
   startWriter('multi-host URL', 'psql', direct);
