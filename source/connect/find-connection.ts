@@ -41,7 +41,7 @@ export type HostFacts = {
   hasRouter?: boolean;
 };
 
-/** Only connected hosts are asked, so this is for a busy host and not for a dead one. */
+/** As long as `answerMs` of source/watch, for a busy host. A host that is known to be unreachable is not asked. */
 const deadlineMs = 15_000;
 
 /** Asks all hosts in parallel how to connect, and changes nothing. `database` selects the application; the default is the first one. */
