@@ -10,7 +10,7 @@ import {connectionLines} from '../connect/connection-text.ts';
 import {findConnection} from '../connect/find-connection.ts';
 import {frameworkNamed, frameworks} from '../connect/frameworks.ts';
 import {openRuleNotes} from '../connect/open-rule-notes.ts';
-import {bad, type Problem} from '../outcome/outcome.ts';
+import type {Problem} from '../outcome/outcome.ts';
 import {jsonText} from '../text/json.ts';
 import {safeLine} from '../text/safe-line.ts';
 import {collect} from '../watch/collect.ts';
@@ -23,10 +23,6 @@ import {routerFolder, writeRouter} from './connect-router.ts';
 import {runTunnel} from './connect-tunnel.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {reportProblem} from './io/report-problem.ts';
-
-const unreached = bad('not-connected', 'no host has answered, so pgaf knows neither the nodes nor the login', {
-  remedy: 'try again, or type `pgaf config check` to see why',
-});
 
 /** `pgaf connect`: prints what an application needs to connect to the cluster. The exit status is 69 when no host answers. */
 export async function connectCommand(
@@ -80,22 +76,18 @@ export async function connectCommand(
   try {
     await collector.settled(answerMs);
     const handover = await currentHandover(configuration, collector, database, reader);
-    const isReached = handover.isAnswered;
-    if (tunnel)
-      return isReached
-        ? await runTunnel({configuration, collector, handover}, framework, io)
-        : reportProblem(unreached.problem, unreachableStatus, io);
+    if (handover.problem !== undefined && (tunnel || framework !== undefined || router || pool))
+      return reportProblem(handover.problem, unreachableStatus, io);
+    if (tunnel) return await runTunnel({configuration, collector, handover}, framework, io);
     if (framework !== undefined) {
       const found = {configuration, handover, snapshot: collector.snapshot()};
-      const printed = isReached ? printSetting({framework, wantsRouter: router}, found, io) : unreached;
-      return printed.ok ? 0 : reportProblem(printed.problem, isReached ? 1 : unreachableStatus, io);
+      const printed = printSetting({framework, wantsRouter: router}, found, io);
+      return printed.ok ? 0 : reportProblem(printed.problem, 1, io);
     }
     if (router || pool) {
-      const files = isReached
-        ? applicationRouter(configuration, handover, latest(collector.snapshot().monitor)?.value, pool)
-        : unreached;
+      const files = applicationRouter(configuration, handover, latest(collector.snapshot().monitor)?.value, pool);
       const written = files.ok ? writeRouter(routerFolder(configuration.name), files.value, handover) : files;
-      if (!written.ok) return reportProblem(written.problem, isReached ? 1 : unreachableStatus, io);
+      if (!written.ok) return reportProblem(written.problem, 1, io);
       const notes = [...handover.notes, ...openRuleNotes(collector.snapshot().hosts)];
       (json ? io.stderr : io.stdout)(
         `${[...written.value.steps, '', ...written.value.addresses, ...notes].map(safeLine).join('\n')}\n`,
@@ -105,7 +97,7 @@ export async function connectCommand(
     const newest = await newestAnywhere(configuration, collector.host);
     if (json) io.stdout(`${jsonText(connectionDocument(configuration, handover, showPassword, newest), 2)}\n`);
     else io.stdout(`${shownLines(configuration, handover, newest, showPassword).join('\n')}\n`);
-    return isReached ? 0 : unreachableStatus;
+    return handover.problem === undefined ? 0 : unreachableStatus;
   } finally {
     await collector.close();
   }

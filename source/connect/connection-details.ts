@@ -8,6 +8,7 @@ import {
 import {loginsOf} from '../bootstrap/files/desired-cluster.ts';
 import {systemFolder} from '../config/bootstrap-settings.ts';
 import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
+import type {Problem} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ApplicationSettings} from './application-settings.ts';
 import type {ConnectionFacts} from './find-connection.ts';
@@ -15,8 +16,8 @@ import type {NodeStorage} from './node-storage.ts';
 
 /** The connection details of a cluster for the developers of an application. */
 export type ConnectionDetails = {
-  /** Whether any host has answered. If none has, the rest is incomplete. */
-  isAnswered: boolean;
+  /** Set if pgaf could read no host, with each host's error. The rest is then incomplete, and unfit for a setting or a router. */
+  problem: Problem | undefined;
   nodes: DatabaseAddress['nodes'];
   /** The routers that run on the VMs. The router on the monitor's VM is last, because it forwards through the other routers. */
   routers: readonly {address: string; port: number; readPort: number; poolPort?: number}[];
@@ -35,6 +36,12 @@ export type ConnectionDetails = {
 
 /** The placeholder in a connection string for a user that is not known. */
 export const anyUser = 'USER';
+
+const noHostRead: Problem = {
+  kind: 'not-connected',
+  message: "pgaf could not read the application's login from any host",
+  remedy: 'try again, or type `pgaf config check`',
+};
 
 /** What an application needs to connect. `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap all show this. */
 export function connectionDetailsOf(
@@ -62,9 +69,12 @@ export function connectionDetailsOf(
   const [path = usualPath] = [...withFile, ...facts.hosts].flatMap(each => each.path ?? []);
   const others = [...new Set(facts.hosts.flatMap(each => each.others ?? []))];
   const sslMode = file?.sslMode ?? uri?.sslMode ?? 'prefer';
-  const isAnswered = facts.hosts.some(({unreachable}) => unreachable === undefined);
+  const hostErrors = facts.hosts.flatMap(({host, unreachable}) =>
+    unreachable ? [`${host}: ${unreachable.message}`] : [],
+  );
+  const isAnswered = hostErrors.length < facts.hosts.length;
   return {
-    isAnswered,
+    problem: isAnswered ? undefined : {...noHostRead, detail: hostErrors.join('\n')},
     nodes,
     routers: hosts
       .filter(({name}) => facts.hosts.some(({host, hasRouter}) => host === name && hasRouter))
@@ -102,13 +112,13 @@ export function connectionDetailsOf(
       ...(file !== undefined && nodes.some(node => !places.includes(placeOf(node)))
         ? [`${path} does not name every node yet: \`pgaf apply\` updates it.`]
         : []),
-      ...(isAnswered ? [] : ['No host has answered, so pgaf could not read the login of the application.']),
+      ...(isAnswered ? [] : [`${noHostRead.message}.`]),
       ...(isAnswered && file === undefined ? userNotes(described, facts, path) : []),
       ...(others.length === 0
         ? []
         : [`Other databases: ${others.join(', ')}. Type \`pgaf connect --database ${typedWord(others[0])}\`.`]),
       ...(sslMode.startsWith('verify') ? [certificateNote(configuration, uri?.rootCertificate)] : []),
-      ...facts.hosts.flatMap(({host, unreachable}) => (unreachable ? [`${host}: ${unreachable.message}`] : [])),
+      ...hostErrors,
     ],
   };
 }

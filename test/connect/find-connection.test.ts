@@ -25,14 +25,14 @@ async function detailsWhen(isLate: (argv: readonly string[]) => boolean) {
 }
 
 test.each(['folder', 'read'])('`connect` does not call the password missing when `%s` times out', async late => {
-  const {isAnswered, notes} = await detailsWhen(argv => argv.includes(late));
-  expect(isAnswered).toBe(false);
+  const {problem, notes} = await detailsWhen(argv => argv.includes(late));
+  expect(problem?.detail).toContain('vm1: no answer within 8 s');
   expect(notes).toContain('vm1: no answer within 8 s');
   expect(notes.join('\n')).not.toContain('change-application-password');
 });
 
 test('`connect` calls the password missing when the hosts answer without its file', async () => {
-  const {isAnswered, notes} = await detailsWhen(() => false);
-  expect(isAnswered).toBe(true);
+  const {problem, notes} = await detailsWhen(() => false);
+  expect(problem).toBeUndefined();
   expect(notes).toEqual([expect.stringContaining('No host has /opt/pgaf/application.env')]);
 });

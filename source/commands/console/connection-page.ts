@@ -35,6 +35,7 @@ export async function connectionPage(
   const problem = reader ? readerProblem(configuration, database) : undefined;
   if (problem !== undefined) return {ok: false, problem};
   const handover = await currentHandover(configuration, collector, database, reader);
+  if (handover.problem !== undefined) return {ok: false, problem: handover.problem};
   const closing = new AbortController();
   const output = captureOutput({ask, signal: AbortSignal.any([signal, closing.signal])});
   if (request.tunnel) {
