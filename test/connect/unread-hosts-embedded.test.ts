@@ -37,12 +37,14 @@ test('`:connect node` refuses, and copies no setting, when every SSH login is re
   const collector = collect(cluster, {now: Date.now, random: Math.random, ask: askNobody, readOnly: true});
   onTestFinished(collector.close);
   await collector.settled(60_000);
-  const copied = [];
-  const context = {cluster, collector, ask: askNobody, signal: AbortSignal.any([]), copy: text => copied.push(text)};
+  const context = {
+    ...{cluster, collector, ask: askNobody, signal: new AbortController().signal},
+    copy: () => expect.fail('a setting was copied'),
+    addresses: () => expect.fail('the page of --all was shown'),
+  };
   const request = {framework: 'node', reader: false, tunnel: false, isSimulated: true};
   expect(await connectionPage(request, context, {})).toMatchObject({
     ok: false,
     problem: {detail: expect.stringMatching(errorOfEachHost)},
   });
-  expect(copied).toEqual([]);
 });
