@@ -4,8 +4,20 @@ import {programText} from '../../programs/program-text.ts';
 /** pgaf notes the time of each restart of a service of pg_autoctl in a file. The file's name is this, and then the name of the service. */
 export const restartNotes = '/tmp/pgaf-restarts-';
 
-/** Notes the restart of a service, and then runs its arguments: `pg_autoctl do service restart SERVICE`. */
-export const notedRestartScript = `date +%s >>${restartNotes}$5; exec "$@"`;
+/**
+ * Notes the restart of a service, and then runs its arguments: `pg_autoctl do service restart SERVICE`. Up to 2.2, that command fails if it reads the
+ * pidfile while pg_autoctl writes the new pid into it. Its exit status is the same as for a restart that never began, so the pid decides.
+ */
+export const notedRestartScript = [
+  `date +%s >>${restartNotes}$5`,
+  'getpid="$1 $2 $3 getpid $5"',
+  'old=$($getpid 2>/dev/null)',
+  '"$@" && exit',
+  'status=$?',
+  'sleep 1',
+  'new=$($getpid 2>/dev/null) && [ -n "$old" ] && [ "$new" != "$old" ] || exit $status',
+  'echo "$5 was restarted despite this error, and has pid $new"',
+].join('; ');
 
 /**
  * Keeps the health check from restarting the service node-active, which it does only without a file of notes. Then waits until a restart that has just
