@@ -39,7 +39,7 @@ export const anyUser = 'USER';
 
 const noHostRead: Problem = {
   kind: 'not-connected',
-  message: "pgaf could not read the application's login from any host",
+  message: "no host could be read, so the application's login is not known",
   remedy: 'try again, or type `pgaf config check`',
 };
 
@@ -70,7 +70,7 @@ export function connectionDetailsOf(
   const others = [...new Set(facts.hosts.flatMap(each => each.others ?? []))];
   const sslMode = file?.sslMode ?? uri?.sslMode ?? 'prefer';
   const hostErrors = facts.hosts.flatMap(({host, unreachable}) =>
-    unreachable ? [`${host}: ${unreachable.message}`] : [],
+    unreachable ? [formatHostError(host, unreachable)] : [],
   );
   const isAnswered = hostErrors.length < facts.hosts.length;
   return {
@@ -112,7 +112,7 @@ export function connectionDetailsOf(
       ...(file !== undefined && nodes.some(node => !places.includes(placeOf(node)))
         ? [`${path} does not name every node yet: \`pgaf apply\` updates it.`]
         : []),
-      ...(isAnswered ? [] : [`${noHostRead.message}.`]),
+      ...(isAnswered ? [] : ["No host could be read, so the application's login is not known."]),
       ...(isAnswered && file === undefined ? userNotes(described, facts, path) : []),
       ...(others.length === 0
         ? []
@@ -172,6 +172,10 @@ function fits({nodes}: ApplicationSettings, registered: readonly NodeAddress[] |
 
 function placeOf({address, port}: NodeAddress): string {
   return `${address}:${port}`;
+}
+
+function formatHostError(host: string, {message}: Problem): string {
+  return message.startsWith(`${host} `) ? message : `${host}: ${message}`;
 }
 
 function userNotes(

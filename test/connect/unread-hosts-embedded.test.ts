@@ -8,7 +8,7 @@ import {clusterWithFile} from '../commands/cluster-with-file.ts';
 import {ended, startPgafAt} from '../commands/run-pgaf.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
-const errorOfEachHost = /vm1: .*key.*vm2: .*key.*vm3: .*key/s;
+const errorOfEachHost = /^ *vm1 \(.*key.*^ *vm2 \(.*key.*^ *vm3 \(.*key/ms;
 
 async function clusterWithWrongKey() {
   const cluster = await clusterWithFile();
