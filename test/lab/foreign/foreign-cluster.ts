@@ -83,10 +83,12 @@ async function setPasswords(plan: LabPlan, node: ServerDefinition): Promise<void
     await mustRun(plan, node, ['pg_autoctl', 'reload']);
   }
   const psql = (sql: string) => ['psql', '-XqAt', '-v', 'ON_ERROR_STOP=1', '-p', String(node.port), '-c', sql];
-  // A standby restarts its PostgreSQL for the new password.
-  const recovery = await waitUntil(`Postgres of ${hostName(plan, node.machine)} answers`, 3 * minutes, async () => {
-    const {exitCode, stdout} = await inContainer(plan, node, psql('select pg_is_in_recovery()'));
-    return exitCode === 0 && stdout.trim();
+  // A standby restarts its PostgreSQL for the new password, a moment after the reload. The old server still answers until then.
+  const onceRestarted = `select standby from pg_is_in_recovery() as standby
+    where not standby or current_setting('primary_conninfo') like '%password=${replication}%'`;
+  const recovery = await waitUntil(`Postgres of ${hostName(plan, node.machine)} is ready`, 3 * minutes, async () => {
+    const {exitCode, stdout} = await inContainer(plan, node, psql(onceRestarted));
+    return exitCode === 0 && stdout.trim() !== '' && stdout.trim();
   });
   if (recovery === 't') return;
   await mustRun(plan, node, psql(`alter user pgautofailover_replicator password '${replication}'`));
