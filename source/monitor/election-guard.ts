@@ -5,3 +5,6 @@ export const guardRevision = 1;
 
 /** Installs or updates the election guard. It runs in one transaction on the monitor's database, as a superuser. */
 export const guardScript = programText('monitor/guard.sql', {GUARD_REVISION: guardRevision});
+
+/** The versions of the extension pgautofailover whose decisions the guard knows. */
+export const guardedVersions: readonly string[] = ['2.0', '2.1', '2.2'];

@@ -1,3 +1,9 @@
+const isGuard = `t.tgrelid = 'pgautofailover.node'::regclass and t.tgname = 'pgaf_guard'`;
+
+/** The revision of the election guard, which is the comment of its trigger. It is -1 without the trigger, and 0 without such a comment. */
+export const guardRevisionQuery = `coalesce((select coalesce(substring(pg_catalog.obj_description(t.oid, 'pg_trigger') from '^[0-9]{1,6}$')::int, 0)
+                                from pg_catalog.pg_trigger t where ${isGuard}), -1)`;
+
 /**
  * Reads the monitor in one statement, which means one snapshot and one round trip. $1 is the formation, and $2 the event id to continue from (below 0:
  * the last 200 events). The result is one JSON column, `reading`. Whole rows become JSON, so that columns are found by name and new columns of a newer
@@ -25,6 +31,8 @@ select json_build_object(
                   from (select nodeid, formationid from pgautofailover.node where formationid <> $1::text order by nodeid limit 100) o),
   'event_table', (select json_build_object('rows', c.reltuples::bigint, 'bytes', c.relpages::bigint * current_setting('block_size')::int)
                     from pg_catalog.pg_class c where c.oid = 'pgautofailover.event'::regclass),
+  'guard_revision', ${guardRevisionQuery},
+  'guard_enabled', exists (select from pg_catalog.pg_trigger t where ${isGuard} and t.tgenabled in ('O', 'A')),
   'connections', (select count(*) from pg_catalog.pg_stat_get_activity(null) a where a.datid is not null and a.usesysid is not null),
   'most_connections', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
   'last_event', (select max(e.eventid) from pgautofailover.event e),

@@ -10,6 +10,7 @@ import {
 } from '../cluster/servers/monitor-reading.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {type JsonObject, number, record} from '../text/json.ts';
+import {guardedVersions, guardRevision} from './election-guard.ts';
 import {eventDescription} from './event-description.ts';
 
 /** The parsed result of `readingQuery`: the cluster's state, and the next events, oldest first. */
@@ -56,6 +57,7 @@ export function parseReading(json: unknown, formation: string): Outcome<ParsedRe
       settings: parseSettings(record(row.settings)),
       nodes,
       ...parseSurroundings(row),
+      ...parseGuard(row, version),
     },
     events: list(row.events).map(event => parseEvent(record(event))),
     lastEventId: number(row.last_event) ?? 0,
@@ -77,6 +79,15 @@ function parseSurroundings(row: JsonObject): Pick<MonitorReading, 'elsewhere' | 
     ...(elsewhere.length === 0 ? {} : {elsewhere}),
     ...(rows === undefined || bytes === undefined ? {} : {eventTable: {rows, bytes}}),
   };
+}
+
+function parseGuard(row: JsonObject, version: string): Pick<MonitorReading, 'electionGuard'> {
+  const revision = number(row.guard_revision);
+  if (revision === undefined) return {};
+  const isEnabled = row.guard_enabled === true;
+  if (!guardedVersions.includes(version)) return {electionGuard: isEnabled ? 'current' : 'unsupported'};
+  if (!isEnabled) return {electionGuard: revision < 0 ? 'missing' : 'disabled'};
+  return {electionGuard: revision < guardRevision ? 'outdated' : 'current'};
 }
 
 function parseNode(row: JsonObject): MonitorNode {

@@ -39,7 +39,7 @@ export function demand(id: string, title: string, fault: string | undefined, fix
 }
 
 /** Steps of these kinds change nothing that an upgrade carries over. */
-const harmlessKinds: readonly BootstrapStep['kind'][] = ['file', 'setting'];
+const harmlessKinds: readonly BootstrapStep['kind'][] = ['file', 'setting', 'guard'];
 
 /** The new cluster is completed from the configuration, so that has to describe the old one. */
 export function describedChecks({found: {cluster, surveys, plan, checks}, work}: UpgradeHosts): readonly Check[] {

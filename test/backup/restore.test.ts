@@ -57,7 +57,7 @@ describe('`restore`', () => {
   test('puts the data into the first node before any container starts', () => {
     const {faults, titles} = look(hosts.map(host => bareHost(host)));
     expect(faults).toEqual([]);
-    expect(titles.slice(-10)).toEqual([
+    expect(titles.slice(-11)).toEqual([
       'vm1: create the volume orders_pg_node1',
       `vm1: restore the backup ${backup.name} into pg_node1`,
       'vm3: start pg_monitor',
@@ -67,6 +67,7 @@ describe('`restore`', () => {
       'vm1: parameters of pg_node1',
       'vm2: start pg_node2',
       'vm3: start pg_node3',
+      'vm3: install the election guard on pg_monitor',
       'number-sync-standbys: not known yet -> 1',
     ]);
   });

@@ -197,8 +197,8 @@ describe('an interrupted bootstrap', () => {
           return title;
         },
       );
-      // A setting that is already correct once the nodes exist needs no step.
-      const certain = steps.filter(({kind}) => kind !== 'setting');
+      // A setting that is already correct once the nodes exist needs no step, nor does a guard that the monitor has installed itself.
+      const certain = steps.filter(({kind}) => kind !== 'setting' && kind !== 'guard');
       expect(interrupted.length).toBeGreaterThanOrEqual(certain.length);
       await expectMadeOnce();
       for (const host of machines) {

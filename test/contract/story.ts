@@ -2,9 +2,9 @@ import {byText} from './by-text.ts';
 import {nameOf, pairOf, type QueryRow} from './cluster-access.ts';
 import {normalise} from './normalise.ts';
 
-/** The monitor's events for each node, oldest first: the pair of states and the description. Health checks are omitted, as their timing is random. */
+/** The monitor's events for each node, oldest first: the pair of states and the description. Health checks are omitted, as their timing is random, and so is the election guard, which is not simulated. */
 export function storyOf(events: readonly QueryRow[]): string {
-  const told = events.filter(event => !/ is marked as /.test(String(event.description)));
+  const told = events.filter(event => !/ is marked as |^pgaf guard /.test(String(event.description)));
   const names = [...new Set(told.map(nameOf))].toSorted(byText);
   return names.map(name => `${name}\n${chapter(told.filter(event => nameOf(event) === name))}`).join('');
 }

@@ -28,6 +28,7 @@ test('apply renews the watchers, restarts no PostgreSQL, and loses no row', limi
   const before = await startTimes(cluster().lab);
   expect(before).not.toContain('');
   expect(await type('apply', '--yes')).toContain('watcher');
+  expect(await cluster().done('apply', '--plan', '--details')).toContain('has the election guard');
   expect(await startTimes(cluster().lab)).toEqual(before);
   await expectWhole();
 });

@@ -3,6 +3,7 @@ import {dockerByHost} from '../../config/configuration.ts';
 import {routerContainer} from '../../config/router-settings.ts';
 import {dockerOn, execTarget} from '../../docker/container-command.ts';
 import {syncDisks} from '../../docker/data/sync-disks.ts';
+import {installGuardStatements} from '../../monitor/install-guard.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {parameterRefusal} from '../checks/parameter-checks.ts';
@@ -149,6 +150,8 @@ function inputOf(
       return passwordFile(step.passwords);
     case 'database':
       return databaseScript(step.database, scramVerifier(step.password, random(16)), settings.locale ?? usualLocale);
+    case 'guard':
+      return installGuardStatements;
     case 'server':
       return step.input;
     case 'router':

@@ -32,7 +32,7 @@ export type PlanAction = {
 /** Decides about the steps that could be planned only once the nodes were running. */
 export type LateStepApproval = (rest: BootstrapPlan) => Promise<Outcome<unknown>>;
 
-const lateKinds: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database', 'router'];
+const lateKinds: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database', 'router', 'guard'];
 
 /** Carries out a plan in two passes, because the settings of a node can be read only after the node exists. `options` are those of the command line. */
 export function planAction(

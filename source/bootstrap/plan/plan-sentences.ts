@@ -29,7 +29,7 @@ function isRoutine(step: BootstrapStep): boolean {
   if (step.kind === 'server') return !step.what.startsWith(createExtensionText);
   if (step.kind === 'file') return step.before === undefined;
   if (step.kind === 'setting') return step.timeouts === undefined;
-  return ['secrets', 'pgpass', 'password', 'application'].includes(step.kind);
+  return ['secrets', 'pgpass', 'password', 'application', 'guard'].includes(step.kind);
 }
 
 /** One sentence for each thing that the steps remove or replace, with all containers that it affects. */
@@ -145,6 +145,8 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
       );
       return of.length === 0 ? `On ${hosts}: ${what}.` : `${what} of ${fewNames(of)}.`;
     }
+    case 'guard':
+      return `Install the election guard on ${first.container}; nothing restarts.`;
     case 'database':
       if (first.database.readsFor !== undefined)
         return `Let the user ${first.database.user} read the database ${first.database.name}.`;

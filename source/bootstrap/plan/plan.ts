@@ -25,6 +25,7 @@ import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in
 import {driftOf, strayRemovals} from './drift.ts';
 import {extensionSteps} from './extension-steps.ts';
 import {failoverSteps} from './failover-steps.ts';
+import {guardSteps} from './guard-steps.ts';
 import {imageSteps} from './image-steps.ts';
 import {type CreatedNode, leaveMonitorSteps, registeringSteps} from './monitor-rebuild.ts';
 import {type ContainerRecreation, renewalsOf} from './renewals.ts';
@@ -181,6 +182,8 @@ export function planBootstrap(
     }
     add(parameterSteps(cluster, node, found));
   }
+  // The guard comes after the registrations, in which a monitor's rows do not describe the nodes yet.
+  add(guardSteps(cluster, found));
   const inPlace = {cluster, surveys, monitor, docker: dockerAt};
   for (const node of [...cluster.nodes].sort((a, b) => Number(b === primary) - Number(a === primary)))
     steps.push(

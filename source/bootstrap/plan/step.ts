@@ -32,6 +32,8 @@ export type BootstrapStep =
   | {kind: 'archive'; host: string; summary: string; title: string; argv: readonly string[]; secret?: string}
   /** Changes the PostgreSQL of a container. `input` is shown to the user. `losses`: what the step removes or replaces, with the old value. */
   | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string; losses?: readonly string[]}
+  /** Installs or updates the election guard on the monitor. The command reads its SQL from standard input. */
+  | {kind: 'guard'; host: string; container: string; argv: readonly string[]}
   /** Creates an application's database and user. `later` is true if the cluster already runs. */
   | {
       kind: 'database';
@@ -123,6 +125,8 @@ export function titleOf(step: BootstrapStep): string {
       return `${step.host}: restore ${formatRestored(step)} into ${step.container}`;
     case 'server':
       return `${step.host}: ${step.what}`;
+    case 'guard':
+      return `${step.host}: install the election guard on ${step.container}`;
     case 'database':
       if (step.database.readsFor !== undefined)
         return `${step.host}: let the user ${step.database.user} read the database ${step.database.name}`;

@@ -19,7 +19,12 @@ export type MonitorReading = {
   connections?: {used: number; allowed: number};
   /** The size of the monitor's event table, as estimated by PostgreSQL's statistics. */
   eventTable?: {rows: number; bytes: number};
+  /** Absent in the recordings of versions that did not read it. */
+  electionGuard?: ElectionGuardState;
 };
+
+/** `current` includes the revision of a newer pgaf. `unsupported`: no guard works, and pgaf has none for this version of the extension. */
+export type ElectionGuardState = 'current' | 'outdated' | 'disabled' | 'missing' | 'unsupported';
 
 /** The monitor's own timeouts (`pgautofailover.*`), in milliseconds; thresholds in bytes. */
 export type MonitorSettings = {

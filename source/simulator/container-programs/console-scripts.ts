@@ -7,6 +7,7 @@ import {psqlSessionScript, shellScript} from '../../exec/container-exec.ts';
 import {endScript} from '../../exec/end-orphans.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
+import {installGuardScript} from '../../monitor/install-guard.ts';
 import {baseBackupProbeScript, noteDamageScript} from '../../postgres/damage-reading.ts';
 import {enableChecksumsScript} from '../../postgres/enable-checksums.ts';
 import {countersScript} from '../../postgres/load/counters-query.ts';
@@ -27,7 +28,7 @@ import {dataDirectory, userId} from '../model/machines/paths.ts';
 import type {ContainerPrograms, ProgramContainer, SimulatedProcess} from '../model/machines/program.ts';
 import {setupText} from '../model/setup-text.ts';
 import {serveMonitor} from '../monitor-server/serve-monitor.ts';
-import {afterFirstLine, takeLines} from '../shell/input.ts';
+import {afterFirstLine, readAll, takeLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 import {createShell, type ScriptRunner, type ShellPrompt} from '../shell/shell.ts';
 import {waitFor} from '../shell/wait.ts';
@@ -93,6 +94,11 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
     if (script === enableChecksumsScript) return 0;
     // A simulated disk damages no page.
     if (script === baseBackupProbeScript || script === noteDamageScript) return 0;
+    // A simulated monitor has the election guard from its start.
+    if (script === installGuardScript) {
+      await readAll(process.stdin);
+      return 0;
+    }
     if (script === shellScript) {
       const prompt: ShellPrompt = (...given) =>
         `[${parameters[1] ?? ''} ${roleWord(place)}] ${containerPrompt(...given)}`;

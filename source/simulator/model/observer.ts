@@ -305,6 +305,7 @@ function readMonitor(world: World): MonitorReading {
       promoteWalLogThreshold: setting('promote_wal_log_threshold'),
     },
     nodes,
+    electionGuard: 'current',
     connections: {used: 1, allowed: 97},
     eventTable: {rows: monitor.lastEventId(), bytes: Math.ceil(monitor.lastEventId() / 30) * 8192},
   };

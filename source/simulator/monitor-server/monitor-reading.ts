@@ -1,3 +1,4 @@
+import {guardRevision} from '../../monitor/election-guard.ts';
 import {eventPage} from '../../monitor/reading-query.ts';
 import type {World} from '../model/world.ts';
 import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
@@ -28,6 +29,8 @@ export function monitorReading(world: World, formation: string, afterEvent: numb
     nodes: nodes.toSorted((a, b) => a.nodeid - b.nodeid).map(row => nodeJson(row, now)),
     elsewhere: elsewhere.length === 0 ? null : elsewhere,
     event_table: {rows: lastEvent, bytes: Math.ceil(lastEvent / 30) * 8192},
+    guard_revision: guardRevision,
+    guard_enabled: true,
     connections: 1,
     most_connections: 97,
     last_event: lastEvent === 0 ? null : lastEvent,

@@ -88,6 +88,7 @@ describe('the steps that a configuration key adds to the plan', () => {
       'vm1: restart PostgreSQL of pg_node1 if they need it',
       'vm2: start pg_node2',
       'vm3: start pg_node3',
+      'vm3: install the election guard on pg_monitor',
       'number-sync-standbys: not known yet -> 1',
     ]);
   });

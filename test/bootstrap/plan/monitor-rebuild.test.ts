@@ -58,6 +58,7 @@ describe('`rebuild-monitor`', () => {
       'vm2: register pg_node2 with pg_monitor',
       'vm1: register pg_node1 with pg_monitor',
       'vm3: register pg_node3 with pg_monitor',
+      'vm3: install the election guard on pg_monitor',
       'number-sync-standbys: not known yet -> 1',
     ]);
   });
@@ -128,6 +129,7 @@ describe('`rebuild-monitor`', () => {
     expect(titles.slice(titles.indexOf('vm1: register pg_node1 with pg_monitor'))).toEqual([
       'vm1: register pg_node1 with pg_monitor',
       'vm3: start pg_node3',
+      'vm3: install the election guard on pg_monitor',
       'number-sync-standbys: not known yet -> 1',
     ]);
   });

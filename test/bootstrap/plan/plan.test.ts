@@ -4,6 +4,7 @@ import type {DesiredCluster} from '../../../source/bootstrap/files/desired-clust
 import {hbaBlock} from '../../../source/bootstrap/files/pg-hba.ts';
 import {internalVerifier, makeSecrets, scramVerifier} from '../../../source/bootstrap/files/secrets.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
+import {planSentences} from '../../../source/bootstrap/plan/plan-sentences.ts';
 import {bootstrapPlanLines, nothingToDo} from '../../../source/bootstrap/plan/plan-text.ts';
 import type {ContainerRecreation} from '../../../source/bootstrap/plan/renewals.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
@@ -35,6 +36,7 @@ describe('the plan of a bootstrap', () => {
       'vm1: parameters of pg_node1',
       'vm2: start pg_node2',
       'vm3: start pg_node3',
+      'vm3: install the election guard on pg_monitor',
       'number-sync-standbys: not known yet -> 1',
     ]);
   });
@@ -43,6 +45,19 @@ describe('the plan of a bootstrap', () => {
     const plan = planBootstrap(orders, hosts.map(madeHost), monitorReading(), docker, fresh);
     expect(plan.steps).toEqual([]);
     expect(plan.exists).toContain('vm1: pg_node1 runs');
+  });
+
+  test.each(['missing', 'disabled', 'outdated'] as const)(
+    'has one step for an election guard that is %s',
+    electionGuard => {
+      const plan = planBootstrap(orders, hosts.map(madeHost), {...monitorReading(), electionGuard}, docker, fresh);
+      expect(planSentences(plan)).toEqual(['Install the election guard on pg_monitor; nothing restarts.']);
+      expect(plan.renewals).toEqual([]);
+    },
+  );
+
+  test.each(['current', 'unsupported'] as const)('has no step for an election guard that is %s', electionGuard => {
+    expect(titles(hosts.map(madeHost), {...monitorReading(), electionGuard})).toEqual([]);
   });
 
   test('removes the lines of pg_hba.conf that are no longer configured', () => {
@@ -348,6 +363,7 @@ describe('a cluster that asks for passwords', () => {
       'vm1: parameters of pg_node1',
       'vm2: start pg_node2',
       'vm3: start pg_node3',
+      'vm3: install the election guard on pg_monitor',
       'number-sync-standbys: not known yet -> 1',
     ]);
   });
