@@ -115,7 +115,7 @@ function freesPrimary(situation: Situation, reading: MonitorReading, primary: Mo
   const stuck = `${primary.name} is stuck in ${primary.reportedState} (R04)`;
   if (numberSyncStandbys > 0) {
     const fault = `${stuck}; a new priority helps only if number-sync-standbys is 0, and it is ${numberSyncStandbys}`;
-    return check('primary', false, title, states, {fault, remedy: start});
+    return check('primary', false, title, states, {fault, remedy: `${start}; or :set sync-standbys 0`});
   }
   const silence = reading.settings.nodeConsideredUnhealthyTimeout / 1000;
   const counted = away.filter(

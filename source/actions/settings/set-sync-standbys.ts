@@ -1,4 +1,5 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import {freePrimaryStatement} from '../../monitor/statements.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
@@ -16,12 +17,14 @@ import {
 } from '../checks/cluster-facts.ts';
 import {describeNode, monitorIsFresh, withMonitor} from '../checks/guards.ts';
 import {formationIdentity} from '../checks/identity.ts';
+import {nodeFault} from '../checks/node-fault.ts';
 import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
-import {monitorFunction} from '../commands.ts';
+import {monitorFunction, monitorQuery, withNodesLocked} from '../commands.ts';
 import {
   appliesWithoutWaiting,
   byFunction,
   countedButAway,
+  isStuckApplying,
   primaryTakesSettings,
   settingApplied,
   wantedOf,
@@ -44,7 +47,7 @@ export const setSyncStandbys: ActionKind = {
     // With number-sync-standbys 0, a failover may lose commits.
     tier: request.value === '0' ? 'service' : 'reversible',
     available: situation => availability(situation, request),
-    preflight: situation => withMonitor(situation, reading => guards(situation, reading, wantedOf(request))),
+    preflight: situation => withMonitor(situation, reading => guardsOfPlan(situation, reading, wantedOf(request))),
     plan: situation => plan(situation, request),
     verify: (_before, now) => verify(now, request),
     identity: situation => `${formationIdentity(situation)} ${presentOf(situation)}`,
@@ -67,10 +70,51 @@ function availability(situation: Situation, request: Request): Availability {
   return presentOf(situation) === wanted ? unavailable(`it is already ${wanted}`) : available;
 }
 
-/** number-sync-standbys applies to the whole formation, but the monitor makes only the primary of group 0 apply it at once. */
-function guards(situation: Situation, reading: MonitorReading, wanted: number): readonly Check[] {
+/** The plan for 0 does more than call the monitor's function: it frees a stuck primary, or puts standbys into maintenance. */
+function guardsOfPlan(situation: Situation, reading: MonitorReading, wanted: number): readonly Check[] {
+  const stuck = stuckPrimary(situation, reading, wanted);
+  const checks = syncStandbysGuards(situation, reading, wanted, parkedFor(situation, reading, wanted));
+  return checks.map(each => (each.id === 'primary' && stuck !== undefined ? canBeFreed(situation, stuck) : each));
+}
+
+/** The primary that 0 would free (R04). */
+function stuckPrimary(situation: Situation, reading: MonitorReading, wanted: number): MonitorNode | undefined {
   const primary = primaryOf(reading, 0);
-  const parked = wanted === 0 ? runningWithoutWal(situation, reading) : [];
+  const hasStandby = standbysOf(reading, primary).some(
+    node => node.replicationQuorum && isHealthyStandby(situation, primary, node),
+  );
+  return wanted === 0 && isStuckApplying(primary) && !hasStandby ? primary : undefined;
+}
+
+function canBeFreed(situation: Situation, primary: MonitorNode): Check {
+  const age = monitorAge(situation);
+  return check(
+    'primary',
+    primary.postgresRunning && reportsNow(situation, primary),
+    `R04: ${primary.name} is stuck in ${primary.reportedState}; 0 lets the monitor decide anew`,
+    describeNode(primary, age),
+    {fault: nodeFault(primary, age, 'primary')},
+  );
+}
+
+/** The monitor refuses to start a maintenance while the primary is stuck. */
+function parkedFor(situation: Situation, reading: MonitorReading, wanted: number): readonly MonitorNode[] {
+  return wanted === 0 && stuckPrimary(situation, reading, wanted) === undefined
+    ? runningWithoutWal(situation, reading)
+    : [];
+}
+
+/**
+ * The checks for a call of the monitor's function, after the standbys in `parked` have gone into maintenance. number-sync-standbys applies to the whole
+ * formation, but the monitor makes only the primary of group 0 apply it at once.
+ */
+export function syncStandbysGuards(
+  situation: Situation,
+  reading: MonitorReading,
+  wanted: number,
+  parked: readonly MonitorNode[] = [],
+): readonly Check[] {
+  const primary = primaryOf(reading, 0);
   const standbys = standbysOf(reading, primary).filter(node => !parked.includes(node));
   return [
     monitorIsFresh(situation),
@@ -179,10 +223,12 @@ function enoughAreHealthy(
 }
 
 function plan(situation: Situation, {value = ''}: Request) {
-  const call = `set_formation_number_sync_standbys(${literal(situation.snapshot.cluster.formation)}, ${Number(value)})`;
+  const {formation} = situation.snapshot.cluster;
+  const call = `set_formation_number_sync_standbys(${literal(formation)}, ${Number(value)})`;
   const reading = monitorOf(situation);
   const primary = reading === undefined ? undefined : primaryOf(reading, 0);
-  const parked = reading !== undefined && value === '0' ? runningWithoutWal(situation, reading) : [];
+  const parked = reading === undefined ? [] : parkedFor(situation, reading, Number(value));
+  const stuck = reading && stuckPrimary(situation, reading, Number(value));
   return {
     meaning: [
       ...parked.map(({name}) => `${name} receives no WAL, and goes into maintenance until it is repaired`),
@@ -198,7 +244,11 @@ function plan(situation: Situation, {value = ''}: Request) {
     ],
     steps: [
       ...parked.flatMap(node => maintenanceStep(situation, node)),
-      ...byFunction(monitorFunction(situation, call)),
+      ...byFunction(
+        stuck === undefined
+          ? monitorFunction(situation, call)
+          : monitorQuery(situation, withNodesLocked(freePrimaryStatement(formation, stuck))),
+      ),
     ],
     confirmation: primary?.name ?? '',
     change: {what: 'number-sync-standbys', from: String(presentOf(situation) ?? '?'), to: value},

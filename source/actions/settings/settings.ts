@@ -55,7 +55,10 @@ export function primaryTakesSettings(situation: Situation, primary: MonitorNode 
     isStuckApplying(primary)
       ? {
           fault: `${primary.name} is stuck in ${primary.reportedState} (R04)`,
-          remedy: `start a quorum standby, or set the same priority again: :set ${typedWord(primary.name)} priority ${primary.candidatePriority}`,
+          remedy:
+            monitorOf(situation)?.formation.numberSyncStandbys === 0
+              ? `start a quorum standby, or set the same priority again: :set ${typedWord(primary.name)} priority ${primary.candidatePriority}`
+              : 'start a quorum standby, or accept commits without one: :set sync-standbys 0',
         }
       : {fault: nodeFault(primary, age, 'primary')},
   );

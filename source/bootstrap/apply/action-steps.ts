@@ -23,6 +23,7 @@ import type {BootstrapContext} from './inspect-hosts.ts';
 import {pullImage} from './pull-image.ts';
 import {restoreFromArchive} from './restore-archive.ts';
 import {restoreBackup} from './restore-backup.ts';
+import {settingConditions} from './setting-checks.ts';
 import {type BootstrapWaitContext, monitorAnswers, nodeComes, nodesSettle} from './wait-steps.ts';
 
 type Work = FunctionStep['work'];
@@ -126,6 +127,7 @@ export function actionSteps(
       ...diagnosisOf(step.host, shown.argv),
       ...(input !== undefined && {input}),
       ...(proof && {proof: () => proof}),
+      ...(step.kind === 'setting' && step.change && settingConditions(step.change)),
     };
   }
 

@@ -7,6 +7,7 @@ import {current} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import type {SshPrompter} from '../../ssh/ask.ts';
 import type {HostInspection} from '../apply/inspect-hosts.ts';
+import {plannedSettingChecks} from '../apply/setting-checks.ts';
 import {hasNoData} from '../checks/backup-check.ts';
 import type {HostCheck} from '../checks/host-check.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
@@ -104,7 +105,10 @@ export function wholeBootstrap(proposed: BootstrapProposal, {title, warn, ask, .
   const checksAt = (situation: Situation) =>
     stale.length > 0
       ? groupedChecks(stale)
-      : [...groupedChecks(found.checks), ...parts.flatMap(part => part.preflight(situation))];
+      : [
+          ...groupedChecks([...found.checks, ...plannedSettingChecks(found, situation)]),
+          ...parts.flatMap(part => part.preflight(situation)),
+        ];
   const action = bootstrapAction(
     title === undefined ? bootstrapKind : {...bootstrapKind, help: ''},
     {

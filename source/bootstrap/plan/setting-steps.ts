@@ -1,12 +1,12 @@
 import {besideMonitorPriority, usualPriority} from '../../cluster/analysis/failover/candidate-priority.ts';
 import {lacksFailoverGuards} from '../../cluster/readings/containers/start-script-revision.ts';
-import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {literal} from '../../text/quoting.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {nodeOf} from '../survey/membership.ts';
-import type {BootstrapStep} from './step.ts';
+import type {BootstrapStep, MonitorSettingChange} from './step.ts';
 import {unknownValue} from './step-text.ts';
 
 type Setting = BootstrapStep & {kind: 'setting'};
@@ -22,49 +22,52 @@ export function settingSteps(
 ): readonly Setting[] {
   const {host} = cluster.monitor;
   const formation = literal(cluster.formation);
-  const set = (what: string, from: string, to: string, call: string): Setting => ({
+  const set = (
+    what: string,
+    from: number | boolean | undefined,
+    change: MonitorSettingChange,
+    call: string,
+  ): Setting => ({
     kind: 'setting',
     host,
     what,
-    from,
-    to,
+    from: String(from ?? unknownValue),
+    to: String(change.value),
     argv: psqlIn(docker, cluster.monitor, 'pg_auto_failover', [`SELECT pgautofailover.${call}`]),
+    change,
+  });
+  const ofNodes = cluster.nodes.flatMap(({container: node, candidatePriority, replicationQuorum}) => {
+    const found = nodeOf(monitor, node);
+    // A node that does not exist yet needs no step, because it registers with the settings from the Compose file.
+    if (found === undefined) return [];
+    return [
+      set(
+        `candidate priority of ${node}`,
+        found.candidatePriority,
+        {of: 'priority', node, value: candidatePriority},
+        `set_node_candidate_priority(${formation}, ${literal(node)}, ${candidatePriority})`,
+      ),
+      set(
+        `replication quorum of ${node}`,
+        found.replicationQuorum,
+        {of: 'quorum', node, value: replicationQuorum},
+        `set_node_replication_quorum(${formation}, ${literal(node)}, ${replicationQuorum})`,
+      ),
+    ];
   });
   const quorumStandbys = cluster.nodes.filter(node => node.replicationQuorum).length - 1;
-  const wanted = String(Math.max(0, Math.min(cluster.settings.numberSyncStandbys, quorumStandbys - 1)));
-  const now = monitor === undefined ? unknownValue : String(monitor.formation.numberSyncStandbys);
-  return [
-    ...cluster.nodes.flatMap(node => nodeSettings(node, nodeOf(monitor, node.container), formation, set)),
-    set('number-sync-standbys', now, wanted, `set_formation_number_sync_standbys(${formation}, ${wanted})`),
-  ];
-}
-
-function nodeSettings(
-  node: DesiredNode,
-  found: MonitorNode | undefined,
-  formation: string,
-  set: (what: string, from: string, to: string, call: string) => Setting,
-): readonly Setting[] {
-  // A node that does not exist yet needs no step, because it registers with the settings from the Compose file.
-  if (found === undefined) return [];
-  const name = literal(node.container);
-  const priority = String(node.candidatePriority);
-  const quorum = String(node.replicationQuorum);
-  const {candidatePriority, replicationQuorum} = found;
-  return [
-    set(
-      `candidate priority of ${node.container}`,
-      String(candidatePriority),
-      priority,
-      `set_node_candidate_priority(${formation}, ${name}, ${priority})`,
-    ),
-    set(
-      `replication quorum of ${node.container}`,
-      String(replicationQuorum),
-      quorum,
-      `set_node_replication_quorum(${formation}, ${name}, ${quorum})`,
-    ),
-  ];
+  const wanted = Math.max(0, Math.min(cluster.settings.numberSyncStandbys, quorumStandbys - 1));
+  const now = monitor?.formation.numberSyncStandbys;
+  const ofFormation = set(
+    'number-sync-standbys',
+    now,
+    {of: 'sync-standbys', value: wanted},
+    `set_formation_number_sync_standbys(${formation}, ${wanted})`,
+  );
+  // After each step, the quorum has to be large enough for number_sync_standbys.
+  const leaving = ofNodes.filter(({change, from, to}) => change?.value === false && from !== to);
+  const staying = ofNodes.filter(step => !leaving.includes(step));
+  return [...staying, ofFormation, ...leaving];
 }
 
 /**

@@ -75,7 +75,14 @@ export type BootstrapStep =
       to: string;
       argv: readonly string[];
       timeouts?: {container: string; effect: string};
+      change?: MonitorSettingChange;
     };
+
+/** A change of a setting for which pgaf has an action. The step runs the checks of that action. */
+export type MonitorSettingChange =
+  | {of: 'priority'; node: string; value: number}
+  | {of: 'quorum'; node: string; value: boolean}
+  | {of: 'sync-standbys'; value: number};
 
 /** Restores a backup into a node without data, and gives the applications' users these passwords. */
 export type RestoreStep = {
@@ -144,7 +151,7 @@ export function titleOf(step: BootstrapStep): string {
   }
 }
 
-/** A step as it is printed: without any password, and without the `proof`, which only the host needs. */
+/** A step as it is printed: without any password, and without what only its checks need. */
 export function withoutSecrets(step: BootstrapStep): object {
   if (step.kind === 'secrets') return {kind: step.kind, host: step.host, path: step.path};
   if (step.kind === 'application') return {kind: step.kind, host: step.host, path: step.path};
@@ -156,6 +163,10 @@ export function withoutSecrets(step: BootstrapStep): object {
     return {kind: step.kind, host: step.host, title: step.title, argv: step.argv};
   if (step.kind === 'command') {
     const {proof: _proof, ...shown} = step;
+    return shown;
+  }
+  if (step.kind === 'setting') {
+    const {change: _change, ...shown} = step;
     return shown;
   }
   return step;

@@ -2,6 +2,7 @@ import type {Situation} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {blockingCheck, openAction, refusedRun} from '../../actions/run/action-run.ts';
 import {inspectHosts} from '../../bootstrap/apply/inspect-hosts.ts';
+import {plannedSettingChecks} from '../../bootstrap/apply/setting-checks.ts';
 import {endLeftWork, resuming} from '../../bootstrap/changes/noted-work.ts';
 import type {LateStepApproval} from '../../bootstrap/changes/plan-action.ts';
 import {switchoverSentence} from '../../bootstrap/changes/primary-off-monitor-host.ts';
@@ -140,7 +141,10 @@ async function confirmAndRun(
   const action = wholeBootstrap(proposed, {title, warn, ask, agrees, forced: options.force, wasRead: !yes && !isIdle});
   const parts = [proposed.forgetting ?? [], proposed.changes].flat();
   const passes = (at: Situation) =>
-    parts.every(part => blockingCheck(openAction(part, at).checks, false) === undefined);
+    blockingCheck(
+      [...plannedSettingChecks(found, at), ...parts.flatMap(part => openAction(part, at).checks)],
+      false,
+    ) === undefined;
   const now = await waitForChecks(passes, connected, io);
   const opened = openAction(action, now, options.force);
   const refuse = (reason: string) => {
@@ -200,7 +204,8 @@ function printPlan(
   io: CommandIo,
   print: (text: string) => void,
 ) {
-  const {cluster, checks, plan, storing} = proposed.found;
+  const {cluster, plan, storing} = proposed.found;
+  const checks = [...proposed.found.checks, ...plannedSettingChecks(proposed.found, now)];
   // The plan of a stale file would revert newer changes, and so would the advice of its other checks.
   if (storing?.kind === 'stale' && !options.json) return storing.checks;
   const forgetting = proposed.forgetting && openAction(proposed.forgetting, now);

@@ -19,6 +19,8 @@ export type MonitorCall =
   | {call: 'set_node_candidate_priority'; formation: string; node: string; priority: number}
   | {call: 'set_node_replication_quorum'; formation: string; node: string; quorum: boolean}
   | {call: 'set_formation_number_sync_standbys'; formation: string; standbys: number}
+  /** An UPDATE of the table, which has none of the function's checks. */
+  | {call: 'zero_sync_standbys'; formation: string}
   | {call: 'remove_node'; nodeId: number; force: boolean};
 
 /** SQLSTATEs of the monitor's refusals (errcodes.h). */

@@ -45,6 +45,9 @@ function dispatch(database: MonitorDatabase, call: MonitorCall, notify: NoticeSe
       return setQuorum(database, call.formation, call.node, call.quorum);
     case 'set_formation_number_sync_standbys':
       return setNumberSyncStandbys(database, call.formation, call.standbys);
+    case 'zero_sync_standbys':
+      Object.assign(database.formation(call.formation) ?? {}, {number_sync_standbys: 0});
+      return {value: null};
     case 'remove_node':
       return removeNode(database, call.nodeId, call.force);
   }

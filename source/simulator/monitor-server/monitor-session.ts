@@ -1,5 +1,5 @@
 import {readingQuery} from '../../monitor/reading-query.ts';
-import {announceLockStatement, lockHolderQuery} from '../../monitor/statements.ts';
+import {announceLockStatement, lockHolderQuery, zeroSyncStandbys} from '../../monitor/statements.ts';
 import type {World} from '../model/world.ts';
 import type {MonitorCall, ServerNotice} from '../monitor-functions/answer.ts';
 import {AdvisoryLocks, type LockOwner} from '../sql/advisory-locks.ts';
@@ -58,6 +58,10 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
     if (text === announceLockStatement) {
       world.announceLock();
       return done('NOTIFY');
+    }
+    if (text.startsWith(zeroSyncStandbys)) {
+      const result = change({call: 'zero_sync_standbys', formation: tokens.at(-1)?.text ?? ''});
+      return result?.ok === false ? result : done('UPDATE 1');
     }
     switch (word) {
       case 'begin':

@@ -1,10 +1,11 @@
-import {describe, expect, it} from 'vitest';
+import {assert, describe, expect, it} from 'vitest';
 import type {ActionKind, Request, Situation} from '../../../source/actions/action.ts';
 import {monitorOf, nodeNamed} from '../../../source/actions/checks/cluster-facts.ts';
-import {actionKind} from '../../../source/actions/registry.ts';
+import {actionKind, actionKinds} from '../../../source/actions/registry.ts';
 import {setPriority} from '../../../source/actions/settings/set-priority.ts';
 import {setQuorum} from '../../../source/actions/settings/set-quorum.ts';
 import {setSyncStandbys} from '../../../source/actions/settings/set-sync-standbys.ts';
+import {fixOffer} from '../../../source/triage/fix-action.ts';
 import {clusterWithOperator} from '../cluster-with-operator.ts';
 import {outcomeOf} from '../operator.ts';
 
@@ -97,6 +98,26 @@ describe('settings on the simulated cluster', () => {
     );
     const again = await operator.act(setPriority, {node: 'pg_node2', value: '50'});
     expect(outcomeOf(again)).toMatchObject({kind: 'done'});
+    await operator.sees('writes', now => now.assessment.verdict.writable === true);
+  });
+
+  it('R04: with both standbys in maintenance, the fix that `!` starts frees the writes', async () => {
+    const {world, operator} = await clusterWithOperator();
+    for (const nodeId of [2, 3]) world.monitor.call({call: 'start_maintenance', nodeId});
+    await operator.sees(
+      'maintenance',
+      now => states(now)?.endsWith('maintenance/maintenance maintenance/maintenance') === true,
+    );
+    world.faults.partition('vm1', 'vm2');
+    world.faults.kill('pg_node3');
+    world.advance(90_000);
+    world.monitor.call({call: 'set_formation_number_sync_standbys', formation: 'default', standbys: 1});
+    world.advance(30_000);
+    await operator.sees('stuck', now => now.assessment.findings.some(({code}) => code === 'R04'));
+    const {action} = fixOffer(operator.situation(), actionKinds);
+    assert(action !== undefined);
+    expect(outcomeOf(await operator.act(action.kind, action.request))).toMatchObject({kind: 'done'});
+    expect(states(operator.situation())).toMatch(/^wait_primary\/wait_primary/);
     await operator.sees('writes', now => now.assessment.verdict.writable === true);
   });
 

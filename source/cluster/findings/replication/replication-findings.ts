@@ -48,7 +48,6 @@ function stuckSettings(evidence: Evidence, {group}: GroupSituation): readonly Ru
   );
   const isJoining = row?.reportedState === 'wait_primary' && row.assignedState === 'primary';
   if (row?.reportedState !== 'apply_settings' && !(isJoining && isReporting(primary) && away.length > 0)) return [];
-  const back = advice`Bring a standby back: ${away.length === 0 ? advice`see which one does not stream: ${pgafCommand('status')}` : fixToRestoreOne(evidence, away)}`;
   return [
     {
       code: 'R04',
@@ -58,12 +57,30 @@ function stuckSettings(evidence: Evidence, {group}: GroupSituation): readonly Ru
         ? `${primary.name} waits for ${fewNames(away.map(({name}) => name))}, which was lost while it joined`
         : `${primary.name} has been applying a setting for ${duration(primary.stateAge ?? 0)}: it waits for a standby`,
       evidence: nodeFacts(evidence, primary),
-      remedy:
-        group.numberSyncStandbys === 0
-          ? advice`${back}. Or let the monitor decide again: ${asConditional(fixAction('set-priority', primary.name, {value: primary.row?.candidatePriority ?? 50}))}`
-          : back,
+      remedy: stuckFix(evidence, group, primary, away),
     },
   ];
+}
+
+function stuckFix(
+  evidence: Evidence,
+  {nodes, numberSyncStandbys}: GroupSituation['group'],
+  primary: GroupNode,
+  away: readonly GroupNode[],
+): Fix {
+  const quorum = nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
+  const [purpose, free] =
+    numberSyncStandbys === 0
+      ? [
+          'let the monitor decide again',
+          fixAction('set-priority', primary.name, {value: primary.row?.candidatePriority ?? 50}),
+        ]
+      : ['accept commits without a standby', fixAction('set-sync-standbys', undefined, {value: 0})];
+  if (quorum.length > 0 && quorum.every(inMaintenance))
+    return advice`Every synchronous standby is in maintenance, so ${purpose}: ${free}`;
+  const back = advice`Bring a standby back: ${away.length === 0 ? advice`see which one does not stream: ${pgafCommand('status')}` : fixToRestoreOne(evidence, away)}`;
+  const isCounted = numberSyncStandbys > 0 && quorum.some(({row}) => row?.assignedState === 'secondary');
+  return isCounted ? back : advice`${back}. Or ${purpose}: ${asConditional(free)}`;
 }
 
 /** Reports a primary whose commits no standby acknowledges, although writes continue (R21). This includes a single node. */
@@ -242,9 +259,10 @@ export const replicationCodes = [
     effect: 'Commits wait. No acknowledged commit is lost.',
     whatToDo: [
       'Bring a standby back: `:container start NODE`. The primary then continues at once',
-      'If number_sync_standbys is 0 and no standby comes back: set a priority again, even to its present value: `:set NODE priority N`',
+      'If no standby comes back soon, accept commits without one: `:set sync-standbys 0`',
+      'If number_sync_standbys is 0 already: set a priority again, even to its present value: `:set NODE priority N`',
     ],
-    avoid: ['Do not change number_sync_standbys now: the monitor refuses it'],
+    avoid: ['Do not change number_sync_standbys with pg_autoctl now: the monitor refuses it'],
   },
   {
     code: 'R21',
