@@ -12,7 +12,7 @@ create sequence if not exists pgaf.refusal minvalue 0;
 -- What the states do not show. The last primary of a group is one of:
 --   synchronous  every commit that it has acknowledged is on a standby of the quorum
 --   alone        it may have the only copy of a commit
---   reduced      it was synchronous, and then a standby was removed with force
+--   reduced      it was synchronous, and then a standby left the quorum without its help
 --   overruled    a person has accepted the loss
 -- A node that has missed an election may have WAL of an abandoned timeline. It is one of:
 --   replaced     it has followed nobody since, so it has acknowledged nothing
@@ -26,13 +26,15 @@ create or replace function pgaf.has_won(state text) returns boolean language sql
   as $$ select state in ('fast_forward', 'prepare_promotion', 'stop_replication') $$;
 
 -- The nodes of a group. A node has voted once its running PostgreSQL has reported a position in the election.
-create or replace function pgaf.members(formation text, number integer)
+drop function if exists pgaf.members;
+create function pgaf.members(formation text, number integer)
   returns table (id bigint, reported text, goal text, lsn pg_lsn, priority integer, quorum boolean, health integer, standing text,
-                 is_last_primary boolean, may_be_forked boolean, has_voted boolean)
+                 is_last_primary boolean, may_be_forked boolean, has_voted boolean, is_reporting boolean)
   language sql stable as $$
   select nodeid, reportedstate::text, goalstate::text, reportedlsn, candidatepriority, replicationquorum, health, coalesce(standing, ''),
          coalesce(standing not in ('replaced', 'rejoining'), false), coalesce(standing in ('replaced', 'rejoining'), false),
-         reportedstate = 'report_lsn' and goalstate = 'report_lsn' and walreporttime >= statechangetime
+         reportedstate = 'report_lsn' and goalstate = 'report_lsn' and walreporttime >= statechangetime,
+         reportedpgisrunning and reporttime > now() - current_setting('pgautofailover.node_considered_unhealthy_timeout')::interval
     from pgautofailover.node left join pgaf.standing using (nodeid)
    where formationid = formation and groupid = number and goalstate <> 'dropped' $$;
 
@@ -77,10 +79,10 @@ create or replace function pgaf.obstacle(formation text, number integer, chosen 
   with members as (select * from pgaf.members(formation, number)), last_primary as (select * from members where is_last_primary),
   absent as (
     select id from members
-     where quorum and not is_last_primary and not has_voted and not (id = chosen and goal <> 'report_lsn')
+     where quorum and not is_last_primary and not has_voted and not (id = chosen and reported <> 'report_lsn')
        and standing <> 'replaced' and goal <> 'join_secondary' and not (reported in ('init', 'wait_standby') and health <> 1))
   select * from (
-    select 2, id from members where id = chosen and goal <> 'report_lsn' and (select count(*) from members) > 2
+    select 2, id from members where id = chosen and reported <> 'report_lsn' and (select count(*) from members) > 2
     union all
     select 3, id from last_primary where standing = 'alone' and exists (select from members where quorum and not is_last_primary)
     union all
@@ -103,9 +105,10 @@ create or replace function pgaf.winner(formation text, number integer, chosen bi
    order by id = chosen desc, health desc, lsn desc, id limit 1 $$;
 
 -- The goal state that a node gets in place of the one that the monitor wants, or null if it keeps its own.
-create or replace function pgaf.review(formation text, number integer, me bigint, was text, wanted text) returns text language plpgsql as $$
+create or replace function pgaf.review(formation text, number integer, me bigint, reported_state text, was text, wanted text) returns text language plpgsql as $$
 declare
   is_choice constant boolean := wanted in ('fast_forward', 'prepare_promotion') and not pgaf.has_won(was);
+  is_elected constant boolean := is_choice and reported_state = 'report_lsn';
   found_id bigint; found_rule integer; found_goal text;
 begin
   select id into found_id from pgaf.members(formation, number)
@@ -114,12 +117,12 @@ begin
      when pgaf.has_won(wanted) or pgaf.takes_writes(wanted) then pgaf.has_won(goal) or pgaf.takes_writes(goal)
      -- It would follow the winner without a rewind.
      when wanted = 'report_lsn' then pgaf.has_won(goal) and exists (select from pgaf.standing where nodeid = me) end;
-  if found then return pgaf.refuse(1, found_id, 'report_lsn' in (was, wanted)); end if;
+  if found then return pgaf.refuse(1, found_id, is_elected or wanted = 'report_lsn'); end if;
   if not is_choice then return wanted; end if;
 
   select rule, id into found_rule, found_id from pgaf.obstacle(formation, number, me);
-  if found then return pgaf.refuse(found_rule, found_id, was = 'report_lsn'); end if;
-  if was <> 'report_lsn' then return wanted; end if;
+  if found then return pgaf.refuse(found_rule, found_id, is_elected); end if;
+  if not is_elected then return wanted; end if;
 
   select id, goal into found_id, found_goal from pgaf.winner(formation, number, me);
   if not found then
@@ -142,8 +145,7 @@ begin
   if pgaf.takes_writes(last_primary.goal) and last_primary.id <> me then
     -- A primary that came back would call the losers back to itself.
     if was = 'report_lsn' and pgaf.has_won(wanted) then
-      perform pgaf.assign(last_primary.id, case when last_primary.reported in ('primary', 'apply_settings') then 'draining' else 'demoted' end,
-                          'another node has won the election');
+      perform pgaf.assign(last_primary.id, 'draining', 'another node has won the election');
     -- On its way to the state primary, it would wait for the standbys, and they for it.
     elsif wanted = 'report_lsn' and last_primary.reported in ('wait_primary', 'apply_settings') and last_primary.goal <> 'wait_primary' then
       perform pgaf.assign(last_primary.id, case last_primary.reported when 'wait_primary' then 'wait_primary' else 'draining' end,
@@ -198,6 +200,11 @@ begin
     if own in ('alone', 'reduced', 'overruled') and new.reportedstate = 'primary' and new.goalstate = 'primary'
        and new.reportedrepstate in ('quorum', 'sync') then
       perform pgaf.set_standing(new.nodeid, 'synchronous');
+    -- It is about to ask for synchronous_standby_names, and the monitor answers with an empty list once it has lost its goal state.
+    elsif own in ('synchronous', 'reduced') and new.reportedstate in ('apply_settings', 'demote_timeout')
+       and not exists (select from pgaf.members(new.formationid, new.groupid) where pgaf.has_won(goal)) and new.goalstate <> 'demoted'
+       and (new.reportedstate = 'demote_timeout' or pgaf.takes_writes(new.goalstate::text)) then
+      perform pgaf.set_standing(new.nodeid, 'alone');
     elsif own = 'overruled' and new.reportedpgisrunning and pgaf.takes_writes(new.goalstate::text) then
       perform pgaf.set_standing(new.nodeid, 'alone');
     -- These two transitions include a rewind, and the third one a check of the timeline.
@@ -205,21 +212,35 @@ begin
        and (new.reportedstate = 'catchingup' and old.reportedstate in ('demoted', 'maintenance') or new.reportedstate = 'secondary') then
       delete from pgaf.standing where nodeid = new.nodeid;
     end if;
+    -- pg_autoctl has no way from demote_timeout to these goal states. It has stopped its isolated primary, and no other node has won yet.
+    if new.reportedstate = 'demote_timeout' and new.goalstate in ('draining', 'wait_primary', 'apply_settings', 'prepare_maintenance')
+       and own not in ('replaced', 'rejoining')
+       and not exists (select from pgaf.members(new.formationid, new.groupid) where pgaf.has_won(goal)) then
+      new.goalstate := 'primary';
+      new.statechangetime := now();
+      perform pgaf.record(new.nodeid, 'corrects: %s gets the goal state primary, because it is back and no other node has won', 'primary');
+      return new;
+    end if;
+    -- The monitor would wait to fetch WAL from this stopped primary. The guard knows whether an election may do without it.
+    if new.reportedstate = 'maintenance' and own not in ('replaced', 'rejoining') and not new.reportedpgisrunning then
+      new.reportedlsn := least(new.reportedlsn, (select max(lsn) from pgaf.members(new.formationid, new.groupid) where has_voted));
+    end if;
     -- After a crash, PostgreSQL reports only what it has replayed again.
     if new.reportedstate = 'report_lsn' and old.reportedstate = 'report_lsn' and old.walreporttime >= old.statechangetime then
       new.reportedlsn := greatest(new.reportedlsn, old.reportedlsn);
     end if;
   end if;
 
-  -- The monitor now lets the primary wait until another standby has what this one had.
+  -- A primary that reports now waits until another standby has what this one had. Without it, a person has given that up.
   if old.replicationquorum and old.goalstate <> 'dropped' and (not new.replicationquorum or new.goalstate = 'dropped') then
-    perform pgaf.set_standing(id, 'alone') from pgaf.members(new.formationid, new.groupid)
-      where standing = 'synchronous' and pgaf.takes_writes(goal) and id <> new.nodeid;
+    select standing into own from pgaf.standing where nodeid = new.nodeid;
+    perform pgaf.set_standing(id, case when pgaf.takes_writes(goal) and is_reporting then 'alone' else 'reduced' end)
+       from pgaf.members(new.formationid, new.groupid) where standing = 'synchronous' and id <> new.nodeid and own is distinct from 'replaced';
   end if;
 
   if new.goalstate = old.goalstate then return new; end if;
   if pg_trigger_depth() = 1 and current_setting('pgaf.guard_is_overruled', true) is distinct from 'on' then
-    granted := pgaf.review(new.formationid, new.groupid, new.nodeid, old.goalstate::text, granted);
+    granted := pgaf.review(new.formationid, new.groupid, new.nodeid, old.reportedstate::text, old.goalstate::text, granted);
   end if;
   if granted is not null then perform pgaf.follow(new.formationid, new.groupid, new.nodeid, old.goalstate::text, granted); end if;
   if granted is distinct from new.goalstate::text then perform set_config('pgaf.guard_skipped', new.nodeid::text, true); end if;

@@ -118,6 +118,12 @@ export function prepareSystemdRoot(say: (line: string) => void): Promise<string>
   return buildRoot('trixie', [...withPackages(systemdPackages), hook], say);
 }
 
+/** Returns a root file system with PostgreSQL and the monitor's extension. */
+export function prepareMonitorRoot(suite: SuiteName, say: (line: string) => void): Promise<string> {
+  const packages = imagePackages(suite).filter(name => /^postgresql-\d+(-auto-failover)?$/.test(name));
+  return buildRoot(suite, withPackages(packages), say);
+}
+
 function buildRoot(suite: SuiteName, options: readonly string[], say: (line: string) => void): Promise<string> {
   return withLock(lockOf(suite), async () => {
     const argv = (target: string) => ['mmdebstrap', '--quiet', '--variant=apt', ...options, suite, target];

@@ -1,0 +1,108 @@
+import type {ReplicationState} from '../../../source/cluster/replication-state.ts';
+import {type Answer, type Call, crashed, type RealMonitor} from '../monitor/calls.ts';
+import type {Row, Table} from '../monitor/table.ts';
+import type {WalRecord} from './wal.ts';
+
+/** A process yields the seconds that it sleeps, or a promise during which the model's clock stands still. */
+export type Work<Result = void> = Generator<number | Promise<unknown>, Result>;
+export type Process = {work: Work; wakeAt: number};
+
+/** In seconds, as in docs/failover.md. */
+export const presets = {
+  quick: {unhealthy: 7, demote: 7, checkPeriod: 1, checkTimeout: 1.5, retryDelay: 0.5, walSender: 8, partition: 2},
+  standard: {unhealthy: 20, demote: 30, checkPeriod: 5, checkTimeout: 5, retryDelay: 2, walSender: 30, partition: 20},
+};
+
+/** What pgaf adds to the nodes. The guard is a property of the monitor's server. */
+export type Protections = {waitsForReplay: boolean; retriesFetch: boolean; keepsStandbySignal: boolean};
+
+export type Postgres = {
+  state: 'stopped' | 'starting' | 'standby' | 'primary';
+  readyAt: number;
+  /** What pg_autoctl has asked its controller for. A boot forgets it. */
+  wanted: 'running' | 'stopped' | 'nothing';
+  /** The end of the WAL on disk, the part that is replayed, and the part that a start replays before it accepts connections. */
+  received: WalRecord;
+  replayed: WalRecord;
+  durable: WalRecord;
+  hasStandbySignal: boolean;
+  /** According to the control file. */
+  wasInRecovery: boolean;
+  /** The upstream in the files, the one that the running server has read, and the one from which it streams now. */
+  configuredUpstream: Node | undefined;
+  upstream: Node | undefined;
+  streamsFrom: Node | undefined;
+  hasStreamed: boolean;
+  streamedAt: number;
+  /** Seconds that it has spent on the import that it receives, and on the one that it replays. */
+  receiving: number;
+  replaying: number;
+  isReadOnly: boolean;
+  syncStandbys: {count: number; ids: readonly number[]};
+  waitingCommits: WalRecord[];
+};
+
+export type Node = {
+  id: number;
+  hasPower: boolean;
+  postgres: Postgres;
+  /** The state file of pg_autoctl. */
+  stored: {role: ReplicationState; assigned: ReplicationState; monitorAt: number; standbyAt: number};
+  keeper: Process | undefined;
+  isListening: boolean;
+  faults: {startSeconds: number; isSlow: boolean; holdsReplay: boolean; isPaused: boolean; loses?: 'report' | 'reply'};
+};
+
+export type World = {
+  now: number;
+  preset: (typeof presets)[keyof typeof presets];
+  protections: Protections;
+  nodes: readonly Node[];
+  monitor: {real: RealMonitor; table: Table; isUp: boolean; startedAt: number; crashedAt: number};
+  /** `FROM>TO` for each direction in which no connection can be made or kept. The monitor is 0. */
+  cuts: Set<string>;
+  random(): number;
+  say(line: string): void;
+  /** Tells the oracle. */
+  acknowledge(node: Node, commit: WalRecord): void;
+};
+
+export function isRunning({postgres: {state}}: Node): boolean {
+  return state === 'standby' || state === 'primary';
+}
+
+export function isCut({cuts}: World, from: number, to: number): boolean {
+  return cuts.size > 0 && cuts.has(`${from}>${to}`);
+}
+
+export function connects(world: World, from: Node, to: Node): boolean {
+  return isRunning(to) && !isCut(world, from.id, to.id);
+}
+
+export function reachesMonitor(world: World, node: Node): boolean {
+  return world.monitor.isUp && world.now - world.monitor.crashedAt > 0.3 && !isCut(world, node.id, 0);
+}
+
+export function rowOf({monitor}: World, {id}: Node): Row | undefined {
+  return monitor.table.rows.find(row => row.id === id);
+}
+
+/** Each event comes with a notification, which wakes the keepers that sleep. */
+export function* callMonitor(world: World, call: Call): Work<Answer> {
+  const {now, preset, monitor} = world;
+  const before = monitor.table.events.length;
+  const timing = {now, startedAt: monitor.startedAt, unhealthy: preset.unhealthy, demote: preset.demote};
+  const answer = yield* monitor.real.call(monitor.table, timing, call);
+  if (answer === crashed) {
+    if (now - monitor.crashedAt > 10) world.say('the monitor crashes');
+    monitor.crashedAt = now;
+  }
+  if (monitor.table.events.length > before) notify(world);
+  return answer;
+}
+
+export function notify(world: World): void {
+  for (const node of world.nodes)
+    if (node.keeper !== undefined && node.isListening && reachesMonitor(world, node))
+      node.keeper.wakeAt = Math.min(node.keeper.wakeAt, world.now + 0.05 * world.random());
+}

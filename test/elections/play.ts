@@ -1,0 +1,152 @@
+import {dice} from './dice.ts';
+import {runHealthCheck} from './model/health-check.ts';
+import {runKeeper} from './model/keeper.ts';
+import {acceptsWrites, advance, newPostgres, write} from './model/postgres.ts';
+import {runRepairs} from './model/start-script.ts';
+import {firstRecord} from './model/wal.ts';
+import {type Node, type Process, type Protections, presets, type Work, type World} from './model/world.ts';
+import type {RealMonitor} from './monitor/calls.ts';
+import type {MonitorEvent, Row} from './monitor/table.ts';
+import {newOracle, type Oracle, type Violation} from './oracle.ts';
+import {dataLossStatements} from './pgaf-view.ts';
+import type {Schedule} from './schedule.ts';
+import {playStep, usualStartSeconds} from './steps.ts';
+
+export type Played = {
+  violations: ReadonlyMap<Violation, string>;
+  events: readonly MonitorEvent[];
+  /** The steps, the monitor's decisions and the violations, in their order. */
+  story(): string;
+};
+
+/** After the last fault has ended, writes must return and the standbys must follow within this many seconds. */
+const patienceSeconds = 200;
+
+export async function play(schedule: Schedule, real: RealMonitor, protections: Protections): Promise<Played> {
+  const lines: {at: number; text: string}[] = [];
+  const oracle = newOracle(() => world);
+  const world: World = {
+    ...healthyCluster(schedule, real),
+    protections,
+    say: text => lines.push({at: world.now, text}),
+    acknowledge: oracle.acknowledge,
+  };
+  for (const node of world.nodes) node.keeper = {work: runKeeper(world, node), wakeAt: world.now + world.random()};
+  const works = [runServers(world, oracle), runRepairs(world), ...world.nodes.map(node => runHealthCheck(world, node))];
+  const processes = new Set(works.map((work): Process => ({work, wakeAt: world.now})));
+  const script: Process = {work: runScript(world, schedule, oracle, processes), wakeAt: world.now + 2};
+  processes.add(script);
+  await run(world, processes, script);
+  judgeStatements(world, oracle);
+  const {events} = world.monitor.table;
+  return {violations: oracle.violations, events, story: () => storyOf(schedule, lines, events)};
+}
+
+const startAt = 1000;
+
+function healthyCluster({seed, preset, priorities}: Schedule, real: RealMonitor) {
+  const wal = firstRecord();
+  const nodes = priorities.map((_, index): Node => {
+    const role = index === 0 ? 'primary' : 'secondary';
+    return {
+      ...{id: index + 1, hasPower: true, postgres: newPostgres(wal), keeper: undefined, isListening: false},
+      stored: {role, assigned: role, monitorAt: startAt, standbyAt: 0},
+      faults: {startSeconds: usualStartSeconds, isSlow: false, holdsReplay: false, isPaused: false},
+    };
+  });
+  const [primary, ...standbys] = nodes;
+  for (const {postgres} of standbys) Object.assign(postgres, {configuredUpstream: primary, upstream: primary, streamsFrom: primary});
+  const syncStandbys = {count: 1, ids: standbys.map(({id}) => id)};
+  Object.assign(primary?.postgres ?? {}, {state: 'primary', hasStandbySignal: false, wasInRecovery: false, syncStandbys});
+  const rows = nodes.map(
+    ({id, stored: {role}}): Row => ({
+      ...{id, goal: role, reported: role, running: true, sync: id === 1 ? 'quorum' : 'unknown', timeline: 1, lsn: wal.lsn, health: 1},
+      ...{priority: priorities[id - 1] ?? 0, quorum: true, standing: id === 1 ? 'synchronous' : null},
+      ...{reportAt: startAt, walAt: startAt, checkAt: startAt, changeAt: 0},
+    }),
+  );
+  const created = rows.map((row): MonitorEvent => ({...row, at: 1, description: 'New state is reported'}));
+  const alone = created.slice(0, 1).map((event): MonitorEvent => ({...event, at: 0, reported: 'wait_primary'}));
+  const table = {rows, syncStandbys: nodes.length > 2 ? 1 : 0, events: [...alone, ...created]};
+  const monitor = {real, table, isUp: true, startedAt: 0, crashedAt: 0};
+  return {now: startAt, preset: presets[preset], nodes, monitor, cuts: new Set<string>(), random: dice(seed).fraction};
+}
+
+/** Always runs the process that wakes first, until the script has ended. */
+async function run(world: World, processes: Set<Process>, script: Process): Promise<void> {
+  while (processes.has(script)) {
+    let next = script;
+    for (const process of processes) if (process.wakeAt < next.wakeAt) next = process;
+    for (const {keeper, faults} of world.nodes) if (keeper && !faults.isPaused && keeper.wakeAt < next.wakeAt) next = keeper;
+    world.now = Math.max(world.now, next.wakeAt);
+    let step = next.work.next();
+    for (; step.value instanceof Promise; step = next.work.next()) await step.value;
+    next.wakeAt = step.done ? Number.POSITIVE_INFINITY : world.now + step.value;
+    if (step.done) processes.delete(next);
+  }
+}
+
+/** A client tries a commit on every node, twice a second. */
+function* runServers(world: World, oracle: Oracle): Work {
+  for (let turn = 0; ; turn += 1) {
+    for (const node of world.nodes) {
+      if (turn % 4 === 0 && acceptsWrites(node) && node.postgres.waitingCommits.length < 3) write(node, 'commit');
+      advance(world, node, 0.125);
+    }
+    oracle.observe(world);
+    yield 0.125;
+  }
+}
+
+function* runScript(world: World, {steps}: Schedule, oracle: Oracle, processes: Set<Process>): Work {
+  const {events} = world.monitor.table;
+  let lastEnd = world.now;
+  for (const step of steps) {
+    const wanted = events.length + step.changes;
+    const limit = world.now + 2 * world.preset.unhealthy;
+    while (events.length < wanted && world.now < limit) yield 0.04;
+    yield step.delay;
+    const end = yield* playStep(world, step);
+    if (end === undefined) continue;
+    processes.add({work: once(end), wakeAt: world.now + step.seconds});
+    lastEnd = Math.max(lastEnd, world.now + step.seconds);
+  }
+  yield Math.max(lastEnd - world.now, 0) + 1;
+  const limit = world.now + patienceSeconds;
+  const writes = () => world.now - oracle.lastAcknowledgedAt < 1;
+  for (let calm = 0; calm < 3 && world.now < limit; calm = writes() && unsettled(world).length === 0 ? calm + 1 : 0) yield 1;
+  const states = unsettled(world).map(({id, reported, goal}) => `n${id} stays in ${reported}, with the goal ${goal}`);
+  if (!writes()) oracle.report('no writes', states.join('; '));
+  else if (states.length > 0) oracle.report('left behind', states.join('; '));
+}
+
+// biome-ignore lint/correctness/useYield: it does not sleep
+function* once(work: () => void): Work {
+  work();
+}
+
+function unsettled({monitor}: World): readonly Row[] {
+  const roles = ['single', 'primary', 'wait_primary', 'secondary', 'maintenance'];
+  return monitor.table.rows.filter(({goal, reported}) => goal !== 'dropped' && (goal !== reported || !roles.includes(goal)));
+}
+
+function judgeStatements(world: World, oracle: Oracle): void {
+  const primary = world.nodes.find(acceptsWrites);
+  const lost = primary === undefined ? 0 : oracle.lostOn(primary);
+  if (lost === 0) return;
+  const statements = dataLossStatements(world);
+  if (statements.every(({possible}) => possible === false))
+    oracle.report('false assurance', `${lost} commits are lost, and pgaf says: ${statements.map(({because}) => because).join('; ') || 'nothing'}`);
+}
+
+function storyOf({seed, preset, priorities}: Schedule, lines: readonly {at: number; text: string}[], events: readonly MonitorEvent[]): string {
+  const decisions = events
+    .filter(({at}) => at >= startAt)
+    .map(({at, id, reported, goal, description, lsn, timeline}) => ({
+      at,
+      text: `    ${/^(pgaf guard|Node)/.test(description) ? description : `n${id}: ${reported} → ${goal} ${lsn === 0 ? "" : `(timeline ${timeline}, ${lsn - firstRecord().lsn} bytes)`}`}`,
+    }));
+  const all = [...lines, ...decisions].sort((one, other) => one.at - other.at).map(({at, text}) => `${(at - startAt).toFixed(1).padStart(6)} s  ${text}`);
+  const shown = all.length > 100 ? [...all.slice(0, 85), '...', ...all.slice(-10)] : all;
+  return [`seed ${seed}: ${preset}, priorities ${priorities.join(', ')}`, ...shown].join('\n');
+}

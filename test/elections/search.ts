@@ -1,0 +1,43 @@
+import type {Protections} from './model/world.ts';
+import {realMonitor} from './monitor/calls.ts';
+import {startMonitor, type Version} from './monitor/server.ts';
+import type {Violation} from './oracle.ts';
+import {type Played, play} from './play.ts';
+import {type Schedule, scheduleOf, shrink} from './schedule.ts';
+
+export const protectionNames = ['guard', 'waitsForReplay', 'retriesFetch', 'keepsStandbySignal'] as const;
+
+export type Search = {
+  /** Plays several schedules at a time, which keeps the server busy. */
+  playAll(seeds: readonly number[], judge: (seed: number, played: Played) => Promise<void> | void): Promise<void>;
+  /** The shortest schedule that the search finds with the same violation. */
+  shrunk(seed: number, violation: Violation): Promise<Played>;
+  counts: {calls: number; distinct: number};
+  close(): Promise<void>;
+};
+
+/** Plays schedules against one version of the monitor. `without` names the protections that are off. */
+export async function startSearch(version: Version, without: readonly string[] = []): Promise<Search> {
+  const has = (name: (typeof protectionNames)[number]) => !without.includes(name);
+  const server = await startMonitor(version, has('guard'));
+  const real = realMonitor(server);
+  const protections: Protections = {
+    waitsForReplay: has('waitsForReplay'),
+    retriesFetch: has('retriesFetch'),
+    keepsStandbySignal: has('keepsStandbySignal'),
+  };
+  const playOne = (schedule: Schedule) => play(schedule, real, protections);
+  return {
+    async playAll(all, judge) {
+      const seeds = all.values();
+      const playNext = async () => {
+        for (const seed of seeds) await judge(seed, await playOne(scheduleOf(seed)));
+      };
+      await Promise.all(Array.from({length: 24}, playNext));
+    },
+    shrunk: async (seed, violation) =>
+      playOne(await shrink(scheduleOf(seed), async each => (await playOne(each)).violations.has(violation))),
+    counts: real.counts,
+    close: server.close,
+  };
+}
