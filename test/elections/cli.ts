@@ -16,13 +16,22 @@ const {values, positionals} = parseArgs({
 });
 const count = z.coerce.number().int().nonnegative();
 const {version, seed, schedules, stories, without} = z
-  .object({version: z.enum(versions), seed: count, schedules: count, stories: count, without: z.array(z.enum(protectionNames))})
+  .object({
+    version: z.enum(versions),
+    seed: count,
+    schedules: count,
+    stories: count,
+    without: z.array(z.enum(protectionNames)),
+  })
   .parse(values);
 
 const search = await startSearch(version, without);
 const failed = new Map<string, number[]>();
 const startedAt = performance.now();
-const seeds = positionals.length > 0 ? positionals.map(each => count.parse(each)) : Array.from({length: schedules}, (_, index) => seed + index);
+const seeds =
+  positionals.length > 0
+    ? positionals.map(each => count.parse(each))
+    : Array.from({length: schedules}, (_, index) => seed + index);
 let played = 0;
 await search.playAll(seeds, async (next, {violations: [found]}) => {
   played += 1;
@@ -37,5 +46,7 @@ await search.playAll(seeds, async (next, {violations: [found]}) => {
 await search.close();
 for (const [kind, seeds] of failed) console.log(`${seeds.length} × ${kind}. Seeds: ${seeds.slice(0, 10).join(' ')}`);
 const seconds = Math.round((performance.now() - startedAt) / 1000);
-console.log(`${played} schedules on ${version} in ${seconds} s, with ${search.counts.calls} calls, of which the server answered ${search.counts.distinct}`);
+console.log(
+  `${played} schedules on ${version} in ${seconds} s, with ${search.counts.calls} calls, of which the server answered ${search.counts.distinct}`,
+);
 process.exit(failed.size === 0 ? 0 : 1);

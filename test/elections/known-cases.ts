@@ -1,5 +1,5 @@
 import type {MonitorEvent} from './monitor/table.ts';
-import type {Played} from './play.ts';
+import type {PlayedSchedule} from './play.ts';
 
 const hasWon = ({goal}: MonitorEvent) => /^(fast_forward|prepare_promotion|stop_replication)$/.test(goal);
 
@@ -20,7 +20,7 @@ const decisions: Record<string, Decision> = {
 };
 
 /** The wrong decisions in a schedule that has lost a commit or had two primaries. The search itself knows nothing of them. */
-export function wrongDecisions({violations, events}: Played): readonly string[] {
+export function wrongDecisions({violations, events}: PlayedSchedule): readonly string[] {
   if (!violations.has('lost commit') && !violations.has('two primaries')) return [];
   return Object.entries(decisions)
     .filter(([, isWrong]) => events.some((event, index) => isWrong(event, othersBefore(events, index))))

@@ -6,18 +6,24 @@ import {bad} from '../../source/outcome/outcome.ts';
 import {failoversOf} from '../../source/triage/timeline/failovers.ts';
 import * as example from '../snapshots/snapshot.ts';
 import {standbysOf} from './model/postgres.ts';
-import {isRunning, type Node, type World} from './model/world.ts';
+import {type ClusterModel, isRunning, type Node} from './model/world.ts';
 
 const {at} = example;
 const nameOf = (id: number) => `pg_node${id}`;
-const lsnOf = (bytes: number) => parseLsn(`${Math.floor(bytes / 2 ** 32).toString(16)}/${(bytes % 2 ** 32).toString(16)}`);
+const lsnOf = (bytes: number) =>
+  parseLsn(`${Math.floor(bytes / 2 ** 32).toString(16)}/${(bytes % 2 ** 32).toString(16)}`);
 
 /** What pgaf would read from the model now. */
-export function snapshotOf(world: World): Snapshot {
+export function snapshotOf(world: ClusterModel): Snapshot {
   const {rows, syncStandbys} = world.monitor.table;
   const nodes = rows.map(row =>
     example.monitorNode(row.id, {
-      ...{reportedState: row.reported, assignedState: row.goal, postgresRunning: row.running, replicationState: row.sync},
+      ...{
+        reportedState: row.reported,
+        assignedState: row.goal,
+        postgresRunning: row.running,
+        replicationState: row.sync,
+      },
       ...{timeline: row.timeline, lsn: lsnOf(row.lsn), health: row.health === 1 ? 'good' : 'bad'},
       ...{candidatePriority: row.priority, replicationQuorum: row.quorum},
       ...{reportAgeSeconds: world.now - row.reportAt, stateAgeSeconds: world.now - row.changeAt},
@@ -34,7 +40,7 @@ export function snapshotOf(world: World): Snapshot {
   });
 }
 
-function hostOf(world: World, node: Node): HostSnapshot {
+function hostOf(world: ClusterModel, node: Node): HostSnapshot {
   const {id, postgres: own} = node;
   const failed = {error: bad('timeout', `no answer from vm${id}`).problem, at, source: `vm${id}`};
   if (!node.hasPower) return example.host(id, {link: failed, containers: failed, postgres: failed});
@@ -44,7 +50,8 @@ function hostOf(world: World, node: Node): HostSnapshot {
   const value = example.postgresReading(isPrimary ? 1 : 2, {
     timeline: own.received.timeline,
     readOnly: own.isReadOnly,
-    synchronousStandbyNames: count === 0 ? '' : `ANY ${count} (${ids.map(each => `pgautofailover_standby_${each}`).join(', ')})`,
+    synchronousStandbyNames:
+      count === 0 ? '' : `ANY ${count} (${ids.map(each => `pgautofailover_standby_${each}`).join(', ')})`,
     replication: standbysOf(world, node).map(({id: other, postgres}) =>
       example.replicationRow(other, {
         syncState: ids.includes(other) ? 'quorum' : 'async',
@@ -65,7 +72,7 @@ function hostOf(world: World, node: Node): HostSnapshot {
 }
 
 /** What `pgaf triage` says about lost commits, for each change of the primary. */
-export function dataLossStatements({monitor}: World) {
+export function dataLossStatements({monitor}: ClusterModel) {
   const events = monitor.table.events.map(
     (event, index): ClusterEvent => ({
       ...{id: index + 1, at: at + Math.round(event.at * 1000), group: 0, nodeId: event.id, nodeName: nameOf(event.id)},

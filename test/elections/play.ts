@@ -4,15 +4,23 @@ import {runKeeper} from './model/keeper.ts';
 import {acceptsWrites, advance, newPostgres, write} from './model/postgres.ts';
 import {runRepairs} from './model/start-script.ts';
 import {firstRecord} from './model/wal.ts';
-import {type Node, type Process, type Protections, presets, type Work, type World} from './model/world.ts';
-import type {RealMonitor} from './monitor/calls.ts';
+import {
+  type ClusterModel,
+  callMonitor,
+  type Node,
+  type Process,
+  type Protections,
+  presets,
+  type Work,
+} from './model/world.ts';
+import type {MonitorExtension} from './monitor/calls.ts';
 import type {MonitorEvent, Row} from './monitor/table.ts';
 import {newOracle, type Oracle, type Violation} from './oracle.ts';
 import {dataLossStatements} from './pgaf-view.ts';
 import type {Schedule} from './schedule.ts';
 import {playStep, usualStartSeconds} from './steps.ts';
 
-export type Played = {
+export type PlayedSchedule = {
   violations: ReadonlyMap<Violation, string>;
   events: readonly MonitorEvent[];
   /** The steps, the monitor's decisions and the violations, in their order. */
@@ -22,10 +30,14 @@ export type Played = {
 /** After the last fault has ended, writes must return and the standbys must follow within this many seconds. */
 const patienceSeconds = 200;
 
-export async function play(schedule: Schedule, real: RealMonitor, protections: Protections): Promise<Played> {
+export async function play(
+  schedule: Schedule,
+  real: MonitorExtension,
+  protections: Protections,
+): Promise<PlayedSchedule> {
   const lines: {at: number; text: string}[] = [];
   const oracle = newOracle(() => world);
-  const world: World = {
+  const world: ClusterModel = {
     ...healthyCluster(schedule, real),
     protections,
     say: text => lines.push({at: world.now, text}),
@@ -44,23 +56,45 @@ export async function play(schedule: Schedule, real: RealMonitor, protections: P
 
 const startAt = 1000;
 
-function healthyCluster({seed, preset, priorities}: Schedule, real: RealMonitor) {
+function healthyCluster({seed, preset, priorities}: Schedule, real: MonitorExtension) {
   const wal = firstRecord();
   const nodes = priorities.map((_, index): Node => {
     const role = index === 0 ? 'primary' : 'secondary';
     return {
-      ...{id: index + 1, hasPower: true, postgres: newPostgres(wal), keeper: undefined, isListening: false},
+      ...{
+        id: index + 1,
+        hasPower: true,
+        isLost: false,
+        postgres: newPostgres(wal),
+        keeper: undefined,
+        isListening: false,
+      },
       stored: {role, assigned: role, monitorAt: startAt, standbyAt: 0},
       faults: {startSeconds: usualStartSeconds, isSlow: false, holdsReplay: false, isPaused: false},
     };
   });
   const [primary, ...standbys] = nodes;
-  for (const {postgres} of standbys) Object.assign(postgres, {configuredUpstream: primary, upstream: primary, streamsFrom: primary});
+  for (const {postgres} of standbys)
+    Object.assign(postgres, {configuredUpstream: primary, upstream: primary, streamsFrom: primary});
   const syncStandbys = {count: 1, ids: standbys.map(({id}) => id)};
-  Object.assign(primary?.postgres ?? {}, {state: 'primary', hasStandbySignal: false, wasInRecovery: false, syncStandbys});
+  Object.assign(primary?.postgres ?? {}, {
+    state: 'primary',
+    hasStandbySignal: false,
+    wasInRecovery: false,
+    syncStandbys,
+  });
   const rows = nodes.map(
     ({id, stored: {role}}): Row => ({
-      ...{id, goal: role, reported: role, running: true, sync: id === 1 ? 'quorum' : 'unknown', timeline: 1, lsn: wal.lsn, health: 1},
+      ...{
+        id,
+        goal: role,
+        reported: role,
+        running: true,
+        sync: id === 1 ? 'quorum' : 'unknown',
+        timeline: 1,
+        lsn: wal.lsn,
+        health: 1,
+      },
       ...{priority: priorities[id - 1] ?? 0, quorum: true, standing: id === 1 ? 'synchronous' : null},
       ...{reportAt: startAt, walAt: startAt, checkAt: startAt, changeAt: 0},
     }),
@@ -73,11 +107,12 @@ function healthyCluster({seed, preset, priorities}: Schedule, real: RealMonitor)
 }
 
 /** Always runs the process that wakes first, until the script has ended. */
-async function run(world: World, processes: Set<Process>, script: Process): Promise<void> {
+async function run(world: ClusterModel, processes: Set<Process>, script: Process): Promise<void> {
   while (processes.has(script)) {
     let next = script;
     for (const process of processes) if (process.wakeAt < next.wakeAt) next = process;
-    for (const {keeper, faults} of world.nodes) if (keeper && !faults.isPaused && keeper.wakeAt < next.wakeAt) next = keeper;
+    for (const {keeper, faults} of world.nodes)
+      if (keeper && !faults.isPaused && keeper.wakeAt < next.wakeAt) next = keeper;
     world.now = Math.max(world.now, next.wakeAt);
     let step = next.work.next();
     for (; step.value instanceof Promise; step = next.work.next()) await step.value;
@@ -87,7 +122,7 @@ async function run(world: World, processes: Set<Process>, script: Process): Prom
 }
 
 /** A client tries a commit on every node, twice a second. */
-function* runServers(world: World, oracle: Oracle): Work {
+function* runServers(world: ClusterModel, oracle: Oracle): Work {
   for (let turn = 0; ; turn += 1) {
     for (const node of world.nodes) {
       if (turn % 4 === 0 && acceptsWrites(node) && node.postgres.waitingCommits.length < 3) write(node, 'commit');
@@ -98,7 +133,7 @@ function* runServers(world: World, oracle: Oracle): Work {
   }
 }
 
-function* runScript(world: World, {steps}: Schedule, oracle: Oracle, processes: Set<Process>): Work {
+function* runScript(world: ClusterModel, {steps}: Schedule, oracle: Oracle, processes: Set<Process>): Work {
   const {events} = world.monitor.table;
   let lastEnd = world.now;
   for (const step of steps) {
@@ -112,12 +147,29 @@ function* runScript(world: World, {steps}: Schedule, oracle: Oracle, processes: 
     lastEnd = Math.max(lastEnd, world.now + step.seconds);
   }
   yield Math.max(lastEnd - world.now, 0) + 1;
-  const limit = world.now + patienceSeconds;
+  yield* judgeEnd(world, oracle);
+}
+
+/** While a VM is lost, the monitor itself may wait for a person. But where only the guard refuses, overruling it must bring writes back. */
+function* judgeEnd(world: ClusterModel, oracle: Oracle): Work {
   const writes = () => world.now - oracle.lastAcknowledgedAt < 1;
-  for (let calm = 0; calm < 3 && world.now < limit; calm = writes() && unsettled(world).length === 0 ? calm + 1 : 0) yield 1;
+  function* settle(seconds: number): Work {
+    const limit = world.now + seconds;
+    for (let calm = 0; calm < 3 && world.now < limit; calm = writes() && unsettled(world).length === 0 ? calm + 1 : 0)
+      yield 1;
+  }
+  const hasLoss = world.nodes.some(({isLost}) => isLost);
+  yield* settle(hasLoss ? 10 * world.preset.unhealthy : patienceSeconds);
+  if (hasLoss) {
+    if (writes() || !world.monitor.table.events.at(-1)?.description.includes('may have the only copy')) return;
+    world.say('a person overrules the guard');
+    oracle.acceptLoss();
+    yield* callMonitor(world, {statement: "select pgaf.overrule('default', 0) is null"});
+    yield* settle(patienceSeconds);
+  }
   const states = unsettled(world).map(({id, reported, goal}) => `n${id} stays in ${reported}, with the goal ${goal}`);
   if (!writes()) oracle.report('no writes', states.join('; '));
-  else if (states.length > 0) oracle.report('left behind', states.join('; '));
+  else if (states.length > 0 && !hasLoss) oracle.report('left behind', states.join('; '));
 }
 
 // biome-ignore lint/correctness/useYield: it does not sleep
@@ -125,28 +177,40 @@ function* once(work: () => void): Work {
   work();
 }
 
-function unsettled({monitor}: World): readonly Row[] {
+function unsettled({monitor, nodes}: ClusterModel): readonly Row[] {
   const roles = ['single', 'primary', 'wait_primary', 'secondary', 'maintenance'];
-  return monitor.table.rows.filter(({goal, reported}) => goal !== 'dropped' && (goal !== reported || !roles.includes(goal)));
+  return monitor.table.rows.filter(
+    ({id, goal, reported}) =>
+      goal !== 'dropped' && !nodes[id - 1]?.isLost && (goal !== reported || !roles.includes(goal)),
+  );
 }
 
-function judgeStatements(world: World, oracle: Oracle): void {
+function judgeStatements(world: ClusterModel, oracle: Oracle): void {
   const primary = world.nodes.find(acceptsWrites);
   const lost = primary === undefined ? 0 : oracle.lostOn(primary);
   if (lost === 0) return;
   const statements = dataLossStatements(world);
   if (statements.every(({possible}) => possible === false))
-    oracle.report('false assurance', `${lost} commits are lost, and pgaf says: ${statements.map(({because}) => because).join('; ') || 'nothing'}`);
+    oracle.report(
+      'false assurance',
+      `${lost} commits are lost, and pgaf says: ${statements.map(({because}) => because).join('; ') || 'nothing'}`,
+    );
 }
 
-function storyOf({seed, preset, priorities}: Schedule, lines: readonly {at: number; text: string}[], events: readonly MonitorEvent[]): string {
+function storyOf(
+  {seed, preset, priorities}: Schedule,
+  lines: readonly {at: number; text: string}[],
+  events: readonly MonitorEvent[],
+): string {
   const decisions = events
     .filter(({at}) => at >= startAt)
     .map(({at, id, reported, goal, description, lsn, timeline}) => ({
       at,
-      text: `    ${/^(pgaf guard|Node)/.test(description) ? description : `n${id}: ${reported} → ${goal} ${lsn === 0 ? "" : `(timeline ${timeline}, ${lsn - firstRecord().lsn} bytes)`}`}`,
+      text: `    ${/^(pgaf guard|Node)/.test(description) ? description : `n${id}: ${reported} → ${goal} ${lsn === 0 ? '' : `(timeline ${timeline}, ${lsn - firstRecord().lsn} bytes)`}`}`,
     }));
-  const all = [...lines, ...decisions].sort((one, other) => one.at - other.at).map(({at, text}) => `${(at - startAt).toFixed(1).padStart(6)} s  ${text}`);
+  const all = [...lines, ...decisions]
+    .sort((one, other) => one.at - other.at)
+    .map(({at, text}) => `${(at - startAt).toFixed(1).padStart(6)} s  ${text}`);
   const shown = all.length > 100 ? [...all.slice(0, 85), '...', ...all.slice(-10)] : all;
   return [`seed ${seed}: ${preset}, priorities ${priorities.join(', ')}`, ...shown].join('\n');
 }

@@ -1,10 +1,10 @@
-import {dice} from './dice.ts';
 import {actionNames} from './actions.ts';
+import {dice} from './dice.ts';
 import type {presets} from './model/world.ts';
-import type {FaultName, Step, Target} from './steps.ts';
+import type {FaultName, ScheduleStep, StepTarget} from './steps.ts';
 
 /** A step waits for `changes` new states on the monitor, if these come soon, and then for `delay` seconds. So it can hit any moment of an election. */
-export type TimedStep = Step & {changes: number; delay: number};
+export type TimedStep = ScheduleStep & {changes: number; delay: number};
 
 export type Schedule = {
   /** It decides the order of what happens at nearly the same time. */
@@ -14,17 +14,48 @@ export type Schedule = {
   steps: readonly TimedStep[];
 };
 
-const priorities = [[50, 50], [50, 50, 10], [50, 50, 10], [50, 50, 10], [50, 50, 50], [50, 50, 10, 50]];
+const priorities = [
+  [50, 50],
+  [50, 50, 10],
+  [50, 50, 10],
+  [50, 50, 10],
+  [50, 50, 50],
+  [50, 50, 10, 50],
+];
 
 /** These make the standbys unequal, these start an election, and any step may then disturb it. */
-const handicaps: readonly FaultName[] = ['slow link', 'slow link', 'held replay', 'import', 'cut from', 'slow start', 'failing health checks'];
-const causes: readonly Step['kind'][] = [
-  ...(['power cut', 'power cut', 'isolation', 'partition', 'switchover', 'switchover', 'promote', 'maintenance on'] as const),
+const handicaps: readonly FaultName[] = [
+  'slow link',
+  'slow link',
+  'held replay',
+  'import',
+  'cut from',
+  'slow start',
+  'failing health checks',
+];
+const causes: readonly ScheduleStep['kind'][] = [
+  ...([
+    'power cut',
+    'power cut',
+    'isolation',
+    'partition',
+    'switchover',
+    'switchover',
+    'promote',
+    'maintenance on',
+  ] as const),
   ...(['cut from', 'late report', 'crash', 'power cut of all'] as const),
 ];
 const disturbances: readonly FaultName[] = [
   ...(['power cut', 'power cut', 'crash', 'crash', 'cut from', 'cut from', 'isolation', 'partition'] as const),
-  ...(['failing health checks', 'failed health check', 'lost report', 'lost reply', 'late report', 'late report'] as const),
+  ...([
+    'failing health checks',
+    'failed health check',
+    'lost report',
+    'lost reply',
+    'late report',
+    'late report',
+  ] as const),
   ...(['slow link', 'held replay', 'slow start', 'very slow start', 'import', 'stopped monitor'] as const),
 ];
 
@@ -34,7 +65,7 @@ export function scheduleOf(seed: number): Schedule {
   const preset = between(0, 3) === 0 ? 'standard' : 'quick';
   const scale = preset === 'quick' ? 1 : 3;
   const anyNode = () => between(1, chosen.length);
-  const step = (kind: Step['kind'], target: Target, changes: number, delay: number): TimedStep => ({
+  const step = (kind: ScheduleStep['kind'], target: StepTarget, changes: number, delay: number): TimedStep => ({
     ...{kind, target, other: between(0, chosen.length), changes, delay},
     seconds: pick([0.5, 2, 5, between(7, 14) * scale, between(7, 14) * scale, 20 * scale, 40 * scale]),
   });
@@ -52,7 +83,9 @@ export function scheduleOf(seed: number): Schedule {
     step(pick(causes), pick(['primary', 'primary', 'primary', anyNode()]), pick([0, 0, 0, 1, 2]), between(0, 40) / 10),
     ...times(4, disturbance),
   ];
-  return {seed, preset, priorities: chosen, steps: [...round(), ...times(1, round).flat()]};
+  const steps = [...round(), ...times(1, round).flat()];
+  const loss = between(0, 5) === 0 ? [{...disturbance(), kind: 'loss for good' as const}] : [];
+  return {seed, preset, priorities: chosen, steps: [...steps, ...loss]};
 }
 
 /** Removes and simplifies steps for as long as the schedule fails. */

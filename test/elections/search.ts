@@ -2,16 +2,19 @@ import type {Protections} from './model/world.ts';
 import {realMonitor} from './monitor/calls.ts';
 import {startMonitor, type Version} from './monitor/server.ts';
 import type {Violation} from './oracle.ts';
-import {type Played, play} from './play.ts';
+import {type PlayedSchedule, play} from './play.ts';
 import {type Schedule, scheduleOf, shrink} from './schedule.ts';
 
 export const protectionNames = ['guard', 'waitsForReplay', 'retriesFetch', 'keepsStandbySignal'] as const;
 
 export type Search = {
   /** Plays several schedules at a time, which keeps the server busy. */
-  playAll(seeds: readonly number[], judge: (seed: number, played: Played) => Promise<void> | void): Promise<void>;
+  playAll(
+    seeds: readonly number[],
+    judge: (seed: number, played: PlayedSchedule) => Promise<void> | void,
+  ): Promise<void>;
   /** The shortest schedule that the search finds with the same violation. */
-  shrunk(seed: number, violation: Violation): Promise<Played>;
+  shrunk(seed: number, violation: Violation): Promise<PlayedSchedule>;
   counts: {calls: number; distinct: number};
   close(): Promise<void>;
 };

@@ -2,25 +2,25 @@ import {type ActionName, act} from './actions.ts';
 import {storeHealth} from './model/health-check.ts';
 import {acceptsWrites, crash, write} from './model/postgres.ts';
 import {startContainer, stopContainer} from './model/start-script.ts';
-import {isRunning, type Node, rowOf, type Work, type World} from './model/world.ts';
+import {type ClusterModel, isRunning, type Node, rowOf, type Work} from './model/world.ts';
 
 /** A node by its number, or by what it is when the step happens. */
-export type Target = number | 'primary' | 'winner' | 'last changed';
+export type StepTarget = number | 'primary' | 'winner' | 'last changed';
 
 /** `other` is a node's number, or 0 for the monitor. A fault ends after `seconds`, or with the schedule. */
-export type Step = {kind: FaultName | ActionName; target: Target; other: number; seconds: number};
+export type ScheduleStep = {kind: FaultName | ActionName; target: StepTarget; other: number; seconds: number};
 
 /** Begins a fault, says so, and returns its end. */
-type Fault = (world: World, node: Node, other: number) => (() => void) | undefined;
+type Fault = (world: ClusterModel, node: Node, other: number) => (() => void) | undefined;
 
 const nameOf = (id: number) => (id === 0 ? 'the monitor' : `n${id}`);
 
 /** With three or more nodes, the monitor shares the VM of the third. */
-function machineOf({nodes}: World, {id}: Node): readonly number[] {
+function machineOf({nodes}: ClusterModel, {id}: Node): readonly number[] {
   return id === 3 && nodes.length > 2 ? [id, 0] : [id];
 }
 
-function cut(world: World, what: string, pairs: readonly (readonly [from: number, to: number])[]) {
+function cut(world: ClusterModel, what: string, pairs: readonly (readonly [from: number, to: number])[]) {
   const added = pairs.map(([from, to]) => `${from}>${to}`).filter(pair => !world.cuts.has(pair));
   for (const pair of added) world.cuts.add(pair);
   world.say(`no connections ${what}`);
@@ -30,13 +30,13 @@ function cut(world: World, what: string, pairs: readonly (readonly [from: number
   };
 }
 
-function separate(world: World, side: readonly number[]) {
+function separate(world: ClusterModel, side: readonly number[]) {
   const rest = [0, ...world.nodes.map(({id}) => id)].filter(id => !side.includes(id));
   const pairs = side.flatMap(one => rest.flatMap(other => [[one, other] as const, [other, one] as const]));
   return cut(world, `between ${side.map(nameOf).join(' with ')} and the others`, pairs);
 }
 
-function stopMonitor(world: World) {
+function stopMonitor(world: ClusterModel) {
   const {monitor, say} = world;
   if (!monitor.isUp) return undefined;
   monitor.isUp = false;
@@ -47,7 +47,7 @@ function stopMonitor(world: World) {
   };
 }
 
-function cutPower(world: World, node: Node) {
+function cutPower(world: ClusterModel, node: Node) {
   if (!node.hasPower) return undefined;
   world.say(`n${node.id} loses power`);
   node.hasPower = false;
@@ -62,7 +62,7 @@ function cutPower(world: World, node: Node) {
   };
 }
 
-export function isDropped(world: World, node: Node): boolean {
+export function isDropped(world: ClusterModel, node: Node): boolean {
   return (rowOf(world, node)?.goal ?? 'dropped') === 'dropped';
 }
 
@@ -84,6 +84,14 @@ export const usualStartSeconds = 0.2;
 
 const faults = {
   'power cut': cutPower,
+  'loss for good': (world, node) => {
+    const isFirst = world.nodes.every(({isLost}) => !isLost);
+    if (isFirst && !machineOf(world, node).includes(0) && cutPower(world, node) !== undefined) {
+      world.say(`n${node.id} never comes back`);
+      node.isLost = true;
+    }
+    return undefined;
+  },
   'power cut of all': world => {
     const ends = world.nodes.map(node => cutPower(world, node));
     return () => {
@@ -97,7 +105,8 @@ const faults = {
     crash(world, node);
     return undefined;
   },
-  'cut from': (world, {id}, other) => (id === other ? undefined : cut(world, `from n${id} to ${nameOf(other)}`, [[id, other]])),
+  'cut from': (world, {id}, other) =>
+    id === other ? undefined : cut(world, `from n${id} to ${nameOf(other)}`, [[id, other]]),
   'failing health checks': (world, {id}) => cut(world, `from the monitor to n${id}`, [[0, id]]),
   isolation: (world, node) => separate(world, machineOf(world, node)),
   partition: (world, node, other) => separate(world, [...new Set([node.id, other])]),
@@ -125,17 +134,21 @@ const faults = {
 
 export type FaultName = keyof typeof faults;
 
-const isFault = (kind: Step['kind']): kind is FaultName => kind in faults;
+const isFault = (kind: ScheduleStep['kind']): kind is FaultName => kind in faults;
 
-function nodeOf({nodes, monitor: {table}}: World, target: Target): Node | undefined {
-  const states = target === 'primary' ? /^(single|.*primary|apply_settings|draining)$/ : /^(fast_forward|prepare_promotion|stop_replication)$/;
-  const byRole = () => (target === 'last changed' ? undefined : table.rows.find(({goal}) => states.test(goal))) ?? table.events.at(-1);
+function nodeOf({nodes, monitor: {table}}: ClusterModel, target: StepTarget): Node | undefined {
+  const states =
+    target === 'primary'
+      ? /^(single|.*primary|apply_settings|draining)$/
+      : /^(fast_forward|prepare_promotion|stop_replication)$/;
+  const byRole = () =>
+    (target === 'last changed' ? undefined : table.rows.find(({goal}) => states.test(goal))) ?? table.events.at(-1);
   const id = typeof target === 'number' ? target : byRole()?.id;
   return nodes.find(node => node.id === id);
 }
 
 /** Plays a step. Returns the end of its fault, if it lasts. */
-export function* playStep(world: World, {kind, target, other}: Step): Work<(() => void) | undefined> {
+export function* playStep(world: ClusterModel, {kind, target, other}: ScheduleStep): Work<(() => void) | undefined> {
   const node = nodeOf(world, target);
   if (node === undefined) return undefined;
   if (isFault(kind)) return (faults[kind] as Fault)(world, node, other);

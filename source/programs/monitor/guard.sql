@@ -74,7 +74,8 @@ create or replace function pgaf.assign(id bigint, goal text, why text) returns v
   update pgautofailover.node set goalstate = goal::pgautofailover.replication_state, statechangetime = now() where nodeid = id;
 end $$;
 
--- Invariant 2. There is no row if the election may choose. With two nodes there is no vote: the standby replays all that it has when it is promoted.
+-- Invariant 2. There is no row if the election may choose, or a person has dropped the last primary.
+-- With two nodes there is no vote: the standby replays all that it has when it is promoted.
 create or replace function pgaf.obstacle(formation text, number integer, chosen bigint) returns table (rule integer, id bigint) language sql stable as $$
   with members as (select * from pgaf.members(formation, number)), last_primary as (select * from members where is_last_primary),
   absent as (
@@ -93,7 +94,7 @@ create or replace function pgaf.obstacle(formation text, number integer, chosen 
      where (select max(lsn) from members where has_voted and quorum and standing = 'rejoining')
          > (select coalesce(max(lsn), '0/0') from members where has_voted and not may_be_forked)
   ) found (rule, id)
-  where rule = 2 or not exists (select from last_primary where has_voted or standing = 'overruled')
+  where rule = 2 or exists (select from last_primary where not has_voted and standing <> 'overruled')
   order by rule, id limit 1 $$;
 
 -- Invariant 3. The monitor compares positions of different timelines, and pg_autoctl fetches from the node with the highest one.
@@ -154,7 +155,7 @@ begin
   end if;
 
   if wanted = 'prepare_promotion' and current_setting('pgaf.guard_is_overruled', true) is distinct from 'on'
-     and (last_primary.has_voted or last_primary.reported = 'report_lsn' and last_primary.goal <> 'secondary' and last_primary.standing <> 'overruled'
+     and (last_primary.reported = 'report_lsn' and last_primary.goal = 'report_lsn' and last_primary.standing <> 'overruled'
        or last_primary.standing = 'synchronous' and exists (select from pgaf.members(formation, number) where quorum and not is_last_primary)) then
     perform pgaf.record(me, 'confirms: %s has every commit that waited for a standby');
   end if;
@@ -225,6 +226,16 @@ begin
     if new.reportedstate = 'maintenance' and own not in ('replaced', 'rejoining') and not new.reportedpgisrunning then
       new.reportedlsn := least(new.reportedlsn, (select max(lsn) from pgaf.members(new.formationid, new.groupid) where has_voted));
     end if;
+    -- The monitor counts votes, although the last primary has every commit. This standby can be its first synchronous one.
+    if own is null and new.replicationquorum and new.reportedstate = 'report_lsn' and new.goalstate = 'report_lsn'
+       and now() - new.statechangetime > current_setting('pgautofailover.primary_demote_timeout')::interval then
+      perform pgaf.assign(id, 'prepare_promotion', 'it has every commit, and the election lacks a node')
+         from pgaf.members(new.formationid, new.groupid)
+        where is_last_primary and has_voted and is_reporting and priority > 0
+          and not exists (select from pgaf.members(new.formationid, new.groupid) where pgaf.has_won(goal) or goal = 'report_lsn' and not has_voted)
+          and (select count(*) from pgaf.members(new.formationid, new.groupid) where has_voted and quorum)
+              <= (select number_sync_standbys from pgautofailover.formation where formationid = new.formationid);
+    end if;
     -- After a crash, PostgreSQL reports only what it has replayed again.
     if new.reportedstate = 'report_lsn' and old.reportedstate = 'report_lsn' and old.walreporttime >= old.statechangetime then
       new.reportedlsn := greatest(new.reportedlsn, old.reportedlsn);
@@ -262,7 +273,10 @@ end $$;
 create or replace function pgaf.overrule(formation text, number integer) returns void language sql as $$
   select set_config('pgaf.guard_is_overruled', 'on', true);
   select pgaf.set_standing(id, 'overruled'), pgaf.record(id, 'is overruled: a person accepts the loss of commits of %s')
-    from pgaf.members(formation, number) where is_last_primary $$;
+    from pgaf.members(formation, number) where is_last_primary;
+  -- With a primary in wait_primary, the monitor would hold no election.
+  select pgaf.assign(id, 'draining', 'a person has given it up') from pgaf.members(formation, number)
+   where is_last_primary and goal = 'wait_primary' and not is_reporting and (select count(*) from pgaf.members(formation, number)) > 2 $$;
 
 -- Without the trigger, the standings may have become wrong.
 do $$ begin

@@ -1,9 +1,9 @@
-import {isCut, isRunning, type Node, notify, rowOf, type Work, type World} from './world.ts';
+import {type ClusterModel, isCut, isRunning, type Node, notify, rowOf, type Work} from './world.ts';
 
 const attempts = 3;
 
 /** The monitor's health check of one node (health_check_worker.c). It only stores its result, so the model does that itself. */
-export function* runHealthCheck(world: World, node: Node): Work {
+export function* runHealthCheck(world: ClusterModel, node: Node): Work {
   const {preset, monitor} = world;
   const answers = () => isRunning(node) && !isCut(world, 0, node.id);
   for (;;) {
@@ -14,7 +14,7 @@ export function* runHealthCheck(world: World, node: Node): Work {
   }
 }
 
-export function storeHealth(world: World, node: Node, health: 0 | 1): void {
+export function storeHealth(world: ClusterModel, node: Node, health: 0 | 1): void {
   const row = rowOf(world, node);
   if (row === undefined) return;
   row.checkAt = world.now;

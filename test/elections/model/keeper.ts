@@ -2,7 +2,16 @@ import type {ReplicationState} from '../../../source/cluster/replication-state.t
 import type {Report} from '../monitor/table.ts';
 import {positionOf, standbysOf, synchronousStandbysOf} from './postgres.ts';
 import {askForPrimary, type Keeper, start, stop, transitionOf} from './transitions.ts';
-import {callMonitor, connects, isRunning, type Node, reachesMonitor, rowOf, type Work, type World} from './world.ts';
+import {
+  type ClusterModel,
+  callMonitor,
+  connects,
+  isRunning,
+  type Node,
+  reachesMonitor,
+  rowOf,
+  type Work,
+} from './world.ts';
 
 const stoppedRoles: readonly ReplicationState[] = ['draining', 'demote_timeout', 'demoted'];
 const runningRoles: readonly ReplicationState[] = [
@@ -11,7 +20,7 @@ const runningRoles: readonly ReplicationState[] = [
 ];
 
 /** The service node-active of pg_autoctl (service_keeper.c). */
-export function* runKeeper(world: World, node: Node): Work {
+export function* runKeeper(world: ClusterModel, node: Node): Work {
   const keeper: Keeper = {world, node};
   let failingSince: number | undefined;
   yield* followAfterStart(keeper);

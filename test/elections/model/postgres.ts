@@ -1,19 +1,25 @@
-import {append, contains, nextStop, type WalRecord} from './wal.ts';
-import {connects, isRunning, type Node, type Postgres, type World} from './world.ts';
+import {append, contains, type ModelRecord, nextStop} from './wal.ts';
+import {type ClusterModel, connects, isRunning, type Node, type Postgres} from './world.ts';
 
 const importSeconds = {receiving: 3, replaying: 6};
 
-export function newPostgres(wal: WalRecord): Postgres {
+export function newPostgres(wal: ModelRecord): Postgres {
   return {
     ...{state: 'standby', readyAt: 0, wanted: 'running', received: wal, replayed: wal, durable: wal},
-    ...{hasStandbySignal: true, wasInRecovery: true, configuredUpstream: undefined, upstream: undefined, streamsFrom: undefined},
+    ...{
+      hasStandbySignal: true,
+      wasInRecovery: true,
+      configuredUpstream: undefined,
+      upstream: undefined,
+      streamsFrom: undefined,
+    },
     ...{hasStreamed: false, streamedAt: 0, receiving: 0, replaying: 0, isReadOnly: false},
     ...{syncStandbys: {count: 0, ids: []}, waitingCommits: []},
   };
 }
 
 /** Lets PostgreSQL and its controller work for some seconds: start, stream, replay, and acknowledge commits. */
-export function advance(world: World, node: Node, seconds: number): void {
+export function advance(world: ClusterModel, node: Node, seconds: number): void {
   const own = node.postgres;
   if (own.state === 'stopped' && own.wanted === 'running') {
     own.state = 'starting';
@@ -28,7 +34,7 @@ export function advance(world: World, node: Node, seconds: number): void {
   }
 }
 
-function open(world: World, node: Node): void {
+function open(world: ClusterModel, node: Node): void {
   const own = node.postgres;
   const standbyRoles = ['secondary', 'catchingup', 'report_lsn', 'join_secondary', 'fast_forward', 'prepare_promotion'];
   if (world.protections.keepsStandbySignal && own.wasInRecovery && standbyRoles.includes(node.stored.role))
@@ -44,7 +50,7 @@ function open(world: World, node: Node): void {
 }
 
 /** A WAL receiver starts only after the replay of all local WAL, and only from a server whose history has that WAL. */
-function receive(world: World, node: Node, seconds: number): void {
+function receive(world: ClusterModel, node: Node, seconds: number): void {
   const own = node.postgres;
   const {upstream} = own;
   const canStream =
@@ -57,10 +63,11 @@ function receive(world: World, node: Node, seconds: number): void {
   own.hasStreamed = true;
   own.streamedAt = world.now;
   const end = upstream.postgres.received;
-  if (!node.faults.isSlow && end.lsn > own.received.lsn) own.received = proceed(own, 'receiving', own.received, end, seconds);
+  if (!node.faults.isSlow && end.lsn > own.received.lsn)
+    own.received = proceed(own, 'receiving', own.received, end, seconds);
 }
 
-function proceed(own: Postgres, work: 'receiving' | 'replaying', from: WalRecord, to: WalRecord, seconds: number) {
+function proceed(own: Postgres, work: 'receiving' | 'replaying', from: ModelRecord, to: ModelRecord, seconds: number) {
   const stop = nextStop(from, to);
   if (stop === from || !stop.isImport) return stop;
   own[work] += seconds;
@@ -69,15 +76,15 @@ function proceed(own: Postgres, work: 'receiving' | 'replaying', from: WalRecord
   return stop;
 }
 
-export function standbysOf({nodes}: World, primary: Node): readonly Node[] {
+export function standbysOf({nodes}: ClusterModel, primary: Node): readonly Node[] {
   return nodes.filter(({postgres}) => postgres.streamsFrom === primary);
 }
 
-export function synchronousStandbysOf(world: World, primary: Node): readonly Node[] {
+export function synchronousStandbysOf(world: ClusterModel, primary: Node): readonly Node[] {
   return standbysOf(world, primary).filter(({id}) => primary.postgres.syncStandbys.ids.includes(id));
 }
 
-export function acknowledgeCommits(world: World, node: Node): void {
+export function acknowledgeCommits(world: ClusterModel, node: Node): void {
   const {waitingCommits, syncStandbys} = node.postgres;
   for (let commit = waitingCommits[0]; commit !== undefined; commit = waitingCommits[0]) {
     const {lsn} = commit;
@@ -105,7 +112,7 @@ export function checkpoint({postgres: own}: Node): void {
 }
 
 /** A fast shutdown sends the last WAL to the standbys that keep up, and acknowledges no waiting commit. */
-export function shutDown(world: World, node: Node): void {
+export function shutDown(world: ClusterModel, node: Node): void {
   if (node.postgres.state === 'primary') {
     write(node, 'checkpoint');
     for (const standby of standbysOf(world, node))
@@ -115,7 +122,7 @@ export function shutDown(world: World, node: Node): void {
   crash(world, node);
 }
 
-export function crash({nodes}: World, node: Node): void {
+export function crash({nodes}: ClusterModel, node: Node): void {
   // Any restart ends the query that has held up the replay.
   if (isRunning(node)) node.faults.holdsReplay = false;
   Object.assign(node.postgres, {state: 'stopped', streamsFrom: undefined, waitingCommits: [], replaying: 0});
@@ -123,6 +130,6 @@ export function crash({nodes}: World, node: Node): void {
 }
 
 /** What pg_autoctl reads as the position. A standby that has not streamed since its start shows only what it has replayed. */
-export function positionOf({postgres: own}: Node): WalRecord {
+export function positionOf({postgres: own}: Node): ModelRecord {
   return own.state === 'standby' && !own.hasStreamed ? own.replayed : own.received;
 }

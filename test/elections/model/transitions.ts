@@ -1,9 +1,18 @@
 import type {ReplicationState} from '../../../source/cluster/replication-state.ts';
 import {acknowledgeCommits, checkpoint, shutDown, synchronousStandbysOf, write} from './postgres.ts';
-import {callMonitor, connects, isRunning, type Node, reachesMonitor, rowOf, type Work, type World} from './world.ts';
+import {
+  type ClusterModel,
+  callMonitor,
+  connects,
+  isRunning,
+  type Node,
+  reachesMonitor,
+  rowOf,
+  type Work,
+} from './world.ts';
 
 /** A running pg_autoctl. `target` is the position that a standby must reach before the state `primary`. */
-export type Keeper = {world: World; node: Node; target?: number | undefined};
+export type Keeper = {world: ClusterModel; node: Node; target?: number | undefined};
 
 type Transition = (keeper: Keeper) => Work<boolean>;
 
@@ -59,7 +68,8 @@ export function* stop({world, node}: Keeper): Work<boolean> {
 export function* start({world, node}: Keeper): Work<boolean> {
   const own = node.postgres;
   own.wanted = 'running';
-  const isInElection = own.configuredUpstream === undefined || ['report_lsn', 'join_secondary'].includes(node.stored.role);
+  const isInElection =
+    own.configuredUpstream === undefined || ['report_lsn', 'join_secondary'].includes(node.stored.role);
   if (world.protections.waitsForReplay && own.hasStandbySignal && isInElection) {
     while (!isRunning(node) || (own.replayed !== own.received && own.streamsFrom === undefined)) yield 0.1;
     checkpoint(node);
@@ -144,13 +154,17 @@ function* rewind(keeper: Keeper): Work<boolean> {
 /** pg_autoctl ignores a restart that has failed, and waits for WAL without a source. */
 function* fetchWal(keeper: Keeper): Work<boolean> {
   const {world, node} = keeper;
-  const row = yield* ask(keeper, "select node_id as id, node_lsn - '0/0' as lsn from pgautofailover.get_most_advanced_standby()");
+  const row = yield* ask(
+    keeper,
+    "select node_id as id, node_lsn - '0/0' as lsn from pgautofailover.get_most_advanced_standby()",
+  );
   const source = world.nodes.find(({id}) => id === row?.id);
   if (source === undefined) return false;
   yield* restartWith(keeper, source);
   const beganAt = world.now;
   while (isRunning(node) && node.postgres.replayed.lsn < Number(row?.lsn)) {
-    if (world.protections.retriesFetch && node.postgres.upstream === undefined && world.now > beganAt + 20) return false;
+    if (world.protections.retriesFetch && node.postgres.upstream === undefined && world.now > beganAt + 20)
+      return false;
     yield 1;
   }
   checkpoint(node);
@@ -211,7 +225,8 @@ function* applySettings(keeper: Keeper): Work<boolean> {
   yield 0.01;
   const rows = world.monitor.table.rows.filter(({goal}) => goal !== 'dropped');
   const hasPrimary = rows.some(({goal}) => /^(single|.*primary|apply_settings)$/.test(goal));
-  if (!reachesMonitor(world, node) || rowOf(world, node) === undefined || (rows.length === 2 && !hasPrimary)) return false;
+  if (!reachesMonitor(world, node) || rowOf(world, node) === undefined || (rows.length === 2 && !hasPrimary))
+    return false;
   const statement = "select pgautofailover.synchronous_standby_names('default', 0) as names";
   const row = (yield* callMonitor(world, {statement})).answer?.[0];
   return row !== undefined && setSynchronous(keeper, String(row.names));

@@ -1,7 +1,7 @@
 import type {ReplicationState} from '../../../source/cluster/replication-state.ts';
-import {type Answer, type Call, crashed, type RealMonitor} from '../monitor/calls.ts';
-import type {Row, Table} from '../monitor/table.ts';
-import type {WalRecord} from './wal.ts';
+import {type Call, type CallAnswer, crashed, type MonitorExtension} from '../monitor/calls.ts';
+import type {MonitorTables, Row} from '../monitor/table.ts';
+import type {ModelRecord} from './wal.ts';
 
 /** A process yields the seconds that it sleeps, or a promise during which the model's clock stands still. */
 export type Work<Result = void> = Generator<number | Promise<unknown>, Result>;
@@ -22,9 +22,9 @@ export type Postgres = {
   /** What pg_autoctl has asked its controller for. A boot forgets it. */
   wanted: 'running' | 'stopped' | 'nothing';
   /** The end of the WAL on disk, the part that is replayed, and the part that a start replays before it accepts connections. */
-  received: WalRecord;
-  replayed: WalRecord;
-  durable: WalRecord;
+  received: ModelRecord;
+  replayed: ModelRecord;
+  durable: ModelRecord;
   hasStandbySignal: boolean;
   /** According to the control file. */
   wasInRecovery: boolean;
@@ -39,12 +39,13 @@ export type Postgres = {
   replaying: number;
   isReadOnly: boolean;
   syncStandbys: {count: number; ids: readonly number[]};
-  waitingCommits: WalRecord[];
+  waitingCommits: ModelRecord[];
 };
 
 export type Node = {
   id: number;
   hasPower: boolean;
+  isLost: boolean;
   postgres: Postgres;
   /** The state file of pg_autoctl. */
   stored: {role: ReplicationState; assigned: ReplicationState; monitorAt: number; standbyAt: number};
@@ -53,42 +54,42 @@ export type Node = {
   faults: {startSeconds: number; isSlow: boolean; holdsReplay: boolean; isPaused: boolean; loses?: 'report' | 'reply'};
 };
 
-export type World = {
+export type ClusterModel = {
   now: number;
   preset: (typeof presets)[keyof typeof presets];
   protections: Protections;
   nodes: readonly Node[];
-  monitor: {real: RealMonitor; table: Table; isUp: boolean; startedAt: number; crashedAt: number};
+  monitor: {real: MonitorExtension; table: MonitorTables; isUp: boolean; startedAt: number; crashedAt: number};
   /** `FROM>TO` for each direction in which no connection can be made or kept. The monitor is 0. */
   cuts: Set<string>;
   random(): number;
   say(line: string): void;
   /** Tells the oracle. */
-  acknowledge(node: Node, commit: WalRecord): void;
+  acknowledge(node: Node, commit: ModelRecord): void;
 };
 
 export function isRunning({postgres: {state}}: Node): boolean {
   return state === 'standby' || state === 'primary';
 }
 
-export function isCut({cuts}: World, from: number, to: number): boolean {
+export function isCut({cuts}: ClusterModel, from: number, to: number): boolean {
   return cuts.size > 0 && cuts.has(`${from}>${to}`);
 }
 
-export function connects(world: World, from: Node, to: Node): boolean {
+export function connects(world: ClusterModel, from: Node, to: Node): boolean {
   return isRunning(to) && !isCut(world, from.id, to.id);
 }
 
-export function reachesMonitor(world: World, node: Node): boolean {
+export function reachesMonitor(world: ClusterModel, node: Node): boolean {
   return world.monitor.isUp && world.now - world.monitor.crashedAt > 0.3 && !isCut(world, node.id, 0);
 }
 
-export function rowOf({monitor}: World, {id}: Node): Row | undefined {
+export function rowOf({monitor}: ClusterModel, {id}: Node): Row | undefined {
   return monitor.table.rows.find(row => row.id === id);
 }
 
 /** Each event comes with a notification, which wakes the keepers that sleep. */
-export function* callMonitor(world: World, call: Call): Work<Answer> {
+export function* callMonitor(world: ClusterModel, call: Call): Work<CallAnswer> {
   const {now, preset, monitor} = world;
   const before = monitor.table.events.length;
   const timing = {now, startedAt: monitor.startedAt, unhealthy: preset.unhealthy, demote: preset.demote};
@@ -101,7 +102,7 @@ export function* callMonitor(world: World, call: Call): Work<Answer> {
   return answer;
 }
 
-export function notify(world: World): void {
+export function notify(world: ClusterModel): void {
   for (const node of world.nodes)
     if (node.keeper !== undefined && node.isListening && reachesMonitor(world, node))
       node.keeper.wakeAt = Math.min(node.keeper.wakeAt, world.now + 0.05 * world.random());

@@ -1,23 +1,29 @@
 import type {MonitorServer} from './server.ts';
 import {serverTimeout} from './server.ts';
-import type {MonitorEvent, Report, Row, Table, Timing} from './table.ts';
+import type {MonitorEvent, MonitorTables, Report, Row, Timing} from './table.ts';
 
 type Ages = Pick<Row, 'reportAt' | 'walAt' | 'checkAt' | 'changeAt'>;
 type ChangedRow = Omit<Row, keyof Ages | 'health'> & Record<'hasReported' | 'hasReportedWal' | 'hasChanged', boolean>;
 
-export type Answer = {answer: Record<string, unknown>[] | null; error: string | null};
-type Played = Answer & {syncStandbys: number; rows: ChangedRow[]; events: Omit<MonitorEvent, 'at'>[]};
+export type CallAnswer = {answer: Record<string, unknown>[] | null; error: string | null};
+type PlayedSchedule = CallAnswer & {syncStandbys: number; rows: ChangedRow[]; events: Omit<MonitorEvent, 'at'>[]};
 
 /** A report of a node, or a statement. One that `readsHistory` gets the events, and the true ages and positions. */
 export type Call = {report: Report} | {statement: string; readsHistory?: boolean};
 
 /** Runs a call on the real monitor, and applies its changes to the table. It yields while it waits for the server. */
-export type RealMonitor = {
-  call(table: Table, timing: Timing, call: Call): Generator<Promise<unknown>, Answer>;
+export type MonitorExtension = {
+  call(table: MonitorTables, timing: Timing, call: Call): Generator<Promise<unknown>, CallAnswer>;
   counts: {calls: number; distinct: number};
 };
 
-export const crashed: Played = {answer: null, error: 'a segmentation fault', syncStandbys: 0, rows: [], events: []};
+export const crashed: PlayedSchedule = {
+  answer: null,
+  error: 'a segmentation fault',
+  syncStandbys: 0,
+  rows: [],
+  events: [],
+};
 
 const threshold = 16 * 1024 ** 2;
 const startupGraceSeconds = 10;
@@ -26,11 +32,11 @@ const startupGraceSeconds = 10;
  * The extension and the guard only compare positions, timelines and times: with each other, and with a few limits. So each call is reduced to the
  * results of these comparisons, and the server answers each such call once. Nothing waits for real time.
  */
-export function realMonitor({query}: MonitorServer): RealMonitor {
-  const known = new Map<string, Played>();
+export function realMonitor({query}: MonitorServer): MonitorExtension {
+  const known = new Map<string, PlayedSchedule>();
   const counts = {calls: 0, distinct: 0};
 
-  async function play(state: object, statement: string): Promise<Played> {
+  async function play(state: object, statement: string): Promise<PlayedSchedule> {
     counts.distinct += 1;
     if (counts.distinct % 300 === 0)
       await query({text: 'vacuum pgautofailover.event, pgautofailover.node, pgautofailover.formation, pgaf.standing'});
@@ -38,13 +44,23 @@ export function realMonitor({query}: MonitorServer): RealMonitor {
     return result?.rows[0].played ?? crashed;
   }
 
-  function* call(table: Table, timing: Timing, wanted: Call): Generator<Promise<unknown>, Answer> {
+  function* call(table: MonitorTables, timing: Timing, wanted: Call): Generator<Promise<unknown>, CallAnswer> {
     counts.calls += 1;
     const report = 'report' in wanted ? wanted.report : undefined;
     const isExact = 'statement' in wanted && wanted.readsHistory === true;
     const all = report === undefined ? table.rows : [...table.rows, report];
-    const lsns = isExact ? unscaled : scale(all.map(({lsn}) => lsn), isOrdered(table.rows, report));
-    const timelines = isExact ? unscaled : scale(all.map(({timeline}) => timeline), () => true);
+    const lsns = isExact
+      ? unscaled
+      : scale(
+          all.map(({lsn}) => lsn),
+          isOrdered(table.rows, report),
+        );
+    const timelines = isExact
+      ? unscaled
+      : scale(
+          all.map(({timeline}) => timeline),
+          () => true,
+        );
     const rows = table.rows.map((row, index) => ({
       ...row,
       sync: '',
@@ -55,7 +71,11 @@ export function realMonitor({query}: MonitorServer): RealMonitor {
     const statement =
       'statement' in wanted
         ? wanted.statement
-        : nodeActive(wanted.report, timelines.down(wanted.report.timeline, rows.length), lsns.down(wanted.report.lsn, rows.length));
+        : nodeActive(
+            wanted.report,
+            timelines.down(wanted.report.timeline, rows.length),
+            lsns.down(wanted.report.lsn, rows.length),
+          );
     let key = `${statement} ${table.syncStandbys}`;
     for (const row of rows)
       key += `|${row.id} ${row.goal} ${row.reported} ${row.running} ${row.timeline} ${row.lsn} ${row.health} ${row.priority} ${row.quorum} ${row.standing} ${row.reportAt} ${row.walAt} ${row.checkAt} ${row.changeAt}`;
@@ -81,7 +101,7 @@ function nodeActive({id, reported, running, sync}: Report, timeline: number, lsn
   return `select assigned_group_state as goal from pgautofailover.node_active('default', ${id}, 0, '${reported}', ${running}, ${timeline}, '0/0'::pg_lsn + ${lsn}, '${sync}')`;
 }
 
-function store(table: Table, played: Played, now: number, lsns: Scale, timelines: Scale): void {
+function store(table: MonitorTables, played: PlayedSchedule, now: number, lsns: Scale, timelines: Scale): void {
   table.syncStandbys = played.syncStandbys;
   table.rows = table.rows.filter(row => {
     const changed = played.rows.find(({id}) => id === row.id);
@@ -103,7 +123,13 @@ function store(table: Table, played: Played, now: number, lsns: Scale, timelines
   for (const event of played.events) {
     const description = event.description.replace(/ \(n\d:5432\)|node \d /g, '');
     if (description.startsWith('pgaf guard') && description === table.events.at(-1)?.description) continue;
-    table.events.push({...event, description, at: now, lsn: lsns.up(event.lsn), timeline: timelines.up(event.timeline)});
+    table.events.push({
+      ...event,
+      description,
+      at: now,
+      lsn: lsns.up(event.lsn),
+      timeline: timelines.up(event.timeline),
+    });
   }
 }
 
@@ -121,23 +147,33 @@ function isOrdered(rows: readonly Row[], report: Report | undefined): (index: nu
   const lacksVote = rows.some(row => row.quorum && row.goal === 'report_lsn' && stateOf(row) !== 'report_lsn');
   const isPromoted = rows.some(row => stateOf(row) === 'prepare_promotion' && row.goal !== 'dropped');
   const mayChoose = hasVotes && (report === undefined || !(lacksVote || isPromoted));
-  const repeatsVote = report?.reported === 'report_lsn' && rows.some(({id, reported}) => id === report.id && reported === 'report_lsn');
+  const repeatsVote =
+    report?.reported === 'report_lsn' && rows.some(({id, reported}) => id === report.id && reported === 'report_lsn');
   return index => {
     const row = rows[index] ?? report;
     if (row?.id === report?.id && repeatsVote) return true;
     const isReplaced = index < rows.length && row?.id === report?.id && report?.lsn !== 0;
-    return mayChoose && !isReplaced && !/primary|draining|demote_timeout|apply_settings/.test(row?.id === report?.id ? (report?.reported ?? '') : (row?.reported ?? ''));
+    return (
+      mayChoose &&
+      !isReplaced &&
+      !/primary|draining|demote_timeout|apply_settings/.test(
+        row?.id === report?.id ? (report?.reported ?? '') : (row?.reported ?? ''),
+      )
+    );
   };
 }
 
 /** Keeps whether two values differ by more than the monitor's limit of lag, that 0 is no value, and the order of some. */
 function scale(values: readonly number[], keepsOrder: (index: number) => boolean): Scale {
   const distinct = [...new Set(values)].filter(value => value > 0).sort((one, other) => one - other);
-  const gapsBelow = (rank: number) => distinct.filter((value, at) => at <= rank && value - (distinct[at - 1] ?? value) > threshold).length;
+  const gapsBelow = (rank: number) =>
+    distinct.filter((value, at) => at <= rank && value - (distinct[at - 1] ?? value) > threshold).length;
   const ordered = distinct.filter(value => values.some((other, index) => other === value && keepsOrder(index)));
   const scaled = values.map((value, index) => {
     if (value === 0) return 0;
-    return gapsBelow(distinct.indexOf(value)) * 2 * threshold + (keepsOrder(index) ? 1 + ordered.indexOf(value) : 10 + index);
+    return (
+      gapsBelow(distinct.indexOf(value)) * 2 * threshold + (keepsOrder(index) ? 1 + ordered.indexOf(value) : 10 + index)
+    );
   });
   return {down: (_, index) => scaled[index] ?? 0, up: value => values[scaled.indexOf(value)] ?? 0};
 }
@@ -155,10 +191,14 @@ function reducedAges(row: Row, {now, startedAt, unhealthy, demote}: Timing, repo
   const age = now - row.reportAt;
   const isBad = row.health === 0;
   const isSilent = age > unhealthy && (now - startedAt > startupGraceSeconds || !row.running);
-  const countsSilence = isBad || !row.running || report === undefined;
+  const countsSilence =
+    isBad || !row.running || report === undefined || (row.reported === 'report_lsn' && row.standing !== null);
   const isFresh = age < 1 && (isBad || report?.id === row.id);
   const reportAt = isSilent && countsSilence ? serverTimeout + 0.1 : isFresh ? -3600 : 1.1;
-  const changeAt = row.goal === 'demote_timeout' && now - row.changeAt > demote ? serverTimeout + 0.1 : 0.2;
+  const waits =
+    row.goal === 'demote_timeout' ||
+    (row.id === report?.id && row.reported === 'report_lsn' && row.goal === 'report_lsn');
+  const changeAt = waits && now - row.changeAt > demote ? serverTimeout + 0.1 : 0.2;
   return {
     reportAt,
     checkAt: isBad && row.checkAt < row.reportAt ? serverTimeout + 0.2 : 0.1,

@@ -24,7 +24,16 @@ const script = `bin=$(echo /usr/lib/postgresql/*/bin)
   exec $bin/postgres -D "$0/data" -k "$0" "$@"`;
 
 const settings = [
-  ...['listen_addresses=', 'fsync=off', 'synchronous_commit=off', 'jit=off', 'plan_cache_mode=force_generic_plan', 'max_wal_size=32MB', 'min_wal_size=32MB', 'dynamic_shared_memory_type=mmap'],
+  ...[
+    'listen_addresses=',
+    'fsync=off',
+    'synchronous_commit=off',
+    'jit=off',
+    'plan_cache_mode=force_generic_plan',
+    'max_wal_size=32MB',
+    'min_wal_size=32MB',
+    'dynamic_shared_memory_type=mmap',
+  ],
   ...['log_min_messages=panic', 'autovacuum=off', 'shared_preload_libraries=pgautofailover'],
   // The model's nodes have no address that a health check could try.
   'pgautofailover.enable_health_checks=off',
@@ -42,11 +51,21 @@ export async function startMonitor(version: Version, hasGuard: boolean): Promise
   // The server ends with this process, however that ends.
   const argv = ['--pdeathsig=KILL', 'unshare', '--pid', '--ipc', '--fork', '--kill-child', 'sh', '-ec'];
   const start = ['chmod 777 "$0"; "$@"', folder, ...inRoot, ...settings.flatMap(each => ['-c', each])];
-  const server = spawn('setpriv', [...argv, ...start], {stdio: ['ignore', 'ignore', 'inherit'], env: {PATH: process.env.PATH}});
+  const server = spawn('setpriv', [...argv, ...start], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    env: {PATH: process.env.PATH},
+  });
   const ended = once(server, 'close');
   let client = new pg.Client();
   const connects = () => {
-    client = new pg.Client({host: folder, port: 5432, user: 'postgres', database: 'postgres', ssl: false, pipeline: true});
+    client = new pg.Client({
+      host: folder,
+      port: 5432,
+      user: 'postgres',
+      database: 'postgres',
+      ssl: false,
+      pipeline: true,
+    });
     client.on('error', () => undefined);
     return client.connect().then(
       () => true,

@@ -25,7 +25,7 @@ export type MonitorEvent = Pick<Row, 'id' | 'goal' | 'reported' | 'timeline' | '
 };
 
 /** All that a monitor has stored. The model owns it, and the real extension changes it. */
-export type Table = {rows: Row[]; syncStandbys: number; events: MonitorEvent[]};
+export type MonitorTables = {rows: Row[]; syncStandbys: number; events: MonitorEvent[]};
 
 /** The monitor's clock and its timeouts, in seconds. */
 export type Timing = {now: number; startedAt: number; unhealthy: number; demote: number};

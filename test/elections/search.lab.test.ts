@@ -1,0 +1,25 @@
+import {expect, onTestFinished, test} from 'vitest';
+import {wrongDecisions} from './known-cases.ts';
+import {versions} from './monitor/server.ts';
+import {startSearch} from './search.ts';
+
+const seedsFrom = (first: number, length: number) => Array.from({length}, (_, index) => first + index);
+
+async function searchOn(...options: Parameters<typeof startSearch>) {
+  const search = await startSearch(...options);
+  onTestFinished(search.close);
+  return search;
+}
+
+test.each(versions)('on %s, no schedule loses a commit, has two primaries or stops writes for good', async version => {
+  const search = await searchOn(version);
+  const stories: string[] = [];
+  await search.playAll([...savedSeeds, ...seedsFrom(version === '2.0' ? 1 : 301, 300)], async (seed, {violations}) => {
+    const [violation] = violations.keys();
+    if (violation !== undefined) stories.push((await search.shrunk(seed, violation)).story());
+  });
+  expect(stories.join('\n\n')).toBe('');
+});
+
+/** Each of these has broken a guard that lacked one of its rules. */
+const savedSeeds = [99, 145, 165, 480, 1091, 1141, 1794, 2065, 2141, 2710, 2913, 3260];
