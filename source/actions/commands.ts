@@ -1,6 +1,7 @@
 import {latest} from '../cluster/sample.ts';
 import type {Container} from '../cluster/snapshot.ts';
 import {dockerExec, dockerOn} from '../docker/container-command.ts';
+import {overruleCall} from '../monitor/election-guard.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
 import type {CommandStep, Situation} from './action.ts';
 import {isReachable, monitorLocation, nodeLocations, type ServerLocation} from './checks/cluster-facts.ts';
@@ -15,9 +16,10 @@ export function inContainer(
   place: ServerLocation,
   argv: readonly string[],
   environment: Readonly<Record<string, string>> = {},
+  more: {interactive?: true} = {},
 ): CommandStep {
   const {host, container, role} = place;
-  const options = {owner: ownerIn(place), environment};
+  const options = {owner: ownerIn(place), environment, ...more};
   const step: CommandStep = {
     kind: 'command',
     host: host.name,
@@ -98,6 +100,14 @@ export function monitorFunction(situation: Situation, call: string): CommandStep
 /** A statement that runs while no node can report. `monitorFunction` says why. */
 export function withNodesLocked(statement: string): string {
   return `SET lock_timeout = '2s'; LOCK TABLE pgautofailover.node; ${statement}`;
+}
+
+/**
+ * The statement that passes the election guard for the rest of the transaction, and lets the pending election go on without the node that it has
+ * waited for. It does nothing unless the row `node` meets the condition, whose other tables are `joined`.
+ */
+export function overruleStatement(condition: string, joined = ''): string {
+  return `${overruleCall} FROM pgautofailover.node${joined} WHERE ${condition}`;
 }
 
 /** A step that runs SQL on the monitor's database, with psql in the monitor's container. `more`: further options of psql. */

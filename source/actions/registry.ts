@@ -14,6 +14,7 @@ import {reclone} from './members/reclone.ts';
 import {rejoin} from './members/rejoin.ts';
 import {failover} from './primary/failover.ts';
 import {finishElection} from './primary/finish-election.ts';
+import {installGuard} from './primary/install-guard.ts';
 import {promotion} from './primary/promotion.ts';
 import {switchover} from './primary/switchover.ts';
 import {coldStart} from './procedures/cold-start.ts';
@@ -31,6 +32,7 @@ export const actionKinds: readonly ActionKind[] = [
   promotion,
   failover,
   finishElection,
+  installGuard,
   maintenanceOn,
   maintenanceOff,
   setPriority,

@@ -8,3 +8,6 @@ export const guardScript = programText('monitor/guard.sql', {GUARD_REVISION: gua
 
 /** The versions of the extension pgautofailover whose decisions the guard knows. */
 export const guardedVersions: readonly string[] = ['2.0', '2.1', '2.2'];
+
+/** The start of the statement with which a person overrules the guard in the group of the row `node`. */
+export const overruleCall = 'SELECT pgaf.overrule(node.formationid, node.groupid)';

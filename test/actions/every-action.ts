@@ -219,8 +219,9 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
     }),
   );
 
-  // This lab has no pool. test/router/router.lab.test.ts renews one.
+  // This lab has no pool, and has the election guard. router/router.lab.test.ts and lab/foreign.lab.test.ts run those two actions.
   test('the audit log has every other action of the registry as done', () => {
-    expect(hands.recordedAsDone()).toEqual(new Set(actionKinds.flatMap(({id}) => (id === 'renew-pools' ? [] : id))));
+    const elsewhere = ['renew-pools', 'install-guard'];
+    expect(hands.recordedAsDone()).toEqual(new Set(actionKinds.flatMap(({id}) => (elsewhere.includes(id) ? [] : id))));
   });
 }

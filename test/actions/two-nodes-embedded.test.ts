@@ -152,12 +152,13 @@ describe('with two data nodes', patience, () => {
   });
 
   it('the tests above cover every action', () => {
-    // The simulated cluster has no pool to renew.
+    // The simulated cluster has no pool to renew, and has the election guard.
     const tried = new Set([
       ...[...endings.flat(), ...signals].map(([kind]) => kind),
       'rejoin',
       'finish-election',
       'renew-pools',
+      'install-guard',
     ]);
     expect(actionKinds.map(kind => kind.id).filter(id => !tried.has(id))).toEqual([]);
   });

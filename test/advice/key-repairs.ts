@@ -12,6 +12,7 @@ export const playedRepairs: readonly FindingCode[] = [
   'near-limit',
   'next-failover-blocks',
   'no-candidate',
+  'no-election-guard',
   'not-identified',
   'not-registered',
   'primary-in-recovery',

@@ -234,6 +234,7 @@ export const situations: Readonly<Record<FindingCode, StagedSituation>> = {
     },
   },
   'versions-differ': {steps: [], seen: withSoftware(index => ({version: 150_018 + index}))},
+  'no-election-guard': {steps: [], seen: withMonitor(reading => ({...reading, electionGuard: 'missing'}))},
   'old-start-script': {steps: [], seen: withDisk('vm1', {gateRevision: 0})},
   'unreplayed-wal': {
     steps: [],

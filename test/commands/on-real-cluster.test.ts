@@ -22,9 +22,10 @@ const runs: readonly {file: string; helper?: string; names: readonly string[]}[]
   {file: 'upgrade/previous-release', names: ['audit', 'apply', 'update', 'connect']},
   {file: 'upgrade/previous-release', names: ['change-passwords', 'change-application-password']},
   {file: 'upgrade/previous-release', helper: '../recovery/recovery-lab.ts', names: ['recover']},
-  // This file compares its audit log with the registry of actions, except for the next one.
+  // This file compares its audit log with the registry of actions, except for the next two.
   {file: 'actions/every-action-by-keys', helper: './every-action.ts', names: []},
   {file: 'router/router', names: ['renew-pools']},
+  {file: 'lab/foreign', names: ['install-guard']},
 ];
 
 const ofAll = testFiles().flatMap(({path, parts}) => (parts.some(({command}) => command === 'test:all') ? path : []));

@@ -116,3 +116,16 @@ it('the pg_autoctl of a `create postgres --run` is restarted only from the secon
 describe('every action works on a cluster that pgaf did not create', () => isSafeWithPgaf(lab));
 
 hasOwnRouter(lab);
+
+it('the election guard is offered, is installed only on request, and lets a switchover pass', async () => {
+  const pgaf = (...words: readonly string[]) => runPgaf(...words, '--config', lab().configFile);
+  const triggers = () => lab().monitorQuery("select tgname from pg_trigger where tgname = 'pgaf_guard'");
+  await lab().restore();
+  await pgaf('repair', '--yes');
+  expect(await triggers()).toEqual([]);
+  for (const command of ['install-guard', 'switchover']) {
+    const {exitCode, stderr} = await pgaf(command, '--yes');
+    expect(exitCode, stderr).toBe(0);
+  }
+  expect(await triggers()).toHaveLength(1);
+}, 600_000);

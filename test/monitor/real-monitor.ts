@@ -14,7 +14,7 @@ export const monitorPrograms = ['18', '17', '16', '15']
 
 const settings = `shared_preload_libraries = 'pgautofailover'
 pgautofailover.enable_health_checks = off
-pgautofailover.startup_grace_period = 0`;
+pgautofailover.startup_grace_period = 1`;
 
 export type RealMonitor = Awaited<ReturnType<typeof startMonitor>>;
 

@@ -29,6 +29,7 @@ import {
   isStopped,
   leavingGuards,
   leavingSteps,
+  overrulesGuard,
   silence,
 } from './leaving.ts';
 
@@ -165,6 +166,9 @@ function plan(situation: Situation, request: Request): Plan {
       standbys > 0
         ? `number-sync-standbys (now ${standbys}) is lowered if too few standbys are left (R49)`
         : 'the primary no longer keeps WAL for it',
+      ...(node !== undefined && overrulesGuard(situation, node)
+        ? [`this overrules the election guard: commits that only ${node.name} or the old primary has are lost`]
+        : []),
     ],
     steps,
     confirmation: request.node ?? '',

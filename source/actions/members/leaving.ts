@@ -1,3 +1,4 @@
+import {isGuarded} from '../../cluster/analysis/monitor/guard-state.ts';
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
@@ -22,8 +23,9 @@ import {
 import {containerGuard} from '../checks/container-guard.ts';
 import {describeNode} from '../checks/guards.ts';
 import {lastReport, nodeFault} from '../checks/node-fault.ts';
+import {acceptsWrites} from '../checks/node-states.ts';
 import {registrationGuard} from '../checks/registration-guard.ts';
-import {docker, inContainer, monitorFunction, onMonitor} from '../commands.ts';
+import {docker, inContainer, monitorQuery, onMonitor, overruleStatement, withNodesLocked} from '../commands.ts';
 import {movingNodes} from '../primary/new-primary.ts';
 
 /** No step waits for a keeper that has been silent for this long. */
@@ -176,6 +178,16 @@ export function groupHasPrimary(situation: Situation, node: MonitorNode): Check 
   );
 }
 
+/** Without a primary, only `--force` drops a node. The election guard would then wait for ever for a primary that gives the node's commits to another. */
+export function overrulesGuard(situation: Situation, node: MonitorNode): boolean {
+  const isLeaving = node.assignedState !== 'dropped' && node.replicationQuorum;
+  const hasPrimary = monitorOf(situation)?.nodes.some(
+    each => each.group === node.group && acceptsWrites(each) && each.postgresRunning && !isSilent(situation, each),
+  );
+  const isForced = groupHasPrimary(situation, node).result === 'fail';
+  return isGuarded(monitorOf(situation)) && isLeaving && isForced && hasPrimary === false;
+}
+
 function standbyIsLeft(
   situation: Situation,
   reading: MonitorReading,
@@ -256,7 +268,11 @@ export function containerAtLocation({snapshot}: Situation, {host, container}: Se
  * the dropped standby is then promoted beside the primary (ProceedGroupState in group_state_machine.c).
  */
 function dropStep(situation: Situation, node: MonitorNode): CommandStep | undefined {
-  const step = monitorFunction(situation, `remove_node(${node.id})`);
+  const statements = [
+    ...(overrulesGuard(situation, node) ? [overruleStatement(`nodeid = ${node.id}`)] : []),
+    `SELECT pgautofailover.remove_node(${node.id})`,
+  ];
+  const step = monitorQuery(situation, withNodesLocked(statements.join('; ')));
   if (step === undefined) return undefined;
   return {
     ...step,

@@ -1,9 +1,12 @@
+import {unheardStandbys} from '../../cluster/analysis/failover/guard-refusal.ts';
+import {isGuarded} from '../../cluster/analysis/monitor/guard-state.ts';
 import {statesOf} from '../../cluster/replication-state.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {formatSwitchoverTime, switchoverSeconds} from '../../cluster/writes/usual-switchover.ts';
 import {duration} from '../../text/duration.ts';
 import {literal} from '../../text/quoting.ts';
-import type {Action, ActionKind, Check, Request, Situation} from '../action.ts';
+import {fewNames} from '../../text/words.ts';
+import type {Action, ActionKind, Check, Request, Situation, Step} from '../action.ts';
 import {allOf, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
 import {check} from '../checks/check.ts';
 import {monitorOf, primaryOf, settingsOf, standbysOf} from '../checks/cluster-facts.ts';
@@ -23,7 +26,7 @@ import {leftBehind} from '../checks/left-behind.ts';
 import {lastReport} from '../checks/node-fault.ts';
 import {waitsForNoStandby} from '../checks/node-states.ts';
 import {groupIsClear, groupOf, withinGroup} from '../checks/one-group.ts';
-import {perform} from '../commands.ts';
+import {monitorQuery, overruleStatement, perform, withNodesLocked} from '../commands.ts';
 import {standbysTakeOver} from '../setup/setup-guards.ts';
 import {anotherPrimary, performTimesOut} from './new-primary.ts';
 import {explicitSuccessor, promotionStep, successorIsUndamaged} from './successor.ts';
@@ -114,14 +117,32 @@ function plan(situation: Situation, {group}: Request) {
   const step = steered
     ? promotionStep(situation, steered.name)
     : perform(situation, call, ['failover', '--formation', formation, ...inside]);
+  const overruling = reading && primary && overrulingOf(situation, reading, primary);
   return {
     meaning: [
       `${primary?.name ?? 'the primary'} stops, and the best standby becomes the primary`,
       `this takes ${formatSwitchoverTime(situation.snapshot)}, or up to ${duration(demoteSeconds)} longer if PostgreSQL on the old primary does not respond`,
+      ...(overruling === undefined ? [] : [overruling.loss]),
     ],
-    steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}],
+    steps: step === undefined ? [] : [{...step, tolerates: performTimesOut}, ...(overruling?.steps ?? [])],
     confirmation: primary?.name ?? '',
     usualSeconds: switchoverSeconds(situation.snapshot),
     budgetSeconds: 60 + Math.max(30, demoteSeconds),
+  };
+}
+
+/** The election guard needs the old primary, or else the standbys in maintenance. Only `--force` starts a failover without both. */
+function overrulingOf(
+  situation: Situation,
+  reading: MonitorReading,
+  primary: MonitorNode,
+): {loss: string; steps: readonly Step[]} | undefined {
+  const unheard = isGuarded(reading) ? unheardStandbys(reading.nodes, reading.formation.numberSyncStandbys) : [];
+  if (unheard.length === 0 || (primary.postgresRunning && primary.reportAgeSeconds <= silentSeconds)) return undefined;
+  const step = monitorQuery(situation, withNodesLocked(overruleStatement(`nodeid = ${primary.id}`)));
+  const names = fewNames([primary, ...unheard].map(({name}) => name));
+  return {
+    loss: `this overrules the election guard: commits that only ${names} have are lost`,
+    steps: step === undefined ? [] : [{...step, title: 'Overrule the election guard'}],
   };
 }

@@ -6,7 +6,7 @@ import {
   lostPrimaryStates,
   rightfulWinners,
 } from '../../cluster/analysis/failover/election.ts';
-import type {LagBarrier} from '../../cluster/analysis/failover/lag-barrier.ts';
+import {isGuarded} from '../../cluster/analysis/monitor/guard-state.ts';
 import {hasLostItsWal} from '../../cluster/findings/replication/slot-findings.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
@@ -20,16 +20,17 @@ import {monitorIsFresh, withNode} from '../checks/guards.ts';
 import {nodeIdentity} from '../checks/identity.ts';
 import {aboutToBePrimary, acceptsWrites, becomesPrimary} from '../checks/node-states.ts';
 import {withinGroupOfNode} from '../checks/one-group.ts';
-import {monitorQuery, withNodesLocked} from '../commands.ts';
+import {monitorQuery, overruleStatement, withNodesLocked} from '../commands.ts';
 import {keeperProcessOf, restartGuards, restartKeeperStep} from '../maintenance/restart-service.ts';
 import {bothDone} from '../procedures/procedure.ts';
 import {barrierBeside, lagChecks, lagPlan} from './lagging-successor.ts';
 import {followerOf, movingNodes} from './new-primary.ts';
+import {isSuccessor, overrulePlan, overruleWarning, refusalBeside} from './overrule-guard.ts';
 
 /**
  * Ends an election in which the monitor has told the winner to fetch WAL from itself (R09). It promotes the node that has all WAL of the newest
  * timeline. That is the winner, unless the winner is a former primary that was never rewound, or needs WAL that was removed. It also lets a failover go ahead that the lag of the
- * standbys prevents (R08).
+ * standbys or the election guard prevents (R08).
  */
 export const finishElection: ActionKind = {
   id: 'finish-election',
@@ -50,28 +51,36 @@ export const finishElection: ActionKind = {
           hostIsReachable(situation, monitorLocation(situation)?.container),
         );
         if (!known.available) return known;
-        return (winnerBeside(situation, name) ?? barrierBeside(situation, name)) !== undefined
+        return (winnerBeside(situation, name) ?? refusalBeside(situation, name) ?? barrierBeside(situation, name)) !==
+          undefined
           ? available
           : unavailable(`no election waits for ${name} to fetch WAL`);
       },
       preflight: situation =>
         withNode(situation, name, (reading, node) => {
+          const refusal = refusalBeside(situation, name);
+          if (refusal !== undefined)
+            return [monitorIsFresh(situation), isSuccessor(refusal.successors, node), overruleWarning(refusal.awaited)];
           const barrier = barrierBeside(situation, name);
           return [
             monitorIsFresh(situation),
             ...(barrier === undefined
               ? [...hasAllCommits(situation, reading, node), isOnNewestTimeline(situation, reading, node)]
-              : lagChecks(barrier, node)),
+              : lagChecks(situation, barrier, node)),
             keeperReports(situation, node),
           ];
         }),
       plan(situation) {
+        const refusal = refusalBeside(situation, name);
+        if (refusal !== undefined) return overrulePlan(situation, refusal, name);
         const barrier = barrierBeside(situation, name);
         return barrier === undefined ? plan(situation, name) : lagPlan(situation, barrier, name);
       },
       verify(before, now, steps) {
+        const refusal = refusalBeside(before, name);
+        if (refusal !== undefined) return hasSuccessor(now, refusal.awaited, refusal.standbys);
         const barrier = barrierBeside(before, name);
-        if (barrier !== undefined) return hasSuccessor(now, barrier);
+        if (barrier !== undefined) return hasSuccessor(now, barrier.lost, barrier.successors);
         // Only the winner has tried to fetch WAL.
         const restart = winnerBeside(before, name)?.name === name ? steps[1]?.state : 'succeeded';
         const isRestarting = restart === 'waiting' || restart === 'running' || restart === 'watching';
@@ -169,8 +178,11 @@ function keeperReports(situation: Situation, {name, reportAgeSeconds}: MonitorNo
 function plan(situation: Situation, name: string): Plan {
   const node = nodeNamed(situation, name);
   const winner = winnerBeside(situation, name) ?? node;
-  const promotion = node && winner && monitorQuery(situation, withNodesLocked(promotionStatement(node, winner)));
   const passedOver = winner?.name === name ? undefined : winner?.name;
+  // The guard allows no other winner.
+  const overrules = passedOver !== undefined && isGuarded(monitorOf(situation));
+  const statement = node && winner && promotionStatement(node, winner, overrules);
+  const promotion = statement === undefined ? undefined : monitorQuery(situation, withNodesLocked(statement));
   return {
     meaning: [
       `${name} becomes the primary within seconds`,
@@ -193,16 +205,20 @@ function plan(situation: Situation, name: string): Plan {
 }
 
 /** The statement repeats the checks of states and LSNs, because a node may have reported since. A winner that is passed over stops fetching. */
-function promotionStatement({id}: MonitorNode, winner: MonitorNode): string {
-  return [
-    'UPDATE pgautofailover.node n SET statechangetime = now(),',
-    "goalstate = CASE n.nodeid WHEN chosen.nodeid THEN 'prepare_promotion' ELSE n.reportedstate END",
-    'FROM pgautofailover.node chosen, pgautofailover.node winner',
-    `WHERE chosen.nodeid = ${id} AND winner.nodeid = ${winner.id} AND n.nodeid IN (chosen.nodeid, winner.nodeid)`,
+function promotionStatement({id}: MonitorNode, winner: MonitorNode, overrules: boolean): string {
+  const both = 'pgautofailover.node chosen, pgautofailover.node winner';
+  const isUnchanged = [
+    `chosen.nodeid = ${id} AND winner.nodeid = ${winner.id}`,
     "AND chosen.reportedstate = 'report_lsn' AND chosen.goalstate IN ('report_lsn', 'fast_forward')",
     "AND winner.reportedstate = 'report_lsn' AND winner.goalstate = 'fast_forward'",
-    'AND NOT EXISTS (SELECT FROM pgautofailover.node WHERE formationid = n.formationid AND groupid = n.groupid AND nodeid <> winner.nodeid',
+    'AND NOT EXISTS (SELECT FROM pgautofailover.node WHERE formationid = chosen.formationid AND groupid = chosen.groupid AND nodeid <> winner.nodeid',
     `AND reportedlsn > chosen.reportedlsn AND reportedstate NOT IN (${lostPrimaryStates.map(literal).join(', ')}))`,
+  ].join(' ');
+  return [
+    ...(overrules ? [`${overruleStatement(`node.nodeid = ${id} AND ${isUnchanged}`, `, ${both}`)};`] : []),
+    'UPDATE pgautofailover.node n SET statechangetime = now(),',
+    "goalstate = CASE n.nodeid WHEN chosen.nodeid THEN 'prepare_promotion' ELSE n.reportedstate END",
+    `FROM ${both} WHERE n.nodeid IN (chosen.nodeid, winner.nodeid) AND ${isUnchanged}`,
   ].join(' ');
 }
 
@@ -227,7 +243,7 @@ function forgetTarget(situation: Situation, name: string): readonly Step[] {
 }
 
 /** Among standbys of equal priority, the monitor chooses. */
-function hasSuccessor(now: Situation, {lost, successors}: LagBarrier): Progress {
+function hasSuccessor(now: Situation, lost: MonitorNode, successors: readonly MonitorNode[]): Progress {
   const rows = monitorOf(now)?.nodes ?? [];
   const promoted = rows.find(row => acceptsWrites(row) && successors.some(({id}) => id === row.id));
   if (promoted !== undefined) return isPrimary(now, promoted.name);

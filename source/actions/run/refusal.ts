@@ -36,6 +36,10 @@ const refusals: ReadonlyArray<{pattern: RegExp; meaning: string; mayGoOn?: true}
     meaning: 'another session locks the table pgautofailover.node of the monitor: end that session there, or try again',
   },
   {
+    pattern: /^pgaf guard refuses: /,
+    meaning: 'the election guard has undone the change: `pgaf triage` says what the cluster waits for',
+  },
+  {
     pattern: /couldn't find the primary node/i,
     meaning: 'there is no primary, or it is changing its state: wait until it is primary again (R13)',
   },

@@ -6,6 +6,7 @@ import {current, latest, problemOf, type Sample} from '../sample.ts';
 import type {MonitorNode, MonitorReading} from '../servers/monitor-reading.ts';
 import type {PostgresReading} from '../servers/postgres-reading.ts';
 import type {Container, HostSnapshot, Snapshot} from '../snapshot.ts';
+import {type GuardRefusal, guardRefusals} from './failover/guard-refusal.ts';
 import {silenceOfMachine} from './hosts/silent-machine.ts';
 import {primaryUnknownToMonitor} from './monitor/outdated-monitor.ts';
 import {damageOf} from './nodes/damage.ts';
@@ -35,6 +36,8 @@ export type MonitorEvidence = {
   ageSeconds: number;
   /** The current time by the monitor's clock, in milliseconds since 1970. */
   time: number;
+  /** The promotions that the election guard keeps refusing, by group. */
+  refusals: ReadonlyMap<number, GuardRefusal>;
 };
 
 /** Everything that was observed of one node. Ages are in seconds, at `now`; null when not known. */
@@ -139,9 +142,12 @@ function monitorEvidence(snapshot: Snapshot, now: number): MonitorEvidence | und
   if (newest === undefined) return undefined;
   const ageSeconds = Math.max(0, (now - newest.at) / 1000);
   const overlooks = primaryUnknownToMonitor(snapshot);
+  const isCurrent =
+    current(snapshot.monitor) !== undefined && ageSeconds <= currentForSeconds && overlooks === undefined;
   return {
     reading: newest.value,
-    current: current(snapshot.monitor) !== undefined && ageSeconds <= currentForSeconds && overlooks === undefined,
+    current: isCurrent,
+    refusals: guardRefusals(isCurrent ? newest.value : undefined, snapshot.events),
     ...(overlooks && {overlooks}),
     ageSeconds,
     time: newest.value.serverTime + ageSeconds * 1000,
@@ -170,11 +176,14 @@ function nodeEvidence(
   const postgresAge = sample === undefined ? null : sampleAge(sample, now);
   const lastAnswer = latest(sample);
   const fresh = postgresAge !== null && postgresAge <= currentForSeconds;
+  // The guard answers each report of such a standby with an error, so the monitor stores none.
+  const isRefused = row !== undefined && monitor?.refusals.get(row.group)?.standbys.includes(row) === true;
+  const reportAge = (isRefused ? 0 : Math.max(0, row?.reportAgeSeconds ?? 0)) + past;
   const heard =
     row === undefined || monitor?.current !== true
       ? undefined
       : {
-          reportAge: Math.max(0, row.reportAgeSeconds) + past,
+          reportAge,
           connectedAge:
             row.health !== 'good' || row.healthAgeSeconds === undefined ? undefined : row.healthAgeSeconds + past,
           orderAge: row.assignedState === row.reportedState ? undefined : row.stateAgeSeconds + past,
@@ -186,7 +195,7 @@ function nodeEvidence(
     identified: match.identified,
     row,
     rowCurrent: row !== undefined && monitor?.current === true,
-    reportAge: row === undefined ? null : Math.max(0, row.reportAgeSeconds) + past,
+    reportAge: row === undefined ? null : reportAge,
     stateAge: row === undefined ? null : Math.max(0, row.stateAgeSeconds) + past,
     healthAge: row?.healthAgeSeconds === undefined ? null : row.healthAgeSeconds + past,
     host,

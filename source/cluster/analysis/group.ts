@@ -2,6 +2,8 @@ import {canTakeWrites} from '../replication-state.ts';
 import {latest} from '../sample.ts';
 import {defaultMonitorSettings, type MonitorSettings} from '../servers/monitor-reading.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
+import {type GuardRefusal, unheardStandbys} from './failover/guard-refusal.ts';
+import {isGuarded} from './monitor/guard-state.ts';
 import {isOfAnotherCluster} from './nodes/other-cluster.ts';
 import {commitsWait, type SynchronousReplication, synchronousReplication} from './replication/synchronous.ts';
 import {hasStopped, isBeingDemoted, staleReportSeconds, type WriteProof, writeProof} from './replication/writable.ts';
@@ -27,6 +29,10 @@ export type Group = {
   numberSyncStandbys: number;
   settings: MonitorSettings;
   synchronous: SynchronousReplication | undefined;
+  /** The promotion that the election guard keeps refusing. */
+  refusal: GuardRefusal | undefined;
+  /** The standbys in maintenance without which the election guard would refuse a failover. */
+  unheard: readonly GroupNode[];
 };
 
 /**
@@ -68,6 +74,10 @@ function makeGroup(
   const strangers = alone && monitorCurrent ? proven.filter(node => node.row === undefined) : [];
   const open = [...nodes, ...strangers].filter(node => node.proof.source === 'node' && node.proof.writable === true);
   const primary = primaryOf(nodes, open, monitorCurrent);
+  const reading = evidence.monitor?.reading;
+  const numberSyncStandbys = reading?.formation.numberSyncStandbys ?? 0;
+  const rows = isGuarded(reading) ? nodes.flatMap(({row}) => row ?? []) : [];
+  const unheard = unheardStandbys(rows, numberSyncStandbys);
   return {
     number,
     monitorCurrent,
@@ -81,9 +91,11 @@ function makeGroup(
       // Without a primary, the monitor refuses all reports. Missing reports then do not prove that the standbys are down.
       ...strangers.filter(node => open.includes(node) && !commitsWait(synchronousReplication(node, []))),
     ],
-    numberSyncStandbys: evidence.monitor?.reading.formation.numberSyncStandbys ?? 0,
-    settings: evidence.monitor?.reading.settings ?? defaultMonitorSettings,
+    numberSyncStandbys,
+    settings: reading?.settings ?? defaultMonitorSettings,
     synchronous: synchronousReplication(primary, nodes),
+    refusal: evidence.monitor?.refusals.get(number),
+    unheard: nodes.filter(({row}) => row !== undefined && unheard.includes(row)),
   };
 }
 

@@ -29,6 +29,7 @@ import {slowHostCodes} from '../findings/hosts/slow-host-findings.ts';
 import {unreachableCodes} from '../findings/hosts/unreachable-findings.ts';
 import {latentRiskCodes} from '../findings/latent-risk-findings.ts';
 import {electionCodes} from '../findings/monitor/election-codes.ts';
+import {guardCodes} from '../findings/monitor/guard-findings.ts';
 import {monitorDownCodes} from '../findings/monitor/monitor-down-findings.ts';
 import {monitorCodes} from '../findings/monitor/monitor-findings.ts';
 import {noReportCodes} from '../findings/monitor/no-report-findings.ts';
@@ -94,6 +95,7 @@ const ofRules = [
   ...diskCodes,
   ...readOnlyDiskCodes,
   ...electionCodes,
+  ...guardCodes,
   ...silentMachineCodes,
   ...absenceCodes,
   ...hostCodes,

@@ -308,6 +308,7 @@ export const causeTable: Readonly<Record<CauseRowName, CauseRow>> = {
   R19: chore,
   R53: chore,
   'versions-differ': chore,
+  'no-election-guard': chore,
   'old-start-script': chore,
   'old-image': chore,
   'support-ends': chore,

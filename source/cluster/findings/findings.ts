@@ -19,6 +19,7 @@ import {slowHostFindings} from './hosts/slow-host-findings.ts';
 import {unreachableFindings} from './hosts/unreachable-findings.ts';
 import {latentRiskFindings} from './latent-risk-findings.ts';
 import {electionFindings} from './monitor/election-findings.ts';
+import {guardFindings} from './monitor/guard-findings.ts';
 import {monitorFindings} from './monitor/monitor-findings.ts';
 import {noReportFindings} from './monitor/no-report-findings.ts';
 import {placementFindings} from './monitor/placement-findings.ts';
@@ -83,6 +84,7 @@ const rules: readonly Rule[] = [
   alertFindings,
   backupFindings,
   closedPortFindings,
+  guardFindings,
   monitorFindings,
   monitorFlawFindings,
   noReportFindings,

@@ -45,6 +45,7 @@ export const actionForms = {
   'container-restart': 'container restart NAME',
   'container-start': 'container start NAME',
   'finish-election': 'finish-election NAME',
+  'install-guard': 'install-guard',
   'maintenance-off': 'maintenance off NAME',
   'maintenance-on': 'maintenance on NAME',
   'outage-end': 'outage end NAME',

@@ -1,4 +1,5 @@
 import {historiesOf} from '../analysis/failover/primary-history.ts';
+import {guardEventOf} from '../analysis/monitor/guard-events.ts';
 import {parseSynchronousStandbyNames} from '../analysis/replication/synchronous.ts';
 import type {AssessedSnapshot} from '../assess.ts';
 import {clusterClock} from '../cluster-clock.ts';
@@ -88,7 +89,10 @@ export function aloneAt(assessed: AssessedSnapshot, at: number, after: number): 
   if (monitor === undefined) return undefined;
   const shift = Math.round(monitor.at - monitor.serverTime);
   const event = assessed.snapshot.events.find(
-    each => each.at + shift > after && ['wait_primary', 'single'].includes(each.reportedState),
+    each =>
+      each.at + shift > after &&
+      ['wait_primary', 'single'].includes(each.reportedState) &&
+      guardEventOf(each) === undefined,
   );
   return event && event.at + shift;
 }

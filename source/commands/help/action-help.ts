@@ -29,6 +29,7 @@ export const actionHelp: Readonly<Record<string, ActionHelp>> = {
     options: {group: 'the group of a formation that has several, as of Citus'},
   },
   'finish-election': {examples: [['pgaf finish-election pg_node2', 'when the finding R08 or R09 says so']]},
+  'install-guard': {examples: [['pgaf install-guard', 'when the finding no-election-guard says so']]},
   'maintenance-on': {
     examples: [
       ['pgaf maintenance on pg_node3'],

@@ -102,6 +102,7 @@ export const taskSections: readonly TaskSection[] = [
       task('Turn on TLS', 'enable-tls'),
       task('Set how many standbys acknowledge a commit', 'set sync-standbys COUNT'),
       task("Renew the pools' connections", 'renew-pools'),
+      task('Install the election guard on the monitor', 'install-guard'),
       task('Restart all containers in turn', 'rolling-restart'),
       task('Update to the newest minor version', 'update'),
       task('Rehearse a major upgrade', 'upgrade --to VERSION --rehearse'),

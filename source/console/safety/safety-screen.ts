@@ -10,7 +10,7 @@ declare module '../screen.ts' {
 
 /** The rows of Safety, each with the commands of the menu that close its gaps. */
 export const safetyTopics = [
-  {id: 'vm', condition: 'one VM is lost', tasks: ['triage', 'repair', 'events']},
+  {id: 'vm', condition: 'one VM is lost', tasks: ['triage', 'repair', 'events', 'install-guard']},
   {id: 'undo', condition: 'data is deleted', tasks: ['undo', 'backup']},
   {id: 'restore', condition: 'a restore is due', tasks: ['backup', 'backup try', 'backup list', 'restore']},
   {

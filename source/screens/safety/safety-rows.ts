@@ -33,6 +33,7 @@ const codesOf: Readonly<Record<SafetyTopic, readonly FindingCode[]>> = {
     'R21',
     'R24',
     'damaged-node',
+    'no-election-guard',
   ],
   undo: ['undo-ends'],
   restore: ['backup-failed-trial', 'no-backup'],

@@ -1,3 +1,4 @@
+import {overruleCall} from '../../monitor/election-guard.ts';
 import {readingQuery} from '../../monitor/reading-query.ts';
 import {announceLockStatement, lockHolderQuery, zeroSyncStandbys} from '../../monitor/statements.ts';
 import type {World} from '../model/world.ts';
@@ -195,6 +196,8 @@ export function openMonitorSession(world: World, options: SessionOptions): Monit
       const table = {columns: [{name: 'reading', type: 'json' as const}], rows: [[json]]};
       return {ok: true, tag: 'SELECT 1', table, notices: []};
     }
+    // The simulated monitor makes no decision that the election guard would refuse.
+    if (text.trim().startsWith(overruleCall)) return done('SELECT 1');
     if (normalized(text) === lockHolder) return holderOf(`${parameters[0]},${hash(parameters[1] ?? '')}`);
     const parsed = parseSelect(tokens, parameters);
     return parsed === undefined ? notKnown() : evaluateSelect(parsed, catalog);

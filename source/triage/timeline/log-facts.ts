@@ -145,7 +145,7 @@ const noise =
 
 /** Turns log entries into timeline lines. Known messages are put into plain words, and other fatal messages are quoted. */
 export function logTimeline(entries: readonly NamedEntry[]): readonly TimelineFact[] {
-  return entries.flatMap(({entry, name}): readonly TimelineFact[] => {
+  return withoutRefusedReports(entries).flatMap(({entry, name}): readonly TimelineFact[] => {
     const {component, message, order: at, level} = entry;
     if (component === 'entrypoint') return repairFacts({entry, name});
     if (component !== 'postgres' && component !== 'pg_autoctl') return [];
@@ -165,6 +165,16 @@ export function logTimeline(entries: readonly NamedEntry[]): readonly TimelineFa
     }
     if (level !== 'fatal' || noise.test(message)) return [];
     return [{at, source, about: name, text: `${source} on ${name}: ${maskEntry(entry).message}`, tone: 'bad'}];
+  });
+}
+
+/** pg_autoctl logs a report that the election guard has refused like one that has not reached the monitor, after the monitor's error. */
+function withoutRefusedReports(entries: readonly NamedEntry[]): readonly NamedEntry[] {
+  const refused = new Set<string>();
+  return entries.filter(({entry: {component, message}, name}) => {
+    if (component !== 'pg_autoctl') return true;
+    if (/^Monitor ERROR: +pgaf guard refuses: /.test(message)) refused.add(name);
+    return !(message.startsWith('Failed to get the goal state from the monitor') && refused.delete(name));
   });
 }
 

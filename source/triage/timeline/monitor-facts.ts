@@ -1,3 +1,4 @@
+import {type GuardEvent, guardEventOf} from '../../cluster/analysis/monitor/guard-events.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {ClusterEvent} from '../../cluster/servers/monitor-reading.ts';
 import type {TimelineFact} from './timeline-event.ts';
@@ -7,7 +8,12 @@ export function monitorTimeline(events: readonly ClusterEvent[]): readonly Timel
   const facts: TimelineFact[] = [];
   const unreached = new Set<number>();
   const reported = new Map<number, ReplicationState>();
+  let ofGuard: string | undefined;
   for (const event of events) {
+    // The guard repeats a lasting refusal after every other event.
+    if (event.description === ofGuard) continue;
+    if (guardEventOf(event) !== undefined) ofGuard = event.description;
+    else if (event.reportedState === 'primary' && event.description.startsWith('New state')) ofGuard = undefined;
     const words = describeEvent(event, reported.get(event.nodeId), unreached);
     reported.set(event.nodeId, event.reportedState);
     if (words !== undefined) facts.push({at: event.at, source: 'monitor', about: event.nodeName, ...words});
@@ -23,11 +29,31 @@ function describeEvent(
   unreached: Set<number>,
 ): EventDescription | undefined {
   const {description, nodeName: name} = event;
+  const guard = guardEventOf(event);
+  if (guard !== undefined) return describeGuard(guard, event);
   const mark = /is marked as (un)?healthy/.exec(description);
   if (mark !== null) return describeHealth(event, mark[1] !== undefined, unreached);
   if (description.startsWith('New state is reported')) return describeReport(event, before);
   if (description.startsWith('Removing node')) return plain(`${name} was removed from the cluster`);
   return description.startsWith('Setting goal state') ? describeGoal(event) : undefined;
+}
+
+function describeGuard({verb, words, awaitsNode}: GuardEvent, event: ClusterEvent): EventDescription | undefined {
+  switch (verb) {
+    case 'refuses':
+      return {text: `the election guard allows ${words}`, tone: awaitsNode ? 'bad' : 'plain'};
+    case 'corrects': {
+      // The monitor has no event of its own for this goal state.
+      const isChosen = event.assignedState === 'prepare_promotion' || event.assignedState === 'fast_forward';
+      const outcome = isChosen ? words.replace(/ gets the goal state \w+/, ' is chosen as the new primary') : words;
+      return plain(`the election guard corrects the monitor: ${outcome}`);
+    }
+    case 'is overruled':
+      return bad(`the election guard is overruled: commits that only ${event.nodeName} has may be lost`);
+    // Every ordinary election has this event.
+    case 'confirms':
+      return undefined;
+  }
 }
 
 /** In these states PostgreSQL is down on purpose, and the monitor cannot connect to it. */

@@ -65,6 +65,7 @@ test.each<Row>([
   ['maintenance-off', 'there is no maintenance', standby, healthy, 'target'],
   ['maintenance-off', 'the node is silent', standby, withNode(2, {...inState('maintenance'), ...silent}), 'keeper'],
   ['outage-begin', "the monitor's VM has a node", {node: 'pg_monitor'}, healthy, 'node'],
+  ['install-guard', 'the guard is unread', {}, healthy, 'guard'],
   ['renew-pools', 'no pool runs', {}, healthy, 'pools'],
   ['restart-autoctl', 'there is no primary', standby, electing, 'primary'],
   ['restart-autoctl', 'the node is silent', standby, withNode(2, silent), 'runs'],

@@ -8,6 +8,7 @@ import {hasStopped, refusesSessions} from '../replication/writable.ts';
 import {isBlockedByPriority} from './blocked-failover.ts';
 import {type ElectionObstacle, electionObstacle, rowsOf} from './election.ts';
 import {canBePromoted, isReadyStandby} from './fault-tolerance.ts';
+import {formatOnlyCopy} from './guard-refusal.ts';
 import {formatDistance, type LagBarrier, lagBarrier} from './lag-barrier.ts';
 
 /** A keeper counts as silent after this many seconds without a report. A healthy keeper reports once a second. */
@@ -38,8 +39,11 @@ export function primarySilence(group: Group, monitor: MonitorEvidence | undefine
   const unheard = monitor.ageSeconds > lateReadingSeconds ? monitor.ageSeconds : 0;
   const patience = node.silent === 'postgres' ? slowReportSeconds : silentAfterSeconds;
   const isSilent = node.reportAge - unheard > patience || node.gone !== null || hasStopped(node);
-  if (!isSilent || node.row.reportedState !== node.row.assignedState) return undefined;
+  if (!isSilent) return undefined;
   const seconds = Math.max(1, node.reportAge);
+  if (group.refusal !== undefined)
+    return {node, seconds, countdown: undefined, hindrance: formatOnlyCopy(group.refusal)};
+  if (node.row.reportedState !== node.row.assignedState) return undefined;
   const hindrance = hindranceOf(group, node, seconds);
   if (hindrance !== undefined) return {node, seconds, countdown: undefined, hindrance};
   const obstacle = electionObstacle(group);

@@ -63,13 +63,14 @@ export type ElectionObstacle = {kind: 'silent' | 'maintenance' | 'too-few'; node
 
 /**
  * Applies the monitor's election rules for three or more nodes. Every quorum node must report its LSN, and number_sync_standbys + 1 nodes must be
- * candidates. A lone standby is promoted without an election.
+ * candidates. A lone standby is promoted without an election. The election guard also needs a standby in maintenance.
  */
 export function electionObstacle(group: Group): ElectionObstacle | undefined {
   const others = group.nodes.filter(node => node !== group.primary && node.rowCurrent && !isFormerPrimary(node));
   if (others.length < 2) return undefined;
   const silent = others.filter(node => isVoter(node) && isMissingNode(node));
   if (silent.length > 0) return {kind: 'silent', nodes: silent};
+  if (group.unheard.length > 0) return {kind: 'maintenance', nodes: group.unheard};
   const voters = others.filter(node => isVoter(node) && isReporting(node));
   if (group.numberSyncStandbys === 0 || voters.length > group.numberSyncStandbys) return undefined;
   const away = others.filter(node => node.row?.replicationQuorum === true && inMaintenance(node));
@@ -175,6 +176,7 @@ function stuckRule(
     const limit = row?.assignedState === 'stop_replication' ? group.settings.primaryDemoteTimeout / 1000 + 10 : 60;
     return age > limit ? 'R10' : undefined;
   }
+  if (group.refusal !== undefined) return 'R08';
   if (missing.length > 0) return 'R05';
   if (isLeftAlone(election, group)) return 'R08';
   if (awaited.length > 0 || !allHaveReported(group)) return undefined;

@@ -16,7 +16,7 @@ export type Redundancy = {
   candidates: number;
   /** Whether the primary's keeper reports. Only the keeper can turn off synchronous replication when the monitor asks for that. */
   primaryReports: boolean;
-  /** Whether the primary is in a state from which the monitor fails over. */
+  /** Whether the primary is in a state from which the monitor fails over, and the election guard would allow that. */
   failsOver: boolean;
   /** The number of registered standbys, dead or alive. The monitor promotes a lone standby without an election. */
   registered: number;
@@ -66,7 +66,7 @@ export function redundancyOf(group: Group): Redundancy {
     missing: standbys.filter(node => node.row?.replicationQuorum === true && isMissingNode(node)).length,
     candidates: connected.filter(canBePromoted).length,
     primaryReports: group.primary !== undefined && isReporting(group.primary),
-    failsOver: isReplaceable(group.primary?.row),
+    failsOver: isReplaceable(group.primary?.row) && group.unheard.length === 0,
     registered: standbys.length,
   };
 }

@@ -50,9 +50,10 @@ export const electionCodes = [
     symptoms: ['noTakeover'],
     name: 'all nodes have reported, and none is chosen',
     meaning:
-      'No node may be promoted: every candidate priority is 0, or the monitor finds the candidates unhealthy or too far behind the old primary.',
-    effect: 'Nobody can write. Nothing is lost if the old primary comes back.',
+      'No node may be promoted: every candidate priority is 0, or the monitor finds the candidates unhealthy or too far behind the old primary. Or the election guard refuses, because an absent node may have the only copy of a commit: a primary that had no synchronous standby, or a standby of the quorum.',
+    effect: 'Nobody can write. Nothing is lost if the absent node comes back.',
     whatToDo: [
+      'If a node may have the only copy of a commit: start it, or end its maintenance. `:finish-election NODE` overrules the guard, and loses the commits that only the absent node has',
       'If every priority is 0: `:set NODE priority 50`, for the node with the newest data',
       'If the standbys are too far behind: bring the old primary back, or `:finish-election NODE`, which first says what would be lost',
       'Otherwise read the message of the monitor in the finding. It names the node to repair',
@@ -65,7 +66,7 @@ export const electionCodes = [
     symptoms: ['noTakeover'],
     name: 'the next primary cannot fetch the WAL it lacks',
     meaning:
-      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. A node with an old timeline (stale-timeline, or a former primary without a rewind) may also wait for WAL from itself.',
+      'The chosen standby has to copy the newest WAL from another standby before it is promoted. That standby is away, or does not let it connect. A node with an old timeline (stale-timeline, or without the election guard a former primary that was not rewound) may also wait for WAL from itself.',
     effect: 'Nobody can write. If a standby is away, it has the newest commits.',
     whatToDo: [
       'If the finding names a node to promote: `:finish-election NODE`, or press `!`. No commit is lost',

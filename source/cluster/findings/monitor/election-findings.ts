@@ -35,10 +35,13 @@ import {nextStandbyLoss} from '../../verdict/fatal-loss.ts';
 import {nodeFacts} from '../../verdict/node-facts.ts';
 import {noPrimary} from '../../writes/writes-text.ts';
 import {hasLostItsWal} from '../replication/slot-findings.ts';
+import {refusedPromotion} from './guard-refusal-finding.ts';
 import {tooFarBehind} from './lag-barrier-finding.ts';
 
 /** Reports elections that cannot complete, and those that could not complete if the primary were lost now. */
 export function electionFindings(evidence: Evidence, situation: GroupSituation): readonly RuleFinding[] {
+  const {refusal} = situation.group;
+  if (refusal !== undefined) return [refusedPromotion(evidence, situation, refusal)];
   const barrier = lastingLagBarrier(situation.group);
   if (barrier !== undefined) return [tooFarBehind(evidence, situation, barrier)];
   if (situation.election !== undefined) return stuckElection(evidence, situation);

@@ -7,7 +7,6 @@ import {verdictLine} from '../wording.ts';
 const acts: ReadonlyMap<string, string> = new Map([
   ['orphan-session', 'killed a process of PostgreSQL that had outlived its postmaster'],
   ['hung-keeper', 'restarted, because its pg_autoctl hung'],
-  ['forked-winner', 'promoted the node with the newest commits, because an election was stuck'],
   ['shifted-priority', 'restored a candidate priority that a switchover had changed'],
   ['missed-rewind', 'set its node back to demoted, so that pg_rewind runs'],
   ['isolated-primary', 'closed its connections and its port, because it reaches no other VM'],
