@@ -23,7 +23,7 @@ afterAll(async () => {
 
 async function createWith(commit: string): Promise<void> {
   await bare.strip();
-  await must([...(await released(commit, folder)), 'bootstrap', '--yes', '--config', bare.configFile], {
+  await must([...(await released(commit)), 'bootstrap', '--yes', '--config', bare.configFile], {
     env: {...plainEnvironment, HOME: folder},
     timeout: 20 * minutes,
   });

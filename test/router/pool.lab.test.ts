@@ -228,7 +228,7 @@ test(
 test(
   'the pools of an older pgaf are findings, and their fixes end the sharing of sessions',
   async () => {
-    const [node, program] = await released('1c4da363', temporaryFolder());
+    const [node, program] = await released('1c4da363');
     const olderPgaf: Pgaf = (home, ...argv) =>
       promisify(execFile)(node, [program, ...argv], {cwd: home, env: {...plainEnvironment, HOME: home}});
     await olderPgaf(temporaryFolder(), '--config', routed.file, 'apply', '--rolling', '--yes');

@@ -53,7 +53,7 @@ export async function soakCluster(shape: ClusterShape, standing?: string, create
     writeFileSync(file, configurationOf(lab, shape, phone.url));
     if (createdBy === undefined) await done('bootstrap', '--yes');
     else
-      await must([...(await released(createdBy, lab.directory)), 'bootstrap', '--yes', '--config', file], {
+      await must([...(await released(createdBy)), 'bootstrap', '--yes', '--config', file], {
         env: {...plainEnvironment, HOME: home},
         timeout: 1_200_000,
       });

@@ -9,12 +9,16 @@ import {patience, recoveryLab} from '../recovery/recovery-lab.ts';
 import {lostRows} from '../soak/promises/of-cluster.ts';
 
 // One story, in order. The previous release creates a cluster with routers, pools, watchers and an archive, and this pgaf takes it over.
-const previousRelease = 'aa6e3d7c';
+const previousRelease = 'f5083a0f';
 const {cluster, writers, status, type, commitOn, besideMonitor, untilRecorded, recover, expectWhole} =
   recoveryLab(previousRelease);
 const limits = {timeout: patience};
 
 const sql = async (statements: string) => cluster().ask(await primaryOf(cluster().lab), statements);
+
+async function guards(): Promise<number> {
+  return (await cluster().lab.monitorQuery("select tgname from pg_trigger where tgname = 'pgaf_guard' and tgenabled <> 'D'")).length;
+}
 
 test("the previous release's state and audit log are read, and its backup serves an undo", limits, async () => {
   expect((await status()).verdict).toMatchObject({writable: true, primary: 'pg_node1'});
@@ -24,11 +28,13 @@ test("the previous release's state and audit log are read, and its backup serves
   expect(await sql('select count(*) from sold')).toBe('500');
 });
 
-test('apply renews the watchers, restarts no PostgreSQL, and loses no row', limits, async () => {
+test('apply renews the watchers, installs the guard, restarts no PostgreSQL, and loses no row', limits, async () => {
+  expect(await guards()).toBe(0);
   const before = await startTimes(cluster().lab);
   expect(before).not.toContain('');
   expect(await type('apply', '--yes')).toContain('watcher');
   expect(await cluster().done('apply', '--plan', '--details')).toContain('has the election guard');
+  expect(await guards()).toBe(1);
   expect(await startTimes(cluster().lab)).toEqual(before);
   await expectWhole();
 });
@@ -37,6 +43,7 @@ test('after apply --rolling, it fails over during an import, and loses no row', 
   const {lab} = cluster();
   expect((await status()).findings).toContainEqual(expect.objectContaining({code: 'old-start-script'}));
   await type('apply', '--rolling', '--yes');
+  expect(await guards()).toBe(1);
   await expectWhole();
   const primary = await primaryOf(lab);
   await outrunStandbys(lab, primary, lab.monitor);

@@ -69,7 +69,7 @@ export async function upgradeLab({
   }
   await Promise.all(hostsWithNewImage.map(host => loadNewImage(lab, host)));
   if (createdBy !== undefined)
-    await must([...(await released(createdBy, home)), 'bootstrap', '--yes', '--config', file], {
+    await must([...(await released(createdBy)), 'bootstrap', '--yes', '--config', file], {
       env: {...plainEnvironment, HOME: home},
       timeout: 20 * minutes,
     });

@@ -160,7 +160,7 @@ test('a teardown removes pgaf from the VMs', {timeout}, async () => {
 
 test('`update` installs pgaf on the VMs of a cluster of c0a15398', {timeout}, async () => {
   await output("sed -i '/serial:/d; /urgentAfterSeconds:/d' pgaf.yaml");
-  await output(`${(await released('c0a15398', lab().directory)).join(' ')} bootstrap --yes`);
+  await output(`${(await released('c0a15398')).join(' ')} bootstrap --yes`);
   await output(`${pgaf} update --yes`);
   await loseLaptop();
   expect(await output(`${onVm} audit`, vms[0])).toMatch(/Bootstrap[\s\S]*Update, by .*: done/);
