@@ -4,15 +4,18 @@ import {keptCommitsLine, parseKeptCommits, retireOldDataScript} from '../../sour
 import {type PairServer, serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 
 const programs = serverPrograms();
+const login = {user: 'shop', password: 'x', database: 'shop'};
 
 async function query(server: PairServer, sql: string) {
   const client = await server.client();
   return (await client.query(sql).finally(() => client.end())).rows;
 }
 
+const position = async (server: PairServer) => (await query(server, 'select pg_last_wal_receive_lsn() as lsn'))[0].lsn;
+
 /** Promotes a standby, lets the old primary run `afterFork`, and retires its data as a reclone does. */
 async function retire(afterFork: string) {
-  const {primary, shell, close} = await startPrimary(programs ?? '', {user: 'shop', password: 'x', database: 'shop'});
+  const {primary, shell, close} = await startPrimary(programs ?? '', login);
   onTestFinished(close);
   await query(primary, 'create table orders (id int)');
   const standby = await primary.standby();
@@ -37,6 +40,29 @@ describe.skipIf(programs === undefined)('the old data of a reclone', () => {
     expect(keptCommits).toMatchObject([{commits: 2, hasData: true, waitedForStandby: false}]);
     expect(await read('select sum(id) from orders')).toBe('3');
     await expect(read('delete from orders')).rejects.toThrow('read-only');
+  });
+
+  test.each([
+    ['was still a primary', false, []],
+    ['has followed the winner since, if pgaf knows of the fork', true, ['2']],
+  ])('is kept after two promotions to one timeline if it %s', async (_, hasFollowed, known) => {
+    const {primary, shell, close} = await startPrimary(programs ?? '', login);
+    onTestFinished(close);
+    await query(primary, 'create table orders (id int)');
+    const loser = await primary.standby();
+    const winner = await loser.standby();
+    await primary.stop();
+    await expect.poll(() => position(winner)).toBe(await position(loser));
+    for (const server of [winner, loser]) await server.promote();
+    await query(loser, 'insert into orders values (85)');
+    const startLoser = await loser.stop();
+    if (hasFollowed) {
+      await shell('touch "$1/standby.signal"', loser.data);
+      await (await startLoser()).stop();
+    }
+    await shell(retireOldDataScript, winner.data, loser.data, ...known);
+    const {keptCommits} = parseKeptCommits(await shell(`data=$1\n${keptCommitsLine}`, winner.data));
+    expect(keptCommits).toMatchObject([{commits: 1, hasData: true, hasProof: false}]);
   });
 
   test('is kept if checkpoints have removed the WAL at the fork', async () => {

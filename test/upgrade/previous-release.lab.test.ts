@@ -17,7 +17,9 @@ const limits = {timeout: patience};
 const sql = async (statements: string) => cluster().ask(await primaryOf(cluster().lab), statements);
 
 async function guards(): Promise<number> {
-  return (await cluster().lab.monitorQuery("select tgname from pg_trigger where tgname = 'pgaf_guard' and tgenabled <> 'D'")).length;
+  return (
+    await cluster().lab.monitorQuery("select tgname from pg_trigger where tgname = 'pgaf_guard' and tgenabled <> 'D'")
+  ).length;
 }
 
 test("the previous release's state and audit log are read, and its backup serves an undo", limits, async () => {

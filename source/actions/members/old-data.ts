@@ -1,3 +1,4 @@
+import {forkOf} from '../../cluster/analysis/failover/forks.ts';
 import {current} from '../../cluster/sample.ts';
 import {retireOldDataScript} from '../../docker/data/kept-commits.ts';
 import {
@@ -9,7 +10,7 @@ import {
   moveAsideScript,
 } from '../../docker/data/move-aside.ts';
 import type {Check, CommandStep, Situation, Step} from '../action.ts';
-import {nodeLocations, type ServerLocation} from '../checks/cluster-facts.ts';
+import {monitorOf, nodeIn, nodeLocations, postgresOf, primaryOf, type ServerLocation} from '../checks/cluster-facts.ts';
 import {containerGuard} from '../checks/container-guard.ts';
 import {inContainer} from '../commands.ts';
 import {primaryCanBeCopied, tablespacesFor} from '../setup/copy-guards.ts';
@@ -86,10 +87,22 @@ export function clearData(
   };
 }
 
+/** The timeline that this node and another one have both written. If both were promoted at the same LSN, their files do not show that. */
+function forkedTimeline(situation: Situation, place: ServerLocation): readonly string[] {
+  const {nodes} = situation.assessment;
+  const name = nodes.find(({host, container}) => host === place.host.name && container === place.container)?.name;
+  const reading = monitorOf(situation);
+  const primary = reading && primaryOf(reading, nodeIn(situation, place)?.group);
+  const writer = primary && {name: primary.name, timeline: postgresOf(situation, primary.name)?.timeline};
+  const fork = forkOf(name ?? place.container, situation.snapshot.events, writer);
+  return fork === undefined ? [] : [String(fork.timeline)];
+}
+
 /** Deletes or keeps the old data once the node streams again. By then the monitor has given the node a new id. */
 export function deleteAside(situation: Situation, place: ServerLocation): CommandStep {
+  const argv = [dataOf(place), asideOf(place), ...forkedTimeline(situation, place)];
   return {
-    ...inContainer(situation, place, ['sh', '-c', retireOldDataScript, 'sh', dataOf(place), asideOf(place)]),
+    ...inContainer(situation, place, ['sh', '-c', retireOldDataScript, 'sh', ...argv]),
     title: 'delete the old data, unless it has commits that the primary lacks',
     // The identity that pgaf read from the container during the copy lacks the system identifier. pgaf reads it again once psql connects.
     ready: now =>

@@ -2,12 +2,13 @@ import {canTakeWrites} from '../replication-state.ts';
 import {latest} from '../sample.ts';
 import {defaultMonitorSettings, type MonitorSettings} from '../servers/monitor-reading.ts';
 import type {Evidence, NodeEvidence} from './evidence.ts';
+import {type Fork, forkOf, isPromoted} from './failover/forks.ts';
 import {isOfAnotherCluster} from './nodes/other-cluster.ts';
 import {commitsWait, type SynchronousReplication, synchronousReplication} from './replication/synchronous.ts';
 import {hasStopped, isBeingDemoted, staleReportSeconds, type WriteProof, writeProof} from './replication/writable.ts';
 
 /** A node, with pgaf's conclusion on whether it accepts writes. */
-export type GroupNode = NodeEvidence & {proof: WriteProof};
+export type GroupNode = NodeEvidence & {proof: WriteProof; fork?: Fork};
 
 /** One group of a formation: one primary and its standbys (plain PostgreSQL has group 0 only). */
 export type Group = {
@@ -62,7 +63,7 @@ function makeGroup(
   known: readonly NodeEvidence[],
   {monitorCurrent, alone}: Circumstances,
 ): Group {
-  const proven = known.map(node => ({...node, proof: writeProof(node)}));
+  const proven = known.map(node => ({...node, proof: writeProof(node), ...forkFacts(evidence, node, known)}));
   const nodes = proven.filter(node => node.row !== undefined || !monitorCurrent);
   // With several groups, pgaf cannot tell to which group an unregistered node belongs.
   const strangers = alone && monitorCurrent ? proven.filter(node => node.row === undefined) : [];
@@ -85,6 +86,15 @@ function makeGroup(
     settings: evidence.monitor?.reading.settings ?? defaultMonitorSettings,
     synchronous: synchronousReplication(primary, nodes),
   };
+}
+
+function forkFacts({snapshot}: Evidence, {row}: NodeEvidence, group: readonly NodeEvidence[]): Pick<GroupNode, 'fork'> {
+  if (row === undefined || isPromoted(row.assignedState) || row.assignedState === 'dropped') return {};
+  const writer = group.find(
+    node => node.row !== undefined && canTakeWrites(node.row.assignedState) && node.postgres?.inRecovery === false,
+  );
+  const fork = forkOf(row.name, snapshot.events, writer && {name: writer.name, timeline: writer.postgres?.timeline});
+  return fork?.id === row.id && fork.isReplaced !== true ? {fork} : {};
 }
 
 /** Whether a node reports that it accepts writes while the monitor is taking it out of service. */

@@ -86,7 +86,10 @@ export const causeTable: Readonly<Record<CauseRowName, CauseRow>> = {
   R28: onNode('start-failure', 'read-only-disk'),
   'unreplayed-wal': onNode('replay-paused', 'long-work'),
   R24: orNetwork({
-    givesWayTo: {node: ['unreplayed-wal', 'gone-machine', 'long-work', 'R25', ...ofLog], group: ['commits-wait']},
+    givesWayTo: {
+      node: ['unreplayed-wal', 'gone-machine', 'long-work', 'R25', 'R28', ...ofLog],
+      group: ['commits-wait'],
+    },
   }),
   // PostgreSQL has paused itself, and would stop if somebody resumed the replay.
   'replay-paused': onNode('low-parameter'),
@@ -332,7 +335,7 @@ export const causeTable: Readonly<Record<CauseRowName, CauseRow>> = {
   // These say what follows from a fault, and not what to repair.
   lagging: orNetwork({
     givesWayTo: {
-      node: ['unreplayed-wal', 'gone-machine', 'docker-route', 'long-work', ...ofLog],
+      node: ['unreplayed-wal', 'gone-machine', 'docker-route', 'long-work', 'R28', ...ofLog],
       group: ['commits-wait'],
     },
   }),

@@ -129,6 +129,6 @@ export function reportedOutage(
     .sort((one, other) => other.until - one.until)[0];
   if (last === undefined || monitor === undefined) return undefined;
   const shift = Math.round(monitor.at - monitor.serverTime);
-  const {cause: _cause, settled: _settled, unrewound: _unrewound, ...outage} = last;
+  const {cause: _cause, settled: _settled, ...outage} = last;
   return {...outage, beganAt: last.beganAt + shift, from: last.from + shift, until: last.until + shift};
 }

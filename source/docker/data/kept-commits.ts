@@ -2,13 +2,14 @@ import type {ContainerChecks} from '../../cluster/readings/containers/container-
 import {listedCommits} from '../../cluster/readings/notes/kept-commits.ts';
 import {programText} from '../../programs/program-text.ts';
 
-/** The last step of a reclone. Its arguments are PGDATA and the old data. */
+/** The last step of a reclone. Its arguments are PGDATA, the old data, and the timeline of a known fork. */
 export const retireOldDataScript = programText('recovery/retire-old-data.sh', {LISTED_COMMITS: listedCommits});
 
 /** Prints `kept COMMITS SECONDS FILES FOLDER` for all that the server in `data` has kept. */
 export const keptCommitsLine = `for list in "$data".kept/timeline-*/commits; do
   [ -r "$list" ] || continue
   files=-; for file in read.sh waited; do [ ! -e "\${list%/*}/$file" ] || files=$files$file; done
+  [ ! -s "\${list%/*}/waited" ] || files=\${files}proof
   echo "kept $(wc -l <"$list") $(($(date +%s) - $(stat -c %Y "$list"))) $files \${list%/*}"
 done`;
 
@@ -20,6 +21,7 @@ export function parseKeptCommits(output: string): Pick<ContainerChecks, 'keptCom
       ageSeconds: Math.max(0, Number(seconds)),
       hasData: files.includes('read.sh'),
       waitedForStandby: files.includes('waited'),
+      hasProof: files.includes('proof'),
     }),
   );
   return keptCommits.length === 0 ? {} : {keptCommits};

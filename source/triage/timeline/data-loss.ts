@@ -1,3 +1,4 @@
+import {isPromoted} from '../../cluster/analysis/failover/forks.ts';
 import type {MonitorOutage} from '../../cluster/analysis/failover/primary-history.ts';
 import {unloggedTables} from '../../cluster/analysis/replication/unreplicated-data.ts';
 import {type Lsn, lsnDistance} from '../../cluster/lsn.ts';
@@ -19,6 +20,34 @@ export type EventsAround = Record<'before' | 'during' | 'after', readonly Cluste
 /** Compares the fork with what the other nodes had received, as far as the monitor's events show that. */
 export function dataLossOf({oldPrimary: from, newPrimary: to}: MonitorOutage, events: EventsAround): DataLoss {
   if (to === null) return unknown('there is no new primary yet');
+  const rivals = rivalEvents(to, events);
+  const writer = rivals.find(({assignedState}) => canTakeWrites(assignedState));
+  if (writer !== undefined)
+    return possible(`${writer.nodeName} was promoted too, and may have acknowledged commits that ${to} lacks`);
+  const promoted = rivals.find(({assignedState}) => isPromoted(assignedState));
+  const loss = lossWithoutRival(from, to, events);
+  return promoted === undefined || loss.possible === true
+    ? loss
+    : unknown(`${promoted.nodeName} was promoted too, and was read-only only by default`);
+}
+
+/** The events of the other nodes that have won in this outage, for as long as each was on its way to be a primary, or was one. */
+function rivalEvents(to: string, {during, after}: EventsAround): readonly ClusterEvent[] {
+  const hasWon = ({assignedState}: ClusterEvent) => winning.includes(assignedState);
+  const byNode = Map.groupBy([...during, ...after], ({nodeName}) => nodeName);
+  return during
+    .filter(event => event.nodeName !== to && hasWon(event))
+    .flatMap(win => {
+      const own = byNode.get(win.nodeName) ?? [];
+      const since = own.slice(own.indexOf(win));
+      const end = since.findIndex(event => !hasWon(event) && !canTakeWrites(event.assignedState));
+      return end < 0 ? since : since.slice(0, end);
+    });
+}
+
+const winning: readonly ReplicationState[] = ['fast_forward', 'prepare_promotion', 'stop_replication'];
+
+function lossWithoutRival(from: string, to: string, events: EventsAround): DataLoss {
   if (to === from) return none(`${from} is the primary again, with all of its data`);
   const {before, during} = events;
   const nodes = lastStates(before, during);

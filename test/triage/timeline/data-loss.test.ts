@@ -75,3 +75,22 @@ test('no synchronous commit is lost once the other standby follows, and discarde
 test('commits from before synchronous replication may be lost if no standby had received them', () => {
   expect(lossOf(failover('0/1E7D7588', {synchronousSince: '0/1F000000'}), follows)?.possible).toBe(true);
 });
+
+const twoWinners = (...later: readonly string[]) =>
+  lossOf(
+    `1 primary primary
+    1 primary draining
+    2 report_lsn fast_forward
+    1 report_lsn prepare_promotion`,
+    ...later,
+  );
+const returns = '1 wait_primary wait_primary';
+
+test.each([
+  ['accepted writes before it', ['2 stop_replication wait_primary', returns], true],
+  ['accepted writes after it', [returns, '2 prepare_promotion stop_replication', '2 wait_primary wait_primary'], true],
+  ['was promoted, and stayed read-only', ['2 prepare_promotion stop_replication', returns], null],
+  ['was never promoted', ['2 fast_forward report_lsn', returns], false],
+])('if the old primary wins again, and another winner %s, the loss follows from that', (_, later, possible) => {
+  expect(twoWinners(...later)?.possible).toBe(possible);
+});

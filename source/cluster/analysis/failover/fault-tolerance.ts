@@ -56,7 +56,7 @@ export function afterQuorumLoss(redundancy: Redundancy): Redundancy | undefined 
 
 export function redundancyOf(group: Group): Redundancy {
   const standbys = group.nodes.filter(node => node !== group.primary && node.row?.assignedState !== 'dropped');
-  const sound = standbys.filter(isReadyStandby);
+  const sound = standbys.filter(node => isReadyStandby(node) && node.fork === undefined);
   const connected = sound.filter(node => isConnected(group, node));
   return {
     numberSyncStandbys: group.numberSyncStandbys,

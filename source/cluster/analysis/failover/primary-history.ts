@@ -24,8 +24,6 @@ type EndedOutage = MonitorOutage & {
   until: number;
   newPrimary: string;
   settled: ReadonlySet<number>;
-  /** The old primary and its timeline, if the new one has continued that. pg_rewind then sees no fork. */
-  unrewound?: {id: number; timeline: number};
 };
 
 type NodeStates = {name: string; reported: ReplicationState; assigned: ReplicationState};
@@ -51,7 +49,6 @@ export function outagesOf(
 ): {outage: MonitorOutage | undefined; ended: readonly EndedOutage[]} {
   const states = new Map<number, NodeStates>();
   let writer: {id: number; name: string} | undefined;
-  let lastWriter: {id: number; timeline: number} | undefined;
   let unhealthySince: number | undefined;
   let outage: MonitorOutage | undefined;
   const ended: EndedOutage[] = [];
@@ -65,17 +62,8 @@ export function outagesOf(
     if (next !== undefined) {
       if (outage !== undefined) {
         settled = new Set();
-        const isUnrewound =
-          next.id === event.nodeId && lastWriter?.id !== next.id && lastWriter?.timeline === event.timeline;
-        ended.push({
-          ...outage,
-          until: event.at,
-          newPrimary: next.name,
-          settled,
-          ...(isUnrewound && lastWriter && {unrewound: lastWriter}),
-        });
+        ended.push({...outage, until: event.at, newPrimary: next.name, settled});
       }
-      if (next.id === event.nodeId) lastWriter = {id: next.id, timeline: event.timeline};
       if (event.reportedState === event.assignedState && ['primary', 'secondary'].includes(event.reportedState))
         settled.add(event.nodeId);
       if (next.id !== writer?.id) unhealthySince = undefined;

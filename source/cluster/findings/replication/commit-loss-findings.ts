@@ -10,7 +10,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, inspectionCommand} from '../../fixes/fix.ts';
-import {type KeptCommits, keptDays, listedCommits} from '../../readings/notes/kept-commits.ts';
+import {firstRevisionWithProof, type KeptCommits, keptDays, listedCommits} from '../../readings/notes/kept-commits.ts';
 import {latest} from '../../sample.ts';
 import {fixToEndSession, formatBlamedSession, formatSessionState} from '../../sessions/blamed-session.ts';
 
@@ -59,7 +59,7 @@ function unreplayedWal(evidence: Evidence, node: NodeEvidence, bytes: number): R
 }
 
 function keptCommits(node: NodeEvidence, kept: KeptCommits, database: string): RuleFinding {
-  const {folder, commits, ageSeconds, hasData, waitedForStandby} = kept;
+  const {folder, commits, ageSeconds, hasData, waitedForStandby, hasProof = false} = kept;
   const path = singleQuoteWord(folder);
   const count =
     commits === 0
@@ -72,18 +72,23 @@ function keptCommits(node: NodeEvidence, kept: KeptCommits, database: string): R
     ? advice`Read the rows ${inspectionCommand(host, `${execCommand(node, ['-it'])} sh ${path}/read.sh psql -d ${singleQuoteWord(database)}`)}`
     : advice`Only its WAL is kept. List the commits ${inspectionCommand(host, `${execCommand(node)} cat ${path}/commits`)}`;
   // No key of the console deletes the last copy of a commit.
-  const end = waitedForStandby
-    ? `It is deleted in ${duration(Math.max(0, keptDays * 86_400 - ageSeconds))}`
-    : 'When you have saved them, delete that directory';
+  const left = duration(Math.max(0, keptDays * 86_400 - ageSeconds));
+  const revision = latest(node.host?.nodeDisk)?.value.gateRevision ?? firstRevisionWithProof;
+  const isAtRisk = waitedForStandby && !hasProof && revision < firstRevisionWithProof;
+  const end = hasProof
+    ? `It is deleted in ${left}`
+    : isAtRisk
+      ? `The outdated start script deletes it in ${left}, unless you delete the file ${folder}/waited`
+      : 'When you have saved them, delete that directory';
   return {
     code: 'kept-commits',
-    severity: waitedForStandby || ageSeconds > warnedSeconds ? 'info' : 'warning',
+    severity: hasProof || ageSeconds > warnedSeconds ? 'info' : 'warning',
     node: node.name,
     cause: folder,
     title: `${node.name} keeps old data with ${count} that the primary lacks`,
     evidence: [
-      waitedForStandby
-        ? 'no standby had received them, so a client saw them succeed only with synchronous_commit off or local'
+      hasProof
+        ? 'the monitor has confirmed that no standby acknowledged them, so a client saw them succeed only with synchronous_commit off or local'
         : 'clients may have seen them succeed, and this may be their last copy',
     ],
     remedy: advice`${read}. ${end}`,

@@ -162,7 +162,7 @@ function timelines(evidence: Evidence, {group, change}: GroupSituation): readonl
       ['join_secondary', 'report_lsn'].includes(node.row?.reportedState ?? '') &&
       node.row?.assignedState === 'secondary' &&
       node.row.postgresRunning === false;
-    if (node.progress !== undefined || (!forked && !unable)) return [];
+    if (node.progress !== undefined || node.fork !== undefined || (!forked && !unable)) return [];
     const title = forked
       ? `${node.name} is on timeline ${timelineOf(node) ?? '?'}, ${primary.name} on ${timelineOf(primary) ?? '?'}`
       : `${node.name} cannot follow ${primary.name}: its PostgreSQL does not start`;
@@ -179,22 +179,21 @@ function timelines(evidence: Evidence, {group, change}: GroupSituation): readonl
   });
 }
 
-/** R28: after a promotion without a new timeline, the old primary streams as if it were healthy, with other rows than the primary. */
-function missedFork({group: {primary, nodes}, history}: GroupSituation): readonly RuleFinding[] {
-  const {unrewound, newPrimary: to} = history.lastOutage ?? {};
-  const old = nodes.find(({row}) => row?.id === unrewound?.id && row?.assignedState !== 'dropped');
-  if (unrewound === undefined || old === undefined || primary?.name !== to) return [];
-  if (primary?.postgres?.timeline !== unrewound.timeline) return [];
-  return [
-    {
-      code: 'R28',
-      severity: 'warning',
-      node: old.name,
-      title: `${old.name} may lack commits: ${to} has replaced it without a new timeline`,
-      evidence: [`both were the primary on timeline ${unrewound.timeline}, so pg_rewind has not rewound ${old.name}`],
-      remedy: advice`Do not promote it. Copy its data from the primary again: ${fixAction('reclone', old.name)}`,
-    },
-  ];
+/** R28: after two nodes have written one timeline, the loser streams as if it were healthy, with other rows than the primary. */
+function missedFork({group: {primary, nodes}}: GroupSituation): readonly RuleFinding[] {
+  if (primary === undefined) return [];
+  return nodes.flatMap(({name, fork}) =>
+    fork === undefined
+      ? []
+      : {
+          code: 'R28',
+          severity: 'warning',
+          node: name,
+          title: `${name} has other data than the primary: it and ${fork.rival} have both written timeline ${fork.timeline}`,
+          evidence: [`pg_rewind cannot see that. ${name} may lack commits, and may have the only copy of others`],
+          remedy: advice`Do not promote it. Copy the data of ${primary.name} again, which keeps the commits that only ${name} has: ${fixAction('reclone', name)}`,
+        },
+  );
 }
 
 /** Reports a paused replay. fast_forward leaves recovery_target_lsn set, and resuming at a target promotes the node (recovery_target_action). */

@@ -7,11 +7,16 @@ export type KeptCommits = {
   ageSeconds: number;
   /** Without the data files, there is only the WAL. */
   hasData: boolean;
-  /** The commits had to wait for a standby, and none had received them. */
+  /** Synchronous replication was on. That alone does not show that no standby has acknowledged the commits. */
   waitedForStandby: boolean;
+  /** The monitor's guard has confirmed that the primary has every commit that a standby has acknowledged. */
+  hasProof?: boolean;
 };
 
 export const listedCommits = 10_000;
 
-/** After this time, the start script deletes the data of commits that waited for a standby. */
+/** After this time, the start script deletes the data that has a proof. */
 export const keptDays = 14;
+
+/** An older start script also deletes data that has no proof, if `waitedForStandby` is set. */
+export const firstRevisionWithProof = 8;
