@@ -42,7 +42,8 @@ has_own_commits() {
   forked=${4:-}
   # Two promotions at the same LSN write the same history.
   if [ -z "$forked" ] && [ "$own" = "$3" ] && was_primary "$1"; then forked=$own; fi
-  parts=$({ printf '%s\n=\n' "$2" && cat "$1/pg_wal/$(printf %08X "$own").history" 2>/dev/null; } | own_wal_parts "$own" "$3" "$forked")
+  own_history=$(cat "$1/pg_wal/$(printf %08X "$own").history" 2>/dev/null)
+  parts=$(printf '%s\n=\n%s\n' "$2" "$own_history" | own_wal_parts "$own" "$3" "$forked")
   [ -n "$parts" ] || return 1
   fork=$(echo "$parts" | sed -n '1s/.* //p')
   folder=$data.kept/timeline-$own-${fork%/*}-${fork#*/}

@@ -157,6 +157,11 @@ function lastStates(before: readonly ClusterEvent[], during: readonly ClusterEve
       states.delete(event.nodeName);
     else states.set(event.nodeName, event);
   }
+  // A change of the quorum writes no event for its node, so only a later event shows it.
+  for (const [name, event] of states) {
+    const {replicationQuorum} = during.find(({nodeName}) => nodeName === name) ?? event;
+    states.set(name, {...event, replicationQuorum});
+  }
   return states;
 }
 

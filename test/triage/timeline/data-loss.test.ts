@@ -5,14 +5,15 @@ import {eventTimelineOf} from '../../../source/triage/timeline/event-timeline.ts
 
 const stateOf = (word: string | undefined) => replicationStates.find(state => state === word) ?? 'unknown';
 
-/** Each line is an event of the monitor: the node's number, its reported and assigned state, and its LSN. */
+/** Each line is an event of the monitor: the node's number, its reported and assigned state, its LSN, and `off` outside the quorum. */
 function lossOf(...lines: readonly string[]) {
   const events = lines
     .flatMap(text => text.trim().split(/\s*\n\s*/))
     .map((line, id) => {
-      const [node, reported, assigned, lsn = ''] = line.split(' ');
+      const [node, reported, assigned, lsn = '', quorum] = line.split(' ');
       const states = {reportedState: stateOf(reported), assignedState: stateOf(assigned)};
-      const settings = {group: 0, timeline: 1, candidatePriority: 50, replicationQuorum: true, description: ''};
+      const replicationQuorum = quorum !== 'off';
+      const settings = {group: 0, timeline: 1, candidatePriority: 50, replicationQuorum, description: ''};
       return {
         id,
         at: id * 1000,
@@ -93,4 +94,13 @@ test.each([
   ['was never promoted', ['2 fast_forward report_lsn', returns], false],
 ])('if the old primary wins again, and another winner %s, the loss follows from that', (_, later, possible) => {
   expect(twoWinners(...later)?.possible).toBe(possible);
+});
+
+test('commits may be lost if the only standby has left the quorum since its last event', () => {
+  const loss = lossOf(`1 primary primary 0/1000000
+    2 secondary secondary 0/1000000
+    1 primary draining 0/3000000
+    2 secondary prepare_promotion 0/2000000 off
+    2 wait_primary wait_primary 0/2000000 off`);
+  expect(loss).toMatchObject({possible: true, because: expect.stringContaining('no standby was synchronous')});
 });
