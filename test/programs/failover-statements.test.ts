@@ -1,7 +1,7 @@
 import {execFile} from 'node:child_process';
 import {promisify} from 'node:util';
 import pg from 'pg';
-import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
 import {programText} from '../../source/programs/program-text.ts';
 import {type PairServer, serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 
@@ -21,8 +21,13 @@ describe.skipIf(programs === undefined)('the statements of the start script, on 
     await close();
   });
 
-  async function runFile(name: string, before = '', change = (statement: string) => statement): Promise<string> {
-    const options = ['-XAtq', '-v', 'ON_ERROR_STOP=1', '-h', own.host, '-p', String(server.port), '-U', 'shop'];
+  async function runFile(
+    name: string,
+    before = '',
+    change = (statement: string) => statement,
+    [host, port]: [string, number] = [own.host, server.port],
+  ): Promise<string> {
+    const options = ['-XAtq', '-v', 'ON_ERROR_STOP=1', '-h', host, '-p', String(port), '-U', 'shop'];
     const running = promisify(execFile)(`${programs}/psql`, [...options, '-v', 'closed=127.0.0.2']);
     running.child.stdin?.end(
       `${before};\n${change(programText(`start-script/repairs/${name}.sql`)).replace(/pgautofailover\.(?=node|event|formation)/g, '')}`,
@@ -99,6 +104,48 @@ describe.skipIf(programs === undefined)('the statements of the start script, on 
     expect(await runFile('election-can-go-on', `${duringReplay}\n${change}`)).toBe(answer);
   });
 
+  /** `first` has lost power while no standby was healthy, so it keeps its states. */
+  const withoutPrimary = `create temporary table node (nodename, reportedstate, goalstate, reporttime) as values
+      ('first', 'primary', 'primary', now() - interval '1 min'), ('second', 'secondary', 'report_lsn', now());
+    alter table node add formationid text default 'default', add groupid int default 0, add health int default 1, add reportedpgisrunning bool default true
+    \\set formation default \\set me second \\g`;
+
+  test.each([
+    ['the primary is lost', '', 'f'],
+    [
+      'the winner is not promoted yet',
+      "update node set goalstate = 'fast_forward', reporttime = now() where nodename = 'first'",
+      'f',
+    ],
+    ['a primary reports', 'update node set reporttime = now()', 't'],
+    ['the standby has another goal state', "update node set goalstate = 'dropped' where nodename = 'second'", 't'],
+  ])('the monitor needs the report of a standby until the election is over: if %s', async (_, change, answer) => {
+    expect(await runFile('election-is-over', `${withoutPrimary}\n${change}`)).toBe(answer);
+  });
+
+  test('only the lost slots of pg_autoctl are created again', async () => {
+    const slots = async () =>
+      (await own.query('select slot_name, wal_status from pg_replication_slots order by 1')).rows.map(Object.values);
+    const create = (name: string) => own.query('select pg_create_physical_replication_slot($1, true)', [name]);
+    await create('other');
+    await create('pgautofailover_standby_2');
+    await own.query('alter system set max_slot_wal_keep_size = 0');
+    await own.query('select pg_reload_conf()');
+    for (let file = 0; file < 70; file++)
+      await own.query("select pg_logical_emit_message(false, 'test', ''), pg_switch_wal()");
+    await own.query('checkpoint');
+    await create('pgautofailover_standby_3');
+    expect(await runFile('renew-lost-slots')).toBe('pgautofailover_standby_2');
+    expect(await slots()).toEqual([
+      ['other', 'lost'],
+      ['pgautofailover_standby_2', 'reserved'],
+      ['pgautofailover_standby_3', 'reserved'],
+    ]);
+    await own.query('select pg_drop_replication_slot(slot_name) from pg_replication_slots');
+    await own.query('alter system reset max_slot_wal_keep_size');
+    await own.query('select pg_reload_conf()');
+  });
+
   /** A disk of 20,000 MB. The views stand for the slots, which are `behind` MB behind, and for a pg_wal of 1,000 MB. */
   async function slotLimit(slots: string, {freeMb = 10_000, names = 'ANY 1 (a, b)', mayRaise = true} = {}) {
     const rows = [...slots.matchAll(/(\w+) (\d+)/g)].map(
@@ -127,6 +174,25 @@ describe.skipIf(programs === undefined)('the statements of the start script, on 
     ['the automatic repairs are off', 'streams 900', {mayRaise: false}, '64MB'],
   ])('max_slot_wal_keep_size is raised or restored if %s', async (_, slots, options, limit) => {
     expect(await slotLimit(slots, options)).toBe(limit);
+  });
+
+  test('a standby that crashes after the wait for its replay opens at the end of its WAL', async () => {
+    const pair = await startPrimary(programs ?? '', login, 'wal_keep_size = 64MB\nbgwriter_lru_maxpages = 0');
+    onTestFinished(pair.close);
+    const standby = await pair.primary.standby();
+    const [writer, reader] = [await pair.primary.client(), await standby.client()];
+    const value = async (sql: string) => Object.values((await reader.query(sql)).rows[0])[0];
+    await writer.query('create table late as select 1');
+    await expect.poll(() => value("select to_regclass('late')::text")).toBe('late');
+    await pair.primary.kill();
+    const isDurable = 'select min_recovery_end_lsn = pg_last_wal_replay_lsn() from pg_control_recovery()';
+    const state = (mustReport: boolean) =>
+      runFile('replay-state', `\\set must_report ${mustReport}\n`, undefined, [reader.host, standby.port]);
+    await expect.poll(() => state(false)).toBe('ended');
+    expect(await value(isDurable)).toBe(false);
+    await expect.poll(() => state(true)).toBe('ended');
+    expect(await value(isDurable)).toBe(true);
+    await Promise.all([writer.end(), reader.end()]);
   });
 
   test('an isolated primary refuses the retry of an unreplicated row, until a standby has that row', async () => {

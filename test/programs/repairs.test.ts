@@ -1,11 +1,12 @@
 import {execFileSync} from 'node:child_process';
 import {createHash} from 'node:crypto';
-import {readFileSync} from 'node:fs';
+import {existsSync, readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
 import {startScript} from '../../source/bootstrap/files/start-script.ts';
 import {startScriptPath, startScriptRevision} from '../../source/cluster/readings/containers/start-script-revision.ts';
 import {emptyNote, nextNoteText} from '../../source/cluster/readings/notes/cluster-note.ts';
 import {
+  awaitsReplayLine,
   parseRepairs,
   parseStartScriptRevision,
   repairsLine,
@@ -81,10 +82,6 @@ const faults: Readonly<Record<string, Fault>> = {
     signals: '-KILL 60\n',
   },
   'hung-keeper': {stage: silentStandby, checks: 5, signals: restart},
-  'forked-winner': {
-    role: 'monitor',
-    stage: ({monitorSays}) => monitorSays({'with pair': 'echo pg_node3 is promoted', 'as winner': 'echo 1'}),
-  },
   'lagging-standbys': {
     role: 'monitor',
     stage: ({monitorSays}) => monitorSays({'with found': 'echo pg_node1 is silent', 'as lost': 'echo 1'}),
@@ -320,6 +317,107 @@ test.each([
   expect(container.check().signals).toBe(signals);
 });
 
+test.each(['on', 'off'])('a monitor without the guard gets it while the repairs are %s', PGAF_REPAIRS => {
+  const container = stagedContainer('monitor');
+  container.monitorSays({'create trigger pgaf_guard': 'echo "$*" >"$HOME/options"', pg_extension: 'echo t'});
+  expect(timeline(container.check(1, {PGAF_REPAIRS}).log)).toEqual([expect.stringContaining('automatic repair guard')]);
+  expect(container.read('options')).toMatch(/--single-transaction .*lock_timeout/);
+});
+
+test('the start script has no placeholder left for the guard', () => {
+  expect(startScript).not.toContain('{GUARD');
+});
+
+test('the health check passes only while pg_autoctl and PostgreSQL run, and does not ask pg_autoctl', () => {
+  const {program, write, read, call, addProcess} = stagedContainer();
+  program('pg_autoctl', 'echo "$*" >"$HOME/asked"');
+  expect([call('is-ready').status, read('asked')]).toEqual([0, '']);
+  addProcess(1, 'sh');
+  expect(call('is-ready').status).toBe(1);
+  addProcess(1, 'pg_autoctl');
+  for (const pidfile of ['50\nstarting\n', '51\nready   \n']) {
+    write('data/postmaster.pid', pidfile);
+    expect(call('is-ready').status).toBe(1);
+  }
+});
+
+test.each([
+  ['2.0', 'awaits replay\n'],
+  ['2.2', 'awaits replay\n'],
+  ['2.2.41.ge975832', ''],
+  ['2.3', ''],
+])('pgaf counts on the wait for the replay only if pg_autoctl %s calls the wrapper', (version, expected) => {
+  const {root, data, write} = stagedContainer();
+  write('proc/1/environ', 'PGAF_START_SCRIPT=/pgaf/gate.sh\0');
+  write(`tmp/pg_autoctl${data}/pg_autoctl.pid`, `1\n${data}\n${version}\n2.2\n`);
+  write(`.config/pg_autoctl${data}/pg_autoctl.cfg`, 'pg_ctl = /home/.pgaf-postgres/pg_ctl\n');
+  expect(shell(`HOME=${root}\n${awaitsReplayLine.replace(/\/(proc|tmp)\b/g, `${root}/$1`)}; :`, data)).toBe(expected);
+});
+
+describe('a standby in an election', () => {
+  /** pg_autoctl has just restarted it. Each reading of the clock is a second later. */
+  function restarted() {
+    const container = stagedContainer();
+    container.write('data/standby.signal');
+    container.write('data/PG_VERSION', '15\n');
+    container.write(`tmp/pg_autoctl${container.data}/pg_autoctl.pg`, Buffer.from([0, 0, 0, 0, 2]));
+    container.program('cut', 'echo >>"$HOME/clock"; wc -l <"$HOME/clock"');
+    return {...container, seconds: () => container.read('clock').length};
+  }
+
+  test('holds back its report for a PostgreSQL that starts after 40 s, and logs that once', () => {
+    const {write, read, call, monitorSays, seconds} = restarted();
+    write('data/postmaster.pid', '51\n');
+    const start = `[ "$(wc -l <"$HOME/clock")" -lt 40 ] || printf '50\\nready\\n' >"$PGDATA/postmaster.pid"`;
+    monitorSays({RecoveryRetrieve: 'echo ended', 'select not exists': `${start}; echo f`});
+    expect(call('after-status').status).toBe(0);
+    expect(seconds()).toBeGreaterThan(40);
+    expect(read('proc/1/fd/1').match(/does not start|has waited/g)).toEqual(['does not start', 'has waited']);
+  });
+
+  test('lets pg_autoctl report a PostgreSQL that does not start, once the election is over', () => {
+    const {write, read, call, monitorSays} = restarted();
+    write('data/postmaster.pid', '51\n');
+    monitorSays({'select not exists': 'echo t'});
+    expect([call('after-status').status, read('proc/1/fd/1')]).toEqual([0, '']);
+  });
+
+  test.each([
+    ['17', []],
+    ['18', [{code: 'lost-slot', hasFailed: false}]],
+  ])('renews its lost slots only if PostgreSQL %s refuses them', (version, repairs) => {
+    const container = restarted();
+    container.write('data/PG_VERSION', `${version}\n`);
+    container.monitorSays({RecoveryRetrieve: 'echo ended', wal_status: 'echo pgautofailover_standby_2'});
+    container.call('after-status');
+    expect(alerted(container)).toMatchObject(repairs);
+  });
+
+  test.each([
+    ['restarts if it has won and its fetch has no source', 'fast_forward', '', restart],
+    ['keeps running during a long fetch', 'fast_forward', "primary_conninfo = 'host=vm3'", ''],
+    ['keeps running if it has not won', 'report_lsn', '', ''],
+  ])('%s', (_, goal, upstream, signals) => {
+    const {write, stateFile, keeperSays, monitorSays, check} = stagedContainer();
+    write(stateFile, Buffer.alloc(64).fill(18, 56, 57), 20);
+    write('data/postgresql-auto-failover-standby.conf', upstream);
+    keeperSays('report_lsn');
+    monitorSays({'select goalstate from': `echo ${goal}`});
+    expect(check(2).signals).toBe(signals);
+  });
+
+  test.each([
+    ['in archive recovery', true],
+    ['in production', false],
+  ])('gets standby.signal back before a start only if it is still a standby: %s', (state, isBack) => {
+    const {data, program, keeperSays, call} = stagedContainer();
+    keeperSays('report_lsn');
+    program('pg_controldata', `echo 'Database cluster state: ${state}'`);
+    call('before-postgres');
+    expect(existsSync(`${data}/standby.signal`)).toBe(isBack);
+  });
+});
+
 test('the manual lists every repair', () => {
   const page = readFileSync(new URL('../../docs/automatic-repairs.md', import.meta.url), 'utf8');
   expect(new Set(page.match(/(?<=^\| `)[a-z-]+/gm))).toEqual(
@@ -335,7 +433,7 @@ test('no part of the script replaces a function of another part', () => {
 test('a changed start script has a new revision, or running clusters would not get it', () => {
   const commands = startScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([7, '81b407bb4bde']);
+  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([8, '54ed4034bbfd']);
 });
 
 test.each([

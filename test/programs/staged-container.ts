@@ -42,15 +42,20 @@ export function stagedContainer(role: 'node' | 'monitor' = 'node') {
   keeperSays('secondary');
   monitorSays({});
 
-  /** Runs the health check, and returns all that it has done so far. */
-  function check(times = 1, more: Readonly<Record<string, string>> = {}) {
+  /** Calls the script as the health check or a wrapper does. */
+  function call(argument: string, more: Readonly<Record<string, string>> = {}) {
     const names = {PGAF_NAME: 'pg_node2', PGAF_FORMATION: 'default', PGAF_MONITOR: 'monitor', PGAF_PORT: '1'};
     const env = {PATH: `${root}/bin:${process.env.PATH}`, HOME: root, PGDATA: data, PGAF_ROLE: role, ...names, ...more};
+    return spawnSync('sh', [join(root, 'gate.sh'), argument], {env, encoding: 'utf8', timeout: 20_000});
+  }
+
+  /** Runs the health check, and returns all that it has done so far. */
+  function check(times = 1, more: Readonly<Record<string, string>> = {}) {
     for (let count = 0; count < times; count++) {
-      const {status, stderr} = spawnSync('sh', [join(root, 'gate.sh'), 'trim-logs'], {env, encoding: 'utf8'});
+      const {status, stderr} = call('trim-logs', more);
       if (status !== 0) throw new Error(stderr);
     }
     return {signals: read('signals'), log: read('proc/1/fd/1')};
   }
-  return {data, stateFile, read, write, program, addProcess, keeperSays, monitorSays, check};
+  return {root, data, stateFile, read, write, program, addProcess, keeperSays, monitorSays, call, check};
 }

@@ -8,7 +8,7 @@ import {temporaryFolder} from '../robot/driver/console-program.ts';
 function container() {
   const home = temporaryFolder();
   mkdirSync(`${home}/bin`);
-  for (const name of ['pg_ctl', 'pg_rewind', 'postgres'])
+  for (const name of ['pg_ctl', 'pg_rewind', 'postgres', 'psql'])
     writeFileSync(`${home}/bin/${name}`, `#!/bin/sh\necho real ${name} "$@"; [ "$1" != status ] || exit 3`, {
       mode: 0o755,
     });
@@ -28,7 +28,7 @@ test('pg_autoctl gets the wrappers, and the real pg_ctl again when the automatic
   const {home, wrappers, start, read} = container();
   expect(start()).toBe('');
   expect(read('cfg')).toContain(`pg_ctl = ${wrappers}/pg_ctl\n`);
-  expect(readlinkSync(`${wrappers}/postgres`)).toBe(`${home}/bin/postgres`);
+  expect(readlinkSync(`${wrappers}/psql`)).toBe(`${home}/bin/psql`);
   start({PGAF_REPAIRS: 'off'});
   expect(read('cfg')).toContain(`pg_ctl = ${home}/bin/pg_ctl\n`);
 });
@@ -62,4 +62,16 @@ test.each([
   expect(read('calls')).toBe('');
   call(status);
   expect(read('calls')).toBe('after-status\n');
+});
+
+test('the postgres wrapper replaces the link of an older script, and calls the start script before a start without standby.signal', () => {
+  const {home, wrappers, shell, start, read} = container();
+  shell(`mkdir ${wrappers}; ln -s ${home}/bin/postgres ${wrappers}`);
+  start();
+  const call = (words: string) => shell(`${wrappers}/postgres ${words}`, {PGAF_START_SCRIPT: `${home}/gate.sh`});
+  expect([call('-V'), read('calls')]).toEqual(['real postgres -V\n', '']);
+  expect([call(`-D ${home}`), read('calls')]).toEqual([`real postgres -D ${home}\n`, 'before-postgres\n']);
+  writeFileSync(`${home}/standby.signal`, '');
+  call(`-D ${home}`);
+  expect(read('calls')).toBe('before-postgres\n');
 });

@@ -17,6 +17,9 @@ import {secretsFileName} from './secrets.ts';
 /** Removes the marker of an unfinished monitor once the monitor admits nodes. Otherwise gate.sh would delete its data (`made_here`). */
 const monitorIsComplete = 'if grep -q autoctl_node "$PGDATA/pg_hba.conf"; then rm -f "$HOME/pgdata-is-being-made"; fi';
 
+/** Containers from before revision 8 of the start script have `pg_autoctl status` in its place. */
+const readinessCheck = `sh ${startScriptPath} is-ready`;
+
 /** The key in a Compose file that records the configured image when the containers run pgaf's own image instead. */
 export const inPlaceOfKey = 'x-pgaf-image-in-place-of';
 
@@ -151,7 +154,10 @@ export const registrationOnly: readonly string[] = [
   'LC_CTYPE',
 ];
 
+/** An older health check keeps the hash of its container. The revision of the start script says that it is outdated. */
 function lasting(key: string, value: unknown): unknown {
+  if (typeof value === 'string' && value.endsWith(readinessCheck))
+    return value.replace(readinessCheck, 'pg_autoctl status');
   return registrationOnly.includes(key) ? undefined : value;
 }
 
@@ -253,7 +259,7 @@ function contentOf(
         [
           ...(container === cluster.monitor ? [monitorIsComplete] : []),
           `sh ${startScriptPath} trim-logs`,
-          'pg_autoctl status',
+          readinessCheck,
         ].join('; '),
       ],
       interval: '10s',

@@ -7,6 +7,7 @@ import {noteParameter} from '../../cluster/readings/notes/cluster-note.ts';
 import {keptDays, listedCommits} from '../../cluster/readings/notes/kept-commits.ts';
 import {restartNotes} from '../../docker/pg-autoctl/keeper-process.ts';
 import {repairRecordName, wrapperFolderName} from '../../docker/pg-autoctl/start-script-facts.ts';
+import {guardedVersions, guardRevision} from '../../monitor/election-guard.ts';
 import {programText} from '../../programs/program-text.ts';
 import {literal} from '../../text/quoting.ts';
 import {mountedPasswordFile} from './password-file.ts';
@@ -14,6 +15,8 @@ import {mountedPasswordFile} from './password-file.ts';
 /** What the files of the start script share with the rest of pgaf. */
 export const startScriptValues = {
   REVISION: startScriptRevision,
+  GUARD_REVISION: guardRevision,
+  GUARDED_VERSIONS: guardedVersions.map(literal).join(', '),
   PASSWORD_FILE: mountedPasswordFile,
   REPAIR_RECORD: repairRecordName,
   MEMBERS_RECORD: '.pgaf-members',

@@ -85,7 +85,8 @@ function withoutPasswords({env_file: _, volumes, ...service}: ComposeService): C
   return {...service, volumes: Array.isArray(volumes) ? volumes.filter(each => each !== passwordMount) : volumes};
 }
 
-const noReason = [configurationLabel, 'PGAF_DATABASE', ...registrationOnly];
+/** The health check only calls the start script, and changes with it. */
+const noReason = [configurationLabel, 'healthcheck', 'PGAF_DATABASE', ...registrationOnly];
 
 /** The keys in which two Compose services differ. For `environment` and `labels`, the names of the differing entries. */
 function differences(one: ComposeService, other: ComposeService): readonly string[] {

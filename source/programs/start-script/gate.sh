@@ -11,7 +11,7 @@
 #   no primary: the node starts, and the monitor may promote it; but not while another standby should be there and does not report.
 # PGAF_SSL and PGAF_HBA are options of pg_autoctl, several words each.
 # Every 10 s the health check runs it with the argument trim-logs, a name that existing containers have stored. It then starts nothing, but deletes old
-# logs and runs the automatic repairs. Two more repairs run when pg_autoctl calls a program of PostgreSQL.
+# logs and runs the automatic repairs. More repairs run when pg_autoctl calls a program of PostgreSQL.
 set -u
 
 configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"
@@ -42,6 +42,9 @@ kept() { pg_autoctl show file --state --contents --json 2>/dev/null | sed -n "s/
 
 . ./wrappers.sh
 
+# The result of the health check. `pg_autoctl status` deletes a pidfile that is just being rewritten, and pg_autoctl then ends.
+is_ready() { pg_autoctl_has_started && postgres_is_ready && postmaster_runs; }
+
 if [ $# -gt 0 ]; then
   # Docker logs only the output of process 1.
   say() { log_line "$@" >>/proc/1/fd/1; }
@@ -52,6 +55,8 @@ if [ $# -gt 0 ]; then
     repair_in_health_check
     fence_in_health_check
     ;;
+  is-ready) is_ready ;;
+  before-postgres) repair_before_postgres ;;
   after-status) repair_after_status ;;
   before-overwrite) repair_before_overwrite "$@" ;;
   esac

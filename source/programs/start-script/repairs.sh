@@ -5,6 +5,8 @@
 
 . ./repairs/elections.sh
 
+. ./repairs/guard.sh
+
 . ./repairs/recovery-target.sh
 
 . ./repairs/standby-signal.sh
@@ -24,8 +26,9 @@
 . ./repairs/lost-wal.sh
 
 # Arguments: the code, the test and the act. An act that fails is tried again in the next check, and reported only once.
+# The guard is part of the monitor, so it is also installed while the repairs are off.
 run_repair() {
-  [ "${PGAF_REPAIRS:-on}" != off ] && "$2" || return 0
+  { [ "${PGAF_REPAIRS:-on}" != off ] || [ "$1" = guard ]; } && "$2" || return 0
   code=$1
   if "$3" 2>"/tmp/pgaf-errors-$code"; then
     rm -f "/tmp/pgaf-failed-$code"
@@ -83,6 +86,11 @@ repair_after_status() {
   starts_in_failover || return 0
   repair unreplayed-wal true await_replay
   repair lost-wal would_win_without_wal decline_election
+  repair lost-slot refuses_lost_slots renew_lost_slots
+}
+
+repair_before_postgres() {
+  repair standby-signal has_lost_standby_signal put_back_standby_signal
 }
 
 repair_before_overwrite() {
@@ -97,8 +105,8 @@ repair_in_health_check() {
     repair orphan-session has_orphan_sessions end_orphan_sessions
     repair hung-keeper stays_hung end_hung_container
     if [ "$PGAF_ROLE" = monitor ]; then
+      repair guard lacks_guard install_guard
       repair lagging-standbys has_lagging_standbys disregard_lag
-      repair forked-winner has_forked_winner promote_newest
       repair shifted-priority has_shifted_priority restore_priority
     fi
   fi

@@ -1,5 +1,5 @@
 # pg_autoctl has no hooks, but it takes the programs of PostgreSQL from the directory of the pg_ctl in its configuration. This directory links to them all,
-# except for three wrappers. These call this script only under a pg_autoctl that it has started, so an older script or a temporary container is not affected.
+# except for four wrappers. These call this script only under a pg_autoctl that it has started, so an older script or a temporary container is not affected.
 wrappers="$HOME/${WRAPPER_FOLDER}"
 
 # pg_autoctl 2.0 and 2.1 run `pg_ctl status -D DATA`, and 2.2 runs `pg_ctl -D DATA status`.
@@ -11,6 +11,14 @@ $1 "\$@"
 status=\$?
 sh "\$PGAF_START_SCRIPT" after-status </dev/null >/dev/null 2>&1
 exit \$status
+END
+}
+
+postgres_wrapper() {
+  cat <<END
+#!/bin/sh
+[ -z "\${PGAF_START_SCRIPT:-}" ] || [ "\${1:-}" != -D ] || [ -e "\$2/standby.signal" ] || sh "\$PGAF_START_SCRIPT" before-postgres </dev/null >/dev/null 2>&1
+exec $1 "\$@"
 END
 }
 
@@ -29,13 +37,14 @@ write_wrappers() {
     wrapper=$wrappers/${program##*/}
     case ${program##*/} in
     pg_ctl) text=$(pg_ctl_wrapper "$program") ;;
+    postgres) text=$(postgres_wrapper "$program") ;;
     pg_rewind | pg_basebackup) text=$(overwriter_wrapper "$program") ;;
     *)
       [ "$(readlink "$wrapper")" = "$program" ] || ln -sf "$program" "$wrapper" || return
       continue
       ;;
     esac
-    [ "$(cat "$wrapper")" != "$text" ] || continue
+    [ -L "$wrapper" ] || [ "$(cat "$wrapper")" != "$text" ] || continue
     echo "$text" >"$wrapper.new" && chmod 700 "$wrapper.new" && sync "$wrapper.new" && mv "$wrapper.new" "$wrapper" && sync "$wrappers" || return
   done
 }

@@ -249,6 +249,16 @@ describe('the containers to recreate', () => {
     expect(labelsOf({...orders, image: 'other'}, 'pg_node1')).not.toEqual(labelsOf(orders, 'pg_node1'));
   });
 
+  test('exclude those where only the health check is that of an older start script', () => {
+    const made = madeHost('vm1');
+    const file = made.files.get('docker-compose.yml') ?? '';
+    const oldFile = file.replaceAll(/sh\s+\S+\s+is-ready/g, 'pg_autoctl status');
+    expect(oldFile).not.toBe(file);
+    const older = {...made, files: new Map([...made.files, ['docker-compose.yml', oldFile]])};
+    expect(renewals(orders, [madeHost('vm3'), older, madeHost('vm2')])).toEqual([]);
+    expect(Object.values(labelsOf(orders, 'pg_node1'))).toContain('eff280c8979e');
+  });
+
   test("name only the monitor's own changes for the monitor", () => {
     const patience = {...orders, settings: {...orders.settings, patienceSeconds: 7}};
     expect(renewals(patience, hosts.map(madeHost)).map(each => each.split(':')[0])).not.toContain('pg_monitor');

@@ -9,18 +9,6 @@ change_nodes() {
   [ -z "$changes" ] || echo "$changes" | while read -r change; do report "$change"; done
 }
 
-has_forked_winner() {
-  ask_own_monitor <<'SQL' | grep -q .
--- include ./forked-winner.sql
-SQL
-}
-
-promote_newest() {
-  change_nodes <<'SQL'
--- include ./promote-newest.sql
-SQL
-}
-
 has_shifted_priority() {
   ask_own_monitor <<'SQL' | grep -q .
 -- include ./shifted-priority.sql

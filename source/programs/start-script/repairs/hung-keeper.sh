@@ -23,11 +23,23 @@ SQL
   [ "$answer" = t ]
 }
 
-# A running PostgreSQL counts only if it is a plain standby, or cannot stop.
+# A winner that cannot connect for its fetch only logs that, and then waits for ever without a source (standby_fetch_missing_wal in primary_standby.c).
+fetches_without_source() {
+  is_in_election && ! has_upstream && ask_about_me <<'SQL' | grep -qx fast_forward
+select goalstate from pgautofailover.node where formationid = :'formation' and nodename = :'me'
+SQL
+}
+
+# A running PostgreSQL counts only if it is a plain standby, cannot stop, or has no source for its fetch.
 is_hung() {
   find_stall
   case $stall in zombie | shutdown) return 0 ;; esac
   [ "$stall" = idle ] && [ "$PGAF_ROLE" = node ] && [ ! -f "$unfinished" ] || return 1
+  if fetches_without_source; then
+    stall='its fetch of WAL has no source'
+    can_write_state
+    return
+  fi
   ! echo "$processes" | grep -q '^(post[a-z]*) [^Z]' || only_follows || return 1
   keeper_is_to_blame && can_write_state
 }

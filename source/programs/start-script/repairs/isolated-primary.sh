@@ -32,7 +32,7 @@ replace_listen_address() {
 }
 
 # A new start of pg_autoctl's service postgres reads the address. Its fast shutdown ends all sessions at once, and acknowledges no waiting commit.
-restart_postgres() { find_keeper && kill "$(sed -n 's/ postgres$//p' "$pidfile")"; }
+restart_postgres() { find_keeper && restart_service "$(sed -n 's/ postgres$//p' "$pidfile")"; }
 
 close_to_clients() {
   ask_own_node >/dev/null <<'SQL' || return

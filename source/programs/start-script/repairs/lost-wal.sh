@@ -31,3 +31,15 @@ select pgautofailover.set_node_candidate_priority(:'formation', :'me', 0)
 SQL
     report 'this standby needs WAL that was removed: its candidate priority is 0 until its reclone'
 }
+
+# The winner fetches through its slot on this standby. From version 18 on, PostgreSQL refuses a lost slot even if it still has the WAL.
+refuses_lost_slots() { ! has_upstream && [ "$(cat "$PGDATA/PG_VERSION")" -ge 18 ] && postgres_is_ready; }
+
+renew_lost_slots() {
+  slots=$(
+    ask_own_node <<'SQL'
+-- include ./renew-lost-slots.sql
+SQL
+  ) || return
+  for slot in $slots; do report "the lost slot $slot was created again, so that its node can fetch WAL from this one"; done
+}

@@ -12,7 +12,7 @@ end_orphans() {
   for each in $orphans; do kill -KILL "$each" || [ ! -d "/proc/$each" ] || return; done
 }
 
-# Docker ends only the shell of a health check that takes too long, and leaves its `pg_autoctl status`.
+# Docker ends only the shell of a health check that takes too long. In a container from before revision 8, that leaves its `pg_autoctl status`.
 has_orphan_checks() { find_orphans pg_autoctl status; }
 end_orphan_checks() { end_orphans && report 'killed a health check that had hung'; }
 

@@ -17,6 +17,7 @@ keep_standby_signal() {
 prepare_standby_signal() { [ "${PGAF_REPAIRS:-on}" = off ] || { sed -i "1i $restore_line" "$1" && sync "$1"; }; }
 
 # A power cut between that deletion and the promotion has the same effect. So has one while pg_autoctl restarts a standby, for which it also deletes the file.
+# If the new source does not answer at that moment, pg_autoctl itself starts PostgreSQL without the file.
 has_lost_standby_signal() {
   [ ! -e "$PGDATA/standby.signal" ] && [ ! -e "$PGDATA/recovery.signal" ] &&
     kept current_role | grep -qxE 'secondary|catchingup|report_lsn|join_secondary|fast_forward|prepare_promotion' &&

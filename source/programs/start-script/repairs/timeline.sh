@@ -21,9 +21,18 @@ remembers_timeline() {
   [ ! -e "${RESTART_NOTES}node-active" ] && find_keeper && [ "$origin" = started ] && restarts_on_signal && is_at_rest
 }
 
+# pg_autoctl then rewrites its pidfile. In a container from before revision 8, `pg_autoctl status` runs next, and must not find that file empty.
+restart_service() {
+  kill "$1" || return
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    sleep 0.3
+    if awk -v "old=$1" '$1 == old && NF == 2 {stays = 1} END {exit stays || NR == 0}' "$pidfile"; then break; fi
+  done
+}
+
 # One restart of the service node-active beside the running PostgreSQL makes it forget the timeline for good.
 forget_timeline() {
-  date +%s >>"${RESTART_NOTES}node-active" && kill "$reporter" &&
+  date +%s >>"${RESTART_NOTES}node-active" && restart_service "$reporter" &&
     report 'pg_autoctl restarts its service node-active once, so that it reports no old timeline; PostgreSQL keeps running'
 }
 

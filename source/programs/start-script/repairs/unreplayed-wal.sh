@@ -13,7 +13,7 @@ starts_in_failover() {
 
 # The restart has ended every report on this standby. One that has connected again must not hold up the failover.
 replay_state() {
-  postgres_is_ready && PGCONNECT_TIMEOUT=3 psql -X -A -t -q -w -p "$PGAF_PORT" -d postgres 2>/dev/null <<'SQL'
+  postgres_is_ready && PGCONNECT_TIMEOUT=3 psql -X -A -t -q -w -p "$PGAF_PORT" -d postgres -v ON_ERROR_STOP=1 -v "must_report=$must_report" 2>/dev/null <<'SQL'
 -- include ./replay-state.sql
 SQL
 }
@@ -43,22 +43,39 @@ SQL
 
 postmaster_runs() { [ -d "/proc/$(sed -n 1p "$PGDATA/postmaster.pid" 2>/dev/null || echo none)" ]; }
 
-# If PostgreSQL does not start within 15 s, pg_autoctl has to learn of that.
+election_is_over() {
+  ask_about_me <<'SQL' | grep -qx t
+-- include ./election-is-over.sql
+SQL
+}
+
+# After this call pg_autoctl waits 10 s itself, and reports whatever a PostgreSQL that starts then has replayed. So it learns of a PostgreSQL that does not
+# start only when no election needs its report. Until then the monitor treats this node as lost, and pg_autoctl logs why each start has failed.
+may_give_up() {
+  has_upstream || election_is_over || {
+    [ -n "$said" ] || say 'ERROR: PostgreSQL does not start, and the election needs its WAL: see startup.log in PGDATA'
+    said=yes
+    return 1
+  }
+}
+
 await_replay() {
-  began=$(seconds) seen=$began asked=$((began + 1)) last='' answer='' may_stop=election_can_go_on
-  if has_upstream; then may_stop=has_new_order; fi
+  began=$(seconds) seen=$began asked=$((began + 1)) last='' answer='' said='' must_report=true may_stop=election_can_go_on
+  if has_upstream; then must_report=false may_stop=has_new_order; fi
   until [ "$answer" = ended ]; do
     sleep 0.05
-    now=$(seconds)
-    if postmaster_runs; then seen=$now; elif [ $((now - seen)) -ge 15 ]; then return 0; fi
     answer=$(replay_state)
-    [ "$answer" = replaying ] && [ "$now" -gt "$asked" ] || continue
+    now=$(seconds)
+    [ -z "$answer" ] || seen=$now
+    [ "$answer" != ended ] && [ "$now" -gt "$asked" ] || continue
     asked=$now
-    if "$may_stop"; then return 0; fi
+    if [ -n "$answer" ]; then
+      if "$may_stop"; then return 0; fi
+    elif [ $((now - seen)) -ge 15 ] && ! postmaster_runs && may_give_up; then
+      return 0
+    fi
     sleep 0.3
   done
-  [ "$asked" -gt $((began + 1)) ] && ! has_upstream || return 0
-  # After these, even a PostgreSQL that crashes opens only at the end of its WAL.
-  PGCONNECT_TIMEOUT=3 psql -X -q -w -p "$PGAF_PORT" -d postgres -c checkpoint -c checkpoint
-  report "the election has waited $(($(seconds) - began)) s until this standby had replayed all WAL that it had received"
+  [ $((now - began)) -gt 2 ] && "$must_report" || return 0
+  report "the election has waited $((now - began)) s until this standby had replayed all WAL that it had received"
 }

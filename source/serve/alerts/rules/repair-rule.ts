@@ -3,7 +3,7 @@ import type {AlertInput, RuleResult} from '../alert-input.ts';
 import type {AlertMemory} from '../memory.ts';
 import {verdictLine} from '../wording.ts';
 
-/** What each repair of source/programs/start-script/repairs.sh does. */
+/** What each repair of source/programs/start-script/repairs.sh does. Start scripts before revision 8 also have `forked-winner`. */
 const acts: ReadonlyMap<string, string> = new Map([
   ['orphan-session', 'killed a process of PostgreSQL that had outlived its postmaster'],
   ['hung-keeper', 'restarted, because its pg_autoctl hung'],
@@ -25,6 +25,8 @@ const routine: readonly string[] = [
   'kept-commits',
   'slot-limit',
   'lost-wal',
+  'lost-slot',
+  'guard',
 ];
 
 /** A repair that repeats causes one alert in this time. */
