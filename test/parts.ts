@@ -56,6 +56,8 @@ export const parts: readonly Part[] = [
   {command: 'test:all', name: 'foreign', minutes: 13, files: ['lab/foreign.lab', 'contract/contract.lab']},
   {command: 'test:soak', name: 'emergencies', minutes: 50, files: ['journey/emergencies/*.lab']},
   {command: 'test:soak', name: 'disasters', minutes: 50, files: ['journey/disasters/*.lab']},
+  {command: 'test:soak', name: 'hard-elections', minutes: 15, files: ['journey/elections/*.lab']},
+  {command: 'test:soak', name: 'hard-elections-17', minutes: 20, files: ['journey/elections/*.lab'], journey: 'newest'},
   {command: 'test:soak', name: 'new-episodes', minutes: 68, files: ['soak/one-hour.lab']},
   {
     command: 'test:soak',

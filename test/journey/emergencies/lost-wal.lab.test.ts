@@ -7,39 +7,12 @@ import {chapter} from '../cast/chapter.ts';
 import {confirmAction} from '../cast/keys.ts';
 import {backToTheTable, lab, minutes, pgaf, status, theConsole} from '../cast/person.ts';
 import {ask, power, untilReplayed, untilSettled, whileHastening} from '../cast/servers.ts';
+import {fillWal, loseBothSlots, lostSlots, onAll, scaleDown, untilRaised} from '../cast/wal-limits.ts';
 
 /** The configured limits. A primary raises the second one while its standbys stream. */
 const limits = `select current_setting('wal_keep_size'), coalesce(
   case when current_setting('max_slot_wal_keep_size') = any (note[2:]) then note[1] end, current_setting('max_slot_wal_keep_size'))
   from string_to_array(current_setting('pgaf.slot_limit', true), ',') note`;
-const lostSlots = "select count(*) from pg_replication_slots where wal_status = 'lost'";
-const onAll = (statements: string) => Promise.all(lab.nodes.map(node => ask(node, statements)));
-
-const setOnAll = (parameters: Readonly<Record<string, string>>) =>
-  onAll(
-    Object.entries(parameters)
-      .map(
-        ([name, value]) => `set pgaf.wal_budget = ''; alter system set ${name} = '${value}'; select pg_reload_conf();`,
-      )
-      .join('\n'),
-  );
-
-const fillWal = `${"select pg_logical_emit_message(false, 'test', ''), pg_switch_wal();".repeat(8)} checkpoint;`;
-
-/** As if the disks had had 400 MB at the bootstrap. `pgaf apply` ends that. */
-async function scaleDown(primary: LabServer): Promise<void> {
-  await setOnAll({
-    wal_keep_size: '32MB',
-    max_slot_wal_keep_size: '64MB',
-    'pgaf.wal_budget': 'disk=400MB wal_keep_size=32MB max_slot_wal_keep_size=64MB',
-  });
-  await untilRaised(primary);
-}
-
-async function untilRaised(primary: LabServer): Promise<void> {
-  const isRaised = async () => (await ask(primary, 'show max_slot_wal_keep_size')) !== '64MB';
-  await waitUntil('the primary has raised the limit', minutes, isRaised, 1000);
-}
 
 /** Uses up more WAL files than the limit allows, and lets every running node remove them. */
 async function outrunTheLimit(primary: LabServer, follower: LabServer): Promise<void> {
@@ -104,10 +77,7 @@ chapter('an import that outruns max_slot_wal_keep_size ends no standby that stre
 
 chapter('if both standbys have lost their WAL, pgaf repair brings back writes, and then both', async ({primary}) => {
   await outrunStandbys(lab, primary, lab.monitor);
-  await scaleDown(primary);
-  // The start script needs up to 10 s to notice a new limit.
-  const outrun = `alter system set max_slot_wal_keep_size = '64MB'; select pg_reload_conf(); checkpoint; ${lostSlots}`;
-  await waitUntil('both slots are lost', minutes, async () => (await ask(primary, outrun)).endsWith('\n2'));
+  await loseBothSlots(primary);
   await lab.fault('heal');
   await theConsole().waitFor(/no longer has the WAL for/);
   (await backToTheTable()).press('!');
