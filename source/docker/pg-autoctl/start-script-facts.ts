@@ -9,10 +9,11 @@ export const wrapperFolderName = '.pgaf-postgres';
 
 /**
  * Prints `awaits replay` if the running pg_autoctl calls the wrapper that holds an election up until its WAL is replayed. That hangs on a call of
- * `pg_ctl status`, which builds after the release 2.2 lack although they have its extension. Line 3 of the pidfile has the version of the program.
+ * `pg_ctl status`, which builds after the release 2.2 lack although they have its extension. Line 3 of the pidfile has the version of the program,
+ * to which a package may add its revision.
  */
 export const awaitsReplayLine = `grep -qsz '^PGAF_START_SCRIPT=' /proc/1/environ &&
-  sed -n 3p "/tmp/pg_autoctl$data/pg_autoctl.pid" | grep -qx '2\\.[012]' &&
+  sed -n 3p "/tmp/pg_autoctl$data/pg_autoctl.pid" | grep -qxE '2\\.[012](-[0-9][^-]*)?' &&
   grep -qs '^pg_ctl = .*/${wrapperFolderName}/pg_ctl$' "$HOME/.config/pg_autoctl$data/pg_autoctl.cfg" && echo 'awaits replay'`;
 
 /** Prints the revision of the script that the container really has. Until its next start, it does not see a file that was replaced on the host. */
