@@ -49,6 +49,7 @@ const scripts = {
     scripts.build();
     run(node, namesTests(argv) ? ['scripts/test.ts', 'test:soak', ...argv] : ['test/soak/cli.ts', ...argv]);
   },
+  search: (...argv) => run(node, ['test/elections/cli.ts', ...argv]),
   lab: (...argv) => {
     if (argv.length > 0) return run(node, ['test/lab/cli.ts', ...argv]);
     scripts.build();

@@ -18,7 +18,7 @@ type Row = readonly [files: string, project: Exclude<Project, 'own-lab'>, comman
 const rows: readonly Row[] = [
   ['journey/*.lab', 'journey', 'test:lab'],
   ['journey/**/*.lab', 'journey'],
-  ['upgrade/lifecycle.lab', 'lab', 'test:lab'],
+  ['{elections/search,upgrade/lifecycle}.lab', 'lab', 'test:lab'],
   ['**/*.lab', 'lab'],
   ['{serve/night-embedded,install/documented-commands}', 'programs'],
   ['robot/solve-others.robot', 'robot'],

@@ -1,5 +1,5 @@
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
-import {freePrimaryStatement} from '../../monitor/statements.ts';
+import {freePrimaryStatement} from '../../monitor/free-primary.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import type {ActionKind, Availability, Check, Request, Situation, Step} from '../action.ts';
 import {allOf, available, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';

@@ -1,6 +1,7 @@
 import {overruleCall} from '../../monitor/election-guard.ts';
 import {readingQuery} from '../../monitor/reading-query.ts';
-import {announceLockStatement, lockHolderQuery, zeroSyncStandbys} from '../../monitor/statements.ts';
+import {zeroSyncStandbys} from '../../monitor/free-primary.ts';
+import {announceLockStatement, lockHolderQuery} from '../../monitor/statements.ts';
 import type {World} from '../model/world.ts';
 import type {MonitorCall, ServerNotice} from '../monitor-functions/answer.ts';
 import {AdvisoryLocks, type LockOwner} from '../sql/advisory-locks.ts';

@@ -1,7 +1,7 @@
 import {existsSync} from 'node:fs';
 import {expect, onTestFinished, test} from 'vitest';
 import {withNodesLocked} from '../../../source/actions/commands.ts';
-import {freePrimaryStatement} from '../../../source/monitor/statements.ts';
+import {freePrimaryStatement} from '../../../source/monitor/free-primary.ts';
 import {serverPrograms, startPrimary} from '../../connect/postgres-pair.ts';
 
 const programs = serverPrograms() ?? '';

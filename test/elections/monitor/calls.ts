@@ -192,7 +192,7 @@ function reducedAges(row: Row, {now, startedAt, unhealthy, demote}: Timing, repo
   const isBad = row.health === 0;
   const isSilent = age > unhealthy && (now - startedAt > startupGraceSeconds || !row.running);
   const countsSilence =
-    isBad || !row.running || report === undefined || (row.reported === 'report_lsn' && row.standing !== null);
+    isBad || !row.running || report === undefined || (row.reported === 'report_lsn' && Boolean(row.standing));
   const isFresh = age < 1 && (isBad || report?.id === row.id);
   const reportAt = isSilent && countsSilence ? serverTimeout + 0.1 : isFresh ? -3600 : 1.1;
   const waits =

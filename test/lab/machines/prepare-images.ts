@@ -1,6 +1,6 @@
 import {setPriority} from 'node:os';
 import {imageOf} from '../suite.ts';
-import {prepareCompose, prepareImage, prepareRouterImage, savedImage, stopBuilds} from './image.ts';
+import {prepareCompose, prepareImage, prepareMonitorRoot, prepareRouterImage, savedImage, stopBuilds} from './image.ts';
 import {installPackages} from './packages.ts';
 
 /** Fills the cache with all that `npm run test:lab` would otherwise wait for, in the order in which it is needed. */
@@ -13,5 +13,7 @@ export async function prepareImages(say: (line: string) => void): Promise<void> 
   await prepareRouterImage(say);
   await prepareCompose(say);
   await savedImage(await prepareImage('trixie', say), imageOf('trixie'));
+  await prepareMonitorRoot('bookworm', say);
+  await prepareMonitorRoot('trixie', say);
   say('the images of the lab are ready');
 }
