@@ -24,7 +24,7 @@ export const parts: readonly Part[] = [
     minutes: 26,
     files: [
       'monitor/monitor.lab',
-      'elections/search.lab',
+      'elections/*.lab',
       'upgrade/proof.lab',
       'bootstrap/files/*.lab',
       'programs/repair-statements.lab',

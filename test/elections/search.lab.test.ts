@@ -1,5 +1,4 @@
 import {expect, onTestFinished, test} from 'vitest';
-import {wrongDecisions} from './known-cases.ts';
 import {versions} from './monitor/server.ts';
 import {startSearch} from './search.ts';
 

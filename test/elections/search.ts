@@ -10,7 +10,7 @@ export const protectionNames = ['guard', 'waitsForReplay', 'retriesFetch', 'keep
 export type Search = {
   /** Plays several schedules at a time, which keeps the server busy. */
   playAll(
-    seeds: readonly number[],
+    seeds: Iterable<number>,
     judge: (seed: number, played: PlayedSchedule) => Promise<void> | void,
   ): Promise<void>;
   /** The shortest schedule that the search finds with the same violation. */
@@ -32,7 +32,7 @@ export async function startSearch(version: Version, without: readonly string[] =
   const playOne = (schedule: Schedule) => play(schedule, real, protections);
   return {
     async playAll(all, judge) {
-      const seeds = all.values();
+      const seeds = Iterator.from(all);
       const playNext = async () => {
         for (const seed of seeds) await judge(seed, await playOne(scheduleOf(seed)));
       };

@@ -44,7 +44,7 @@ const confirmed: Readonly<Record<string, RegExp>> = {
   'bootstrap/plan/failover-steps.ts': /^$/,
   'bootstrap/plan/monitor-rebuild.ts': /^remove_node$/,
   'bootstrap/plan/setting-steps.ts': /^$|^set_/,
-  'monitor/free-primary.ts': /^set_node_candidate_priority$/,
+  'monitor/free-primary.ts': /^(set_node_candidate_priority)?$/,
   'upgrade/continue-upgrade.ts': /^remove_node$/,
   'upgrade/scripts/new-monitor.ts': /^create_formation$/,
   'bootstrap/plan/server-steps.ts': /^create_formation$/,

@@ -19,7 +19,11 @@ describe.skipIf(programs === undefined)('the proof that kept commits were not ac
       create table pgautofailover.event (eventid serial, formationid text default 'default', groupid int default 0, nodeid int,
         reportedstate text, goalstate text, description text, reportedtli int, reportedlsn pg_lsn)`);
     const standby = await pair.primary.standby();
-    await pair.shell('psql -h "${1%/*}" -p "$2" -c "create table lost ()"', standby.data, String(pair.primary.port));
+    await pair.shell(
+      'psql -h "$(dirname "$1")" -p "$2" -c "create table lost ()"',
+      standby.data,
+      String(pair.primary.port),
+    );
     await standby.stop();
     old = standby.data;
     await pair.shell(`echo "synchronous_standby_names = '*'" >>"$1/postgresql.auto.conf"`, old);

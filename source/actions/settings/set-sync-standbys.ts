@@ -91,7 +91,7 @@ function canBeFreed(situation: Situation, primary: MonitorNode): Check {
   return check(
     'primary',
     primary.postgresRunning && reportsNow(situation, primary),
-    `R04: ${primary.name} is stuck in ${primary.reportedState}; 0 lets the monitor decide anew`,
+    `R04: ${primary.name} is stuck in ${primary.reportedState}; 0 lets the monitor decide again`,
     describeNode(primary, age),
     {fault: nodeFault(primary, age, 'primary')},
   );

@@ -1,6 +1,6 @@
 import {overruleCall} from '../../monitor/election-guard.ts';
-import {readingQuery} from '../../monitor/reading-query.ts';
 import {zeroSyncStandbys} from '../../monitor/free-primary.ts';
+import {readingQuery} from '../../monitor/reading-query.ts';
 import {announceLockStatement, lockHolderQuery} from '../../monitor/statements.ts';
 import type {World} from '../model/world.ts';
 import type {MonitorCall, ServerNotice} from '../monitor-functions/answer.ts';

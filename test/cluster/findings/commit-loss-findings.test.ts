@@ -16,7 +16,9 @@ test.each([
   const kept = {folder: '/data.kept/timeline-1-0-A', commits: 6, ageSeconds: 9, hasData: true, waitedForStandby: true};
   const disk = {filesystems: [], walBytes: 0, logBytes: 0, leftovers: [], gateRevision: revision};
   const primary = {nodeDisk: sample({...disk, keptCommits: [{...kept, hasProof}]})};
-  const finding = assess(cluster({hosts: [host(1, primary), host(2), host(3)]}), now).findings.find(({code}) => code === 'kept-commits');
+  const finding = assess(cluster({hosts: [host(1, primary), host(2), host(3)]}), now).findings.find(
+    ({code}) => code === 'kept-commits',
+  );
   expect(finding?.severity).toBe(severity);
   expect(`${finding?.evidence} ${finding?.remedy}`).toMatch(words);
 });

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
-import {situationOf} from '../../../source/actions/context.ts';
 import {locateServer} from '../../../source/actions/checks/cluster-facts.ts';
+import {situationOf} from '../../../source/actions/context.ts';
 import {deleteAside} from '../../../source/actions/members/old-data.ts';
 import {switchover} from '../../../source/actions/primary/switchover.ts';
 import {assess} from '../../../source/cluster/assess.ts';
