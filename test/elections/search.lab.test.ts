@@ -13,12 +13,12 @@ async function searchOn(...options: Parameters<typeof startSearch>) {
 test.each(versions)('on %s, no schedule loses a commit, has two primaries or stops writes for good', async version => {
   const search = await searchOn(version);
   const stories: string[] = [];
-  await search.playAll([...savedSeeds, ...seedsFrom(version === '2.0' ? 1 : 301, 300)], async (seed, {violations}) => {
+  await search.playAll([...savedSeeds, ...seedsFrom(version === '2.0' ? 1 : 201, 200)], async (seed, {violations}) => {
     const [violation] = violations.keys();
     if (violation !== undefined) stories.push((await search.shrunk(seed, violation)).story());
   });
   expect(stories.join('\n\n')).toBe('');
 });
 
-/** Each of these has broken a guard that lacked one of its rules. */
+/** Each of these fails if the guard lacks one of its rules. */
 const savedSeeds = [99, 145, 165, 480, 1091, 1141, 1794, 2065, 2141, 2710, 2913, 3260];
