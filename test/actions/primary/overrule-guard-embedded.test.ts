@@ -51,10 +51,10 @@ describe.skipIf(monitorPrograms === undefined)("pgaf's statements on the real ex
   const lose = (id: number) =>
     stage(`update pgautofailover.node set reporttime = now() - interval '5 min', health = 0 where nodeid = ${id}`);
 
-  /** What pgaf sees when the newest event is 4 s old. */
+  /** What pgaf sees when the newest event is 5 s old, which is when a stuck election counts as an outage. */
   async function look(): Promise<Situation> {
     const {reading, events} = await monitor.read();
-    const value = {...reading, serverTime: reading.serverTime + 4000};
+    const value = {...reading, serverTime: reading.serverTime + 5000};
     const seen = snapshot({monitor: {value, at, source: 'monitor'}, events});
     return situationOf({...seen, hosts: seen.hosts.map(host => ({...host, postgres: undefined}))});
   }
