@@ -115,7 +115,7 @@ repair_in_health_check() {
   repair kept-commits has_expired_commits delete_expired_commits
   repair slot-limit has_wrong_slot_limit set_slot_limit
   # With the repairs off, a raised limit still has to end.
-  if [ "${PGAF_REPAIRS:-on}" = off ] && has_wrong_slot_limit; then code=slot-limit && set_slot_limit; fi
+  if [ "${PGAF_REPAIRS:-on}" = off ] && has_wrong_slot_limit; then code='slot-limit' && set_slot_limit; fi
   repair recovery-target allows_recovery_target override_recovery_target
   repair standby-signal lacks_restore_command keep_standby_signal
   pg_autoctl_has_started || return 0
