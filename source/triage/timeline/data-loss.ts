@@ -64,7 +64,9 @@ function lossWithoutRival(from: string, to: string, events: EventsAround): DataL
     const bytes = bytesAfter(fork, lastPosition(standby, events));
     if (bytes > 0) return possible(`${standby.nodeName} had received ${size(bytes)} of WAL that ${to} lacks`);
   }
-  if (old?.reportedState !== 'primary' || bytesAfter(fork, synchronousSince(from, before)) > 0)
+  // A primary may have reached its goal state without a report.
+  const wasAlone = old?.reportedState !== 'primary' || old.assignedState === 'wait_primary';
+  if (wasAlone || bytesAfter(fork, synchronousSince(from, before)) > 0)
     return possible(`commits on ${from} did not wait for a standby: the newest ones may be missing on ${to}`);
   const removed = during.find(({assignedState, nodeName}) => assignedState === 'dropped' && nodeName !== to);
   if (removed !== undefined)

@@ -104,3 +104,13 @@ test('commits may be lost if the only standby has left the quorum since its last
     2 wait_primary wait_primary 0/2000000 off`);
   expect(loss).toMatchObject({possible: true, because: expect.stringContaining('no standby was synchronous')});
 });
+
+test('commits may be lost if the old primary was told to commit alone, and has not reported that', () => {
+  const loss = lossOf(`1 primary primary 0/1000000
+    2 secondary secondary 0/1000000
+    1 primary wait_primary 0/1000000
+    2 report_lsn prepare_promotion 0/2000000
+    1 primary demote_timeout 0/1000000
+    2 wait_primary wait_primary 0/2000000`);
+  expect(loss).toMatchObject({possible: true, because: expect.stringContaining('did not wait for a standby')});
+});
