@@ -1,6 +1,6 @@
 import {programText} from '../programs/program-text.ts';
 
-/** The comment of the trigger `pgaf_guard`. It is a number, so that an older pgaf does not replace a newer guard. */
+/** The comment of the trigger `pgaf_guard`. A plan replaces only a guard with a lower revision. */
 export const guardRevision = 1;
 
 /** Installs or updates the election guard. It runs in one transaction on the monitor's database, as a superuser. */

@@ -18,15 +18,17 @@ export function snapshotOf(world: ClusterModel): Snapshot {
   const {rows, syncStandbys} = world.monitor.table;
   const nodes = rows.map(row =>
     example.monitorNode(row.id, {
-      ...{
-        reportedState: row.reported,
-        assignedState: row.goal,
-        postgresRunning: row.running,
-        replicationState: row.sync,
-      },
-      ...{timeline: row.timeline, lsn: lsnOf(row.lsn), health: row.health === 1 ? 'good' : 'bad'},
-      ...{candidatePriority: row.priority, replicationQuorum: row.quorum},
-      ...{reportAgeSeconds: world.now - row.reportAt, stateAgeSeconds: world.now - row.changeAt},
+      reportedState: row.reported,
+      assignedState: row.goal,
+      postgresRunning: row.running,
+      replicationState: row.sync,
+      timeline: row.timeline,
+      lsn: lsnOf(row.lsn),
+      health: row.health === 1 ? 'good' : 'bad',
+      candidatePriority: row.priority,
+      replicationQuorum: row.quorum,
+      reportAgeSeconds: world.now - row.reportAt,
+      stateAgeSeconds: world.now - row.changeAt,
     }),
   );
   const reading = example.monitorReading(nodes, {
@@ -75,9 +77,18 @@ function hostOf(world: ClusterModel, node: Node): HostSnapshot {
 export function dataLossStatements({monitor}: ClusterModel) {
   const events = monitor.table.events.map(
     (event, index): ClusterEvent => ({
-      ...{id: index + 1, at: at + Math.round(event.at * 1000), group: 0, nodeId: event.id, nodeName: nameOf(event.id)},
-      ...{reportedState: event.reported, assignedState: event.goal, timeline: event.timeline, lsn: lsnOf(event.lsn)},
-      ...{candidatePriority: event.priority, replicationQuorum: event.quorum, description: event.description},
+      id: index + 1,
+      at: at + Math.round(event.at * 1000),
+      group: 0,
+      nodeId: event.id,
+      nodeName: nameOf(event.id),
+      reportedState: event.reported,
+      assignedState: event.goal,
+      timeline: event.timeline,
+      lsn: lsnOf(event.lsn),
+      candidatePriority: event.priority,
+      replicationQuorum: event.quorum,
+      description: event.description,
     }),
   );
   return failoversOf(events, {recorded: [], containers: [], logged: [], audit: []}).map(({dataLoss}) => dataLoss);

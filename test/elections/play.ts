@@ -61,14 +61,12 @@ function healthyCluster({seed, preset, priorities}: Schedule, real: MonitorExten
   const nodes = priorities.map((_, index): Node => {
     const role = index === 0 ? 'primary' : 'secondary';
     return {
-      ...{
-        id: index + 1,
-        hasPower: true,
-        isLost: false,
-        postgres: newPostgres(wal),
-        keeper: undefined,
-        isListening: false,
-      },
+      id: index + 1,
+      hasPower: true,
+      isLost: false,
+      postgres: newPostgres(wal),
+      keeper: undefined,
+      isListening: false,
       stored: {role, assigned: role, monitorAt: startAt, standbyAt: 0},
       faults: {startSeconds: usualStartSeconds, isSlow: false, holdsReplay: false, isPaused: false},
     };
@@ -85,18 +83,21 @@ function healthyCluster({seed, preset, priorities}: Schedule, real: MonitorExten
   });
   const rows = nodes.map(
     ({id, stored: {role}}): Row => ({
-      ...{
-        id,
-        goal: role,
-        reported: role,
-        running: true,
-        sync: id === 1 ? 'quorum' : 'unknown',
-        timeline: 1,
-        lsn: wal.lsn,
-        health: 1,
-      },
-      ...{priority: priorities[id - 1] ?? 0, quorum: true, standing: id === 1 ? 'synchronous' : null},
-      ...{reportAt: startAt, walAt: startAt, checkAt: startAt, changeAt: 0},
+      id,
+      goal: role,
+      reported: role,
+      running: true,
+      sync: id === 1 ? 'quorum' : 'unknown',
+      timeline: 1,
+      lsn: wal.lsn,
+      health: 1,
+      priority: priorities[id - 1] ?? 0,
+      quorum: true,
+      standing: id === 1 ? 'synchronous' : null,
+      reportAt: startAt,
+      walAt: startAt,
+      checkAt: startAt,
+      changeAt: 0,
     }),
   );
   const created = rows.map((row): MonitorEvent => ({...row, at: 1, description: 'New state is reported'}));
@@ -143,7 +144,7 @@ function* runScript(world: ClusterModel, {steps}: Schedule, oracle: Oracle, proc
     yield step.delay;
     const end = yield* playStep(world, step);
     if (end === undefined) continue;
-    processes.add({work: once(end), wakeAt: world.now + step.seconds});
+    processes.add({work: after(step.seconds, end), wakeAt: world.now});
     lastEnd = Math.max(lastEnd, world.now + step.seconds);
   }
   yield Math.max(lastEnd - world.now, 0) + 1;
@@ -172,8 +173,8 @@ function* judgeEnd(world: ClusterModel, oracle: Oracle): Work {
   else if (states.length > 0 && !hasLoss) oracle.report('left behind', states.join('; '));
 }
 
-// biome-ignore lint/correctness/useYield: it does not sleep
-function* once(work: () => void): Work {
+function* after(seconds: number, work: () => void): Work {
+  yield seconds;
   work();
 }
 

@@ -66,7 +66,11 @@ export function scheduleOf(seed: number): Schedule {
   const scale = preset === 'quick' ? 1 : 3;
   const anyNode = () => between(1, chosen.length);
   const step = (kind: ScheduleStep['kind'], target: StepTarget, changes: number, delay: number): TimedStep => ({
-    ...{kind, target, other: between(0, chosen.length), changes, delay},
+    kind,
+    target,
+    other: between(0, chosen.length),
+    changes,
+    delay,
     seconds: pick([0.5, 2, 5, between(7, 14) * scale, between(7, 14) * scale, 20 * scale, 40 * scale]),
   });
   const times = <Item>(most: number, make: () => Item) => Array.from({length: between(0, most)}, make);

@@ -85,7 +85,11 @@ function withServing(reading: MonitorReading, desired: DesiredNode, primary: Mon
   const state = name === primary.name ? 'primary' : 'secondary';
   const serving: MonitorNode = {
     ...(found ?? {...primary, id, name, candidatePriority, replicationQuorum}),
-    ...{reportedState: state, assignedState: state, health: 'good', postgresRunning: true, reportAgeSeconds: 0},
+    reportedState: state,
+    assignedState: state,
+    health: 'good',
+    postgresRunning: true,
+    reportAgeSeconds: 0,
   };
   return {...reading, nodes: [...reading.nodes.filter(node => node !== found), serving]};
 }

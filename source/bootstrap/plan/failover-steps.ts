@@ -6,9 +6,11 @@ import {
   outageSeconds,
   timeoutsProblem,
 } from '../../cluster/analysis/failover/timeouts.ts';
+import {guardDefect, isGuarded} from '../../cluster/analysis/monitor/guard-state.ts';
 import {defaultMonitorSettings} from '../../cluster/servers/monitor-reading.ts';
 import {choiceOf} from '../../config/schema/failover-schema.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
+import {installGuardArgv} from '../../monitor/install-guard.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {hasDefaultOfNewNode, nodeTimeoutsOf, wantedTimeouts} from '../survey/current-timeouts.ts';
@@ -88,4 +90,12 @@ function monitorCommand(port: number, timeouts: MonitorTimeouts): readonly strin
       `alter system set pgautofailover.${name} = ${name === 'health_check_max_retries' ? value : milliseconds(value)}`,
   );
   return psqlArgv({database: 'pg_auto_failover', port, statements: [...statements, 'select pg_reload_conf()']});
+}
+
+/** Installs or updates the election guard. A monitor that does not answer yet gets the step too, which then decides on the monitor. */
+export function guardSteps({monitor: {host, container, port}}: DesiredCluster, found: SurveyedServers): PlanPart {
+  if (found.monitor !== undefined && guardDefect(found.monitor) === undefined)
+    return {exists: isGuarded(found.monitor) ? [`${host}: ${container} has the election guard`] : [], steps: []};
+  const argv = dockerExec(dockerOn(found.docker, host), container, installGuardArgv(port), {interactive: true});
+  return {exists: [], steps: [{kind: 'guard', host, container, argv}]};
 }

@@ -12,7 +12,7 @@ set local client_min_messages = warning;
 
 -- include ./guard/triggers.sql
 
--- A person's decision. The updates of this transaction pass, and the election goes on without the nodes that it has waited for.
+-- Forces a failover. The guard does not check the rest of this transaction, and the election stops waiting for absent nodes.
 create or replace function pgaf.overrule(formation text, number integer) returns void language sql as $$
   select set_config('pgaf.guard_is_overruled', 'on', true);
   select pgaf.set_standing(id, 'overruled'), pgaf.record(id, 'is overruled: a person accepts the loss of commits of %s')

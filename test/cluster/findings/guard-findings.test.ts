@@ -53,8 +53,16 @@ const overruled = 'pgaf guard is overruled: a person accepts the loss of commits
 /** Events of pg_node1, each with its age in seconds. */
 function eventsOf(...rows: readonly (readonly [number, string, ClusterEvent['assignedState']?])[]): ClusterEvent[] {
   return rows.map(([age, description, assignedState = 'wait_primary'], id) => ({
-    ...{id, at: at - age * 1000, group: 0, nodeId: 1, nodeName: 'pg_node1', description},
-    ...{timeline: 5, lsn: undefined, candidatePriority: 50, replicationQuorum: true},
+    id,
+    at: at - age * 1000,
+    group: 0,
+    nodeId: 1,
+    nodeName: 'pg_node1',
+    description,
+    timeline: 5,
+    lsn: undefined,
+    candidatePriority: 50,
+    replicationQuorum: true,
     reportedState: 'wait_primary',
     assignedState,
   }));

@@ -5,16 +5,24 @@ const importSeconds = {receiving: 3, replaying: 6};
 
 export function newPostgres(wal: ModelRecord): Postgres {
   return {
-    ...{state: 'standby', readyAt: 0, wanted: 'running', received: wal, replayed: wal, durable: wal},
-    ...{
-      hasStandbySignal: true,
-      wasInRecovery: true,
-      configuredUpstream: undefined,
-      upstream: undefined,
-      streamsFrom: undefined,
-    },
-    ...{hasStreamed: false, streamedAt: 0, receiving: 0, replaying: 0, isReadOnly: false},
-    ...{syncStandbys: {count: 0, ids: []}, waitingCommits: []},
+    state: 'standby',
+    readyAt: 0,
+    wanted: 'running',
+    received: wal,
+    replayed: wal,
+    durable: wal,
+    hasStandbySignal: true,
+    wasInRecovery: true,
+    configuredUpstream: undefined,
+    upstream: undefined,
+    streamsFrom: undefined,
+    hasStreamed: false,
+    streamedAt: 0,
+    receiving: 0,
+    replaying: 0,
+    isReadOnly: false,
+    syncStandbys: {count: 0, ids: []},
+    waitingCommits: [],
   };
 }
 
