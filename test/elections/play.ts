@@ -151,7 +151,7 @@ function* runScript(world: ClusterModel, {steps}: Schedule, oracle: Oracle, proc
   yield* judgeEnd(world, oracle);
 }
 
-/** While a VM is lost, the monitor itself may wait for a person. But where only the guard refuses, overruling it must bring writes back. */
+/** While a VM is lost, the monitor itself may wait for a person. But the answer to a refusal of the guard must bring writes back. */
 function* judgeEnd(world: ClusterModel, oracle: Oracle): Work {
   const writes = () => world.now - oracle.lastAcknowledgedAt < 1;
   function* settle(seconds: number): Work {
@@ -162,15 +162,30 @@ function* judgeEnd(world: ClusterModel, oracle: Oracle): Work {
   const hasLoss = world.nodes.some(({isLost}) => isLost);
   yield* settle(hasLoss ? 10 * world.preset.unhealthy : patienceSeconds);
   if (hasLoss) {
-    if (writes() || !world.monitor.table.events.at(-1)?.description.includes('may have the only copy')) return;
-    world.say('a person overrules the guard');
-    oracle.acceptLoss();
-    yield* callMonitor(world, {statement: "select pgaf.overrule('default', 0) is null"});
+    if (writes() || !(yield* answerRefusal(world, oracle))) return;
     yield* settle(patienceSeconds);
+    if (!writes() && (yield* answerRefusal(world, oracle))) yield* settle(patienceSeconds);
   }
   const states = unsettled(world).map(({id, reported, goal}) => `n${id} stays in ${reported}, with the goal ${goal}`);
   if (!writes()) oracle.report('no writes', states.join('; '));
   else if (states.length > 0 && !hasLoss) oracle.report('left behind', states.join('; '));
+}
+
+/** Does what the manual says for the guard's refusal. Returns false if the newest event is no lasting refusal. */
+function* answerRefusal(world: ClusterModel, oracle: Oracle): Work<boolean> {
+  const {id, description = ''} = world.monitor.table.events.at(-1) ?? {};
+  if (description.includes('and the candidate priority 0')) {
+    world.say(`a person gives n${id} a priority`);
+    yield* callMonitor(world, {
+      statement: `select pgautofailover.set_node_candidate_priority('default', 'n${id}', 50)`,
+    });
+    return true;
+  }
+  if (!description.includes('may have the only copy')) return false;
+  world.say('a person overrules the guard');
+  oracle.acceptLoss();
+  yield* callMonitor(world, {statement: "select pgaf.overrule('default', 0) is null"});
+  return true;
 }
 
 function* after(seconds: number, work: () => void): Work {

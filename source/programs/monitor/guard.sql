@@ -17,9 +17,10 @@ create or replace function pgaf.overrule(formation text, number integer) returns
   select set_config('pgaf.guard_is_overruled', 'on', true);
   select pgaf.set_standing(id, 'overruled'), pgaf.record(id, 'is overruled: a person accepts the loss of commits of %s')
     from pgaf.members(formation, number) where is_last_primary;
-  -- With a primary in wait_primary, the monitor would hold no election.
+  -- The monitor holds no election beside a primary in wait_primary, and waits for one that has stopped itself.
   select pgaf.assign(id, 'draining', 'a person has given it up') from pgaf.members(formation, number)
-   where is_last_primary and goal = 'wait_primary' and not is_reporting and (select count(*) from pgaf.members(formation, number)) > 2 $$;
+   where is_last_primary and (goal = 'wait_primary' or goal = 'primary' and reported = 'demote_timeout') and not is_reporting
+     and (select count(*) from pgaf.members(formation, number)) > 2 $$;
 
 -- Without the trigger, the standings may have become wrong.
 do $$ begin

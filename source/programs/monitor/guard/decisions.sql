@@ -4,7 +4,8 @@ create or replace function pgaf.reason(rule bigint) returns text language sql im
     when 2 then 'no promotion of %s without an election'
     when 3 then 'no promotion, because %s may have the only copy of a commit: its commits did not wait for a standby'
     when 4 then 'no promotion, because %s may have the only copy of a commit, and is not in the election'
-    when 5 then 'no promotion, because %s may have the only copy of a commit: no candidate is known to have its timeline' end $$;
+    when 5 then 'no promotion, because %s may have the only copy of a commit: no candidate is known to have its timeline'
+    when 6 then 'no promotion, because %s has the newest commits and the candidate priority 0' end $$;
 
 -- A decision about the reporting node is also the answer to its report, so only an error can undo it. Other decisions are skipped, which keeps the
 -- report. But a skipped decision still wakes every pg_autoctl, so a report within a second of the last one gets the error too.
@@ -35,6 +36,9 @@ create or replace function pgaf.obstacle(formation text, number integer, chosen 
     union all
     select 4, id from absent
      where (select count(*) from absent) >= (select greatest(number_sync_standbys, 1) from pgautofailover.formation own where formationid = formation)
+    union all
+    -- The monitor waits only for the quorum. A vote after the choice would leave this node in a state from which it cannot be demoted.
+    select 4, id from last_primary where goal = 'report_lsn' and reported <> 'report_lsn'
     union all
     select 5, id from last_primary
      where (select max(lsn) from members where has_voted and quorum and standing = 'rejoining')
@@ -73,6 +77,9 @@ begin
 
   select id, goal into found_id, found_goal from pgaf.winner(formation, number, me);
   if not found then
+    -- A priority for that node loses nothing, so this refusal cannot be overruled.
+    select id into found_id from pgaf.members(formation, number) where has_voted and not may_be_forked order by lsn desc, id limit 1;
+    if found then return pgaf.refuse(6, found_id, true); end if;
     select id into found_id from pgaf.members(formation, number) where is_last_primary and standing <> 'overruled';
     return case when found then pgaf.refuse(5, found_id, true) else wanted end;
   elsif found_id <> me then
