@@ -3,7 +3,7 @@ import {runHealthCheck} from './model/health-check.ts';
 import {runKeeper} from './model/keeper.ts';
 import {acceptsWrites, advance, newPostgres, write} from './model/postgres.ts';
 import {runRepairs} from './model/start-script.ts';
-import {firstRecord} from './model/wal.ts';
+import {contains, firstRecord} from './model/wal.ts';
 import {
   type ClusterModel,
   callMonitor,
@@ -193,12 +193,15 @@ function* after(seconds: number, work: () => void): Work {
   work();
 }
 
+/** An asynchronous standby that was ahead of the winner needs a reclone. */
 function unsettled({monitor, nodes}: ClusterModel): readonly Row[] {
+  const primary = nodes.find(acceptsWrites)?.postgres.received;
+  const isAhead = ({id, quorum}: Row) =>
+    !quorum && primary !== undefined && !contains(primary, nodes[id - 1]?.postgres.received ?? primary);
   const roles = ['single', 'primary', 'wait_primary', 'secondary', 'maintenance'];
-  return monitor.table.rows.filter(
-    ({id, goal, reported}) =>
-      goal !== 'dropped' && !nodes[id - 1]?.isLost && (goal !== reported || !roles.includes(goal)),
-  );
+  return monitor.table.rows
+    .filter(({id, goal}) => goal !== 'dropped' && !nodes[id - 1]?.isLost)
+    .filter(row => (row.goal !== row.reported || !roles.includes(row.goal)) && !isAhead(row));
 }
 
 function judgeStatements(world: ClusterModel, oracle: Oracle): void {

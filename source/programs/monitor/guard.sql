@@ -12,6 +12,8 @@ set local client_min_messages = warning;
 
 -- include ./guard/triggers.sql
 
+-- include ./guard/dead-ends.sql
+
 -- Forces a failover. The guard does not check the rest of this transaction, and the election stops waiting for absent nodes.
 create or replace function pgaf.overrule(formation text, number integer) returns void language sql as $$
   select set_config('pgaf.guard_is_overruled', 'on', true);
@@ -39,5 +41,7 @@ end $$;
 drop trigger if exists pgaf_guard on pgautofailover.node;
 create trigger pgaf_guard before insert or update or delete on pgautofailover.node for each row execute function pgaf.guard();
 comment on trigger pgaf_guard on pgautofailover.node is '${GUARD_REVISION}';
+drop trigger if exists pgaf_guard_dead_ends on pgautofailover.node;
+create constraint trigger pgaf_guard_dead_ends after update on pgautofailover.node initially deferred for each row execute function pgaf.leave_dead_end();
 drop trigger if exists pgaf_guard_events on pgautofailover.event;
 create trigger pgaf_guard_events after insert on pgautofailover.event for each row execute function pgaf.forget_skipped();

@@ -6,7 +6,7 @@ type Ages = Pick<Row, 'reportAt' | 'walAt' | 'checkAt' | 'changeAt'>;
 type ChangedRow = Omit<Row, keyof Ages | 'health'> & Record<'hasReported' | 'hasReportedWal' | 'hasChanged', boolean>;
 
 export type CallAnswer = {answer: Record<string, unknown>[] | null; error: string | null};
-type PlayedSchedule = CallAnswer & {syncStandbys: number; rows: ChangedRow[]; events: Omit<MonitorEvent, 'at'>[]};
+type PlayedCall = CallAnswer & {syncStandbys: number; rows: ChangedRow[]; events: Omit<MonitorEvent, 'at'>[]};
 
 /** A report of a node, or a statement. One that `readsHistory` gets the events, and the true ages and positions. */
 export type Call = {report: Report} | {statement: string; readsHistory?: boolean};
@@ -17,7 +17,7 @@ export type MonitorExtension = {
   counts: {calls: number; distinct: number};
 };
 
-export const crashed: PlayedSchedule = {
+export const crashed: PlayedCall = {
   answer: null,
   error: 'a segmentation fault',
   syncStandbys: 0,
@@ -33,10 +33,10 @@ const startupGraceSeconds = 10;
  * results of these comparisons, and the server answers each such call once. Nothing waits for real time.
  */
 export function realMonitor({query}: MonitorServer): MonitorExtension {
-  const known = new Map<string, PlayedSchedule>();
+  const known = new Map<string, PlayedCall>();
   const counts = {calls: 0, distinct: 0};
 
-  async function play(state: object, statement: string): Promise<PlayedSchedule> {
+  async function play(state: object, statement: string): Promise<PlayedCall> {
     counts.distinct += 1;
     if (counts.distinct % 300 === 0)
       await query({text: 'vacuum pgautofailover.event, pgautofailover.node, pgautofailover.formation, pgaf.standing'});
@@ -84,7 +84,7 @@ export function realMonitor({query}: MonitorServer): MonitorExtension {
       const events = isExact ? table.events.map((event, number) => ({...event, number})) : [];
       yield play({rows, events, syncStandbys: table.syncStandbys}, statement).then(result => {
         played = result;
-        if (known.size > 300_000) known.clear();
+        if (known.size > 1_000_000) known.clear();
         if (!isExact) known.set(key, result);
       });
     }
@@ -101,7 +101,7 @@ function nodeActive({id, reported, running, sync}: Report, timeline: number, lsn
   return `select assigned_group_state as goal from pgautofailover.node_active('default', ${id}, 0, '${reported}', ${running}, ${timeline}, '0/0'::pg_lsn + ${lsn}, '${sync}')`;
 }
 
-function store(table: MonitorTables, played: PlayedSchedule, now: number, lsns: Scale, timelines: Scale): void {
+function store(table: MonitorTables, played: PlayedCall, now: number, lsns: Scale, timelines: Scale): void {
   table.syncStandbys = played.syncStandbys;
   table.rows = table.rows.filter(row => {
     const changed = played.rows.find(({id}) => id === row.id);
@@ -191,10 +191,8 @@ function reducedAges(row: Row, {now, startedAt, unhealthy, demote}: Timing, repo
   const age = now - row.reportAt;
   const isBad = row.health === 0;
   const isSilent = age > unhealthy && (now - startedAt > startupGraceSeconds || !row.running);
-  const countsSilence =
-    isBad || !row.running || report === undefined || (row.reported === 'report_lsn' && Boolean(row.standing));
   const isFresh = age < 1 && (isBad || report?.id === row.id);
-  const reportAt = isSilent && countsSilence ? serverTimeout + 0.1 : isFresh ? -3600 : 1.1;
+  const reportAt = isSilent ? serverTimeout + 0.1 : isFresh ? -3600 : 1.1;
   const waits =
     row.goal === 'demote_timeout' ||
     (row.id === report?.id && row.reported === 'report_lsn' && row.goal === 'report_lsn');

@@ -6,9 +6,10 @@ create sequence if not exists pgaf.refusal minvalue 0;
 alter table pgautofailover.node drop constraint same_system_identifier_within_group;
 
 -- The guard must not see the filling. session_replication_role would do that too, but discards all cached plans.
-do $$ declare definition text; begin
-  for definition in select pg_get_triggerdef(oid) from pg_trigger where tgname like 'pgaf_guard%' loop
-    execute replace(replace(definition, 'CREATE', 'CREATE OR REPLACE'), ' EXECUTE', ' WHEN (current_setting(''search.is_filling'') = ''off'') EXECUTE');
+do $$ declare removal text; definition text; begin
+  for removal, definition in select format('drop trigger %I on %s', tgname, tgrelid::regclass), pg_get_triggerdef(oid) from pg_trigger where tgname like 'pgaf_guard%' loop
+    execute removal;
+    execute replace(definition, ' EXECUTE', ' WHEN (current_setting(''search.is_filling'') = ''off'') EXECUTE');
   end loop;
 end $$;
 
@@ -41,6 +42,7 @@ begin
 
   begin
     execute format('with answer as (%s) select jsonb_agg(answer) from answer', statement) into answer;
+    set constraints all immediate;
   exception when others then error := sqlerrm;
   end;
   -- The next health check, which lets the guard write its refusal.

@@ -96,15 +96,9 @@ create or replace function pgaf.follow(formation text, number integer, me bigint
 declare last_primary record;
 begin
   select * into last_primary from pgaf.members(formation, number) where is_last_primary;
-  if pgaf.takes_writes(last_primary.goal) and last_primary.id <> me then
-    -- A primary that came back would call the losers back to itself.
-    if was = 'report_lsn' and pgaf.has_won(wanted) then
-      perform pgaf.assign(last_primary.id, 'draining', 'another node has won the election');
-    -- On its way to the state primary, it would wait for the standbys, and they for it.
-    elsif wanted = 'report_lsn' and last_primary.reported in ('wait_primary', 'apply_settings') and last_primary.goal <> 'wait_primary' then
-      perform pgaf.assign(last_primary.id, case last_primary.reported when 'wait_primary' then 'wait_primary' else 'draining' end,
-                          'its standbys are in an election');
-    end if;
+  -- A primary that came back would call the losers back to itself.
+  if was = 'report_lsn' and pgaf.has_won(wanted) and pgaf.takes_writes(last_primary.goal) and last_primary.id <> me then
+    perform pgaf.assign(last_primary.id, 'draining', 'another node has won the election');
   end if;
 
   if wanted = 'prepare_promotion' and current_setting('pgaf.guard_is_overruled', true) is distinct from 'on'

@@ -21,12 +21,13 @@ create or replace function pgaf.has_won(state text) returns boolean language sql
 drop function if exists pgaf.members;
 create function pgaf.members(formation text, number integer)
   returns table (id bigint, reported text, goal text, lsn pg_lsn, priority integer, quorum boolean, health integer, standing text,
-                 is_last_primary boolean, may_be_forked boolean, has_voted boolean, is_reporting boolean)
+                 is_last_primary boolean, may_be_forked boolean, has_voted boolean, is_reporting boolean, has_waited boolean)
   language sql stable as $$
   select nodeid, reportedstate::text, goalstate::text, reportedlsn, candidatepriority, replicationquorum, health, coalesce(standing, ''),
          coalesce(standing not in ('replaced', 'rejoining'), false), coalesce(standing in ('replaced', 'rejoining'), false),
          reportedstate = 'report_lsn' and goalstate = 'report_lsn' and walreporttime >= statechangetime,
-         reportedpgisrunning and reporttime > now() - current_setting('pgautofailover.node_considered_unhealthy_timeout')::interval
+         reportedpgisrunning and reporttime > now() - current_setting('pgautofailover.node_considered_unhealthy_timeout')::interval,
+         statechangetime < now() - current_setting('pgautofailover.primary_demote_timeout')::interval
     from pgautofailover.node left join pgaf.standing using (nodeid)
    where formationid = formation and groupid = number and goalstate <> 'dropped' $$;
 

@@ -38,28 +38,9 @@ begin
        and (new.reportedstate = 'catchingup' and old.reportedstate in ('demoted', 'maintenance') or new.reportedstate = 'secondary') then
       delete from pgaf.standing where nodeid = new.nodeid;
     end if;
-    -- pg_autoctl has no way from demote_timeout to these goal states. It has stopped its isolated primary, and no other node has won yet.
-    if new.reportedstate = 'demote_timeout' and new.goalstate in ('draining', 'wait_primary', 'apply_settings', 'prepare_maintenance')
-       and own not in ('replaced', 'rejoining')
-       and not exists (select from pgaf.members(new.formationid, new.groupid) where pgaf.has_won(goal)) then
-      new.goalstate := 'primary';
-      new.statechangetime := now();
-      perform pgaf.record(new.nodeid, 'corrects: %s gets the goal state primary, because it is back and no other node has won', 'primary');
-      return new;
-    end if;
     -- The monitor would wait to fetch WAL from this stopped primary. The guard knows whether an election may do without it.
     if new.reportedstate = 'maintenance' and own not in ('replaced', 'rejoining') and not new.reportedpgisrunning then
       new.reportedlsn := least(new.reportedlsn, (select max(lsn) from pgaf.members(new.formationid, new.groupid) where has_voted));
-    end if;
-    -- The monitor counts votes, although the last primary has every commit. This standby can be its first synchronous one.
-    if own is null and new.replicationquorum and new.reportedstate = 'report_lsn' and new.goalstate = 'report_lsn'
-       and now() - new.statechangetime > current_setting('pgautofailover.primary_demote_timeout')::interval then
-      perform pgaf.assign(id, 'prepare_promotion', 'it has every commit, and the election lacks a node')
-         from pgaf.members(new.formationid, new.groupid)
-        where is_last_primary and has_voted and is_reporting and priority > 0
-          and not exists (select from pgaf.members(new.formationid, new.groupid) where pgaf.has_won(goal) or goal = 'report_lsn' and not has_voted)
-          and (select count(*) from pgaf.members(new.formationid, new.groupid) where has_voted and quorum)
-              <= (select number_sync_standbys from pgautofailover.formation where formationid = new.formationid);
     end if;
     -- After a crash, PostgreSQL reports only what it has replayed again.
     if new.reportedstate = 'report_lsn' and old.reportedstate = 'report_lsn' and old.walreporttime >= old.statechangetime then
