@@ -52,10 +52,16 @@ describe.skipIf(programs === undefined)('the proof that kept commits were not ac
       sync() { :; }
       ask_about_me() { psql -XAtq -h "\${data%/*}" -p "$port" -v me=n1 -v formation=default "$@"; }
       rm -rf "$data.kept"
+      if would_lose_unproven_commits; then echo 'no rewind without a copy'; fi
       would_lose_commits && keep_commits
+      if would_lose_unproven_commits; then echo 'no rewind with a copy'; fi
       ${keptCommitsLine}`;
-    const {keptCommits} = parseKeptCommits(await pair.shell(script, old, history, String(pair.primary.port)));
+    const output = await pair.shell(script, old, history, String(pair.primary.port));
+    const {keptCommits} = parseKeptCommits(output);
     expect(keptCommits).toMatchObject([{hasData: true}]);
+    expect(output.match(/^no rewind.*/gm) ?? []).toEqual(
+      keptCommits?.[0]?.hasProof ? [] : ['no rewind without a copy'],
+    );
     return keptCommits?.[0]?.hasProof;
   }
 

@@ -75,3 +75,14 @@ test('the postgres wrapper replaces the link of an older script, and calls the s
   call(`-D ${home}`);
   expect(read('calls')).toBe('before-postgres\n');
 });
+
+test('pg_rewind does not run if the start script could not keep the commits of this node', () => {
+  const {home, wrappers, shell, start} = container();
+  start();
+  const rewind = (status: number) => {
+    writeFileSync(`${home}/gate.sh`, `exit ${status}`);
+    return shell(`${wrappers}/pg_rewind -x 2>&1; echo $?`, {PGAF_START_SCRIPT: `${home}/gate.sh`});
+  };
+  expect(rewind(startScriptValues.OVERWRITE_REFUSED)).toMatch(/^pgaf: this data may have the only copy.*\n1\n$/);
+  expect(rewind(1)).toBe('real pg_rewind -x\n0\n');
+});

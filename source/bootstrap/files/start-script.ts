@@ -27,6 +27,7 @@ export const startScriptValues = {
   WRAPPER_FOLDER: wrapperFolderName,
   SLOT_LIMIT_NOTE: slotLimitNote,
   KEPT_DAYS: keptDays,
+  OVERWRITE_REFUSED: 9,
   LISTED_COMMITS: listedCommits,
   PRIORITY_SHIFT: priorityShift,
 };

@@ -96,6 +96,8 @@ repair_before_postgres() {
 repair_before_overwrite() {
   read_source_history "$@"
   repair kept-commits would_lose_commits keep_commits
+  # The wrapper then fails, and pg_autoctl tries again.
+  if [ -e /tmp/pgaf-failed-kept-commits ] && would_lose_unproven_commits; then return ${OVERWRITE_REFUSED}; fi
 }
 
 repair_in_health_check() {

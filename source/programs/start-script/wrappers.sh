@@ -26,6 +26,7 @@ overwriter_wrapper() {
   cat <<END
 #!/bin/sh
 [ -z "\${PGAF_START_SCRIPT:-}" ] || sh "\$PGAF_START_SCRIPT" before-overwrite "\$@" </dev/null >/dev/null 2>&1
+[ \$? != ${OVERWRITE_REFUSED} ] || { echo 'pgaf: this data may have the only copy of a commit, and could not be kept: free disk space' >&2; exit 1; }
 exec $1 "\$@"
 END
 }

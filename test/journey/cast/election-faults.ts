@@ -12,10 +12,9 @@ type Undo = () => Promise<void>;
 
 let pending: Undo[] = [];
 
-/** A chapter that begins with the guard in place, ends its own faults also if it fails, and prints what the monitor has decided. */
+/** A chapter that ends its own faults also if it fails, and prints what the monitor has decided. */
 export function electionChapter(title: string, play: (roles: Roles) => Promise<void>): void {
   chapter(title, async roles => {
-    await untilMonitor('has its guard', "select true from pg_trigger where tgname = 'pgaf_guard'");
     const last = await ask(lab.monitor, 'select max(eventid) from pgautofailover.event');
     const events = `select to_char(eventtime, 'HH24:MI:SS.FF1 ') || regexp_replace(description, 'node \\d+ "(\\w+)" \\([^)]*\\)', '\\1', 'gi')
       from pgautofailover.event where eventid > ${last} and description ~ '^(Setting goal|pgaf guard)' order by eventid`;

@@ -24,11 +24,11 @@ async function findMonitor(): Promise<LabServer> {
 /** `standby` is not on the monitor's VM. */
 export type Roles = {primary: LabServer; standby: LabServer; besideMonitor: LabServer};
 
-/** Waits until the monitor has three healthy nodes, and the primary streams to two synchronous standbys. Nothing helps them. */
+/** Waits until the monitor has its guard and three healthy nodes, and the primary streams to two synchronous standbys. Nothing helps them. */
 export async function untilSettled(): Promise<Roles> {
   const monitor = await findMonitor();
   const nodes = `select nodename, reportedstate, goalstate, health, reportedpgisrunning and reporttime > now() - interval '5 s'
-    from pgautofailover.node order by reportedstate::text`;
+    from pgautofailover.node where exists (select from pg_trigger where tgname = 'pgaf_guard') order by reportedstate::text`;
   const streaming = "select count(*) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum'";
   let rows = '';
   const roles = async () => {

@@ -45,6 +45,8 @@ SQL
 
 for_data_files() { find "$PGDATA" -mindepth 1 -maxdepth 1 ! -name pg_wal ! -name pg_replslot ! -name log ! -name postmaster.pid -exec "$@" {} +; }
 
+would_lose_unproven_commits() { would_lose_commits && [ -z "$(find_proof)" ]; }
+
 # The node is no standby during the copy. So with a proof, it copies at most 10 GB.
 copy_diverged_data() {
   wal=$(needed_wal_files)
