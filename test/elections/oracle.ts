@@ -42,6 +42,8 @@ export function newOracle(world: () => ClusterModel): Oracle {
         );
       acknowledged.push(commit);
       if (isPromised(world(), node)) last = commit;
+      else if (!world().nodes.some(other => other !== node && contains(other.postgres.received, last ?? commit)))
+        last = undefined;
       oracle.lastAcknowledgedAt = world().now;
     },
     observe(now) {
@@ -63,7 +65,7 @@ export function newOracle(world: () => ClusterModel): Oracle {
   return oracle;
 }
 
-/** A person who takes every standby out of the quorum has chosen asynchronous replication. */
+/** A person who takes every standby out of the quorum has chosen asynchronous replication, also for the commits that these still lack. */
 function isPromised({monitor}: ClusterModel, node: Node): boolean {
   const others = monitor.table.rows.filter(({id, goal}) => id !== node.id && goal !== 'dropped');
   return others.length === 0 || others.some(({quorum}) => quorum);

@@ -14,6 +14,11 @@ electionChapter(
     // The monitor takes the reporting node for healthy if its previous report is newer than its failed check.
     const checkAgain = await setParameter(lab.monitor, 'pgautofailover.enable_health_checks', 'off');
     await untilRow(besideMonitor, "reporttime > healthchecktime + interval '5 s'");
+    // The checks of the other standby go on failing.
+    await ask(
+      lab.monitor,
+      `update pgautofailover.node set healthchecktime = now() + interval '1 h' where nodename = '${standby.name}'`,
+    );
     const since = Date.now();
     for (const {host} of [standby, primary]) await lab.fault('partition', besideMonitor.host, host);
     await untilLogged(

@@ -15,7 +15,7 @@ create or replace function pgaf.way_out(formation text, number integer, me bigin
   select id, case reported when 'wait_primary' then 'wait_primary' else 'draining' end, 'its standbys are in an election' from last_primary
    where reported in ('wait_primary', 'apply_settings') and goal in ('primary', 'apply_settings') and goal <> reported
      and exists (select from members where goal = 'report_lsn')
-     and not exists (select from members where quorum and goal in ('secondary', 'catchingup') and is_reporting)
+     and not exists (select from members where quorum and goal <> 'report_lsn' and reported in ('secondary', 'catchingup') and is_reporting)
   union all
   -- The monitor counts votes, although the last primary has every commit. The reporting standby can be its first synchronous one.
   select id, 'prepare_promotion', 'it has every commit, and the election lacks a node' from last_primary
