@@ -81,8 +81,13 @@ begin
     select id into found_id from pgaf.members(formation, number) where has_voted and not may_be_forked order by lsn desc, id limit 1;
     if found then return pgaf.refuse(6, found_id, true); end if;
     select id into found_id from pgaf.members(formation, number) where is_last_primary and standing <> 'overruled';
-    return case when found then pgaf.refuse(5, found_id, true) else wanted end;
-  elsif found_id <> me then
+    if found then return pgaf.refuse(5, found_id, true); end if;
+    -- Only former primaries are left, and none could fetch from another.
+    select id, 'prepare_promotion' into found_id, found_goal from pgaf.members(formation, number) where has_voted and priority > 0
+     order by id = me desc limit 1;
+    if not found then return wanted; end if;
+  end if;
+  if found_id <> me then
     perform pgaf.assign(found_id, found_goal, 'the monitor has compared WAL of different timelines');
     return null;
   elsif found_goal <> wanted then
