@@ -22,7 +22,7 @@ create or replace function pgaf.assign(id bigint, goal text, why text) returns v
 end $$;
 
 -- Invariant 2. There is no row if the election may choose, or a person has dropped the last primary.
--- With two nodes there is no vote: the standby replays all that it has when it is promoted.
+-- With two nodes there is no vote: the standby replays all that it has when it is promoted. Rule 3 comes first, because it lasts.
 create or replace function pgaf.obstacle(formation text, number integer, chosen bigint) returns table (rule integer, id bigint) language sql stable as $$
   with members as (select * from pgaf.members(formation, number)), last_primary as (select * from members where is_last_primary),
   absent as (
@@ -45,7 +45,7 @@ create or replace function pgaf.obstacle(formation text, number integer, chosen 
          > (select coalesce(max(lsn), '0/0') from members where has_voted and not may_be_forked)
   ) found (rule, id)
   where rule = 2 or exists (select from last_primary where not has_voted and standing <> 'overruled')
-  order by rule, id limit 1 $$;
+  order by rule <> 3, rule, id limit 1 $$;
 
 -- Invariant 3. The monitor compares positions of different timelines, and pg_autoctl fetches from the node with the highest one.
 create or replace function pgaf.winner(formation text, number integer, chosen bigint) returns table (id bigint, goal text) language sql stable as $$
