@@ -164,7 +164,8 @@ function* judgeEnd(world: ClusterModel, oracle: Oracle): Work {
   if (hasLoss) {
     if (writes() || !(yield* answerRefusal(world, oracle))) return;
     yield* settle(patienceSeconds);
-    if (!writes() && (yield* answerRefusal(world, oracle))) yield* settle(patienceSeconds);
+    if (!writes() && ((yield* answerRefusal(world, oracle)) || (yield* endMaintenance(world))))
+      yield* settle(patienceSeconds);
   }
   const states = unsettled(world).map(({id, reported, goal}) => `n${id} stays in ${reported}, with the goal ${goal}`);
   if (!writes()) oracle.report('no writes', states.join('; '));
@@ -186,6 +187,18 @@ function* answerRefusal(world: ClusterModel, oracle: Oracle): Work<boolean> {
   oracle.acceptLoss();
   yield* callMonitor(world, {statement: "select pgaf.overrule('default', 0) is null"});
   return true;
+}
+
+/** The monitor itself waits for a node in maintenance, and the finding R06 says to end that. */
+function* endMaintenance(world: ClusterModel): Work<boolean> {
+  const resting = world.monitor.table.rows.filter(
+    ({id, goal}) => goal === 'maintenance' && !world.nodes[id - 1]?.isLost,
+  );
+  for (const {id} of resting) {
+    world.say(`a person ends the maintenance of n${id}`);
+    yield* callMonitor(world, {statement: `select pgautofailover.stop_maintenance(${id})`});
+  }
+  return resting.length > 0;
 }
 
 function* after(seconds: number, work: () => void): Work {
