@@ -50,10 +50,12 @@ export function untilRow({name}: LabServer, condition: string): Promise<void> {
   return untilMonitor(`says of ${name}: ${condition}`, query);
 }
 
+/** `docker logs` ends where a power cut has damaged the log, so this reads the file. */
 export async function untilLogged({host, container}: LabServer, text: string, since: number): Promise<void> {
+  const script = `grep -aF "$1" "$(docker inspect --format '{{.LogPath}}' "$0")"`;
   const isLogged = async () => {
-    const {stdout, stderr} = await lab.exec(host, ['docker', 'logs', '--since', String(since / 1000), container]);
-    return `${stdout}${stderr}`.includes(text);
+    const {stdout} = await lab.exec(host, ['sh', '-c', script, container, JSON.stringify(text).slice(1, -1)]);
+    return [...stdout.matchAll(/"time":"([^"]+)"/g)].some(([, time = '']) => Date.parse(time) >= since);
   };
   await waitUntil(`${container} logs "${text}"`, 2 * minutes, isLogged, 1000);
 }

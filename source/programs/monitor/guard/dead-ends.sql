@@ -11,6 +11,9 @@ create or replace function pgaf.way_out(formation text, number integer, me bigin
   select id, 'demote_timeout', 'it has stopped itself and another node has won' from members
    where reported = 'demote_timeout' and goal = 'prepare_maintenance' and exists (select from winner)
   union all
+  select id, 'report_lsn', 'it has already entered an election' from members
+   where id = me and reported = 'report_lsn' and goal in ('maintenance', 'wait_maintenance', 'catchingup')
+  union all
   -- On its way to the state primary, it would wait for the standbys, and they for it.
   select id, case reported when 'wait_primary' then 'wait_primary' else 'draining' end, 'its standbys are in an election' from last_primary
    where reported in ('wait_primary', 'apply_settings') and goal in ('primary', 'apply_settings') and goal <> reported
