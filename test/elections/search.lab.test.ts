@@ -23,5 +23,5 @@ test.each(versions)('on %s, no schedule loses a commit, has two primaries or sto
 /** Each of these fails if the guard lacks one of its rules. */
 const savedSeeds = [
   99, 145, 165, 480, 1091, 1141, 1794, 2065, 2141, 2710, 2913, 3260, 10541, 13197, 13430, 7436, 26725, 29561, 33209,
-  62287, 15078, 106098,
+  62287, 15078, 106098, 126343, 132808,
 ];

@@ -15,9 +15,10 @@ create or replace function pgaf.way_out(formation text, number integer, me bigin
    where id = me and reported = 'report_lsn' and goal in ('maintenance', 'wait_maintenance', 'catchingup')
   union all
   -- On its way to the state primary, it would wait for the standbys, and they for it.
-  select id, case reported when 'wait_primary' then 'wait_primary' else 'draining' end, 'its standbys are in an election' from last_primary
+  select id, case when reported = 'wait_primary' or exists (select from members where goal = 'join_secondary') then 'wait_primary' else 'draining' end,
+         'its standbys are in an election' from last_primary
    where reported in ('wait_primary', 'apply_settings') and goal in ('primary', 'apply_settings') and goal <> reported
-     and exists (select from members where goal = 'report_lsn')
+     and exists (select from members where goal = 'report_lsn' or goal = 'join_secondary' and last_primary.reported = 'apply_settings')
      and not exists (select from members where quorum and goal <> 'report_lsn' and reported in ('secondary', 'catchingup') and is_reporting)
   union all
   -- The monitor counts votes, although the last primary has every commit. The reporting standby can be its first synchronous one.

@@ -120,6 +120,9 @@ begin
         where id <> me and reported not in ('init', 'wait_standby') and not (reported = 'report_lsn' and goal = 'report_lsn');
     end if;
     perform pgaf.set_standing(me, 'alone');
+    -- It would go on counting as a healthy secondary, although it follows the old primary.
+    perform pgaf.assign(id, 'catchingup', 'it has missed the election') from pgaf.members(formation, number)
+      where wanted = 'wait_primary' and standing = 'rejoining' and reported = 'secondary' and goal = 'secondary';
   elsif wanted in ('catchingup', 'secondary', 'maintenance') then
     update pgaf.standing set standing = 'rejoining' where nodeid = me and standing = 'replaced';
   end if;
