@@ -73,7 +73,15 @@ export async function programTarball({packageFolder, node, usersNode = '', name}
 
 /** Lists the files that the npm package has. They are sorted, so that the same program gives the same archive. */
 async function packageFiles(folder: string): Promise<readonly string[]> {
-  const found = ['package.json', 'README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md', 'LICENSE'];
+  const found = [
+    'package.json',
+    'README.md',
+    'ARCHITECTURE.md',
+    'CHANGELOG.md',
+    'CONTRIBUTING.md',
+    'SECURITY.md',
+    'LICENSE',
+  ];
   for (const part of ['config', 'dist', 'docs']) {
     const entries = await readdir(path.join(folder, part), {recursive: true, withFileTypes: true});
     const files = entries.filter(entry => entry.isFile() && isPartOfIt(entry.name));

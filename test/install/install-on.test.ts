@@ -32,6 +32,7 @@ async function archive(folder: string, version: string, node = `#!/bin/sh\necho 
     'package.json',
     'README.md',
     'ARCHITECTURE.md',
+    'CHANGELOG.md',
     'CONTRIBUTING.md',
     'SECURITY.md',
     'LICENSE',

@@ -21,7 +21,7 @@ export type WatchersPlan = {surveys: readonly WatcherSurvey[]; checks: readonly 
 );
 
 /** Raise this when `apply` has to renew the watchers of an earlier pgaf. */
-const watchersRevision = 1;
+const watchersRevision = 2;
 
 /** The parts of a configuration that another file may lack: that of a colleague, or the copy of `pgaf install-on`, which has `notify: []`. */
 export function sectionsOf({notify = [], backup}: ClusterConfiguration): readonly string[] {
