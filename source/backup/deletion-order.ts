@@ -3,7 +3,7 @@ import {databaseBytesOf} from './description.ts';
 import {isChecked} from './list-backups.ts';
 import type {StoredBackup} from './stored-backup.ts';
 
-/* The one order in which pgaf deletes backups. `backups` has the newest first. */
+/* The one rule for which backups pgaf may delete unasked, and in which order. `backups` has the newest first. */
 
 /** A backup with what its description cannot say: that its files are incomplete, or that a wrong clock makes it look like the newest. */
 export type ExaminedBackup = StoredBackup & {isDamaged?: boolean; isMisdated?: boolean};
@@ -13,8 +13,27 @@ const worths = {damaged: 0, failed: 1, unverified: 2, doubtful: 3, good: 4} as c
 /** A weekly test restore may be missed once. */
 const mostLagMs = 2 * oldBackupSeconds * 1000;
 
+/**
+ * The backups that may go, in the order in which they do. Only those of the schedule do, unless they were renamed. The best backup of every cluster stays,
+ * and the best `kept` of the cluster that the newest is from.
+ */
+export function deletable<Backup extends ExaminedBackup>(backups: readonly Backup[], kept = 1): readonly Backup[] {
+  const clusters = [...Map.groupBy(backups, clusterOf).values()];
+  const best = new Set(clusters.flatMap((own, index) => leastWorthFirst(own).slice(index === 0 ? -kept : -1)));
+  return leastWorthFirst(backups).filter(each => isOfSchedule(each) && !best.has(each));
+}
+
+export function isOfSchedule({name, description}: StoredBackup): boolean {
+  return description.scheduledAs === name;
+}
+
+/** An upgrade or a new bootstrap makes another cluster, also under the same name. */
+export function clusterOf({description: {cluster, formation, systemIdentifier}}: StoredBackup): string {
+  return JSON.stringify([cluster, formation, systemIdentifier]);
+}
+
 /** Of equal worth, the oldest goes first. The last two are the newest good backup, and the newest that has passed a test restore. */
-export function leastWorthFirst<Backup extends ExaminedBackup>(backups: readonly Backup[]): readonly Backup[] {
+function leastWorthFirst<Backup extends ExaminedBackup>(backups: readonly Backup[]): readonly Backup[] {
   const sorted = backups.toReversed().sort((one, other) => worthOf(one) - worthOf(other));
   const [tested, newest] = [newestTested(backups), sorted.at(-1)];
   if (tested === undefined || newest === undefined || tested === newest) return sorted;

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
-import type {ExaminedBackup} from '../../source/backup/deletion-order.ts';
+import {deletable, type ExaminedBackup} from '../../source/backup/deletion-order.ts';
 import {outdatedBackups} from '../../source/backup/schedule/delete-old.ts';
-import {deletionsForNewBackup, deletionsForUndo, spare} from '../../source/backup/watchers/choose-deletions.ts';
+import {deletionsForNewBackup, deletionsForUndo} from '../../source/backup/watchers/choose-deletions.ts';
 import {description, failedTestRestore, passedTestRestore} from './description.ts';
 
 /** From the least worth to the most. Only the newest `passed` one is worth more than a `verified` one. */
@@ -51,7 +51,7 @@ function expectedOrder(backups: readonly ExaminedBackup[]): readonly string[] {
 test('a full disk deletes failed and unverified backups first, and keeps the newest that passed its test restore', async () => {
   await fc.assert(
     fc.property(anyBackups, backups => {
-      expect(namesOf(spare(backups))).toEqual(expectedOrder(backups).slice(0, -1));
+      expect(namesOf(deletable(backups))).toEqual(expectedOrder(backups).slice(0, -1));
     }),
   );
 });
@@ -82,7 +82,7 @@ test('retention deletes in the same order, and never the backup that a full disk
     fc.property(anyBackups, fc.integer({min: 1, max: 4}), (all, keep) => {
       const backups = all.filter(({isDamaged}) => !isDamaged);
       const outdated = backups[0] === undefined ? [] : namesOf(outdatedBackups(backups, backups[0], keep));
-      expect(outdated).toEqual(namesOf(spare(backups)).filter(name => outdated.includes(name)));
+      expect(outdated).toEqual(namesOf(deletable(backups)).filter(name => outdated.includes(name)));
     }),
   );
 });
@@ -90,8 +90,55 @@ test('retention deletes in the same order, and never the backup that a full disk
 test.each<[string, Partial<Night>]>([
   ['was taken before the data was imported', {bytes: 10}],
   ['is three weeks older', {daysAgo: 21}],
-  ['is from before an upgrade', {systemIdentifier: '1'}],
 ])('a backup that passed its test restore but %s goes just before the newest verified one', (_what, tested) => {
   const backups = backupsOf([{condition: 'verified'}, {condition: 'verified'}, {condition: 'passed', ...tested}]);
-  expect(namesOf(spare(backups))).toEqual(['verified 1', 'passed 2']);
+  expect(namesOf(deletable(backups))).toEqual(['verified 1', 'passed 2']);
+});
+
+test('a former cluster keeps its best backup, and loses the others first', () => {
+  const former = {systemIdentifier: '1'};
+  const backups = backupsOf([
+    {condition: 'passed'},
+    {condition: 'verified'},
+    {condition: 'verified'},
+    {condition: 'failed', ...former},
+    {condition: 'verified', ...former},
+    {condition: 'verified', ...former},
+  ]);
+  expect(namesOf(deletable(backups))).toEqual(['failed 3', 'verified 5', 'verified 2', 'verified 1']);
+  expect(namesOf(deletable(backups, 2))).toEqual(['failed 3', 'verified 5', 'verified 2']);
+});
+
+test('no want of disk space costs a renamed or a manual backup, or the last one of a cluster', async () => {
+  const origins = fc.record({
+    owner: fc.constantFrom('schedule', 'renamed', 'manual'),
+    cluster: fc.constantFrom('1', '2'),
+  });
+  await fc.assert(
+    fc.property(
+      anyBackups,
+      fc.array(origins, {minLength: 9, maxLength: 9}),
+      anyDisk,
+      fc.nat(600),
+      (nights, origin, disk, bytes) => {
+        const backups = nights.map((backup, index) => {
+          const {owner, cluster} = origin[index] ?? expect.unreachable();
+          const name = `${owner} ${cluster} ${backup.name}`;
+          const scheduledAs = {schedule: name, renamed: backup.name, manual: undefined}[owner];
+          return {...backup, name, description: {...backup.description, systemIdentifier: cluster, scheduledAs}};
+        });
+        const clustersOf = (names: readonly string[]) => new Set(names.map(name => name.split(' ')[1]));
+        for (const doomed of [
+          deletable(backups),
+          deletionsForNewBackup(backups, disk, bytes).doomed,
+          deletionsForUndo(backups, disk).doomed,
+        ].map(namesOf)) {
+          expect(doomed.filter(name => !name.startsWith('schedule'))).toEqual([]);
+          expect(clustersOf(namesOf(backups).filter(name => !doomed.includes(name)))).toEqual(
+            clustersOf(namesOf(backups)),
+          );
+        }
+      },
+    ),
+  );
 });

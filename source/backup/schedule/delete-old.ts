@@ -2,7 +2,7 @@ import {lstat, readdir, rename, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
 import {errorText} from '../../outcome/outcome.ts';
 import {type BackupWriter, inUsePattern, partialSuffix, writerFile} from '../backups-folder.ts';
-import {leastWorthFirst, newestTested} from '../deletion-order.ts';
+import {clusterOf, deletable, isOfSchedule, newestTested} from '../deletion-order.ts';
 import {isStillUsed} from '../in-use.ts';
 import {isChecked, listBackups} from '../list-backups.ts';
 import {removeFolder, whyForeign} from '../remove-folder.ts';
@@ -22,15 +22,12 @@ export function outdatedBackups(
   keep: number,
 ): readonly StoredBackup[] {
   if (!isChecked(taken)) return [];
-  const {cluster, formation, systemIdentifier, startedAt} = taken.description;
+  // A backup with a future date was taken while a clock was wrong. It must not cause the deletion of the backup that was just taken.
   const own = backups.filter(
-    ({name, description}) =>
-      description.scheduledAs === name &&
-      description.cluster === cluster &&
-      description.formation === formation &&
-      description.systemIdentifier === systemIdentifier &&
-      // A backup with a future date was taken while a clock was wrong. It must not cause the deletion of the backup that was just taken.
-      description.startedAt <= startedAt,
+    each =>
+      isOfSchedule(each) &&
+      clusterOf(each) === clusterOf(taken) &&
+      each.description.startedAt <= taken.description.startedAt,
   );
   const isExtra = ({description}: StoredBackup) => description.isExtra === true;
   const after = (list: readonly StoredBackup[], oldestKept: StoredBackup | undefined) =>
@@ -40,7 +37,7 @@ export function outdatedBackups(
     ...after(own, own.filter(each => isChecked(each) && !isExtra(each))[Math.max(1, keep) - 1]),
     ...after(extras, extras.filter(isChecked)[1]),
   ]);
-  return leastWorthFirst(own).filter(each => outdated.has(each) && each !== newestTested(own));
+  return deletable(own).filter(each => outdated.has(each) && each !== newestTested(own));
 }
 
 /** Deletes the outdated backups in `parent`, after the one called `taken` was stored there. Resolves with one message for each of them. */

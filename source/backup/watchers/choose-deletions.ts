@@ -6,7 +6,7 @@ import {
   usableBytes,
   usualCompression,
 } from '../../cluster/disk-budget.ts';
-import {type ExaminedBackup, leastWorthFirst} from '../deletion-order.ts';
+import {deletable, type ExaminedBackup} from '../deletion-order.ts';
 import {bytesOf, databaseBytesOf, storedBytesOf} from '../description.ts';
 import type {StoredBackup} from '../stored-backup.ts';
 
@@ -26,24 +26,19 @@ function freeing(candidates: readonly StoredBackup[], bytes: number): DiskShorta
   return lackingBytes > 0 ? {doomed: [], lackingBytes} : {doomed, lackingBytes: 0};
 }
 
-/** The backups that may go, in the order in which they do. The best `kept` ones stay. */
-export function spare(backups: readonly ExaminedBackup[], kept = 1): readonly StoredBackup[] {
-  return leastWorthFirst(backups).slice(0, -kept);
-}
-
 export function deletionsForNewBackup(
   backups: readonly ExaminedBackup[],
   disk: DiskUsage,
   bytes: number,
 ): DiskShortage {
-  return freeing(spare(backups), bytes + usableBytes(disk) * freeParts.stored - disk.freeBytes);
+  return freeing(deletable(backups), bytes + usableBytes(disk) * freeParts.stored - disk.freeBytes);
 }
 
 /** If there is no disk space for all kept WAL, an undo soon after a backup still can. */
 export function deletionsForUndo(backups: readonly ExaminedBackup[], disk: DiskUsage): DiskShortage {
   const data = backups[0] === undefined ? 0 : databaseBytesOf(backups[0].description);
   // The newest has just arrived, and may still pass its test restore. Without it, this watcher would copy it again and again.
-  const candidates = spare(backups, leastBackups).filter(each => each !== backups[0]);
+  const candidates = deletable(backups, leastBackups).filter(each => each !== backups[0]);
   const withWal = (walBytes?: number) => freeing(candidates, undoReserve(disk, data, walBytes) - disk.freeBytes);
   if (withWal().lackingBytes === 0) return withWal();
   return withWal(0).lackingBytes === 0 ? {doomed: candidates, lackingBytes: 0} : withWal(0);

@@ -5,13 +5,13 @@ import {freePart} from '../../cluster/readings/disk/disk-trend.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {size} from '../../text/size.ts';
 import {thisWriter} from '../backups-folder.ts';
-import type {ExaminedBackup} from '../deletion-order.ts';
+import {deletable, type ExaminedBackup} from '../deletion-order.ts';
 import {databaseBytesOf, storedBytesOf} from '../description.ts';
 import {isInFuture, listBackups} from '../list-backups.ts';
 import {processRuns} from '../partial-backup.ts';
 import {deleteBackup, isIntact} from '../schedule/delete-old.ts';
 import type {StoredBackup} from '../stored-backup.ts';
-import {deletionsForNewBackup, deletionsForUndo, spare} from './choose-deletions.ts';
+import {deletionsForNewBackup, deletionsForUndo} from './choose-deletions.ts';
 
 /** Keeps the backups of a watcher within the budget of its disk. Each function rejects if the folder cannot be read. */
 export type DiskSpaceGuard = {
@@ -82,7 +82,7 @@ export function guardDiskSpace(
   return {
     async look() {
       const {backups, disk, lasting} = await read();
-      if (freePart(disk) < freeParts.emergency) return remove(spare(backups), backups.length, 'emergency', 1);
+      if (freePart(disk) < freeParts.emergency) return remove(deletable(backups), backups.length, 'emergency', 1);
       const isNew = newest !== undefined && newest.name !== backups[0]?.name;
       newest = {name: backups[0]?.name};
       if (!isNew) return;

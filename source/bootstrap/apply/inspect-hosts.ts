@@ -141,7 +141,7 @@ export async function inspectHosts(
     watchers,
     storing,
     ...planned,
-    plan: {...continued, growth: growthLines(cluster, surveys)},
+    plan: {...continued, growth: growthLines(cluster, surveys, configuration?.backup?.keep)},
     // Without the files of the cluster, other checks fail too, and their advice is wrong.
     checks: checks.filter(
       ({host, id, result}) =>

@@ -63,13 +63,18 @@ export function keptWalBytes(cluster: DesiredCluster, surveys: readonly HostSurv
   return Object.values(walSizesOf(cluster, surveys)).reduce((sum, each) => sum + each) * 1024 ** 2;
 }
 
-/** How large the databases of a new cluster may grow. */
-export function growthLines(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly string[] {
+/** How large the databases of a new cluster may grow, and up to which size the `keep` backups of its schedule fit. */
+export function growthLines(cluster: DesiredCluster, surveys: readonly HostSurvey[], keep = 0): readonly string[] {
   const disks = disksOf(cluster, surveys);
   if (disks.length === 0 || !isNew(cluster, surveys)) return [];
-  const backups = cluster.settings.watch === true && cluster.settings.hasArchive !== true ? leastBackups : 0;
-  const most = Math.min(...disks.map(disk => mostDatabaseBytes(disk, walSizesOf(cluster, surveys), backups)));
-  return [`The databases may grow to ${size(most)}, beside WAL${backups > 0 ? ', backups' : ''} and an undo.`];
+  const most = (backups: number) =>
+    size(Math.min(...disks.map(disk => mostDatabaseBytes(disk, walSizesOf(cluster, surveys), backups))));
+  if (cluster.settings.watch !== true || cluster.settings.hasArchive === true)
+    return [`The databases may grow to ${most(0)}, beside WAL and an undo.`];
+  return [
+    `The databases may grow to ${most(leastBackups)}, beside WAL, ${leastBackups} backups and an undo.`,
+    ...(keep > leastBackups ? [`All ${keep} backups fit while the databases are below ${most(keep)}.`] : []),
+  ];
 }
 
 /** The part of that WAL which the nodes on a host do not have yet. */

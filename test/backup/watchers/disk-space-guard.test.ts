@@ -1,4 +1,4 @@
-import {mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import * as fc from 'fast-check';
@@ -19,7 +19,8 @@ function described(time: number, bytes: number, isChecked = true): BackupDescrip
     {name: 'base.tar.gz', bytes, unpackedBytes: 3 * bytes, sha256: ''},
     {name: 'pg_wal.tar.gz', bytes: 0, sha256: ''},
   ] as const;
-  return {...description, format: 2, startedAt: at, endedAt: at, verifiedAt: isChecked ? at : null, files: [...files]};
+  const times = {startedAt: at, endedAt: at, verifiedAt: isChecked ? at : null};
+  return {...description, format: 2, ...times, scheduledAs: backupName(new Date(time)), files: [...files]};
 }
 
 /** A VM with 3 GB of system and images, all WAL that it keeps, and `keep: 7`. The sizes are in GB. */
@@ -105,6 +106,16 @@ test('a disk that is nearly full costs as few backups as it must, and none that 
   expect([vm.names(), vm.room.news()]).toMatchObject([before.toSpliced(1, 1), {kind: 'emergency', backups: 6}]);
 });
 
+test('a full disk does not cost the backup that was renamed to keep it', async () => {
+  const vm = machine(40, 3);
+  await vm.nights(7);
+  const before = vm.names();
+  renameSync(join(vm.folder, before[0] ?? ''), join(vm.folder, 'before-the-migration'));
+  vm.state.peak = 40;
+  for (let look = 0; look < 8; look++) await vm.room.look();
+  expect(vm.names()).toEqual([before.at(-1), 'before-the-migration']);
+});
+
 test('a new backup leaves a fifth of the disk free, and never costs the newest good one', async () => {
   const stored = fc.array(fc.tuple(fc.integer({min: 1, max: 100}), fc.boolean()), {maxLength: 8});
   await fc.assert(
@@ -112,7 +123,7 @@ test('a new backup leaves a fifth of the disk free, and never costs the newest g
       const backups = all.map(([size, isChecked], index) => ({
         name: `${index}`,
         folder: '',
-        description: described(1e12 - index, size, isChecked),
+        description: {...described(1e12 - index, size, isChecked), scheduledAs: `${index}`},
       }));
       const {doomed, lackingBytes} = deletionsForNewBackup(backups, {freeBytes, usedBytes: 1000 - freeBytes}, bytes);
       const freed = doomed.reduce((sum, {name}) => sum + (all[Number(name)]?.[0] ?? 0), 0);

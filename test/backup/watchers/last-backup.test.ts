@@ -19,7 +19,8 @@ function stored(conditions: readonly Condition[]): string {
     const files = description.files.map(file => ({...file, bytes: 100}));
     const verifiedAt = condition === 'unverified' ? null : at;
     mkdirSync(join(parent, `${index}`));
-    write('backup.json', JSON.stringify({...description, files, startedAt: at, endedAt: at, verifiedAt}));
+    const times = {startedAt: at, endedAt: at, verifiedAt};
+    write('backup.json', JSON.stringify({...description, files, ...times, scheduledAs: `${index}`}));
     for (const {name} of files) write(name, 'x'.repeat(condition === 'truncated' ? 1 : 100));
     if (condition === 'failed') write('trial.json', JSON.stringify(failedTestRestore));
   }

@@ -69,3 +69,12 @@ test.each([
     expect(growthLines(orders, [...surveys, madeHost('vm3')])).toEqual([]);
   },
 );
+
+test('the plan says up to which size all backups of the schedule fit', () => {
+  const surveys = ['vm1', 'vm2'].map(name => bareHost(name, {usedBytes: 3 * gigabyte, freeBytes: 37 * gigabyte}));
+  // 27 GB remain beside the WAL and the reserve, for the data, the two copies of an undo, and a third of the data for each backup.
+  expect(growthLines(withSettings({watch: true}), surveys, 7)).toEqual([
+    'The databases may grow to 7.4 GB, beside WAL, 2 backups and an undo.',
+    'All 7 backups fit while the databases are below 5.1 GB.',
+  ]);
+});
