@@ -159,7 +159,8 @@ describe('a cluster that does not exist yet', () => {
   });
 
   test.each([
-    ['https://ntfy.sh/secret-topic', 'ntfy'],
+    ['https://ntfy.sh/q7Hx2LmP9vRt4secret', 'ntfy'],
+    ['https://ntfy.example.com/secret', 'ntfy'],
     ['https://hooks.slack.com/services/secret', 'slack'],
     ['https://alerts.example.com/secret', 'webhook'],
     ['pagerduty:0123456789abcdef0123456789secret', 'pagerduty'],
@@ -207,21 +208,30 @@ describe('a cluster that does not exist yet', () => {
     expect([url.username, url.searchParams.get('from')]).toEqual(['apikey', 'db+alerts@example.com']);
   });
 
-  test('an address without its scheme gets https', async () => {
-    await init(bare, {'Send alerts': 'ntfy.sh/my-topic'});
+  test.each([
+    ['ntfy', 'pgaf'],
+    ['ntfy.sh/orders', 'orders'],
+    ['https://ntfy.sh/productiondatabase2027/', 'productiondatabase2027'],
+  ])('%s gets a topic that nobody can guess, which is shown for the app', async (typed, name) => {
+    const {said} = await init(bare, {'Send alerts': typed});
+    const address = readFileSync(path.join(directory(), 'pgaf.yaml.receiver'), 'utf8');
     expect(written().text).toContain('notify: [{ntfy: {file: ./pgaf.yaml.receiver}}]');
-    expect(readFileSync(path.join(directory(), 'pgaf.yaml.receiver'), 'utf8')).toBe('https://ntfy.sh/my-topic\n');
+    expect(address).toMatch(new RegExp(`^https://ntfy\\.sh/${name}-[0-9a-f]{20}\n$`));
+    expect(said).toContain(`subscribe to:\n  ${address.replace('https://ntfy.sh/', '')}`);
   });
 
   test('an address is kept only when its test alert has arrived, and the heartbeat is a secret too', async () => {
     const {said} = await init(bare, {
-      'Send alerts': ['revoked', 'silent', 'good'].map(topic => `https://ntfy.sh/${topic}`),
+      'Send alerts': ['revoked', 'silent', 'good'].map(topic => `ntfy.example/${topic}`),
       'Has it arrived': ['n', 'y'],
       'of the heartbeat': 'https://beat.example/secret',
     });
     const secret = (ending: string) => readFileSync(path.join(directory(), `pgaf.yaml.${ending}`), 'utf8').trim();
     expect(said).toContain('it answered with status 404');
-    expect([secret('receiver'), secret('heartbeat')]).toEqual(['https://ntfy.sh/good', 'https://beat.example/secret']);
+    expect([secret('receiver'), secret('heartbeat')]).toEqual([
+      'https://ntfy.example/good',
+      'https://beat.example/secret',
+    ]);
     expect(written().text).toContain('heartbeat: {file: ./pgaf.yaml.heartbeat}');
   });
 
