@@ -5,8 +5,10 @@ import {afterAll, beforeAll, describe, expect, onTestFinished, test, vi} from 'v
 import {isOfServer, type LoggedError, serverFaultOf} from '../../source/cluster/application/logged-error.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {logErrorsIn} from '../../source/cluster/readings/containers/log-errors.ts';
-import {withoutClientText} from '../../source/cluster/secrets/client-text.ts';
+import {entryWithoutClientText, withoutClientText} from '../../source/cluster/secrets/client-text.ts';
 import {statusDocument} from '../../source/cluster/status-document.ts';
+import type {LogEntry} from '../../source/logs/log-entry.ts';
+import {EntryReader} from '../../source/logs/parsing/entry-reader.ts';
 import {messagesQuery} from '../../source/postgres/clients/log-queries.ts';
 import {parseLog} from '../../source/postgres/clients/parse-log.ts';
 import {record} from '../../source/text/json.ts';
@@ -108,6 +110,29 @@ describe.skipIf(programs === undefined).each([
     expect(told.map(({sent}) => sent).filter(sent => /alice|smith|4111/.test(sent))).toEqual([]);
     expect(told.map(({sent}) => sent).join()).toContain('some writes fail on pg_node1: column \\"…\\" does not exist');
     expect(logErrorsIn(server.primary.log())).toEqual([]);
+  });
+
+  test('reach a support bundle without anything that a client has sent, also with every statement logged', async () => {
+    await client.query("set log_statement = 'all'; set log_min_duration_statement = 0");
+    onTestFinished(async () => void (await client.query('reset all')));
+    await logged(revealing);
+    await client.query('insert into orders values ($1)', ['alice\nsmith']);
+    await client.query("do $$ begin raise warning 'alice'; raise log 'alice'; end $$; checkpoint");
+    await vi.waitFor(() => expect(server.primary.log()).toContain('checkpoint complete'), {timeout: 60_000});
+    const entries: LogEntry[] = [];
+    const reader = new EntryReader({now: Date.now, component: 'postgres'}, entry => entries.push(entry));
+    for (const line of server.primary.log().split('\n')) reader.line(line, false);
+    reader.flush();
+    const told = entries.map(entryWithoutClientText);
+    const revealed = (list: LogEntry[]) => list.filter(each => /alice|smith|4111111/.test(JSON.stringify(each)));
+    expect(revealed(entries).length).toBeGreaterThan(3 * revealing.length);
+    expect(revealed(told)).toEqual([]);
+    expect(told.map(({message}) => message)).toEqual(
+      expect.arrayContaining([
+        'duplicate key value violates unique constraint "…"',
+        expect.stringMatching(/^checkpoint complete: wrote \d+ buffers/),
+      ]),
+    );
   });
 });
 

@@ -1,8 +1,11 @@
+import type {LogEntry} from '../../logs/log-entry.ts';
 import {plainText} from '../../text/safe-line.ts';
 import {isOfServer, type LoggedError, serverFaultOf} from '../application/logged-error.ts';
 import type {AssessedSnapshot} from '../assess.ts';
 import {latest} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
+
+/* The one filter for all that leaves this machine: alerts, `/status`, reports and support bundles. */
 
 /** A text of a log, and what another machine may learn of it. */
 type Replacement = readonly [logged: string, told: string];
@@ -34,8 +37,36 @@ export function withoutClientText(assessed: AssessedSnapshot): AssessedSnapshot 
   };
 }
 
+/** The same for the JSON that was made of a snapshot, such as a line of a recording. */
+export function jsonWithoutClientText(json: string, snapshot: Snapshot): string {
+  const told = new Map<unknown, string>(replacementsIn(snapshot));
+  return told.size === 0 ? json : JSON.stringify(JSON.parse(json), (_key, value: unknown) => told.get(value) ?? value);
+}
+
+/** The same for an entry of a node's log. What the server says of itself stays whole. */
+export function entryWithoutClientText(entry: LogEntry): LogEntry {
+  const {component, severity, message, lines} = entry;
+  if (component !== 'postgres') return entry;
+  const labels = lines.flatMap(line => /^\p{L}+(?=: {2})/u.exec(line) ?? []);
+  // Another entry may have come between a message and its further lines, which are then entries of their own.
+  const isMessage = /^(?:LOG|WARNING|ERROR|FATAL|PANIC)$/.test(severity ?? '') && !/^\s|^\p{L}+: {2}/u.test(message);
+  const isOwn =
+    isMessage &&
+    severity !== 'ERROR' &&
+    labels.every(label => /^(?:DETAIL|HINT|LOCATION)$/.test(label)) &&
+    !loggedStatement.test(message);
+  if (isOwn && !lines.some(line => line.includes('Failed process was running'))) return entry;
+  const isRaised = lines.some(line => /^CONTEXT: .* at RAISE$/.test(line));
+  const ofClient = isMessage ? toldMessage({text: message, severity: 'ERROR', ...(isRaised && {isRaised})}) : '…';
+  const told = isOwn ? message : ofClient;
+  return {...entry, message: told, text: told, lines: labels.map(label => `${label}:  …`)};
+}
+
+/** The messages of log_statement, log_min_duration_statement, auto_explain and pgaudit. */
+const loggedStatement = /^(?:statement:|duration:|execute |AUDIT:)/;
+
 function replacementsIn({hosts}: Snapshot): readonly Replacement[] {
-  return hosts.flatMap(({seldom, load}) => {
+  return hosts.flatMap(({seldom, load, routerTraffic}) => {
     const {statements = [], changes = []} = latest(load)?.value ?? {};
     const ofLoad = [...statements, ...changes].map(({text = ''}): Replacement => [text, '…']);
     const {errors = [], counters = []} = latest(seldom)?.value.clients ?? {};
@@ -43,12 +74,13 @@ function replacementsIn({hosts}: Snapshot): readonly Replacement[] {
       .flatMap(({vacuumFailure}) => vacuumFailure?.error ?? [])
       .filter(text => serverFaultOf({text, severity: 'ERROR'}) === undefined)
       .map((text): Replacement => [text, formatClientMessage(text)]);
-    return [...errors.flatMap(ofError), ...ofVacuum, ...ofLoad].filter(([logged]) => logged !== '');
+    const ofPool = latest(routerTraffic)?.value.errors ?? [];
+    return [...[...errors, ...ofPool].flatMap(ofError), ...ofVacuum, ...ofLoad].filter(([logged]) => logged !== '');
   });
 }
 
 function ofError(error: LoggedError): readonly Replacement[] {
-  const {text, detail = '', hint = '', statement = '', isRaised = false} = error;
+  const {text, shape, detail = '', hint = '', statement = ''} = error;
   if (isOfServer(error))
     return [
       [detail, formatClientMessage(detail)],
@@ -58,8 +90,14 @@ function ofError(error: LoggedError): readonly Replacement[] {
     [detail, '…'],
     [hint, '…'],
     [statement, '…'],
-    [text, isRaised ? 'an error that a function of the application raises' : formatClientMessage(text)],
+    [shape, toldMessage(error)],
+    [text, toldMessage(error)],
   ];
+}
+
+function toldMessage(error: Parameters<typeof serverFaultOf>[0]): string {
+  if (error.isRaised === true) return 'an error that a function of the application raises';
+  return serverFaultOf(error) === undefined ? formatClientMessage(error.text) : error.text;
 }
 
 /** PostgreSQL does not escape a quote in a value, so all between the first and the last quote counts as one value. So does all after a colon. */

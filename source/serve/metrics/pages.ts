@@ -1,5 +1,6 @@
 import {Gauge, Registry} from 'prom-client';
 import type {AssessedSnapshot} from '../../cluster/assess.ts';
+import {withoutClientText} from '../../cluster/secrets/client-text.ts';
 import {clustersDocument, statusDocument} from '../../cluster/status-document.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
@@ -39,7 +40,7 @@ export function createPages(watched: PageSource, now: () => number): (url: URL) 
   const status = reused(() =>
     jsonPage(
       clustersDocument(
-        clusters().flatMap(({assessed}) => assessed ?? []),
+        clusters().flatMap(({assessed}) => (assessed === undefined ? [] : withoutClientText(assessed))),
         now(),
       ),
     ),
@@ -55,7 +56,7 @@ export function createPages(watched: PageSource, now: () => number): (url: URL) 
     const {assessed} = cluster;
     return assessed === undefined
       ? textPage(503, 'pgaf has no present assessment of this cluster')
-      : jsonPage(statusDocument(assessed.snapshot, assessed.assessment, assessed.now));
+      : jsonPage(statusDocument(assessed.snapshot, withoutClientText(assessed).assessment, assessed.now));
   };
 }
 

@@ -1,6 +1,8 @@
 import {gzipSync} from 'node:zlib';
+import {entryWithoutClientText, jsonWithoutClientText, withoutClientText} from '../../cluster/secrets/client-text.ts';
+import {monitorName} from '../../cluster/setup/flaws.ts';
 import {tar} from '../../install/tar.ts';
-import {encodeObservation} from '../../recording/recording.ts';
+import {encodeObservation, observationsIn} from '../../recording/recording.ts';
 import {escapeControls} from '../../text/safe-line.ts';
 import {possibleActions} from '../possible-actions.ts';
 import {eventFiles, type HostFiles} from '../sources/read-files.ts';
@@ -22,12 +24,16 @@ type ReportSources = ReportFacts & {
 
 /** The post-mortem as text, without the archive. With `secrets`, nothing is masked. */
 export function reportText(sources: ReportFacts, secrets: boolean): string {
-  const text = incidentReport(sources, secrets);
-  return escapeControls(secrets ? text : redact([]).clean(text));
+  return escapeControls(
+    secrets ? incidentReport(sources, true) : redact([]).clean(incidentReport(factsWithoutClientText(sources))),
+  );
 }
 
 /** Builds a .tar.gz archive that has all files of the report in one folder. */
-export function reportArchive(folder: string, sources: ReportSources, secrets: boolean): Buffer {
+export function reportArchive(folder: string, given: ReportSources, secrets: boolean): Buffer {
+  const sources = secrets
+    ? given
+    : {...given, ...factsWithoutClientText(given), recorded: Iterator.from(given.recorded).map(lineWithoutClientText)};
   const {snapshot, assessment, now, docker, files: read, past, witnesses, recorded} = sources;
   const actions = possibleActions({snapshot, assessment, now, docker});
   const document = triageDocument({snapshot, assessment, actions, witnesses, ...past, now});
@@ -43,6 +49,28 @@ export function reportArchive(folder: string, sources: ReportSources, secrets: b
   const missing = [...past.missing, ...read.missing];
   const errors = [...new Set(missing.map(({what, problem}) => `${what}: ${problem.message}\n`))].join('');
   return packed(folder, [...(secrets ? asTheyAre(files) : withoutSecrets(files)), {path: 'errors.txt', text: errors}]);
+}
+
+/** The monitor has no rows of the application, and its errors say why it has refused a decision. */
+function factsWithoutClientText(facts: ReportFacts): ReportFacts {
+  const {snapshot, past} = facts;
+  const [told] = observationsIn([lineWithoutClientText(encodeObservation({snapshot, at: past.now}, undefined))]);
+  const logs = past.sources.logs.map(({name, entry}) => ({
+    name,
+    entry: name === monitorName ? entry : entryWithoutClientText(entry),
+  }));
+  return {
+    ...facts,
+    snapshot: {...snapshot, hosts: told?.snapshot.hosts ?? []},
+    assessment: withoutClientText({...facts, now: past.now}).assessment,
+    past: {...past, sources: {...past.sources, logs}},
+  };
+}
+
+/** A line that cannot be read is left out, because it cannot be filtered. */
+function lineWithoutClientText(line: string): string {
+  const [observation] = observationsIn([line]);
+  return observation === undefined ? '' : jsonWithoutClientText(line, observation.snapshot);
 }
 
 function asTheyAre(files: readonly TextFile[]): readonly TextFile[] {

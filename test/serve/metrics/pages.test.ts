@@ -10,6 +10,9 @@ import {clusterMetrics} from '../../../source/serve/metrics/cluster-metrics.ts';
 import {createPages} from '../../../source/serve/metrics/pages.ts';
 import {cluster, dead} from '../../actions/situation.ts';
 import {clusterOf} from '../../bootstrap/fixtures.ts';
+import {loggedError} from '../../cluster/example-clients.ts';
+import {cluster as exampleCluster, host, now, primaryReading, sample} from '../../cluster/example-cluster.ts';
+import {setupReading} from '../../snapshots/setup.ts';
 import {at} from '../../snapshots/snapshot.ts';
 
 /** The pages of a service that watches one cluster. */
@@ -109,6 +112,20 @@ test('/status has the documents of `status --all --json` and of `status --json`'
   expect(JSON.parse((await get('/status?cluster=orders')).text)).toEqual(document);
   expect((await get('/status?cluster=billing')).status).toBe(404);
   expect((await served(undefined).get('/status?cluster=orders')).status).toBe(503);
+});
+
+test('/status quotes nothing that a client has sent', async () => {
+  const error = loggedError('the card of alice is blocked', {isRaised: true, count: 900});
+  const seldom = sample({setupStamp: '', clients: {only: {}, errors: [error]}});
+  const nodeSetup = sample(setupReading(primaryReading().startedAt, {server: {usualErrors: {[error.shape]: 1}}}));
+  const snapshot = exampleCluster({hosts: [host(1, {seldom, nodeSetup}), host(2), host(3)]});
+  const {state, get} = served(snapshot);
+  Object.assign(state, {assessedAt: now, now});
+  expect(JSON.stringify(assess(snapshot, now).findings)).toContain('alice');
+  for (const path of ['/status', '/status?cluster=orders']) {
+    const {text} = await get(path);
+    expect([text.includes('a function of the application raises'), text.includes('alice')]).toEqual([true, false]);
+  }
 });
 
 test('/healthz reports the state of the monitoring, not of the cluster', async () => {
