@@ -1,6 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import {situationOf} from '../../source/actions/context.ts';
 import {switchover} from '../../source/actions/primary/switchover.ts';
+import {rollingRestart} from '../../source/actions/procedures/rolling-restart.ts';
 import type {ClientsReading} from '../../source/cluster/application/clients-reading.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {PrimaryWorkload} from '../../source/cluster/readings/postgres/server-readings.ts';
@@ -62,7 +63,7 @@ function judged({work = wrote(400), setup, primary, standby, change = same => sa
   const snapshot = change(cluster({hosts: [first, host(2, standby), host(3)]}));
   const assessment = assess(snapshot, now);
   const findings = assessment.findings.filter(({code}) => code !== 'R19');
-  const checks = () => switchover.of({}).preflight(situationOf({snapshot, assessment, now}));
+  const checks = (action = switchover.of({})) => action.preflight(situationOf({snapshot, assessment, now}));
   return {verdict: assessment.verdict, findings, first: findings[0], checks};
 }
 
@@ -434,11 +435,15 @@ test('a switchover is refused when a node has just refused a new login of a rout
   expect(failed).toMatchObject([{fault: expect.stringContaining('could not log in again')}]);
 });
 
-test('a switchover names the unlogged tables', () => {
+test.each([
+  ['a switchover', switchover.of({})],
+  ['a rolling restart', rollingRestart.of({})],
+  ['a rolling reboot', rollingRestart.of({options: ['reboot']})],
+])('%s names the unlogged tables before it begins', (_name, action) => {
   const nodeSetup = sample(
     setupReading(standbyReading().startedAt, {unloggedTables: [{name: 'shop.queue', createdAt: 0}]}),
   );
-  expect(judged({standby: {nodeSetup}}).checks()).toContainEqual(
+  expect(judged({standby: {nodeSetup}}).checks(action)).toContainEqual(
     expect.objectContaining({result: 'warn', fault: expect.stringContaining('unlogged table shop.queue will be lost')}),
   );
 });

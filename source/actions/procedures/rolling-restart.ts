@@ -48,7 +48,11 @@ export const rollingRestart: ActionKind = {
 const recentMs = 2 * 3_600_000;
 
 function guards(situation: Situation, reading: MonitorReading, request: Request): readonly Check[] {
-  return [...rollingGuards(situation, reading), ...recentlyStarted(situation, request)];
+  const due = restartsOf(situation, request).filter(({isRestarted}) => !isRestarted(situation));
+  return [
+    ...rollingGuards(situation, reading, node => due.some(({name}) => name === node.name)),
+    ...recentlyStarted(situation, request),
+  ];
 }
 
 /** Suggests `--since` if some containers were started recently, so that an interrupted run does not restart them again. */

@@ -21,6 +21,7 @@ import {
   quorumReports,
   someoneCanBePromoted,
 } from '../checks/guards.ts';
+import {leftBehind} from '../checks/left-behind.ts';
 import {acceptsWrites} from '../checks/node-states.ts';
 import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
 import {unchangedContainer} from '../containers/container-target.ts';
@@ -40,9 +41,17 @@ export type NodeRestart = {
   isRestarted(situation: Situation): boolean;
 };
 
-/** The checks before containers are restarted one after the other. */
-export function rollingGuards(situation: Situation, reading: MonitorReading): readonly Check[] {
-  return checksOfGroups(situation, reading, guardsOfGroup);
+/** The checks before containers are restarted one after the other. The primary moves only if it `restarts` too. */
+export function rollingGuards(
+  situation: Situation,
+  reading: MonitorReading,
+  restarts: (node: MonitorNode) => boolean = () => true,
+): readonly Check[] {
+  return checksOfGroups(situation, reading, (seen, group) => {
+    const primary = primaryOf(group);
+    const moves = primary !== undefined && restarts(primary);
+    return [...guardsOfGroup(seen, group), ...(moves ? leftBehind(seen, group, primary) : [])];
+  });
 }
 
 function guardsOfGroup(situation: Situation, reading: MonitorReading): readonly Check[] {

@@ -110,7 +110,9 @@ function guards(
     ? containerRestart.of({node: monitor}).preflight(situation)
     : [];
   const ofNodes = renewals.some(({container}) => container !== monitor)
-    ? withMonitor(situation, reading => rollingGuards(situation, reading))
+    ? withMonitor(situation, reading =>
+        rollingGuards(situation, reading, ({name}) => renewals.some(({container}) => container === name)),
+      )
     : [];
   const places = renewals.flatMap(({container}) => locateServer(situation, container) ?? []);
   const ofVolumes = places.flatMap(place => survivesRecreation(situation, place));

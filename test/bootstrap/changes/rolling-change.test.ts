@@ -5,7 +5,8 @@ import {withNodesInMaintenance} from '../../../source/bootstrap/plan/left-in-mai
 import type {ContainerRecreation} from '../../../source/bootstrap/plan/renewals.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import {type Changes, cluster, dead, situationOf} from '../../actions/situation.ts';
-import {container} from '../../snapshots/snapshot.ts';
+import {setupReading} from '../../snapshots/setup.ts';
+import {at, container} from '../../snapshots/snapshot.ts';
 import {hosts, madeHost, orders} from '../fixtures.ts';
 
 const surveys = hosts.map(madeHost);
@@ -52,6 +53,15 @@ describe('`apply --rolling`', () => {
     expect(commands([renewal('pg_node3')])).toEqual(inMaintenance('pg_node3'));
     expect(opened([renewal('pg_node3')]).plan.meaning).toContain('no switchover is needed: writes continue');
     expect(opened([renewal('pg_node1')]).plan.meaning.join()).toContain('5 s without a writable primary');
+  });
+
+  test('names the unlogged tables before it begins, if it moves the primary', () => {
+    const value = setupReading(0, {unloggedTables: [{name: 'shop.queue', createdAt: 0}]});
+    const faults = (name: string) =>
+      opened([renewal(name)], {hosts: {2: {nodeSetup: {value, at, source: 'psql'}}}}).checks.map(({fault}) => fault);
+    const loss = expect.stringContaining('unlogged table shop.queue will be lost');
+    expect(faults('pg_node1')).toContainEqual(loss);
+    expect(faults('pg_node3')).not.toContainEqual(loss);
   });
 
   test('says why each container is recreated, and runs Compose on its file', () => {
