@@ -44,6 +44,8 @@ export type BackgroundTask = (cluster: ServedCluster) => {close(): Promise<void>
 
 export type ServiceEnvironment = WatchEnvironment &
   Omit<AlerterEnvironment, 'kept'> & {
+    /** A watcher brings the state that it has taken over. */
+    kept?: AlerterEnvironment['kept'];
     stateFolder: string;
     companions: readonly BackgroundTask[];
     /** Whether a cluster that is well may be polled less often. By default, that is so if there are many. */
@@ -81,7 +83,7 @@ const staleMs = 30_000;
 const undeliveredSeconds = 300;
 
 export function startService(given: ServiceEnvironment): ServeService {
-  const environment = {...given, turns: connectionSlots(), kept: new Map()};
+  const environment = {...given, turns: connectionSlots(), kept: given.kept ?? new Map()};
   let running: readonly ServiceContext[] = [];
   /** The function that releases the claim on each cluster. */
   const claims = new Map<string, () => void>();

@@ -26,13 +26,15 @@ export type AlertStateHandover = {
 
 export function openHandOver(
   {name, notify = []}: Pick<ClusterConfiguration, 'name' | 'notify'>,
-  environment: Omit<AlerterEnvironment, 'kept'> & {stateFolder: string},
+  environment: AlerterEnvironment & {stateFolder: string},
 ): AlertStateHandover {
-  const {stateFolder} = environment;
+  const {stateFolder, kept} = environment;
   // The own file exists only from the time that this watcher leads until it has followed another one.
   const own = stateFileOf(stateFolder, name);
   const [copy, leftOver] = [join(stateFolder, 'watcher', 'leader.json'), join(stateFolder, 'watcher', 'left.json')];
-  const read = (file: string) => readState(file, new Map());
+  // A full disk takes neither file, so both states are also in memory. The alerter shares that of the own file.
+  const copied: AlerterEnvironment['kept'] = new Map();
+  const read = (file: string) => readState(file, file === own ? kept : copied);
   const open = () => openAlerter({name, notify}, leftOver, {...environment, kept: new Map()});
   let leaving: Alerter | undefined = read(leftOver) && open();
   const lastRun = openLastRun(join(stateFolder, 'watcher', 'running'), environment.now);
@@ -46,6 +48,7 @@ export function openHandOver(
       const state = text === followed ? undefined : parseStateText(text);
       if (typeof state !== 'object') return;
       [followed, followedSavedAt, leaderName] = [text, state.savedAt.machine, leader];
+      copied.set(copy, state);
       replaceFile(copy, `${text}\n`);
       syncSoon(copy);
       const mine = read(own);
@@ -59,7 +62,7 @@ export function openHandOver(
       ];
       moveState(leftOver, undefined, new Map());
       replaceFile(leftOver, JSON.stringify({...mine, memory: emptyMemory, outbox}));
-      moveState(own, undefined, new Map());
+      moveState(own, undefined, kept);
       leaving = open();
     },
     formerLead: () => formerLead,
@@ -71,7 +74,9 @@ export function openHandOver(
       const laterMs = Math.max(0, lastRun.endedAt - state.savedAt.machine);
       const savedAt = {steady: state.savedAt.steady + laterMs, machine: state.savedAt.machine + laterMs};
       const memory = laterMs === 0 ? state.memory : asStopped(state.memory, savedAt.steady);
-      replaceFile(own, `${JSON.stringify(memory === state.memory ? state : {...state, memory, savedAt})}\n`);
+      const taken = memory === state.memory ? state : {...state, memory, savedAt};
+      kept.set(own, taken);
+      replaceFile(own, `${JSON.stringify(taken)}\n`);
     },
     async tick() {
       lastRun.note();

@@ -12,6 +12,7 @@ import {replaceFile} from '../../config/state-files.ts';
 import {watcherFiles} from '../../docker/watcher/watcher-status.ts';
 import {storedConfigurationFile, untestedFile} from '../../docker/watcher/watcher-volume.ts';
 import {poll} from '../../scheduling/poller.ts';
+import type {StateEnvironment} from '../alerts/stored-state.ts';
 import {stateFileOf} from '../former-clusters.ts';
 import {startHeartbeat} from '../heartbeat.ts';
 import {scheduleBackups} from '../scheduled-backups.ts';
@@ -44,7 +45,8 @@ export function startWatcher(
   const rank = inOrderOfLead(cluster.hosts).findIndex(({name}) => name === own);
   const ssh = cluster.hosts.find(({name}) => name === own)?.ssh;
   const peers = openPeers(cluster, own, elapsed);
-  const handOver = openHandOver(cluster, environment);
+  const kept: StateEnvironment['kept'] = new Map();
+  const handOver = openHandOver(cluster, {...environment, kept});
   const backups = shareBackups(cluster, own, peers, environment);
   const startedAt = elapsed();
   let term: Term | undefined;
@@ -60,6 +62,7 @@ export function startWatcher(
     const login = parseStored(readText(storedConfigurationFile) ?? '')?.logins.find(({host}) => host === own);
     const service = startService({
       ...environment,
+      kept,
       companions: [served => scheduleBackups(served, backups)],
       sender: ssh && {host: own, command: consoleCommand(login ?? ssh)},
       isTakeover: elapsed() - followedAt < seamlessMs,
@@ -95,7 +98,8 @@ export function startWatcher(
 
   /** The messages come first, so that a reader never finds a version before its text. */
   function publish(): void {
-    const messages = term && readText(stateFileOf(environment.stateFolder, cluster.name));
+    const state = term && kept.get(stateFileOf(environment.stateFolder, cluster.name));
+    const messages = state ? `${JSON.stringify(state)}\n` : undefined;
     if (messages !== undefined && messages !== published) replaceFile(watcherFiles.messages, messages);
     published = messages ?? '';
     const version = published === '' ? '-' : createHash('sha256').update(published).digest('hex').slice(0, 12);
@@ -159,7 +163,7 @@ function readText(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    // The first leader of a cluster has no state until its first verdict, and an older cluster no stored configuration.
+    // An older cluster has no stored configuration.
     return undefined;
   }
 }

@@ -1,4 +1,5 @@
-import {readFileSync} from 'node:fs';
+import {readFileSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import type {AlertReceiver} from '../../../source/config/receivers.ts';
 import {readState} from '../../../source/serve/alerts/stored-state.ts';
@@ -30,6 +31,20 @@ test('the next leader ends an incident that another watcher has begun', async ()
   handOver.takeOver();
   expect(handOver.savedAt()).toBe(JSON.parse(first.state).savedAt.machine);
   start(notify, {}, stateFileOf(stateFolder, 'orders'), 12).until(190);
+  await vi.waitFor(() => expect(webhook.got.at(-1)?.kind).toBe('end'), patience);
+  expect(new Set(webhook.got.map(({thread}) => thread)).size).toBe(1);
+});
+
+test('a leader whose disk takes no file continues the incident of the former one', async () => {
+  const webhook = await openWebhook();
+  const notify = [webhookAt(webhook.url)];
+  const first = await led(notify, 0, 12);
+  const [stateFolder, kept] = [join(temporaryFolder(), 'no-folder'), new Map()];
+  writeFileSync(stateFolder, '');
+  const handOver = openHandOver({name: 'orders', notify}, {...first.environment, kept, stateFolder});
+  await handOver.follow(first.state, 'vm1');
+  handOver.takeOver();
+  start(notify, {}, stateFileOf(stateFolder, 'orders'), 12, {kept}).until(190);
   await vi.waitFor(() => expect(webhook.got.at(-1)?.kind).toBe('end'), patience);
   expect(new Set(webhook.got.map(({thread}) => thread)).size).toBe(1);
 });

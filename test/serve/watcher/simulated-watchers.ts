@@ -89,7 +89,8 @@ function simulatedWatcher(host: string, rank: number, setup: WatcherSetup, got: 
     const isAway = from === outside && real.state === 'open' && world.now() < (backAt.get(to) ?? 0);
     return isAway ? {...real, state: 'lost'} : real;
   };
-  let handOver = openHandOver(cluster, {...environment, stateFolder});
+  let kept: AlerterEnvironment['kept'] = new Map();
+  let handOver = openHandOver(cluster, {...environment, kept, stateFolder});
   let term: {alerter: Alerter; observer: Observer; since: number} | undefined;
   let [startedAt, aloneAt, followedAt] = [world.now(), 0, 0];
 
@@ -107,7 +108,7 @@ function simulatedWatcher(host: string, rank: number, setup: WatcherSetup, got: 
   function beginTerm(): NonNullable<typeof term> {
     handOver.takeOver();
     const sender = {host, command: `ssh ops@${host}`};
-    const own = {...environment, kept: new Map(), sender, isTakeover: world.now() - followedAt < 30_000};
+    const own = {...environment, kept, sender, isTakeover: world.now() - followedAt < 30_000};
     const alerter = openAlerter({...cluster, urgentAfterSeconds}, file, own);
     return {alerter, observer: overSsh(createObserver({...world, path})), since: world.now()};
   }
@@ -121,7 +122,10 @@ function simulatedWatcher(host: string, rank: number, setup: WatcherSetup, got: 
       startedAt = Number.POSITIVE_INFINITY;
       return;
     }
-    if (startedAt > now) [startedAt, handOver] = [now, openHandOver(cluster, {...environment, stateFolder})];
+    if (startedAt > now) {
+      [startedAt, kept] = [now, new Map()];
+      handOver = openHandOver(cluster, {...environment, kept, stateFolder});
+    }
     for (const attempt of attempts) attempt(false);
     for (const {host: other} of peers) {
       if (world.path(host, other).state !== 'open')
