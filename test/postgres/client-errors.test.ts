@@ -5,8 +5,9 @@ import {afterAll, beforeAll, describe, expect, onTestFinished, test, vi} from 'v
 import {isOfServer, type LoggedError, serverFaultOf} from '../../source/cluster/application/logged-error.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import {logErrorsIn} from '../../source/cluster/readings/containers/log-errors.ts';
-import {entryWithoutClientText, withoutClientText} from '../../source/cluster/secrets/client-text.ts';
+import {withoutClientText} from '../../source/cluster/secrets/client-text.ts';
 import {statusDocument} from '../../source/cluster/status-document.ts';
+import {entryWithoutClientText} from '../../source/logs/client-entry.ts';
 import type {LogEntry} from '../../source/logs/log-entry.ts';
 import {EntryReader} from '../../source/logs/parsing/entry-reader.ts';
 import {messagesQuery} from '../../source/postgres/clients/log-queries.ts';

@@ -1,4 +1,3 @@
-import type {LogEntry} from '../../logs/log-entry.ts';
 import {plainText} from '../../text/safe-line.ts';
 import {isOfServer, type LoggedError, serverFaultOf} from '../application/logged-error.ts';
 import type {AssessedSnapshot} from '../assess.ts';
@@ -43,28 +42,6 @@ export function jsonWithoutClientText(json: string, snapshot: Snapshot): string 
   return told.size === 0 ? json : JSON.stringify(JSON.parse(json), (_key, value: unknown) => told.get(value) ?? value);
 }
 
-/** The same for an entry of a node's log. What the server says of itself stays whole. */
-export function entryWithoutClientText(entry: LogEntry): LogEntry {
-  const {component, severity, message, lines} = entry;
-  if (component !== 'postgres') return entry;
-  const labels = lines.flatMap(line => /^\p{L}+(?=: {2})/u.exec(line) ?? []);
-  // Another entry may have come between a message and its further lines, which are then entries of their own.
-  const isMessage = /^(?:LOG|WARNING|ERROR|FATAL|PANIC)$/.test(severity ?? '') && !/^\s|^\p{L}+: {2}/u.test(message);
-  const isOwn =
-    isMessage &&
-    severity !== 'ERROR' &&
-    labels.every(label => /^(?:DETAIL|HINT|LOCATION)$/.test(label)) &&
-    !loggedStatement.test(message);
-  if (isOwn && !lines.some(line => line.includes('Failed process was running'))) return entry;
-  const isRaised = lines.some(line => /^CONTEXT: .* at RAISE$/.test(line));
-  const ofClient = isMessage ? toldMessage({text: message, severity: 'ERROR', ...(isRaised && {isRaised})}) : '…';
-  const told = isOwn ? message : ofClient;
-  return {...entry, message: told, text: told, lines: labels.map(label => `${label}:  …`)};
-}
-
-/** The messages of log_statement, log_min_duration_statement, auto_explain and pgaudit. */
-const loggedStatement = /^(?:statement:|duration:|execute |AUDIT:)/;
-
 function replacementsIn({hosts}: Snapshot): readonly Replacement[] {
   return hosts.flatMap(({seldom, load, routerTraffic}) => {
     const {statements = [], changes = []} = latest(load)?.value ?? {};
@@ -95,7 +72,8 @@ function ofError(error: LoggedError): readonly Replacement[] {
   ];
 }
 
-function toldMessage(error: Parameters<typeof serverFaultOf>[0]): string {
+/** What another machine may learn of the message of an error. */
+export function toldMessage(error: Parameters<typeof serverFaultOf>[0]): string {
   if (error.isRaised === true) return 'an error that a function of the application raises';
   return serverFaultOf(error) === undefined ? formatClientMessage(error.text) : error.text;
 }

@@ -1,7 +1,8 @@
 import {gzipSync} from 'node:zlib';
-import {entryWithoutClientText, jsonWithoutClientText, withoutClientText} from '../../cluster/secrets/client-text.ts';
+import {jsonWithoutClientText, withoutClientText} from '../../cluster/secrets/client-text.ts';
 import {monitorName} from '../../cluster/setup/flaws.ts';
 import {tar} from '../../install/tar.ts';
+import {entryWithoutClientText} from '../../logs/client-entry.ts';
 import {encodeObservation, observationsIn} from '../../recording/recording.ts';
 import {escapeControls} from '../../text/safe-line.ts';
 import {possibleActions} from '../possible-actions.ts';
