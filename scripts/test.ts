@@ -1,6 +1,7 @@
-import {existsSync} from 'node:fs';
+import {existsSync, readFileSync} from 'node:fs';
 import {parseCLI, startVitest} from 'vitest/node';
 import {installPackages} from '../test/lab/machines/packages.ts';
+import {postgresOfDebian} from '../test/lab/suite.ts';
 import type {Project, TestFile} from '../test/suites.ts';
 import {endWithChildren} from './end-with-children.ts';
 import {batchesOf, installsPrograms, mustRunEveryTest, selectTests} from './select-tests.ts';
@@ -33,9 +34,11 @@ endWithChildren();
 if (command === 'test:all' || command === 'test:soak') process.env.PGAF_THOROUGH = '1';
 // Tests of programs skip what is missing. Root on Debian gets all of it, before the first of them looks.
 const hasAllPrograms = installsPrograms(command) && reasonWithoutLab() === undefined;
-if (hasAllPrograms)
+if (hasAllPrograms) {
+  const major = postgresOfDebian(readFileSync('/etc/debian_version', 'utf8'));
   await installPackages(console.log, [
     ['pg_ctlcluster', 'postgresql'],
+    [`/usr/share/postgresql/${major}/extension/pgautofailover.control`, `postgresql-${major}-auto-failover`],
     ['zsh', 'zsh'],
     ['busybox', 'busybox'],
     ['less', 'less'],
@@ -44,6 +47,7 @@ if (hasAllPrograms)
     ['systemd-analyze', 'systemd'],
     ['shellcheck', 'shellcheck'],
   ]);
+}
 
 const counts = {passed: 0, failed: 0};
 const skipped: string[] = [];

@@ -45,6 +45,11 @@ export function buildArguments(suite: SuiteName): {DEBIAN: string; POSTGRES: str
   return {DEBIAN: suites[suite].debian, POSTGRES: String(suites[suite].postgres)};
 }
 
+/** The major version of PostgreSQL in a release of Debian, as /etc/debian_version names it. */
+export function postgresOfDebian(version: string): number {
+  return (Object.values(suites).find(({debian}) => version.startsWith(debian)) ?? suites.forky).postgres;
+}
+
 /** The name of the image that is built from pgaf's Dockerfile. */
 export function imageOf(suite: SuiteName): string {
   return `pgaf-postgres:${suites[suite].postgres}`;
