@@ -1,4 +1,5 @@
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
+import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {dockerRun} from '../../docker/container-command.ts';
 import {typedWord} from '../../text/quoting.ts';
@@ -8,6 +9,7 @@ import {check} from '../checks/check.ts';
 import {
   failedCopyOn,
   isSecondary,
+  locateServer,
   monitorAge,
   monitorLocation,
   monitorOf,
@@ -26,6 +28,8 @@ import {containerAtLocation, isSilent, isStopped, silentSeconds} from './leaving
 
 /** A standby that stays in one state for this many seconds without streaming or other progress is stuck, and needs help. */
 const stuckSeconds = 30;
+/** How long a node may show no progress before its step fails. Docker can be silent for a while when a large copy is written to disk. */
+const patienceMs = {read: 10_000, unread: 120_000};
 
 /**
  * The steps that make an unregistered node a standby again. A container whose command is `pg_autoctl create postgres … --run` registers when it
@@ -125,9 +129,23 @@ export function joinProgress(now: Situation, place: ServerLocation): Progress {
   const primary = primaryOf(reading, node.group);
   if (isSecondary(node) && node.timeline === primary?.timeline)
     return {state: 'done', message: `${node.name} is secondary on timeline ${node.timeline}, behind ${primary.name}`};
-  if (doesNotFollow(now, node))
-    return {state: 'unchanged', message: whyNotFollowing(now, node, primary?.name ?? 'any node')};
-  return {state: 'pending', waitingFor: `${node.name}: ${node.reportedState} -> ${node.assignedState}`};
+  if (!doesNotFollow(now, node))
+    return {state: 'pending', waitingFor: `${node.name}: ${node.reportedState} -> ${node.assignedState}`};
+  const source = primary?.name ?? 'any node';
+  const unread = whyUnread(now, node);
+  return unread === undefined
+    ? {state: 'unchanged', message: whyNotFollowing(now, node, source), provenAfterMs: patienceMs.read}
+    : {
+        state: 'unchanged',
+        message: `it is not known whether ${node.name} follows ${source}: ${unread}`,
+        provenAfterMs: patienceMs.unread,
+      };
+}
+
+function whyUnread(situation: Situation, {name}: MonitorNode): string | undefined {
+  const host = locateServer(situation, name)?.host;
+  const late = [problemOf(host?.postgres), problemOf(host?.keeperLook)].find(problem => problem?.kind === 'timeout');
+  return (problemOf(host?.link) ?? problemOf(host?.containers) ?? late)?.message;
 }
 
 /** Explains why a node does not follow the primary. In `init` and `wait_standby` it has no data yet that could have diverged. */

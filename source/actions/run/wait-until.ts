@@ -25,10 +25,14 @@ export function waitUntil(
 ): Promise<Progress> {
   const {promise, resolve} = Promise.withResolvers<Progress>();
   const since = adapters.situation().now;
+  let doubt = {since, ms: 0};
   const evaluate = () => {
     const situation = adapters.situation();
     const progress = until(before, situation);
-    const isCertain = hasReadingSince(since, situation) && isListed(since, progress, situation);
+    const ms = (progress.state === 'unchanged' && progress.provenAfterMs) || 0;
+    if (ms !== doubt.ms) doubt = {since: situation.now, ms};
+    const hasLasted = ms === 0 || situation.now - doubt.since >= ms;
+    const isCertain = hasLasted && hasReadingSince(since, situation) && isListed(since, progress, situation);
     if (progress.state === 'pending' || (progress.state === 'unchanged' && !isCertain)) return;
     waiters.delete(evaluate);
     resolve(progress);

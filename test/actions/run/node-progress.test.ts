@@ -86,3 +86,42 @@ test.each([
   const place = locateServer(situation, 'pg_node2');
   expect(place && joinProgress(situation, place)).toMatchObject(expected);
 });
+
+/** The same node, while Docker on its VM does not answer. */
+function unread(): Snapshot {
+  const containers = {error: bad('docker-down', 'Docker on vm2 does not answer').problem, at, source: 'test'};
+  const seen = replaying(0);
+  return {...seen, hosts: seen.hosts.map(host => (host.name === 'vm2' ? {...host, containers} : host))};
+}
+
+function joining() {
+  const place = locateServer(situationAt(at, replaying(0)), 'pg_node2') ?? expect.unreachable();
+  const start: Step = {kind: 'command', host: 'vm1', argv: ['start'], until: (_, now) => joinProgress(now, place)};
+  return steered(stepwise([start]), replaying(0));
+}
+
+test('a copy outlasts a minute without Docker, and the moment before its progress is read again', async () => {
+  const {after, shown, leave, ended} = joining();
+  await after(60);
+  await after(1, unread());
+  await after(60);
+  await after(1, replaying(60));
+  await after(5);
+  await after(1, replaying(0));
+  await after(60);
+  expect(shown.at(-1)?.steps.map(({state}) => state)).toEqual(['watching']);
+  leave();
+  await ended;
+});
+
+test.each([
+  ['stands still', replaying(60), 10, 'has not copied the data'],
+  ['cannot be read', unread(), 120, 'it is not known whether pg_node2 follows pg_node1: Docker on vm2 does not answer'],
+])('the wait for a copy that %s ends', async (_, seen, seconds, message) => {
+  const {after, ended} = joining();
+  await after(60);
+  await after(1, seen);
+  await after(seconds);
+  await after(60);
+  expect((await ended).outcome).toMatchObject({kind: 'failed', message: expect.stringContaining(message)});
+});
