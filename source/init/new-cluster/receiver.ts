@@ -11,7 +11,7 @@ export type ReceiverChoice = {kind: ChatService | 'pagerduty'; secret: string; h
 export type TestAlertSender = (receiver: ReceiverChoice, cluster: string) => Promise<string | undefined>;
 
 const introduction = `
-pg_auto_failover alerts nobody about a failure, but pgaf can. Paste one of these:
+pg_auto_failover alerts nobody about a failure, but pgaf can. Enter one of:
   a webhook   of Slack, Discord, Teams, Google Chat, Mattermost, or your own
   ntfy        the word ntfy, for the free app on your phone
   e-mail      your address; pgaf then asks for the server and its password

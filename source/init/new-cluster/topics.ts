@@ -170,7 +170,7 @@ export const topics: readonly ReviewTopic[] = [
     label: 'Backups',
     shown({backup, archive, hasWatch}) {
       const place = archive === undefined ? (hasWatch ? 'on the VMs' : 'to this machine') : 'to the archive';
-      return backup === undefined ? 'only manually' : `every night at 02:30 ${place}; the newest ${backup.keep} stay`;
+      return backup === undefined ? 'only manually' : `every night at 02:30 ${place}; up to ${backup.keep} stay`;
     },
     async ask(ask, {backup}) {
       ask.say('\npgaf can take a backup every night, and run a test restore every Sunday.\n');

@@ -95,7 +95,7 @@ describe('a cluster that does not exist yet', () => {
       ' 10  PostgreSQL   15, with fixes until November 2027; pgaf builds the image',
       ' 11  Passwords    scram-sha-256',
       ' 12  TLS          self-signed',
-      ' 13  Backups      every night at 02:30 on the VMs; the newest 7 stay',
+      ' 13  Backups      every night at 02:30 on the VMs; up to 7 stay',
       ' 14  Alerts       to nobody',
       ' 15  Monitoring   on the VMs, with an SSH key of their own',
       ' 16  Archive      none: no backup outside the VMs',
