@@ -129,6 +129,8 @@ export type Check = {
   statement?: {label: string; question: string; lines: readonly string[]; command: readonly string[]};
   /** Not even `--force` overrides this check. */
   absolute?: true;
+  /** The action would work, but lose what the fault names. `--force` confirms that, also for the parts of an action. */
+  isLoss?: true;
 };
 
 export type Plan = {

@@ -1,7 +1,9 @@
 import {afterEach, expect, test} from 'vitest';
-import type {Check} from '../../source/actions/action.ts';
-import {checkSentence} from '../../source/actions/checks/check.ts';
+import type {Action, Check} from '../../source/actions/action.ts';
+import {check, checkSentence} from '../../source/actions/checks/check.ts';
+import {switchover} from '../../source/actions/primary/switchover.ts';
 import {actionKind} from '../../source/actions/registry.ts';
+import {blockingStepCheck, openAction} from '../../source/actions/run/action-run.ts';
 import {runCommand} from '../../source/simulator/model/command.ts';
 import {settledWorld, truth} from '../simulator/settled-world.ts';
 import {openReader, type Reader} from './reader.ts';
@@ -52,13 +54,15 @@ test('the checks do not say that writes continue while commits wait', async () =
 });
 
 test.each([
-  ['switchover', undefined],
-  ['promote', 'pg_node2'],
-  ['failover', undefined],
-])('a %s warns that the replication slot of barman stays on the old primary', async (kind, node) => {
+  ['switchover', undefined, 'fail'],
+  ['promote', 'pg_node2', 'fail'],
+  ['outage-begin', 'pg_node1', 'fail'],
+  ['container-stop', 'pg_node1', 'fail'],
+  ['failover', undefined, 'warn'],
+])('a %s of %s names the replication slot of barman that stays on the old primary: %s', async (kind, node, result) => {
   const {reader} = await cluster(['slot pg_node1 barman', 2]);
   expect(warningsOf(reader, kind, node)).toContainEqual(
-    expect.objectContaining({id: 'slot-barman', result: 'warn', title: expect.stringContaining('stays on pg_node1')}),
+    expect.objectContaining({id: 'slot-barman', result, title: expect.stringContaining('stays on pg_node1')}),
   );
 });
 
@@ -84,4 +88,30 @@ test('without Compose, or without a volume for its home, the old pidfile is made
   expect(await reader.type('vm2', line)).toEqual({ok: true, value: {exitCode: 0}});
   await reader.wait(30);
   expect(truth(world).redundant).toBe(true);
+});
+
+test('a rolling restart is refused until the loss of a slot is confirmed, and the confirmation reaches its switchover', async () => {
+  const {reader} = await cluster(['slot pg_node1 barman', 2]);
+  expect(await reader.act('rolling-restart')).toMatchObject({kind: 'refused', said: expect.stringContaining('barman')});
+  expect(await reader.act('force rolling-restart')).toMatchObject({kind: 'done'});
+  expect(reader.situation().assessment.verdict.primary).not.toBe('pg_node1');
+});
+
+test.each([
+  [true, 'done'],
+  [false, 'refused'],
+])('a switchover as a part of an action whose loss is confirmed (%s) is %s', async (forced, kind) => {
+  const {reader} = await cluster(['slot pg_node1 barman', 2]);
+  const part = switchover.of({});
+  const whole: Action = {...part, preflight: () => [], conduct: ({perform}) => perform(part)};
+  expect(await reader.perform(whole, forced)).toMatchObject({kind});
+});
+
+test('a run that was forced for a loss still stops for another failed check of a step', async () => {
+  const {reader} = await cluster(['slot pg_node1 barman', 2]);
+  const run = openAction(switchover.of({}), reader.situation(), true);
+  const other = check('quorum', false, 'the standbys report', '');
+  expect(blockingStepCheck(run, run.checks)).toBeUndefined();
+  expect(blockingStepCheck(run, [...run.checks, other])).toBe(other);
+  expect(blockingStepCheck({...run, checks: [...run.checks, other]}, [other])).toBeUndefined();
 });

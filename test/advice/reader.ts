@@ -1,6 +1,6 @@
 import {PassThrough} from 'node:stream';
 import {setImmediate} from 'node:timers/promises';
-import type {Situation} from '../../source/actions/action.ts';
+import type {Action, Situation} from '../../source/actions/action.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {type ActionRun, openAction} from '../../source/actions/run/action-run.ts';
 import {runAction} from '../../source/actions/run/run-action.ts';
@@ -26,6 +26,7 @@ export type Reader = {
   leave(seconds: number): Promise<void>;
   /** Runs `:words`, confirms at once, and returns the outcome as text. */
   act(words: string): Promise<{kind: string; said: string}>;
+  perform(action: Action, forced: boolean): Promise<{kind: string; said: string}>;
   /** Runs a command line on a host. */
   type(host: string, line: string): Promise<Outcome<{exitCode: number}>>;
   close(): void;
@@ -93,7 +94,7 @@ export function openReader(
       : bad('closed', `${host} closed the connection`);
   };
 
-  return {
+  const reader: Reader = {
     situation,
     async wait(seconds) {
       for (let second = 0; second < seconds; second += 1) {
@@ -112,7 +113,9 @@ export function openReader(
       const given = new Map(options.map(option => [option.slice(2), true as const]));
       const request = readRequest(plain, given, actionKinds);
       if (!request.ok) return {kind: 'no action', said: request.problem.message};
-      const action = request.value.kind.of(request.value.request);
+      return reader.perform(request.value.kind.of(request.value.request), forced);
+    },
+    async perform(action, forced) {
       const available = action.available(situation());
       if (!available.available) return {kind: 'not available', said: available.reason};
       const leave = new AbortController();
@@ -149,6 +152,7 @@ export function openReader(
       ),
     close: observer.close,
   };
+  return reader;
 }
 
 function isOption(word: string): boolean {

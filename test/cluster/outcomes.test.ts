@@ -439,11 +439,15 @@ test.each([
   ['a switchover', switchover.of({})],
   ['a rolling restart', rollingRestart.of({})],
   ['a rolling reboot', rollingRestart.of({options: ['reboot']})],
-])('%s names the unlogged tables before it begins', (_name, action) => {
+])('%s is refused while it would empty an unlogged table', (_name, action) => {
   const nodeSetup = sample(
     setupReading(standbyReading().startedAt, {unloggedTables: [{name: 'shop.queue', createdAt: 0}]}),
   );
   expect(judged({standby: {nodeSetup}}).checks(action)).toContainEqual(
-    expect.objectContaining({result: 'warn', fault: expect.stringContaining('unlogged table shop.queue will be lost')}),
+    expect.objectContaining({
+      result: 'fail',
+      isLoss: true,
+      fault: expect.stringContaining('unlogged table shop.queue will be lost'),
+    }),
   );
 });

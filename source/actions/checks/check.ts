@@ -19,6 +19,19 @@ export function worstChecksFirst(checks: readonly Check[]): readonly Check[] {
   return checks.toSorted((a, b) => order[a.result] - order[b.result]);
 }
 
+export const confirmingLosses = 'To accept this loss, add --force.';
+
+/** The checks that still count once the user has confirmed the losses. */
+export function withoutLosses<Each extends Pick<Check, 'isLoss'>>(checks: readonly Each[]): readonly Each[] {
+  return checks.filter(({isLoss}) => isLoss !== true);
+}
+
+/** Whether checks have failed, and each of them only asks to confirm a loss. */
+export function failsOnlyForLosses(checks: readonly Pick<Check, 'result' | 'isLoss'>[]): boolean {
+  const failed = checks.filter(({result}) => result === 'fail');
+  return failed.length > 0 && withoutLosses(failed).length === 0;
+}
+
 /** Formats a check as a sentence that states what holds or what is wrong. Every output of a check uses this sentence. */
 export function checkSentence({result, title, evidence, fault}: Omit<Check, 'id'>): string {
   if (result === 'pass') return evidence === '' ? title : `${title}: ${evidence}`;

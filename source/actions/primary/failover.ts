@@ -83,7 +83,7 @@ function guards(situation: Situation, reading: MonitorReading, primary: MonitorN
       situation,
       standbysOf(reading, primary).map(({name}) => name),
     ),
-    ...leftBehind(situation, reading, primary),
+    ...leftBehind(situation, reading, primary, {isEmergency: true}),
   ];
 }
 

@@ -3,7 +3,7 @@ import {typableNames} from '../../cluster/fixes/typable-names.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
 import {formatDowntime, type TimeBound} from '../../cluster/writes/outage.ts';
 import type {Action, ActionOutcome, Check, Plan, Request, Situation, Step, StepResult, Transfer} from '../action.ts';
-import {checkWithFix} from '../checks/check.ts';
+import {checkWithFix, failsOnlyForLosses, withoutLosses} from '../checks/check.ts';
 import {clearContainers, firstHostAnswers} from '../checks/step-host.ts';
 
 /** The immutable state of one action, from dialog to outcome. Times are ms; `startedAt`, `endedAt` and transitions use the cluster's clock. */
@@ -13,6 +13,8 @@ export type ActionRun = {
   checks: readonly Check[];
   /** Whether the user asked to override failed checks. The audit log records this. */
   forced: boolean;
+  /** The run is a part of an action whose losses the user has confirmed. */
+  acceptsLosses?: boolean;
   plan: Plan;
   /** The action that undoes this run. It is determined before the start, because the old value is known only then. */
   undo: {kind: string; request: Request} | undefined;
@@ -162,7 +164,7 @@ export function refusedRun(run: ActionRun, message: string): ActionRun {
 }
 
 /** Whether a run has steps to run, and no failed check forbids it. */
-export function mayRun(run: Pick<ActionRun, 'checks' | 'forced' | 'plan'>): boolean {
+export function mayRun(run: Pick<ActionRun, 'checks' | 'forced' | 'acceptsLosses' | 'plan'>): boolean {
   return refusalReason(run) === undefined;
 }
 
@@ -170,9 +172,10 @@ export function mayRun(run: Pick<ActionRun, 'checks' | 'forced' | 'plan'>): bool
 export function refusalReason({
   checks,
   forced,
+  acceptsLosses,
   plan,
-}: Pick<ActionRun, 'checks' | 'forced' | 'plan'>): string | undefined {
-  const failed = blockingCheck(checks, forced);
+}: Pick<ActionRun, 'checks' | 'forced' | 'acceptsLosses' | 'plan'>): string | undefined {
+  const failed = blockingCheck(acceptsLosses === true ? withoutLosses(checks) : checks, forced);
   if (failed !== undefined) return checkWithFix(failed);
   return plan.steps.length === 0 ? 'there is nothing that pgaf could run for this' : undefined;
 }
@@ -180,6 +183,16 @@ export function refusalReason({
 /** The first failed check that refuses the run. With `forced`, only an `absolute` check does. */
 export function blockingCheck(checks: readonly Check[], forced: boolean): Check | undefined {
   return checks.find(check => check.result === 'fail' && (!forced || check.absolute === true));
+}
+
+/** Whether a run passes the failed checks of its steps. One that was forced only to confirm a loss still stops for them. */
+export function overridesSteps({forced, checks}: Pick<ActionRun, 'checks' | 'forced'>): boolean {
+  return forced && !failsOnlyForLosses(checks);
+}
+
+/** The first check of a step that stops the run before that step. */
+export function blockingStepCheck(run: ActionRun, checks: readonly Check[]): Check | undefined {
+  return blockingCheck(run.forced || run.acceptsLosses === true ? withoutLosses(checks) : checks, overridesSteps(run));
 }
 
 /** The text that the user must type to confirm. Overriding a failed check always takes the target's name, not just `y`. */

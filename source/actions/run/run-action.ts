@@ -9,7 +9,7 @@ import {monitorOf} from '../checks/cluster-facts.ts';
 import {changedTarget, hasGaps} from '../checks/identity.ts';
 import {dependsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
-import {type ActionRun, checksOf, concernsWrites, refusalReason, type StepRun} from './action-run.ts';
+import {type ActionRun, checksOf, concernsWrites, overridesSteps, refusalReason, type StepRun} from './action-run.ts';
 import {durableOutcome} from './durable-outcome.ts';
 import {
   endMessage,
@@ -45,9 +45,10 @@ export async function runAction(
 ): Promise<ActionRun> {
   const {action} = opened;
   const isStopped = () => signals.stop?.aborted === true || signals.leave?.aborted === true;
+  const confirmed = {forced: overridesSteps(opened), acceptsLosses: opened.forced || opened.acceptsLosses === true};
   const refusalAt = (now: Situation, only = (checks: readonly Check[]) => checks) =>
     action.identity(now) === identityConfirmed
-      ? refusalReason({...opened, checks: only(checksOf(action, opened.plan, now))})
+      ? refusalReason({...opened, ...confirmed, checks: only(checksOf(action, opened.plan, now))})
       : changedTarget(now);
   const passes = (now: Situation) => isStopped() || refusalAt(now, withoutSetup) === undefined;
   const isDecided = (now: Situation) => passes(now) || (action.identity(now) !== identityConfirmed && !hasGaps(now));
@@ -82,7 +83,7 @@ export async function runAction(
     return run;
   };
 
-  const readsAgain = dependsOnSetup(run.checks) && !run.forced && adapters.readSetup !== undefined;
+  const readsAgain = dependsOnSetup(run.checks) && !confirmed.forced && adapters.readSetup !== undefined;
   const refusal = refusalAt(before, readsAgain ? withoutSetup : undefined);
   if (refusal !== undefined) return refuse(refusal);
   const moves = followStates(before);

@@ -4,7 +4,7 @@ import type {CommandStep, FunctionStep, Situation, Step, StepTools, Transfer} fr
 import {checkWithFix} from '../checks/check.ts';
 import {dependsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters} from './action-adapters.ts';
-import {type ActionRun, blockingCheck, endOfStep, type StepRun, waitingRun} from './action-run.ts';
+import {type ActionRun, blockingStepCheck, endOfStep, overridesSteps, type StepRun, waitingRun} from './action-run.ts';
 import {progressMessage} from './early-end.ts';
 import {refusalIn} from './refusal.ts';
 import {followTransfer} from './transfer.ts';
@@ -38,10 +38,10 @@ export function runSteps(running: StepContext): {ended: Promise<void>; cleanedUp
     const {ready, until} = step;
     if (ready !== undefined) await waitUntil((_before, now) => ready(now), adapters.situation(), running);
     const hasChanged = run().steps.some(({state}) => state === 'succeeded');
-    if (hasChanged && !run().forced) await settleChecksOf(step, running);
+    if (hasChanged && !overridesSteps(run())) await settleChecksOf(step, running);
     const isStopped = () => run().stopping || signal.aborted;
     const passes = (now: Situation) =>
-      step.holds?.(now) === true || blockingCheck(step.preflight?.(now) ?? [], run().forced) === undefined;
+      step.holds?.(now) === true || blockingStepCheck(run(), step.preflight?.(now) ?? []) === undefined;
     if (reasonToWait(passes, adapters.situation()) !== undefined)
       await waitUntilChecksPass(passes, adapters, () => undefined, isStopped);
     if (isStopped()) return false;
@@ -50,7 +50,7 @@ export function runSteps(running: StepContext): {ended: Promise<void>; cleanedUp
       update(index, {state: 'skipped'});
       return true;
     }
-    const failed = blockingCheck(step.preflight?.(before) ?? [], run().forced);
+    const failed = blockingStepCheck(run(), step.preflight?.(before) ?? []);
     if (failed !== undefined) {
       update(index, {state: 'failed'});
       print(index, `not started: ${checkWithFix(failed)}`);
@@ -178,9 +178,9 @@ function stateAfter({until}: Step): StepRun['state'] {
  * does a step that follows a checkpoint, which may have made a report late.
  */
 async function settleChecksOf({preflight, prepares}: Step, running: StepContext): Promise<void> {
-  const {adapters} = running;
+  const {adapters, run} = running;
   if (preflight === undefined) return;
-  const passes = (situation: Situation) => blockingCheck(withoutSetup(preflight(situation)), false) === undefined;
+  const passes = (situation: Situation) => blockingStepCheck(run(), withoutSetup(preflight(situation))) === undefined;
   const readsSetup =
     adapters.readSetup !== undefined && dependsOnSetup(preflight(adapters.situation())) && passes(adapters.situation());
   if (!readsSetup && prepares !== true) return;

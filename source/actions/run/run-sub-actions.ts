@@ -1,6 +1,6 @@
 import {noLock} from '../../monitor/hold-lock.ts';
 import {errorText, good} from '../../outcome/outcome.ts';
-import type {Action, ActionOutcome} from '../action.ts';
+import type {Action, ActionOutcome, Situation} from '../action.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
 import {type ActionRun, concernsWrites, mayRun, openAction, type StepRun} from './action-run.ts';
 import {durableOutcome} from './durable-outcome.ts';
@@ -54,13 +54,14 @@ export async function runSubActions(
   };
 
   async function perform(part: Action, forced = false): Promise<ActionOutcome> {
+    const open = (now: Situation): ActionRun => ({...openAction(part, now, forced), acceptsLosses: whole.forced});
     await waitUntilChecksPass(
-      now => mayRun(openAction(part, now, forced)),
+      now => mayRun(open(now)),
       adapters,
       waitFor,
       () => signal.aborted,
     );
-    const run = await runOne(openAction(part, situation(), forced), part.identity(situation()), ofPart, signals);
+    const run = await runOne(open(situation()), part.identity(situation()), ofPart, signals);
     return run.outcome ?? {kind: 'unknown', message: 'not known'};
   }
 

@@ -55,7 +55,7 @@ export function proposeBootstrap(
   // An interrupted change may have stopped or removed a container. The plan starts it, and the rolling change is checked when it is its turn.
   const rolling = actions.get('rolling');
   if (rolling !== undefined && work.choices.isResumed && found.plan.steps.some(({kind}) => kind === 'container'))
-    actions.set('rolling', {...rolling, preflight: () => []});
+    actions.set('rolling', {...rolling, preflight: now => rolling.preflight(now).filter(({isLoss}) => isLoss)});
   return {
     work,
     options,
@@ -107,17 +107,13 @@ export function wholeBootstrap(proposed: BootstrapProposal, {title, warn, ask, .
       ? groupedChecks(stale)
       : [
           ...groupedChecks([...found.checks, ...plannedSettingChecks(found, situation)]),
-          ...parts.flatMap(part => part.preflight(situation)),
+          ...withEachLossOnce(parts.flatMap(part => part.preflight(situation))),
         ];
   const action = bootstrapAction(
     title === undefined ? bootstrapKind : {...bootstrapKind, help: ''},
     {
       available: () => available,
-      preflight: situation =>
-        checksAt(situation).map(check => ({
-          ...check,
-          absolute: true,
-        })),
+      preflight: situation => checksAt(situation).map(check => (check.isLoss ? check : {...check, absolute: true})),
       plan: situation => wholePlan(proposed, situation, backup !== undefined),
       verify: () => ({state: 'pending', waitingFor: 'its parts'}),
       identity: () => '',
@@ -136,6 +132,11 @@ export function wholeBootstrap(proposed: BootstrapProposal, {title, warn, ask, .
     options.restore === undefined ? (title ?? bootstrapTitle(given)) : 'Restore of a backup',
   );
   return {...action, request: {options: given}, ...(options.restore !== undefined && {lockName: lockNames.restore})};
+}
+
+/** An update and its rolling change name the same losses. */
+function withEachLossOnce(checks: readonly Check[]): readonly Check[] {
+  return checks.filter(check => check.isLoss !== true || checks.find(({id}) => id === check.id) === check);
 }
 
 function wholePlan(proposed: BootstrapProposal, situation: Situation, backsUp: boolean): Plan {

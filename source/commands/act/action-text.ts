@@ -1,6 +1,6 @@
 import {isDeepStrictEqual} from 'node:util';
 import type {ActionOutcome, Check, Situation, Transfer} from '../../actions/action.ts';
-import {checkSentence} from '../../actions/checks/check.ts';
+import {checkSentence, confirmingLosses, failsOnlyForLosses} from '../../actions/checks/check.ts';
 import {
   type ActionRun,
   formatWithoutWrites,
@@ -234,8 +234,11 @@ export function outcomeLine(run: ActionRun, isPossible = true): readonly string[
     !forced &&
     failed.length > 0 &&
     failed.every(check => check.absolute !== true);
+  const override = failsOnlyForLosses(checks)
+    ? confirmingLosses
+    : '--force overrides this check; that is recorded in the audit log';
   return [
     ...`${words[outcome.kind]}${took}${writes}: ${outcome.message}`.split('\n'),
-    ...(passable ? ['  --force overrides this check; that is recorded in the audit log'] : []),
+    ...(passable ? [`  ${override}`] : []),
   ];
 }

@@ -1,5 +1,5 @@
 import type {Situation} from '../../actions/action.ts';
-import {checkSentence} from '../../actions/checks/check.ts';
+import {checkSentence, confirmingLosses, failsOnlyForLosses, withoutLosses} from '../../actions/checks/check.ts';
 import {blockingCheck, openAction, refusedRun} from '../../actions/run/action-run.ts';
 import {inspectHosts} from '../../bootstrap/apply/inspect-hosts.ts';
 import {plannedSettingChecks} from '../../bootstrap/apply/setting-checks.ts';
@@ -51,7 +51,7 @@ export type BootstrapOptions = BootstrapRequest & {
   /** Print every check, file and command instead of the short plan. */
   details?: boolean;
   yes: boolean;
-  /** Continue even if the audit log cannot be written, or while another console acts. */
+  /** Confirm what a change of the primary loses, and continue even if the audit log cannot be written, or while another console acts. */
   force: boolean;
   readOnly: boolean;
   json: boolean;
@@ -142,7 +142,7 @@ async function confirmAndRun(
   const parts = [proposed.forgetting ?? [], proposed.changes].flat();
   const passes = (at: Situation) =>
     blockingCheck(
-      [...plannedSettingChecks(found, at), ...parts.flatMap(part => openAction(part, at).checks)],
+      withoutLosses([...plannedSettingChecks(found, at), ...parts.flatMap(part => openAction(part, at).checks)]),
       false,
     ) === undefined;
   const now = await waitForChecks(passes, connected, io);
@@ -152,9 +152,11 @@ async function confirmAndRun(
     return refused;
   };
 
-  const refusals = printPlan(proposed, options, now, io, print).filter(check => check.result === 'fail');
+  const checks = printPlan(proposed, options, now, io, print);
+  const refusals = (options.force ? withoutLosses(checks) : checks).filter(check => check.result === 'fail');
   const [first] = refusals;
   if (first !== undefined) print(`\n${[...wrongLines(refusals), refusedLine(refusals)].join('\n')}\n`);
+  if (failsOnlyForLosses(refusals)) print(`${confirmingLosses}\n`);
   if (found.surveys.every(survey => survey.unreachable !== undefined)) return unreachableStatus;
   if (first !== undefined) return refuse(`${'host' in first ? `${first.host}: ` : ''}${checkSentence(first)}`);
   if (isIdle && coming.length === 0) {

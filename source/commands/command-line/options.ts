@@ -119,7 +119,7 @@ export const bootstrapOptions = {
   keepPassword: toggle('with --restore or --rotate-passwords: the application keeps its password'),
   teardown: text('CLUSTER', 'delete that cluster with its data, passwords and files'),
   yes,
-  force: toggle('run even though another console acts, or the audit log cannot be written'),
+  force: toggle('accept a loss that the plan names; run even though another console acts, or the audit log fails'),
   json,
 };
 

@@ -12,6 +12,8 @@ type ActionCommandContext = Pick<ConsoleContext, 'kinds' | 'situation' | 'select
   /** The text that the user has typed at the prompt so far. */
   typed: string;
   start(action: Action, forced: boolean): void;
+  /** Forces a command that is no action of the registry, such as `update`. Returns false if the words name none. */
+  forcePrepared(words: readonly string[]): boolean;
 };
 
 /** Returns a prompt command for each action, plus `:force`, which runs an action even though its checks failed. */
@@ -26,7 +28,8 @@ export function actionCommands(context: ActionCommandContext): readonly PromptCo
       help: 'run an action even though checks failed, where that is allowed; recorded in the audit log',
       complete: before =>
         before.length === 0 ? names : wordsThatFollow(before, kinds, targetNames(context.situation())),
-      run: words => start(words, context, true),
+      run: words =>
+        !names.includes(words[0] ?? '') && context.forcePrepared(words) ? good({}) : start(words, context, true),
     },
   ];
 }

@@ -8,11 +8,13 @@ import {nameOf, type PreparedCommand} from './prepared-command.ts';
 export type PreparedKeys = {
   /** Runs a command as if these words had been typed. */
   open(...words: readonly string[]): void;
+  /** Runs a command as `:force` does. Returns false if the words name none. */
+  force(words: readonly string[]): boolean;
   commands: readonly PromptCommand[];
   close(): void;
 };
 
-type ActionStarter = {start(action: Action): void; showsUnseen(): boolean};
+type ActionStarter = {start(action: Action, forced: boolean): void; showsUnseen(): boolean};
 
 /** Shows the action's screen while a command looks at the hosts, and then opens its dialog. */
 export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: ActionStarter): PreparedKeys {
@@ -20,7 +22,7 @@ export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: Acti
   const {prepared = []} = environment;
   let leaving = new AbortController();
 
-  async function prepare(command: PreparedCommand, words: readonly string[]): Promise<void> {
+  async function prepare(command: PreparedCommand, words: readonly string[], forced = false): Promise<void> {
     if (showsUnseen()) return;
     leaving.abort();
     leaving = new AbortController();
@@ -43,7 +45,7 @@ export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: Acti
     unsubscribe();
     if (own.signal.aborted) return;
     context.back();
-    if (action.ok) start(action.value);
+    if (action.ok) start(action.value, forced);
     else context.answered(action);
   }
 
@@ -51,6 +53,11 @@ export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: Acti
     open(name, ...words) {
       const command = prepared.find(each => nameOf(each) === name);
       if (command !== undefined) void prepare(command, words);
+    },
+    force([name, ...words]) {
+      const command = prepared.find(each => nameOf(each) === name);
+      if (command !== undefined) void prepare(command, words, true);
+      return command !== undefined;
     },
     commands: prepared.map(command => ({
       name: nameOf(command),

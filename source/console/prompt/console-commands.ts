@@ -23,7 +23,7 @@ export function consoleCommands(
     bindings: context.store.getState().bindings,
   });
   if (savedLogs !== undefined) return [...own, ...logs.commands(), ...commands];
-  const ofActions = actionCommands({...context, typed, start: actions.start});
+  const ofActions = actionCommands({...context, typed, start: actions.start, forcePrepared: parts.prepared.force});
   // An action replaces a built-in command with the same name.
   const isFree = ({name}: PromptCommand) => ofActions.every(action => action.name !== name.split(' ')[0]);
   return [

@@ -30,6 +30,8 @@ const soonMs = 30_000;
 const stoppedMs = 4000;
 /** After reading many databases, pgaf pauses this many times as long as the reading took. That costs about 0.2 % of a core. */
 const restPerVisit = 500;
+/** An action reads the databases again before it starts, unless that takes longer than this. A table may have been created since. */
+const quickVisitMs = 3000;
 const longestRestMs = 1_800_000;
 const deadlineMs = 12_000;
 /** The deadline while the container answers other readings. The script starts many programs, which takes long on a busy host. */
@@ -46,6 +48,8 @@ export function watchSetup(
   let stamp: string | undefined;
   let nextVisitAt = 0;
   let last: SetupReading | undefined;
+  let visitMs = 0;
+  let isVisitAsked = false;
 
   const read = async (stdin: string, signal: AbortSignal): Promise<Outcome<SetupReading>> => {
     const {host, docker, container} = options;
@@ -74,9 +78,11 @@ export function watchSetup(
   /** Reads the setup including every database. If that fails or takes too long, reads the setup again without the databases. */
   const visit = async (signal: AbortSignal): Promise<Outcome<SetupReading>> => {
     const began = clock.now();
+    isVisitAsked = false;
     const outcome = await read(visitingInput, signal);
     const at = clock.now();
-    nextVisitAt = at + Math.min(longestRestMs, Math.max(soonMs, (at - began) * restPerVisit));
+    visitMs = at - began;
+    nextVisitAt = at + Math.min(longestRestMs, Math.max(soonMs, visitMs * restPerVisit));
     return outcome.ok ? outcome : read(setupInput, signal);
   };
 
@@ -84,7 +90,7 @@ export function watchSetup(
     {
       source: `files of ${options.container}@${options.host.name}`,
       clock,
-      read: signal => (isVisitDue(last) ? visit(signal) : read(setupInput, signal)),
+      read: signal => (isVisitAsked || isVisitDue(last) ? visit(signal) : read(setupInput, signal)),
       refine(before, sample) {
         const {value, at} = sample;
         return {
@@ -107,7 +113,10 @@ export function watchSetup(
       nextVisitAt = 0;
       void poller.readAgain();
     },
-    readAgain: poller.readAgain,
+    readAgain() {
+      isVisitAsked = last?.server !== undefined && visitMs <= quickVisitMs;
+      return poller.readAgain();
+    },
     seeStop: () => poller.readWithin(stoppedMs),
     see(next) {
       // The first hash arrives together with the first reading. It needs a new reading only if that one found no running server.

@@ -1,7 +1,8 @@
-import type {Check, Step} from '../../actions/action.ts';
-import {checkSentence, worstChecksFirst} from '../../actions/checks/check.ts';
+import type {Action, Check, Step} from '../../actions/action.ts';
+import {checkSentence, failsOnlyForLosses, worstChecksFirst} from '../../actions/checks/check.ts';
 import {type ActionRun, mayRun, withCommands} from '../../actions/run/action-run.ts';
 import {commandsLine, passedLine} from '../../actions/run/summary-lines.ts';
+import {formatRequest} from '../../actions/usage.ts';
 import {textWidth} from '../../terminal/span.ts';
 import {shellLine} from '../command-line.ts';
 import {checkRows, type DialogContent, type DialogRow, markedRows, proofRows} from './proposal.ts';
@@ -32,7 +33,7 @@ export function actionProposal(run: ActionRun, columns: number, hasDetails = fal
           ),
         ]
       : undefined,
-    refusal: mayRun(run) ? undefined : formatRefusal(checks),
+    refusal: mayRun(run) ? undefined : formatRefusal(run),
   };
 }
 
@@ -52,7 +53,15 @@ function commandRows({host, argv = [], title}: Step, columns: number): readonly 
   ];
 }
 
-function formatRefusal(checks: readonly Check[]): string {
+/** A bootstrap moves the primary only in a rolling change. Its request does not have the words that were typed. */
+function typedAction({kind, request}: Action): string {
+  if (!kind.id.startsWith('bootstrap')) return formatRequest(kind, request);
+  if (request.options?.includes('update') === true) return 'update';
+  return request.options?.join() === 'rolling' ? 'apply --rolling' : 'before the same command';
+}
+
+function formatRefusal({checks, action}: ActionRun): string {
+  if (failsOnlyForLosses(checks)) return `Refused. To accept this loss: esc, then :force ${typedAction(action)}`;
   const failed = checks.filter(({result}) => result === 'fail').length;
   if (failed === 0) return 'There is nothing to run; esc goes back.';
   const why = failed === 1 ? 'one check failed' : `${failed} checks failed`;

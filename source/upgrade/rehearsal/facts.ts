@@ -28,7 +28,7 @@ const query = String.raw`select json_build_object(
   'bytes', (select sum(pg_database_size(oid)) from pg_database),
   'settings', (select json_agg(format('%s = ''%s''', name, replace(replace(setting, E'\\', E'\\\\'), '''', '''''')) order by seqno) from pg_file_settings
     where name !~* '^(data_directory|hba_file|ident_file|external_pid_file|primary_.*|recovery_target.*|restore_command)$'),
-  'slots', (select json_agg(slot_name) from pg_replication_slots where slot_type = 'logical'),
+  'slots', (select json_agg(slot_name) from pg_replication_slots where not temporary and slot_name !~ '^pgautofailover_standby_'),
   'prepared', (select json_agg(gid) from pg_prepared_xacts),
   'subscriptions', (select json_agg(subname) from pg_subscription),
   'tablespaces', (select json_agg(spcname) from pg_tablespace where oid >= 16384),
@@ -72,7 +72,7 @@ export function obstaclesIn({
   return [
     ...slots.map(
       name =>
-        `the logical slot ${name} would be lost: let its reader catch up, then run select pg_drop_replication_slot(${literal(name)})`,
+        `the replication slot ${name} would be lost: let its reader catch up, then run select pg_drop_replication_slot(${literal(name)})`,
     ),
     ...prepared.map(
       name => `the transaction ${literal(name)} is prepared: end it with COMMIT PREPARED or ROLLBACK PREPARED`,

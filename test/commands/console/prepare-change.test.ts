@@ -1,5 +1,6 @@
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {checkWithFix} from '../../../source/actions/checks/check.ts';
+import {postgresOf} from '../../../source/actions/checks/cluster-facts.ts';
 import {situationOf} from '../../../source/actions/context.ts';
 import type {ActionRun} from '../../../source/actions/run/action-run.ts';
 import {hostFactsScript} from '../../../source/bootstrap/survey/host/facts.ts';
@@ -8,10 +9,12 @@ import {preparedCommands} from '../../../source/commands/console/prepared-comman
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
 import {startConsole} from '../../../source/console/console.ts';
 import {bad, good} from '../../../source/outcome/outcome.ts';
+import {actionProposal} from '../../../source/screens/action/confirmation-layout.ts';
 import {scenarioNamed} from '../../../source/simulator/scenarios/scenarios.ts';
 import {adaptersWithout} from '../../bootstrap/work-adapters.ts';
 import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
 
+const barman = expect.objectContaining({name: 'barman'});
 const see = (look: () => void) => vi.waitFor(look, {timeout: 280_000, interval: 20});
 
 /** A console on the simulated cluster of a scenario. `file` is what its configuration file says now. */
@@ -59,7 +62,7 @@ async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWi
     return state().action?.outcome;
   }
 
-  return {file, program, records, state, press, type, confirm};
+  return {cluster, file, program, records, state, press, type, confirm};
 }
 
 test('B creates a cluster on three bare machines and continues while its screen is left; :teardown deletes it', async () => {
@@ -129,6 +132,25 @@ test.each([
   });
   await type('bootstrap');
   expect(await confirm()).toEqual(outcome);
+});
+
+test('apply --rolling is refused while it would lose a slot, and :force confirms that', async () => {
+  const {cluster, file, state, type, confirm} = await consoleOn('bare');
+  await type('bootstrap');
+  await confirm();
+  const {primary} = state().assessment.verdict;
+  await cluster.ask({ask: 'command', line: `slot ${primary} barman`});
+  await see(() => expect(postgresOf(situationOf(state()), primary ?? '')?.slots).toContainEqual(barman));
+  file.now = {...file.now, bootstrap: {...file.now.bootstrap, shmSize: '333m'}};
+  const refusal = () => {
+    const {action} = state();
+    return action && actionProposal(action, 80).refusal;
+  };
+  expect(await type('apply --rolling')).toContain('the replication slot barman is only on');
+  expect(refusal()).toBe('Refused. To accept this loss: esc, then :force apply --rolling');
+  await type('force apply --rolling');
+  expect(refusal()).toBeUndefined();
+  expect(state().action).toMatchObject({phase: 'confirm', forced: true});
 });
 
 test('a plan is refused if the hosts have changed since it was shown', async () => {
