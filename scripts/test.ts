@@ -39,6 +39,7 @@ if (hasAllPrograms) {
   await installPackages(console.log, [
     ['pg_ctlcluster', 'postgresql'],
     [`/usr/share/postgresql/${major}/extension/pgautofailover.control`, `postgresql-${major}-auto-failover`],
+    [`/usr/share/postgresql/${major}/extension/pg_cron.control`, `postgresql-${major}-cron`],
     ['zsh', 'zsh'],
     ['busybox', 'busybox'],
     ['less', 'less'],

@@ -30,11 +30,12 @@ function look(
     cluster?: DesiredCluster;
     keepPassword?: boolean;
     isUnfinished?: boolean;
+    source?: Parameters<typeof withRestore>[2];
   } = {},
 ) {
-  const {cluster = orders, monitor, restoredFrom, keepPassword, isUnfinished = false} = more;
+  const {cluster = orders, monitor, restoredFrom, keepPassword, isUnfinished = false, source = backup} = more;
   const found = checksAndPlan(cluster, {surveys, monitor, hosts: []}, noChoices, docker, fresh);
-  const {checks, plan} = withRestore(found, cluster, backup, {
+  const {checks, plan} = withRestore(found, cluster, source, {
     surveys,
     monitor,
     docker,
@@ -95,6 +96,23 @@ describe('`restore`', () => {
     const {notes, steps} = look(bare, {cluster, keepPassword: true});
     expect(notes).toEqual([]);
     expect(JSON.stringify(steps)).not.toContain(fresh.applicationPassword);
+  });
+
+  test.each([
+    ['its own backup', backup, false],
+    ['the backup of another cluster', {...backup, description: {...description, cluster: 'production'}}, true],
+    ['its own archive', {id: '', stanza: undefined, time: undefined}, false],
+    ['one of its own stanzas', {id: '', stanza: 'orders-20261220-104100', time: undefined}, false],
+    ['the stanza of another cluster', {id: '', stanza: 'production-20261220-104100', time: undefined}, true],
+  ])('disables subscriptions and pg_cron jobs only in a copy, and says so: %s', (_what, source, isCopy) => {
+    const {steps, notes = []} = look(
+      hosts.map(host => bareHost(host)),
+      {source},
+    );
+    expect([
+      steps.some(step => step.kind === 'restore' && step.argv.includes('PGAF_IS_COPY=yes')),
+      notes.some(note => /pg_cron jobs .* disabled.*disabled\.sql/.test(note)),
+    ]).toEqual([isCopy, isCopy]);
   });
 
   test.each([

@@ -1,5 +1,8 @@
 import {copyFolder} from '../../exec/temporary-container.ts';
 
+/** Subscriptions and the jobs of pg_cron need a worker to start. */
+export const noWorkers = 'max_worker_processes=0';
+
 /**
  * These settings replace all settings of the backup, so that the copy archives nothing, follows no primary, and starts no job or subscription. Without
  * fsync, the copy does not slow down the commits of the node on the same disk. The WAL limits fit the largest WAL segment size.
@@ -11,7 +14,7 @@ const settings = [
   "recovery_target_timeline = 'current'",
   'hot_standby = off',
   'archive_mode = off',
-  'max_worker_processes = 0',
+  noWorkers,
   'autovacuum = off',
   'fsync = off',
   'huge_pages = off',

@@ -1,11 +1,18 @@
 import {fetchFunction} from '../../backup/archive/recovery.ts';
-import {askDatabasesFunction} from '../../backup/check/closed-server.ts';
+import {askDatabasesFunction, noWorkers} from '../../backup/check/closed-server.ts';
 import {unpackFunction} from '../../backup/unpack-function.ts';
 import {noteParameter} from '../../cluster/readings/notes/cluster-note.ts';
 import {silenceParameter} from '../../cluster/readings/notes/silence.ts';
+import {programText} from '../../programs/program-text.ts';
 
 /** A file beside PGDATA that names the backup from which the data was restored. */
 export const restoredFromFile = 'restored-from';
+
+/** With this variable, a restore disables the subscriptions and the jobs of pg_cron. */
+export const copyVariable = 'PGAF_IS_COPY';
+
+/** A file beside PGDATA with the statements that enable them again. */
+export const disabledFile = 'disabled.sql';
 
 /** With these words a restore reports a database that does not answer. It keeps the data, so that one lost database cannot hold up all others. */
 export const unansweredText = 'the data is restored, but';
@@ -32,7 +39,7 @@ const recoverySettings = [
   'unix_socket_directories=/tmp',
   'hot_standby=off',
   'archive_mode=off',
-  'max_worker_processes=0',
+  noWorkers,
   'ssl=off',
   'shared_buffers=128MB',
   'logging_collector=off',
@@ -78,6 +85,8 @@ done
 printf %s "$sql" | psql -X -q -v ON_ERROR_STOP=1 -h /tmp -p 5432 -d postgres >&2
 ${askDatabasesFunction}
 export PGHOST=/tmp PGPORT=5432 PGDATABASE=postgres
+${programText('backup/disable-jobs.sh')}
+[ -z "\${${copyVariable}:-}" ] || disable_jobs >"$HOME/${disabledFile}" || fail 'the subscriptions and the jobs of pg_cron could not be disabled'
 unanswered=
 ask_databases >/dev/null 2>/tmp/errors || unanswered="${unansweredText} $(sed -n '1 { s/^psql: error: .*FATAL: *//; p; }' /tmp/errors)"
 lacking=$(xargs -0 -I '{}' env 'PGDATABASE={}' psql -XAtc '${lackingQuery}' 2>/dev/null </tmp/databases) || :

@@ -10,7 +10,7 @@ import {interruptedRestoreId} from '../checks/container-checks.ts';
 import {failedCheck, type HostCheck, passedCheck, warnedCheck} from '../checks/host-check.ts';
 import {expectedVersions} from '../checks/software-check.ts';
 import {keptWalBytes, lessWalAdvice} from '../checks/wal-sizes.ts';
-import {archiveMount} from '../files/archive-files.ts';
+import {archiveMount, isStanzaOf} from '../files/archive-files.ts';
 import {builtImages} from '../files/built-image.ts';
 import {home} from '../files/compose-file.ts';
 import {projectName} from '../files/compose-project.ts';
@@ -21,7 +21,7 @@ import {keptPassword} from './application-steps.ts';
 import type {ChosenRecoveryTarget, RecoveryTarget} from './archive-restore.ts';
 import {seeingArchive} from './archive-steps.ts';
 import type {BootstrapPlan} from './plan.ts';
-import {archiveRestoreScript, restoreScript} from './restore-script.ts';
+import {archiveRestoreScript, copyVariable, disabledFile, restoreScript} from './restore-script.ts';
 import type {BootstrapStep} from './step.ts';
 
 /** The facts that are needed to plan the restore of a backup. */
@@ -66,7 +66,19 @@ export function withRestore<Found extends {checks: readonly HostCheck[]; plan: B
     emptyCheck(cluster, first, facts, isOurs, hasData),
     ...(hasData ? [] : fitChecks(cluster, first, backup, facts)),
   ];
-  return {...found, checks, plan: hasData ? found.plan : planWithRestore(found.plan, cluster, first, backup, facts)};
+  const plan = hasData ? found.plan : planWithRestore(found.plan, cluster, first, backup, facts);
+  const disabling = `enable the subscriptions and pg_cron jobs that this copy should run: under another name, all are disabled. \`pgaf exec ${typedWord(first.container)} -- cat ${home}/${disabledFile}\` prints the SQL for each`;
+  return {
+    ...found,
+    checks,
+    plan: isCopy(cluster, backup) ? {...plan, notes: [...(plan.notes ?? []), disabling]} : plan,
+  };
+}
+
+/** Whether the backup is of a cluster with another name, which may still run. `latest` of an archive is always one of the cluster's own stanzas. */
+function isCopy({name}: DesiredCluster, backup: RestoreSource): boolean {
+  if ('description' in backup) return backup.description.cluster !== name;
+  return backup.stanza !== undefined && !isStanzaOf(name, backup.stanza);
 }
 
 /** Whether a node has a complete PGDATA. That is assumed if its container runs. */
@@ -237,6 +249,7 @@ function restoreArgv(
   const options = [
     ...['--name', restoringContainer(container), '--volume', `${source}:${home}`],
     ...['--env', `HOME=${home}`, '--env', `PGDATA=${home}/pgaf`],
+    ...(isCopy(cluster, backup) ? ['--env', `${copyVariable}=yes`] : []),
   ];
   if ('id' in backup) {
     const settings = ['--volume', `${folderOn(cluster, host)}${archiveMount.slice(1)}`];
