@@ -34,6 +34,13 @@ export function destroys({kind}: ObjectChange): boolean {
 /** Any request of an application may change fewer rows than this, so such a commit is no evidence of a script. */
 export const bulkRows = 10;
 
+/** The OIDs of pg_largeobject_metadata and pg_largeobject. Until a `VACUUM FULL`, the file of each has the same number. */
+export const largeObjectCatalogs = {metadata: 2995, pages: 2613};
+
+export function isOfLargeObjects({oid}: {oid: number}): boolean {
+  return oid === largeObjectCatalogs.metadata || oid === largeObjectCatalogs.pages;
+}
+
 export function rowsIn(changes: readonly ObjectChange[]): number {
   return changes.reduce((sum, {rows = 0}) => sum + rows, 0);
 }
@@ -76,7 +83,7 @@ export type LossList = {
   listedSince: number;
   /** The newest comes first. */
   losses: readonly LossEntry[];
-  /** Unusual commits that have destroyed nothing. Only the preview of a loss beside them shows them. */
+  /** Unusual commits that have destroyed nothing, and usual ones that may be the last batch of a script. Only the preview of a loss beside them shows them. */
   harmless: readonly LossEntry[];
   tables: readonly KnownTable[];
   history: TransactionHistory;

@@ -1,6 +1,14 @@
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
-import {type CommittedTransaction, type LossEntry, type LossList, lossCells, lossOf, mergedChanges} from './loss.ts';
-import {pause, shapeOf} from './wal/commit-series.ts';
+import {
+  bulkRows,
+  type CommittedTransaction,
+  type LossEntry,
+  type LossList,
+  lossCells,
+  lossOf,
+  mergedChanges,
+} from './loss.ts';
+import {pause, shapeOf, sizeOf, stepOf} from './wal/commit-kinds.ts';
 
 /** Commits that the user can take back or leave as one: a part of a line, or a line beside it. */
 export type LossPart = LossEntry & {isChosen: boolean};
@@ -33,6 +41,33 @@ export function partsOfLine({database, commits}: LossEntry): readonly LossEntry[
   return (finer.find(({length}) => length <= fewParts) ?? groupedBy(shape)).flatMap(own => lossOf(database, own) ?? []);
 }
 
+function endOf({at, commits}: LossEntry): number {
+  return commits.at(-1)?.at ?? at;
+}
+
+/** A script that sleeps long between its batches has a line for each. Any other large change of its table, such as an undo, ends the series. */
+function slowBatchesOf(line: LossEntry, others: readonly LossEntry[]): readonly LossEntry[] {
+  const [batch] = line.commits;
+  if (sizeOf(batch) < bulkRows) return [];
+  const isSame = ({commits: [first]}: LossEntry) => stepOf(first) === stepOf(batch);
+  const writesMuch = ({commits: [{changes, additions}]}: LossEntry) =>
+    [...changes, ...additions].some(
+      ({oid, rows = bulkRows}) => rows >= bulkRows && batch.changes.some(each => each.oid === oid),
+    );
+  const large = [line, ...others.filter(writesMuch)].sort((one, other) => Number(one.lsn - other.lsn));
+  const follows = (one: LossEntry | undefined, other: LossEntry | undefined) =>
+    one !== undefined &&
+    other !== undefined &&
+    other.at - endOf(one) <= pause.load &&
+    [one, other].every(each => isSame(each) && 4 * Math.abs(sizeOf(each.commits[0]) - sizeOf(batch)) <= sizeOf(batch));
+  let [first, last] = [large.indexOf(line), large.indexOf(line)];
+  while (follows(large[first - 1], large[first])) first--;
+  while (follows(large[last], large[last + 1])) last++;
+  const [start, end] = [large[first]?.at ?? 0, endOf(large[last] ?? line)];
+  const twoPauses = (2 * (end - start)) / (last - first);
+  return first === last ? [] : others.filter(each => isSame(each) && each.at >= start && each.at <= end + twoPauses);
+}
+
 /** The parts of a line and the lines around it, in the order of the WAL. */
 export function partsOf({losses, harmless}: LossList, {line, added, leftOut}: LossSelection): readonly LossPart[] {
   const own = partsOfLine(line).map(part => ({
@@ -43,7 +78,7 @@ export function partsOf({losses, harmless}: LossList, {line, added, leftOut}: Lo
   const others = [...losses, ...harmless]
     .filter(each => each.database === line.database && !hasId(each, line.transaction) && !dropsDatabase(each))
     .map(each => ({...each, isChosen: added.some(id => hasId(each, id))}));
-  const endOf = ({at, commits}: LossEntry) => commits.at(-1)?.at ?? at;
+  const slowBatches = slowBatchesOf(line, others);
   const chosen = [line, ...others.filter(({isChosen}) => isChosen)];
   const isNear = (other: LossEntry) =>
     chosen.some(
@@ -51,7 +86,9 @@ export function partsOf({losses, harmless}: LossList, {line, added, leftOut}: Lo
         other.at - endOf(each) <= pause.batches &&
         each.at - endOf(other) <= (other.changes.length > 0 ? pause.batches : pause.statements),
     );
-  return [...own, ...others.filter(isNear)].sort((one, other) => Number(one.lsn - other.lsn));
+  return [...own, ...others.filter(each => isNear(each) || slowBatches.includes(each))].sort((one, other) =>
+    Number(one.lsn - other.lsn),
+  );
 }
 
 /** Leaves a part out if it is chosen, and chooses it otherwise. */

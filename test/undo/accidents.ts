@@ -86,6 +86,24 @@ export function undoesAccidents(lab: () => Lab): void {
     expect([await checksum('parents'), await checksum('children')]).toEqual(before);
   });
 
+  it('305 rows that a script has deleted in batches of 100 come back with their large objects', async () => {
+    await sql(
+      "create table files as select n as id, lo_from_bytea(0, convert_to(repeat(md5(n::text), n), 'UTF8')) as file from generate_series(1, 305) n",
+    );
+    const files = '(select id, md5(lo_get(file)) from files)';
+    const before = await checksum(files);
+    await sql(
+      'with gone as (delete from files where id in (select id from files limit 100) returning file) select count(lo_unlink(file)) from gone;'.repeat(
+        4,
+      ),
+    );
+    await undo([
+      {kind: 'DELETE', name: 'files', rows: 305},
+      {kind: 'DELETE', name: 'large objects', rows: 305},
+    ]);
+    expect(await checksum(files)).toBe(before);
+  });
+
   it('undo reverts an UPDATE, and can be undone itself', async () => {
     const before = await checksum('changed');
     await sql("update changed set note = 'oops'");

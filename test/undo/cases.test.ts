@@ -1,11 +1,12 @@
 import * as fc from 'fast-check';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
 import {orProblem, outputOf, psqlProgram, withPsql} from '../../source/undo/psql.ts';
-import {createTables, newTablesOf} from '../../source/undo/revert/new-tables.ts';
+import {createTables, findGapsInNewTables, newTablesOf} from '../../source/undo/revert/new-tables.ts';
 import {leftoverFile, previewLines, resultLines} from '../../source/undo/revert/revert-text.ts';
 import {createDatabase} from '../../source/undo/revert/whole-database.ts';
 import {parseDump} from '../../source/undo/schema/dump.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
+import {documents, everything} from './invented/files-and-batches.ts';
 import {type PlainServer, plainServer} from './plain-server.ts';
 
 const programs = serverPrograms();
@@ -132,6 +133,109 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
     expect(await undo()).toMatchObject({isComplete: false, leftovers: [{label: 'the rows of cache'}]});
   });
 
+  test.each([
+    [
+      'rows that a DELETE has cascaded to in an unlogged table',
+      'create unlogged table carts (customer int references customers on delete cascade); insert into carts values (1)',
+      'delete from invoices; delete from customers',
+      '',
+      '- the rows of carts: no backup has the rows of an unlogged table',
+    ],
+    [
+      'the rows of an unlogged partition',
+      'create table visits (id int) partition by list (id); create unlogged table visits_1 partition of visits default',
+      'truncate visits',
+      '',
+      '- the rows of visits: no backup has the rows of an unlogged table',
+    ],
+    [
+      'a row that was written while a trigger was missing',
+      `create function stamp() returns trigger language plpgsql as 'begin new.city = upper(new.city); return new; end';
+       create trigger stamp before insert on customers for each row execute function stamp()`,
+      'drop function stamp cascade',
+      "insert into customers (city) values ('Bergen')",
+      '- up to 1 later row of customers: written without the trigger customers stamp',
+    ],
+    [
+      'a row that was written into a narrower type',
+      'create table prices (id int primary key, price numeric(6, 2)); insert into prices values (1, 1.25)',
+      'alter table prices alter price type int',
+      'insert into prices values (2, 9.5)',
+      '- up to 1 later row of prices: written while the column prices price had another type',
+    ],
+    [
+      'a large object that was overwritten, and written again',
+      documents(12),
+      'select lo_truncate(lo_open(900005, 131072), 10)',
+      "select lo_put(900005, 0, 'later')",
+      '- 2 rows of pg_largeobject: its large object was changed since; see pgaf_undo_1.pg_largeobject_conflicts',
+    ],
+  ])('undo is not done without %s', async (_, before, accident, later, line) => {
+    const result = await (await server.compare(await happens(`${shop} ${before}`, accident, later))).undo();
+    expect([result.isComplete, resultLines(result, '', [])]).toEqual([false, expect.arrayContaining([line])]);
+  });
+
+  test('the saved rows are closed to a role that could not read them in their table', async () => {
+    await server.copy('live');
+    await server.sql(
+      'live',
+      `create table salaries as select 1 as id, 10 as pay; create table tenants as table salaries;
+       alter table tenants enable row level security; grant select on tenants to app; select lo_from_bytea(77777, 'secret')`,
+      'admin',
+    );
+    const accident = "update salaries set pay = 0; update tenants set pay = 0; select lo_put(77777, 0, 'x')";
+    await (await server.compare(await server.accident(accident, 'admin'))).undo();
+    for (const table of ['salaries', 'tenants', 'pg_largeobject'])
+      await expect(live(`table pgaf_undo_1.${table}_replaced`)).rejects.toThrow('permission denied');
+  });
+
+  test('the large objects of a dropped role are missing until it is created again', async () => {
+    await server.copy('live');
+    await server.sql(
+      'live',
+      `${documents(3)} create role clerk; alter large object 900001 owner to clerk; set role clerk; grant select on large object 900001 to app with grant option;
+       set role app; grant select on large object 900001 to reader`,
+      'admin',
+    );
+    const before = await server.sql('live', everything, 'admin');
+    // Both copies are databases of one server, so they share its roles.
+    const {undo} = await server.compare(await server.accident('drop owned by clerk', 'admin'));
+    await server.sql('live', 'alter role clerk rename to former_clerk', 'admin');
+    expect(resultLines(await undo(), '', []).join('\n')).toMatch(
+      /^not everything is back.*its owner clerk does not exist/s,
+    );
+    await server.sql('live', 'create role clerk', 'admin');
+    expect(await undo()).toMatchObject({isComplete: true});
+    expect(await server.sql('live', everything, 'admin')).toBe(before);
+  });
+
+  test('with only a time, a table gets back its own large objects, and undo names the rows that a cascade has deleted', async () => {
+    await happens(
+      `${documents(12)} select lo_from_bytea(5555555, 'of no document');
+       create table notes (id int primary key, document int references documents on delete cascade); insert into notes values (1, 7)`,
+      'select lo_unlink(oid) from pg_largeobject_metadata where oid > 900005; delete from documents where id > 5',
+    );
+    const result = await (await server.compare(undefined, 'documents')).undo();
+    expect(resultLines(result, '', [])).toContain(
+      '- the rows of notes: it lacks 1 of that time: repeat the undo with that table',
+    );
+    expect(await server.sql('live', everything, 'admin')).toBe(
+      (await server.sql('before', everything, 'admin')).replace(/\nobject 5555555 .*/, ''),
+    );
+  });
+
+  test('--new-name says that the new table lacks its large objects', async () => {
+    const {accident} = await server.compare(
+      await happens(documents(3), 'select lo_unlink(file) from documents; drop table documents'),
+    );
+    const tables = newTablesOf(accident, '_old');
+    const gaps = await withPsql(server.database('live')(psqlProgram), async psql => {
+      await createTables(psql, accident.copy, tables, () => undefined);
+      return findGapsInNewTables(psql, accident, tables);
+    });
+    expect(gaps).toContainEqual(expect.stringContaining('documents_old.file lacks the large objects of 3 rows'));
+  });
+
   test('a lock that stays is named with its statement, and holds back nothing else', async () => {
     const {undo} = await server.compare(
       await happens(shop, 'alter table customers drop column city; delete from invoices'),
@@ -190,11 +294,15 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
     expect(await orProblem(create)).toMatchObject({problem: {message: expect.stringContaining('already exists')}});
   });
 
-  test('a dropped database comes back with its owner, its settings and its rows', async () => {
+  test('a dropped database comes back with its owner, its settings, its rows and its large objects, and names an unlogged table', async () => {
     const [past, name] = [await plainServer(programs ?? ''), 'live_then'];
     onTestFinished(() => past.close());
     await past.copy('live');
-    await past.sql('live', `${shop} alter database live set work_mem = '7MB'`);
+    await past.sql(
+      'live',
+      `${shop} alter database live set work_mem = '7MB'; create unlogged table cache (id int);
+       select lo_put(lo_create(0), 3000000, 'after a hole'), lo_create(0), lo_truncate(lo_open(lo_create(0), 131072), 4096)`,
+    );
     const before = await past.sql('live', 'table invoices');
     await server.sql('postgres', 'drop database if exists live with (force)');
     const order = {
@@ -206,9 +314,11 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
       note: () => undefined,
       sent: () => undefined,
     };
-    expect(await withPsql(server.database('postgres')(psqlProgram), psql => createDatabase(psql, order))).toBe(
-      'the database live is back with 40 rows',
-    );
+    expect(await withPsql(server.database('postgres')(psqlProgram), psql => createDatabase(psql, order))).toEqual({
+      isComplete: false,
+      message:
+        'not everything is back; the database live is back with 40 rows and 3 large objects\n- no backup has the rows of the unlogged cache',
+    });
     expect(await live('table invoices; show work_mem; create table more ()')).toBe(`${before}\n7MB`);
   });
 

@@ -5,6 +5,7 @@ import {valueOrThrow} from '../../source/undo/psql.ts';
 import {targetOfLine} from '../../source/undo/undo-target.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {seedsOf} from '../effort.ts';
+import {playBatches, playLargeObjects} from './invented/files-and-batches.ts';
 import {type AccidentContext, playSeed} from './invented/play.ts';
 import {type ReplayedServer, replayedServer} from './replayed-server.ts';
 
@@ -69,4 +70,6 @@ describe.skipIf(programs === undefined)('undo of a random accident matches the o
   test.each([...new Set([...seedsOf({usual: 1, thorough: 60}), ...known.interleaved])])('interleaved, seed %i', seed =>
     playSeed(seed, stage(), 'interleaved'),
   );
+  test.each(seedsOf({usual: 1, thorough: 40}))('large objects, seed %i', seed => playLargeObjects(seed, server));
+  test.each(seedsOf({usual: 1, thorough: 30}))('batches, seed %i', seed => playBatches(seed, server));
 });

@@ -1,8 +1,10 @@
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {lsnAt} from '../../source/cluster/lsn.ts';
+import {doubtsOf} from '../../source/undo/doubts.ts';
 import {destroys, type LossList, type ObjectChange} from '../../source/undo/loss.ts';
-import {partText} from '../../source/undo/parts.ts';
+import {partText, wholeLine} from '../../source/undo/parts.ts';
+import {valueOrThrow} from '../../source/undo/psql.ts';
 import {targetOfLine, targetOfTime, targetSince} from '../../source/undo/undo-target.ts';
 import {linesOf} from '../../source/undo/wal/bursts.ts';
 import {collectSeries} from '../../source/undo/wal/commit-series.ts';
@@ -79,6 +81,55 @@ test.each<[string, Step[], string[]]>([
 ])('undo lists the right lines for %s', (_, steps, lines) =>
   expect(listOf(steps).losses.map(partText).reverse()).toEqual(lines),
 );
+
+const batches = (...sizes: number[]) => inOrder(...sizes.map(rows => deleted('users', rows)));
+const usualDeletes = every(5000, 30, -200_000, deleted('users'));
+
+test.each<[string, Step[], string, string[]]>([
+  ['a last batch of five rows', batches(100, 100, 100, 5), 'DELETE 305 users (4 commits)', []],
+  ['a last batch of one row', batches(100, 100, 1), 'DELETE 201 users (3 commits)', []],
+  ['one batch and a rest', batches(100, 5), 'DELETE 105 users (2 commits)', []],
+  ['one statement and a row of the application', batches(97, 1), 'DELETE 97 users', []],
+  ['a row after the last batch', batches(100, 100, 70, 1), 'DELETE 270 users (3 commits)', ['DELETE 1 users']],
+  ['a small batch among large ones', batches(100, 3, 100), 'DELETE 200 users (2 commits)', ['DELETE 3 users']],
+  [
+    'a last batch that looks like the application',
+    [...usualDeletes, ...batches(100, 100, 1)],
+    'DELETE 200 users (2 commits)',
+    ['DELETE 1 users'],
+  ],
+  [
+    'one UPDATE and a rest',
+    inOrder(did('UPDATE', 'users', 100), did('UPDATE', 'users', 5)),
+    'UPDATE 100 users',
+    ['UPDATE 5 users'],
+  ],
+  [
+    'a script that sleeps for a minute',
+    [...every(60_000, 2, 0, deleted('users', 100)), [120_000, deleted('users', 5)]],
+    'DELETE 100 users',
+    ['DELETE 100 users', 'DELETE 5 users'],
+  ],
+  [
+    'the same mistake after its undo',
+    [...every(60_000, 2, 0, deleted('users', 100)), [30_000, did('INSERT', 'users', 100)]],
+    'DELETE 100 users',
+    [],
+  ],
+  [
+    'a run of 20,000 commits',
+    every(10, 20_000, 0, deleted('users', 20)),
+    'DELETE 20 users (and 19,999 earlier like it)',
+    ['19999 earlier commits'],
+  ],
+])('undo takes in or names every commit that may be a batch: %s', (_, steps, entry, doubts) => {
+  const listed = listOf(steps);
+  const line = listed.losses.findLast(({changes}) => (changes[0]?.rows ?? 0) >= 10) ?? expect.unreachable();
+  expect([partText(line), doubtsOf(valueOrThrow(targetOfLine(listed, wholeLine(line))))]).toEqual([
+    entry,
+    doubts.map(each => expect.stringContaining(each)),
+  ]);
+});
 
 test('a script is found in a steady stream of the same commits, and the stream alone has no fast line', async () => {
   await fc.assert(

@@ -4,9 +4,10 @@ import {neighbourLines} from '../../source/undo/part-text.ts';
 import {partsOf, partText, toggled, wholeLine} from '../../source/undo/parts.ts';
 import {valueOrThrow} from '../../source/undo/psql.ts';
 import {wrongGuess} from '../../source/undo/revert/choices.ts';
-import {previewLines, resultLines} from '../../source/undo/revert/revert-text.ts';
+import {isAsBefore, previewLines, resultLines} from '../../source/undo/revert/revert-text.ts';
 import {targetOfLine, targetOfTime, targetSince} from '../../source/undo/undo-target.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
+import {documents, everything} from './invented/files-and-batches.ts';
 import {type ReplayedServer, replayedServer, waiting} from './replayed-server.ts';
 
 const programs = serverPrograms();
@@ -56,7 +57,12 @@ describe.skipIf(programs === undefined)('undo beside an application that writes'
     expect(previewLines(await preview())).toContainEqual(
       expect.stringMatching(/keeps what others wrote in between: \d commits to tickets/),
     );
-    expect(await undo()).toMatchObject({isComplete: true, objects: []});
+    expect(await undo()).toMatchObject({
+      tallies: [{insert: 58, conflicts: []}],
+      leftovers: [],
+      objects: [],
+      doubts: [expect.stringMatching(/DELETE 2 tickets \(2 commits\) may belong to the accident/)],
+    });
     expect(
       await live("select id, seat, is_sold from tickets where is_sold or seat !~ 'row' or id in (46, 60) order by id"),
     ).toBe('0|copied|f\n30|row 30|t\n45|moved|f');
@@ -119,6 +125,49 @@ describe.skipIf(programs === undefined)('undo beside an application that writes'
     );
   });
 
+  const contents = () => server.sql('live', everything, 'admin');
+
+  test('305 rows that were deleted in batches of 100 come back, with the large objects that the script has unlinked first', async () => {
+    const backup = await server.begin(documents(305));
+    const before = await contents();
+    await backup.sql(
+      `select count(lo_unlink(file)) from documents; ${'delete from documents where id in (select id from documents limit 100);'.repeat(4)}`,
+    );
+    await server.sql('live', 'vacuum full pg_largeobject, pg_largeobject_metadata', 'admin');
+    const {listed, compare} = await backup.list();
+    expect(listed.losses.map(partText)).toEqual(['DELETE 610 documents, large objects (5 commits)']);
+    expect(await (await compare(chosen(listed, 'DELETE'))).undo()).toMatchObject({isComplete: true});
+    expect(await contents()).toBe(before);
+  });
+
+  test('rows whose large objects were unlinked earlier are not done until those are back, also after VACUUM FULL has moved the catalogs', async () => {
+    const backup = await server.begin(documents(12));
+    const before = await contents();
+    await server.sql('live', 'vacuum full pg_largeobject, pg_largeobject_metadata', 'admin');
+    await backup.sql(`select count(lo_unlink(file)) from documents; ${waiting(60)} delete from documents;`);
+    const {listed, compare} = await backup.list();
+    const rows = await compare(chosen(listed, 'DELETE 12 documents'));
+    expect(resultLines(await rows.undo(), '', [])).toEqual([
+      'not everything is back; 12 rows are back in documents',
+      '- the large objects of documents.file: 12 are still missing: look for their entry in `pgaf undo --list`',
+    ]);
+    expect(isAsBefore(await rows.preview())).toBe(false);
+    expect(await (await compare(chosen(listed, 'DELETE 12 large objects'))).undo()).toMatchObject({isComplete: true});
+    expect(await contents()).toBe(before);
+  });
+
+  test('a run of small updates is not done while it keeps a column that few rows share', async () => {
+    const run = Array.from(
+      {length: 12},
+      (_, index) => `update tickets set price = 0${index === 5 ? ", seat = 'odd'" : ''} where id = ${index + 1};`,
+    );
+    const {listed, compare} = await happens(tickets, run.join(''));
+    expect(resultLines(await (await compare(chosen(listed, 'UPDATE 12'))).undo(), '', []).slice(0, 2)).toEqual([
+      'this may not be everything; 12 rows are back in tickets',
+      '- the other changes to tickets may belong to the accident',
+    ]);
+  });
+
   test('a time counts what is still missing, and does not settle for the line of the application', async () => {
     const usual = Array.from({length: 12}, (_, index) => `delete from tickets where id = ${index + 1}; ${waiting(2)}`);
     const {listed, compare, firstCommit} = await happens(
@@ -131,7 +180,7 @@ describe.skipIf(programs === undefined)('undo beside an application that writes'
       /may be the application's: .* deleted 12 rows/,
     );
     expect(resultLines(await undo(), '', [])[0]).toBe(
-      '10 rows are back in tickets; the table still lacks 12 rows of that time',
+      'not everything is back; 10 rows are back in tickets; the table still lacks 12 rows of that time',
     );
   });
 });

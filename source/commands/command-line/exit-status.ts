@@ -120,7 +120,7 @@ export const exitMeanings = {
   ],
   undo: [
     [0, 'listed, or restored: the last comparison finds no difference'],
-    [1, 'failed, or not everything is back: the message says what is still lost'],
+    [1, 'failed, or something is or may be still lost: the message names it'],
     [3, 'unknown: it was interrupted'],
     [refusedStatus, 'refused, not confirmed, or no backup reaches that moment: nothing was changed'],
     [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],

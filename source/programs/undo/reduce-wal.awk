@@ -48,6 +48,9 @@ operation == "COMM" || operation == "ABOR" {
   }
   shape = ""; isSmall = !isTold
   for (key in sums) {
+    # The first commit after a batch may be the last batch.
+    if (key in isAfterBatch) { isSmall = 0; delete isAfterBatch[key] }
+    if (sums[key] > 9 && key ~ /^(DELETE|UPDATE)/) isAfterBatch[key]
     counts = counts " " key "/" sums[key]; shape = shape " " key
     split(key, place, "/")
     if (sums[key] > (place[1] == "INSERT" ? 9 : 1) || place[3] < 16384) isSmall = 0

@@ -1,5 +1,6 @@
 import {targetLines} from '../../backup/archive/recovery.ts';
 import {presentTimeline} from '../available-wal.ts';
+import {doubtsOf} from '../doubts.ts';
 import {followOthers} from '../others/follow-others.ts';
 import {type DatabaseClient, psqlProgram, valueOrThrow, withPsql} from '../psql.ts';
 import {type Accident, findAccident} from '../revert/accident.ts';
@@ -28,5 +29,9 @@ export async function compareCopies(
     ]),
   );
   const names = await withPsql(primary(psqlProgram), readNames);
-  return findAccident({before, after: {database: copies.after, span, others}, folder, names, isGuess}, table, note);
+  return findAccident(
+    {before, after: {database: copies.after, span, others}, folder, names, isGuess, doubts: doubtsOf(moment)},
+    table,
+    note,
+  );
 }

@@ -3,6 +3,7 @@ import {walFileName} from '../../cluster/wal-files.ts';
 import {programText} from '../../programs/program-text.ts';
 import {literal} from '../../text/quoting.ts';
 import type {CopyServers} from '../copy/copy-servers.ts';
+import {largeObjectCatalogs} from '../loss.ts';
 import {endPrepared, giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../psql.ts';
 import {readTables, shownName} from '../rows/table-facts.ts';
 import {readSchema, type Schema} from '../schema/objects.ts';
@@ -86,7 +87,12 @@ async function findTurns(
   whole: CommitWindow,
 ): Promise<InterleavedHistory> {
   const database = Number(await earlier.run('select oid from pg_database where datname = current_database()'));
-  const window = {...whole, files: whole.files.filter(each => each.database === database)};
+  const firstFiles = Object.values(largeObjectCatalogs).flatMap(oid =>
+    whole.files.some(each => each.database === database && each.file === oid)
+      ? []
+      : {database, oid, file: oid, root: oid},
+  );
+  const window = {...whole, files: [...whole.files.filter(each => each.database === database), ...firstFiles]};
   const known = new Set(window.files.map(({file}) => `${file}`));
   const unknown = [...(await readTables(earlier)).values()].find(({files}) =>
     files.match(/[1-9]\d*/g)?.some(file => !known.has(file)),

@@ -1,3 +1,5 @@
+import * as z from 'zod';
+import {isOfLargeObjects} from '../loss.ts';
 import type {OtherTransactions} from '../others/follow-others.ts';
 import {loadOthers} from '../others/other-rows.ts';
 import {changedByOthers, withOthers} from '../others/other-schema-changes.ts';
@@ -11,8 +13,9 @@ import {
   withPsql,
 } from '../psql.ts';
 import {type AccidentCommits, findDifferences, type TableDifference} from '../rows/difference.ts';
+import {readObjectComments} from '../rows/large-objects.ts';
 import type {CountedTable} from '../rows/missing.ts';
-import {readTables, shownName, type TableFacts, type TablesByName} from '../rows/table-facts.ts';
+import {nameOf, readTables, shownName, type TableFacts, type TablesByName} from '../rows/table-facts.ts';
 import {readSchema, type Schema} from '../schema/objects.ts';
 import {giveNames, type ObjectNames, type ObjectRename, readNames, renamesIn} from '../schema/renames.ts';
 import {belongingTo} from '../schema/schema-plan.ts';
@@ -29,6 +32,7 @@ export type AccidentCopies = {
   names?: ObjectNames;
   /** The user has given only a time, so all that the table lacks since then is counted. */
   isGuess?: boolean;
+  doubts?: Accident['doubts'];
 };
 
 /** What an accident has changed. It rests on the two copies alone, so it holds whatever happens on the primary. */
@@ -53,18 +57,29 @@ export type Accident = {
   replaced: readonly TableFacts[];
   /** The unlogged tables that it has touched. No backup and no WAL has their rows. */
   unlogged: readonly TableFacts[];
+  droppedRoles: readonly string[];
+  /** The statements that restore the comments of unlinked large objects. */
+  objectComments: readonly string[];
+  /** A sentence for each change that may belong to it, and is not undone. */
+  doubts: readonly string[];
 };
+
+function readRoles(psql: UndoSession): Promise<Record<string, string>> {
+  return psql.json(z.record(z.string(), z.string()), 'select json_object_agg(oid, rolname) from pg_roles');
+}
 
 async function stateOf(psql: UndoSession, database: DatabaseClient) {
   await endPrepared(psql);
   await psql.run("set work_mem = '32MB'; set jit = off");
-  const [schema, tables, sequences, names] = await Promise.all([
+  const [schema, tables, sequences, names, roles, comments] = await Promise.all([
     readSchema(database),
     readTables(psql),
     readSequences(psql),
     readNames(psql),
+    readRoles(psql),
+    readObjectComments(psql),
   ]);
-  return {psql, schema, tables, sequences, names};
+  return {psql, schema, tables, sequences, names, roles, comments};
 }
 
 /** Compares the copy from before an accident with the one from after it. `typed` is the name of the one table that is wanted. */
@@ -89,7 +104,7 @@ export function findAccident(
     try {
       if (second !== undefined) await giveNames(second, renames, 'present');
       const states = renames.length === 0 ? ([old, later] as const) : await read();
-      const known = [...new Map([...states[0].tables, ...old.tables]).values()];
+      const known = [...new Map([...states[0].tables, ...old.tables]).values()].filter(each => !isOfLargeObjects(each));
       const oid = typed === undefined ? undefined : valueOrThrow(tableNamed(typed, known)).oid;
       const [inCopy, renamed] = [old, states[0]].map(({tables}) => [...tables.values()].find(each => each.oid === oid));
       return {
@@ -112,7 +127,7 @@ export function findAccident(
 type State = Awaited<ReturnType<typeof stateOf>>;
 
 async function compareStates(
-  {before, after, folder}: AccidentCopies,
+  {before, after, folder, doubts = []}: AccidentCopies,
   [first, later]: readonly [State, State | undefined],
   table: string | undefined,
   theirs: ReadonlySet<string>,
@@ -129,6 +144,11 @@ async function compareStates(
   };
   const own = table === undefined ? undefined : belongingTo(table, old.schema);
   const differences = await findDifferences(copies, table, note);
+  // The WAL does not show what a DELETE has cascaded to in an unlogged table.
+  const hasLostParent = ({references}: TableFacts) =>
+    references.some(({parent}) =>
+      differences.some(each => each.before.name === nameOf(...parent) && each.counts.lost > 0),
+    );
   const commitsTo = (oids: readonly unknown[]) =>
     others?.turns.reduce((sum, {root, commits}) => sum + (oids.includes(root) ? commits : 0), 0) ?? 0;
   return {
@@ -149,7 +169,19 @@ async function compareStates(
       later === undefined
         ? []
         : (await replacedIn(later, old, table)).filter(({oid}) => others?.touched.has(oid) ?? true),
-    unlogged: [...old.tables.values()].filter(each => each.isUnlogged && isTouched(each)),
+    unlogged: [...old.tables.values()].filter(
+      each => each.hasUnloggedRows && (isTouched(each) || (table === undefined && hasLostParent(each))),
+    ),
+    doubts: [
+      ...doubts,
+      ...differences.flatMap(each =>
+        each.strangers === undefined ? [] : `the other changes to ${shownName(each.before)} may belong to the accident`,
+      ),
+    ],
+    objectComments: [...new Set(old.comments).difference(new Set(later?.comments))],
+    droppedRoles: Object.entries(table === undefined ? old.roles : {}).flatMap(([oid, name]) =>
+      later === undefined || oid in later.roles ? [] : name,
+    ),
   };
 }
 

@@ -13,10 +13,10 @@ import {sideSchemaPrefix} from '../schema/objects.ts';
 import type {UndoContext} from '../undo-context.ts';
 import type {UndoTarget} from '../undo-target.ts';
 import type {Accident} from './accident.ts';
-import {createTables, newTablesOf} from './new-tables.ts';
+import {createTables, findGapsInNewTables, newTablesOf} from './new-tables.ts';
 import type {UndoPreview} from './preview.ts';
 import {isComplete, revertAccident} from './revert.ts';
-import {countedRows, leftoverFile, meaningLines, resultLines} from './revert-text.ts';
+import {countedRows, creationResult, leftoverFile, meaningLines, resultLines} from './revert-text.ts';
 import type {UndoRequest} from './undo-action.ts';
 import {createDatabase} from './whole-database.ts';
 
@@ -128,7 +128,7 @@ export function orderFor(
           note,
           sent: sending(tools),
         };
-        return {isComplete: true, message: await createDatabase(psql, order)};
+        return createDatabase(psql, order);
       }),
     };
   }
@@ -164,7 +164,7 @@ export function orderFor(
       obstacle: tables.length === 0 ? none : existing(names.find(name => taken.includes(name))),
       work: inSession(fallbackAdvice, async (psql, tools) => {
         const sentences = await createTables(psql, servers.copy(database, tools.signal), tables, sending(tools));
-        return {isComplete: true, message: fewNames(sentences)};
+        return creationResult(fewNames(sentences), await findGapsInNewTables(psql, accident, tables));
       }),
     };
   }

@@ -1,7 +1,9 @@
 import {identifier, literal} from '../../text/quoting.ts';
+import {isOfLargeObjects} from '../loss.ts';
 import {type DatabaseClient, giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../psql.ts';
+import {findBrokenReferences} from '../rows/large-objects.ts';
 import {withSuffix} from '../rows/side-tables.ts';
-import {fingerprintQuery, nameOf, rowsOf, shownName, type TableFacts} from '../rows/table-facts.ts';
+import {fingerprintQuery, nameOf, readTables, rowsOf, shownName, type TableFacts} from '../rows/table-facts.ts';
 import type {Accident} from './accident.ts';
 import {sessionOnPrimary} from './current-schema.ts';
 import {countedRows} from './revert-text.ts';
@@ -14,8 +16,27 @@ export function newTablesOf({tables, tablesInCopy, table, differences}: Accident
   const named = table === undefined ? undefined : tables.get(table);
   const all = named === undefined ? differences.map(({before}) => before) : [named];
   return [...tablesInCopy.values()]
-    .filter(({oid}) => all.some(each => each.oid === oid))
+    .filter(old => !isOfLargeObjects(old) && all.some(each => each.oid === old.oid))
     .map(old => ({old, schema: old.schema, ownName: withSuffix(old.ownName, suffix)}));
+}
+
+/** What the new tables lack, one sentence for each. Large objects have no new name, so they stay as they are. */
+export async function findGapsInNewTables(
+  psql: UndoSession,
+  {differences}: Accident,
+  tables: readonly NewTable[],
+): Promise<readonly string[]> {
+  const gaps = differences.some(({before, after}) => isOfLargeObjects(before) && after !== undefined)
+    ? ['the large objects are as the accident has left them: an undo in place restores them']
+    : [];
+  const present = await readTables(psql);
+  for (const {old, schema, ownName} of tables) {
+    if (old.hasUnloggedRows) gaps.push(`no backup has the rows of the unlogged ${shownName(old)}`);
+    const created = present.get(nameOf(schema, ownName));
+    for (const {column, rows} of created === undefined ? [] : await findBrokenReferences(psql, created))
+      gaps.push(`${column} lacks the large objects of ${countedRows(rows)}: \`--new-database\` has those of that time`);
+  }
+  return gaps;
 }
 
 /** Creates the tables in one transaction, with their primary key and their owner. A column whose type is gone becomes text. Returns a sentence for each. */

@@ -11,6 +11,7 @@ import {readSequences, rewoundSequences} from '../schema/sequences.ts';
 import {unquoted} from '../schema/table-text.ts';
 import type {Accident} from './accident.ts';
 import {readCurrentSchema, sessionOnPrimary} from './current-schema.ts';
+import {findLastingDamage} from './lasting-damage.ts';
 
 /** What an undo would do now. `bytes` is the size of the rows that it sends to the primary. */
 export type UndoPreview = {
@@ -23,6 +24,8 @@ export type UndoPreview = {
   others: Accident['others'];
   /** After a time: the rows of the table that others have deleted since. */
   missing: number;
+  /** What it cannot restore besides, and the commits that may belong to the accident. */
+  gaps: readonly string[];
 };
 
 /** Nobody has confirmed anything yet, so the primary gets no more rows than this. */
@@ -74,7 +77,9 @@ export function previewOf(accident: Accident, primary: DatabaseClient): Promise<
     await markConflicts(psql, staged, references, accident.transactions);
     const tallies = [...(await Promise.all(staged.map(each => countRows(psql, each)))), ...large.map(countRowsInCopy)];
     const missing = await missingRows(accident, primary, tables);
+    const lasting = await findLastingDamage(psql, accident, staged, tables);
     return {
+      gaps: [...lasting.map(({label, reason}) => `${label}: ${reason}`), ...accident.doubts],
       renames: accident.renames.map(renameLabel),
       others: accident.others,
       missing: Math.max(0, missing - (accident.differences[0]?.counts.lost ?? 0)),

@@ -1,7 +1,9 @@
 import {identifier} from '../../text/quoting.ts';
+import {isOfLargeObjects} from '../loss.ts';
 import {giveUp, type UndoSession} from '../psql.ts';
 import {type ForeignKeyReference, lockingParents, markConflicts, structuralPlaces} from '../rows/conflicts.ts';
 import type {AccidentCommits} from '../rows/difference.ts';
+import {recordingRoles} from '../rows/large-objects.ts';
 import {savingReplaced} from '../rows/side-tables.ts';
 import {decidingStatement, type FutureSchema, nameAt, type StagedDifference} from '../rows/staged.ts';
 import {rowsOf, slice} from '../rows/table-facts.ts';
@@ -35,8 +37,8 @@ const batchRows = 2000;
 /** The condition for the rows whose change concerns other rows: all but the updates that leave the keys alone. */
 function concernsOthers(table: StagedDifference, references: readonly ForeignKeyReference[]): string {
   const places = structuralPlaces(table, references, table.before.name);
-  // Without a key, a row is found by its place, which any other update changes.
-  return table.key.length === 0
+  // Without a key, a row is found by its place, which any other update changes. A large object goes back whole.
+  return table.key.length === 0 || isOfLargeObjects(table.before)
     ? 'true'
     : `(w.act <> 'update' or ${slice('w.target', places)} <> ${slice('w.present', places)})`;
 }
@@ -84,6 +86,7 @@ export async function revertRelatedRows(
     await create(creations.filter(({objects}) => !objects[0].isAfterRows));
     const written = await writeRows(psql, selections);
     if (written.isBlocked || written.refusals.length > 0) return written;
+    await psql.runAll(tables.flatMap(({before, work}) => recordingRoles(before, work)));
     await create(creations.filter(({objects}) => objects[0].isAfterRows));
     await psql.attempt(order.advancing);
     return written;
@@ -106,7 +109,9 @@ export async function revertValues(
   {tables, references, sideSchema}: RowRevertRequest,
   done: (rows: number) => void,
 ): Promise<void> {
-  for (const table of tables.filter(({key, counts}) => key.length > 0 && counts.changed > 0)) {
+  for (const table of tables.filter(
+    ({before, key, counts}) => key.length > 0 && counts.changed > 0 && !isOfLargeObjects(before),
+  )) {
     const condition = `not ${concernsOthers(table, references)}`;
     for (let first = 1; first <= allRowsOf(table)[1]; first += batchRows) {
       await returnBatch(psql, {table, condition, range: [first, first + batchRows - 1]}, sideSchema);

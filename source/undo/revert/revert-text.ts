@@ -5,7 +5,7 @@ import type {SchemaObject} from '../schema/objects.ts';
 import {isMinorLabel} from '../schema/objects.ts';
 import type {SchemaChange} from '../schema/schema-plan.ts';
 import type {UndoPreview} from './preview.ts';
-import {isComplete, type RevertResult} from './revert.ts';
+import {hasDifference, isComplete, type RevertResult} from './revert.ts';
 
 function rowsText(rows: number): string {
   return rows === 0 ? '' : rows.toLocaleString('en');
@@ -50,9 +50,13 @@ function isIdle(tally: RowCounts): boolean {
   return tally.insert + tally.update + tally.delete + rowsInConflict(tally) === 0;
 }
 
-/** Whether an undo would change nothing, and find no conflict. */
-export function isAsBefore(preview: UndoPreview): boolean {
+function changesNothing(preview: UndoPreview): boolean {
   return preview.tallies.every(isIdle) && schemaLines(preview).length === 0;
+}
+
+/** Whether an undo would change nothing, and end as done. */
+export function isAsBefore(preview: UndoPreview): boolean {
+  return changesNothing(preview) && missingLines(preview).length === 0;
 }
 
 function othersLines({others}: UndoPreview): readonly string[] {
@@ -60,16 +64,20 @@ function othersLines({others}: UndoPreview): readonly string[] {
   return tables.length === 0 ? [] : [`It keeps what others wrote in between: ${fewNames(tables)}.`];
 }
 
-function missingLines({missing}: UndoPreview): readonly string[] {
-  return missing === 0
-    ? []
-    : [`It does not restore ${countedRows(missing)} that other transactions have deleted since.`];
+function missingLines({missing, gaps}: UndoPreview): readonly string[] {
+  return [
+    ...(missing === 0
+      ? []
+      : [`It does not restore ${countedRows(missing)} that other transactions have deleted since.`]),
+    ...gaps.slice(0, mostLost).map(gap => `Not undone: ${gap}.`),
+  ];
 }
 
 /** The difference that the user sees before anything changes. */
 export function previewLines(preview: UndoPreview): readonly string[] {
-  if (isAsBefore(preview))
-    return ['Nothing differs: all that the accident changed is as before.', ...missingLines(preview)];
+  if (isAsBefore(preview)) return ['Nothing differs: all that the accident changed is as before.'];
+  if (changesNothing(preview))
+    return ['The chosen commits have left nothing to change back.', ...missingLines(preview)];
   const tallies = preview.tallies.filter(tally => !isIdle(tally));
   const rows = tallies.map(tally => [
     tally.name,
@@ -132,7 +140,7 @@ export function meaningLines(preview: UndoPreview): readonly string[] {
 
 /** The result of the last comparison. `next` are the sentences for an undo that is not complete. */
 export function resultLines(returned: RevertResult, sideSchema: string, next: readonly string[]): readonly string[] {
-  const {tallies, objects, leftovers, reordered, hasSaved, missing} = returned;
+  const {tallies, objects, leftovers, reordered, hasSaved, missing, doubts, uncompared} = returned;
   const back = sumOf(
     tallies,
     each => each.insert + each.update,
@@ -153,34 +161,39 @@ export function resultLines(returned: RevertResult, sideSchema: string, next: re
     ...(reordered.length === 0
       ? []
       : [`The columns of ${fewNames(reordered)} are in another order: PostgreSQL adds a column only at the end.`]),
+    ...(uncompared.length === 0 ? [] : [`Not compared: the unlogged ${fewNames(uncompared)}.`]),
     ...(hasSaved ? [`What it has overwritten is in the schema ${plainIdentifier(sideSchema)}.`] : []),
   ];
-  if (isComplete(returned) && missing === 0)
-    return [[...back, 'the last comparison finds no difference'].join('; '), ...done];
+  if (isComplete(returned)) return [[...back, 'the last comparison finds no difference'].join('; '), ...done];
   const lacking = missing === 0 ? [] : [`the table still lacks ${countedRows(missing)} of that time`];
-  if (isComplete(returned))
-    return [
-      [...back, ...lacking].join('; '),
-      'Other transactions have deleted them. `--new-name` creates the table as it was.',
-      ...done,
-    ];
   const lost = [
     ...tallies.flatMap(({name, conflicts = [], conflictsIn}) =>
       conflicts.map(({reason, rows}) => `- ${countedRows(rows)} of ${name}: ${reason}; see ${conflictsIn}`),
     ),
     ...leftovers.map(({label, reason}) => `- ${label}: ${reason}`),
+    ...(missing === 0 ? [] : [`- ${missingAdvice}`]),
+    ...doubts.map(doubt => `- ${doubt}`),
   ];
   const shown =
     lost.length > mostLost
       ? [...lost.slice(0, mostLost - 1), `- and ${lost.length - mostLost + 1} more, which the file names`]
       : lost;
-  return [['not everything is back', ...back, ...lacking].join('; '), ...shown, ...next, ...done];
+  const verdict = hasDifference(returned) ? 'not everything is back' : 'this may not be everything';
+  return [[verdict, ...back, ...lacking].join('; '), ...shown, ...next, ...done];
+}
+
+/** The result of an undo that creates tables or a database. `gaps` say what they lack. */
+export function creationResult(created: string, gaps: readonly string[]): {isComplete: boolean; message: string} {
+  const message =
+    gaps.length === 0 ? created : [`not everything is back; ${created}`, ...gaps.map(gap => `- ${gap}`)].join('\n');
+  return {isComplete: gaps.length === 0, message};
 }
 
 const mostLost = 6;
+const missingAdvice = 'other transactions have deleted rows of that time; `--new-name` creates the table as it was';
 
 /** The file for the user: the queries that show the conflicts, and the statements that have not run. A name from the database cannot end a comment. */
-export function leftoverFile({tallies, leftovers}: RevertResult, database: string): string {
+export function leftoverFile({tallies, leftovers, missing, doubts}: RevertResult, database: string): string {
   const comment = (text: string) => `-- ${text.replaceAll(/[\r\n]/g, ' ')}\n`;
   const parts = [
     comment(
@@ -192,6 +205,7 @@ export function leftoverFile({tallies, leftovers}: RevertResult, database: strin
         : `${conflicts.map(({reason, rows}) => comment(`${countedRows(rows)} of ${name}: ${reason}`)).join('')}select * from ${conflictsIn};\n`,
     ),
     ...leftovers.map(({label, reason, statements}) => `${comment(`${label}: ${reason}`)}${statements}`),
+    ...[...(missing === 0 ? [] : [missingAdvice]), ...doubts].map(comment),
   ];
   return parts.join('\n');
 }

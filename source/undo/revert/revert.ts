@@ -16,6 +16,7 @@ import {advancingStatements, readSequences, rewoundSequences} from '../schema/se
 import {unquoted} from '../schema/table-text.ts';
 import type {Accident} from './accident.ts';
 import {type CurrentSchema, readCurrentSchema, sessionOnPrimary} from './current-schema.ts';
+import {findAffectedWrites, findLastingDamage, findMissingChildren, type Leftover} from './lasting-damage.ts';
 import {comingOf} from './preview.ts';
 import {fillingStatements, type RowRevertRequest, revertRelatedRows, revertValues} from './revert-rows.ts';
 
@@ -28,25 +29,29 @@ export type RevertRequest = {
   sent(bytes: number): void;
 };
 
-/** Something of the schema that is not as before the accident. `statements` would change it back. */
-export type SchemaLeftover = {label: string; reason: string; statements: string};
-
-/** What the last comparison has found. The undo is done if no table has a conflict, and nothing is left over. */
+/** What the last comparison has found. The undo is done if nothing is in conflict, left over, missing or in doubt. */
 export type RevertResult = {
   tallies: readonly (RowCounts & {conflictsIn: string})[];
   /** The labels of the objects that are as before again. */
   objects: readonly string[];
-  leftovers: readonly SchemaLeftover[];
+  leftovers: readonly Leftover[];
   /** The tables whose columns are in another order than before. PostgreSQL adds a column only at the end. */
   reordered: readonly string[];
   /** It has overwritten something, which the side tables have now. */
   hasSaved: boolean;
   /** After a time: the rows that the table had then, and still lacks. */
   missing: number;
+  doubts: Accident['doubts'];
+  /** The unlogged tables, in which neither the WAL nor a copy shows a change of rows. */
+  uncompared: readonly string[];
 };
 
-export function isComplete({tallies, leftovers}: RevertResult): boolean {
-  return leftovers.length === 0 && tallies.every(tally => rowsInConflict(tally) === 0);
+export function hasDifference({tallies, leftovers, missing}: RevertResult): boolean {
+  return leftovers.length > 0 || missing > 0 || tallies.some(tally => rowsInConflict(tally) > 0);
+}
+
+export function isComplete(result: RevertResult): boolean {
+  return !hasDifference(result) && result.doubts.length === 0;
 }
 
 /** Changes back what the accident has changed, and nobody has changed since. It compares again first, so a second run completes an interrupted one. */
@@ -57,6 +62,8 @@ export async function revertAccident(psql: UndoSession, order: RevertRequest): P
   const present = await readCurrentSchema(accident, psql, primary, sideSchema);
   const inPhase = (phase: SchemaChange['phase']) => present.plan.changes.filter(change => change.phase === phase);
   const advancing = advancingStatements(accident.sequences);
+
+  const affected = await findAffectedWrites(psql, accident, present);
 
   note('changing the schema back');
   const early = await changeSchema(psql, inPhase('early'), patience);
@@ -88,7 +95,12 @@ export async function revertAccident(psql: UndoSession, order: RevertRequest): P
 
   note('creating the constraints and indexes');
   const failures = await changeSchema(psql, [...early.keys(), ...withRows.keys(), ...inPhase('late')], patience);
-  await psql.attempt([...advancing, ...refreshing(present), ...creations.flatMap(analyzing)]);
+  await psql.attempt([
+    ...advancing,
+    ...accident.objectComments,
+    ...refreshing(present),
+    ...creations.flatMap(analyzing),
+  ]);
 
   note('comparing again');
   const tallies = await Promise.all(
@@ -101,7 +113,13 @@ export async function revertAccident(psql: UndoSession, order: RevertRequest): P
     `select exists (select from pg_tables where schemaname = ${literal(sideSchema)} and tablename !~ '_conflicts$')`,
   );
   const returned = {tallies, hasSaved: saved === 't', ...(await compareAgain(psql, order, present, failures))};
-  return accident.renames.length === 0 ? returned : returnNames(psql, order, returned);
+  const restored = await readTables(psql);
+  const lasting = [
+    ...(await findLastingDamage(psql, accident, tables, restored)),
+    ...(tallies.some(({insert}) => insert > 0) ? await findMissingChildren(accident, primary, restored) : []),
+  ];
+  const named = accident.renames.length === 0 ? returned : await returnNames(psql, order, returned);
+  return {...named, leftovers: [...named.leftovers, ...lasting, ...affected]};
 }
 
 /** The statements of a leftover have the present names, so the old ones come back only if there is none. */
@@ -156,7 +174,7 @@ async function compareAgain(
 ): Promise<Omit<RevertResult, 'tallies' | 'hasSaved'>> {
   const [now, tables, sequences] = await Promise.all([readSchema(primary), readTables(psql), readSequences(psql)]);
   const keys = new Set(differingKeys({...states, now}, accident.table));
-  const leftovers = wholesOf(states, keys).map(({key, label}): SchemaLeftover => {
+  const leftovers = wholesOf(states, keys).map(({key, label}): Leftover => {
     const change = plan.changes.find(({objects}) => objects.some(each => each.key === key));
     const failure = change && failures.get(change);
     const reason =
@@ -191,6 +209,10 @@ async function compareAgain(
     ],
     missing: await missingRows(accident, primary, tables),
     reordered: reorderedIn(accident, tables),
+    doubts: accident.doubts,
+    uncompared: [...accident.tables.values()]
+      .filter(each => each.hasUnloggedRows && accident.table === undefined && !accident.unlogged.includes(each))
+      .map(shownName),
   };
 }
 

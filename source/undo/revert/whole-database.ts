@@ -1,5 +1,6 @@
 import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
-import {fewNames} from '../../text/words.ts';
+import {counted, fewNames} from '../../text/words.ts';
+import {isOfLargeObjects} from '../loss.ts';
 import {
   type DatabaseClient,
   endPrepared,
@@ -9,9 +10,10 @@ import {
   valueOrThrow,
   withPsql,
 } from '../psql.ts';
+import {objectsFingerprintQuery} from '../rows/large-objects.ts';
 import {fingerprintQuery, readTables, shownName} from '../rows/table-facts.ts';
 import {readSchema, sideSchemaPrefix} from '../schema/objects.ts';
-import {countedRows} from './revert-text.ts';
+import {countedRows, creationResult} from './revert-text.ts';
 
 /** The servers of the copy and of the primary, and the names of a database: its old one, and the one under which it is created. */
 export type DatabaseRestoreRequest = {
@@ -25,11 +27,19 @@ export type DatabaseRestoreRequest = {
   sent(bytes: number): void;
 };
 
-/** Creates a database as it was, with its settings and grants, and compares it with the copy. `psql` is in another database of the primary. Returns a sentence. */
-export async function createDatabase(psql: UndoSession, order: DatabaseRestoreRequest): Promise<string> {
+/** Creates a database as it was, with its settings and grants, and compares it with the copy. `psql` is in another database of the primary. */
+export async function createDatabase(
+  psql: UndoSession,
+  order: DatabaseRestoreRequest,
+): Promise<ReturnType<typeof creationResult>> {
   const {copy, primary, old, name, takesOldName, note, sent} = order;
   await withPsql(copy(old)(psqlProgram), endPrepared);
   const jobs = await withPsql(copy(old)(psqlProgram), past => setCronAside(past, name));
+  const subscriptions = await withPsql(copy(old)(psqlProgram), past =>
+    past.run(
+      'select quote_ident(subname) from pg_subscription join pg_database d on d.oid = subdbid where datname = current_database()',
+    ),
+  );
   // pg_dump then writes the new name wherever it belongs.
   const elsewhere = old === 'postgres' ? 'template1' : 'postgres';
   await withPsql(copy(elsewhere)(psqlProgram), past =>
@@ -51,16 +61,30 @@ export async function createDatabase(psql: UndoSession, order: DatabaseRestoreRe
     await psql.feed('', valueOrThrow(await copy(name)(dump)), sent);
     await psql.close();
     note('comparing the new database with the copy');
-    const tables = await compare(copy(name), primary(name));
+    const {content, unlogged} = await compare(copy(name), primary(name));
     if (takesOldName)
       await withPsql(primary(elsewhere)(psqlProgram), last =>
         last.run(`alter database ${identifier(name)} rename to ${identifier(old)}`),
       );
-    const cron =
-      jobs === undefined
-        ? ''
-        : `; it lacks pg_cron and what depends on that, and its jobs are in the table ${jobs}${takesOldName ? ': create the extension, as `pgaf apply` does, and schedule them again' : ''}`;
-    return `the database ${plainIdentifier(takesOldName ? old : name)} is back with ${tables}${cron}`;
+    // A second database must not repeat the jobs and subscriptions of the first, so only one that replaces it misses them.
+    const idle = [
+      ...(jobs === undefined
+        ? []
+        : [
+            `it lacks pg_cron and what depends on that, and its jobs are in the table ${jobs}${takesOldName ? ': create the extension, as `pgaf apply` does, and schedule them again' : ''}`,
+          ]),
+      ...(subscriptions.length === 0 ? [] : [`it lacks the subscription ${fewNames(subscriptions)}`]),
+    ];
+    return creationResult(
+      [
+        `the database ${plainIdentifier(takesOldName ? old : name)} is back with ${content}`,
+        ...(takesOldName ? [] : idle),
+      ].join('; '),
+      [
+        ...(unlogged.length === 0 ? [] : [`no backup has the rows of the unlogged ${fewNames(unlogged)}`]),
+        ...(takesOldName ? idle : []),
+      ],
+    );
   } catch (error) {
     await psql.close();
     // Half a database would look like a whole one.
@@ -83,15 +107,18 @@ async function setCronAside(past: UndoSession, name: string): Promise<string | u
   return table;
 }
 
-/** Gives up unless both have the same objects, and every table has the same rows. Returns how many. */
-async function compare(copy: DatabaseClient, primary: DatabaseClient): Promise<string> {
+/** Gives up unless both have the same objects, the same rows and the same large objects. `content` says how many. */
+async function compare(
+  copy: DatabaseClient,
+  primary: DatabaseClient,
+): Promise<{content: string; unlogged: readonly string[]}> {
   const [then, now] = await Promise.all([readSchema(copy), readSchema(primary)]);
   // PostgreSQL may write an expression differently after it has read it again, so the texts of the objects do not count.
   const missing = [...then.values()].filter(({key}) => !now.has(key)).map(({label}) => label);
   if (missing.length > 0) giveUp(`the new database lacks ${fewNames(missing)}, so pgaf has dropped it`);
   return withPsql(copy(psqlProgram), past =>
     withPsql(primary(psqlProgram), async present => {
-      const tables = [...(await readTables(past)).values()];
+      const tables = [...(await readTables(past)).values()].filter(each => !isOfLargeObjects(each));
       const queries = tables.map(table =>
         fingerprintQuery(
           table,
@@ -103,8 +130,16 @@ async function compare(copy: DatabaseClient, primary: DatabaseClient): Promise<s
       if (differing.length > 0)
         giveUp(`the new database has other rows in ${fewNames(differing)}, so pgaf has dropped it`);
       const rows = old.reduce((sum, each) => sum + Number.parseInt(each, 10), 0);
-      const unlogged = tables.filter(({isUnlogged}) => isUnlogged).map(shownName);
-      return `${countedRows(rows)}${unlogged.length === 0 ? '' : `; no backup has the rows of the unlogged ${fewNames(unlogged)}`}`;
+      const [[objects = ''], [restored]] = await Promise.all([
+        past.run(objectsFingerprintQuery),
+        present.run(objectsFingerprintQuery),
+      ]);
+      if (objects !== restored) giveUp('the new database has other large objects, so pgaf has dropped it');
+      const count = Number.parseInt(objects, 10);
+      return {
+        content: `${countedRows(rows)}${count === 0 ? '' : ` and ${counted(count, 'large object')}`}`,
+        unlogged: tables.filter(({hasUnloggedRows}) => hasUnloggedRows).map(shownName),
+      };
     }),
   );
 }

@@ -1,7 +1,8 @@
 import {identifier, literal} from '../../text/quoting.ts';
-import {bulkRows} from '../loss.ts';
+import {bulkRows, isOfLargeObjects, largeObjectCatalogs} from '../loss.ts';
 import type {UndoSession} from '../psql.ts';
 import {type AccidentCommits, isWrittenBy} from './difference.ts';
+import {isOfChangedObject} from './large-objects.ts';
 import {deletedSince, hasValue, type StagedDifference, steadyType, valueAt} from './staged.ts';
 import {
   columnOf,
@@ -124,7 +125,7 @@ function childRules({child, parent}: ForeignKeyReference): readonly string[] {
 }
 
 /** The condition that somebody else has written the row `t` since the accident began. */
-function isWrittenSince(transactions: AccidentCommits['transactions']): string {
+export function isWrittenSince(transactions: AccidentCommits['transactions']): string {
   return `age(t.xmin) < age('${transactions[0]?.[0] ?? 3}'::xid) and not ${isWrittenBy(transactions)}`;
 }
 
@@ -168,7 +169,7 @@ function kinRules(table: StagedDifference): readonly string[] {
  */
 function laterRules(table: StagedDifference, isLater: string): readonly string[] {
   const {now, after, work, key, common, columns, counts} = table;
-  if (now === undefined || counts.changed + counts.added === 0) return [];
+  if (now === undefined || counts.changed + counts.added === 0 || isOfLargeObjects(now)) return [];
   const all = columns.map((_, index) => index + 1);
   const again = `select o.n, count(*) over (partition by t.xmin::text) as rows from ${work} o join ${rowsOf(now)} t on t.tableoid = o.part and t.ctid = o.place
     where ${isLater} and ${slice('o.present', all)} = ${slice('o.became', all)} and ${slice('o.was', common)} <> ${slice('o.became', common)}`;
@@ -229,6 +230,9 @@ export async function markConflicts(
   const rules = [
     ...references.flatMap(each => [...childRules(each), ...parentRules(each, isLater)]),
     ...tables.flatMap(kinRules),
+    ...tables
+      .filter(({before}) => before.oid === largeObjectCatalogs.pages)
+      .map(table => marking(table, 'its large object was changed since', isOfChangedObject(table.work))),
   ];
   const uniques = tables.flatMap(uniqueRules);
   for (let isMarking = true; isMarking;) {

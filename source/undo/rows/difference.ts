@@ -1,8 +1,10 @@
 import * as z from 'zod';
 import {identifier, literal} from '../../text/quoting.ts';
+import {isOfLargeObjects} from '../loss.ts';
 import {hasOthers, keepOwnRows} from '../others/other-rows.ts';
 import type {UndoSession} from '../psql.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
+import {returningObjectsQuery} from './large-objects.ts';
 import {columnOf, rowsOf, slice, type TableFacts, type TablesByName, textsOf} from './table-facts.ts';
 import {keepUnrelatedRows, type UnrelatedRows} from './unrelated-rows.ts';
 
@@ -53,7 +55,7 @@ export const differenceColumns = 'was, became, nth, kin, is_other, conflict';
 
 const store = `${sideSchemaPrefix}differences`;
 
-/** Compares the tables that the accident may have touched, or only `table`. No row leaves the copies. */
+/** Compares the tables that the accident may have touched, or only `table` and its large objects. No row leaves the copies. */
 export async function findDifferences(
   copies: BeforeAndAfterCopies,
   table: string | undefined,
@@ -62,10 +64,10 @@ export async function findDifferences(
   await copies.before.psql.run(`create schema if not exists ${store}`);
   const differences: TableDifference[] = [];
   for (const [index, before] of [...copies.before.tables.values()].entries()) {
-    if (before.isUnlogged || (table !== undefined && before.name !== table) || !(await mayDiffer(copies, before)))
-      continue;
+    const isWanted = table === undefined || before.name === table || isOfLargeObjects(before);
+    if (before.isUnlogged || !isWanted || !(await mayDiffer(copies, before))) continue;
     note(`comparing ${before.ownName}`);
-    const found = await compare(copies, before, `${store}.rows_${index}`);
+    const found = await compare(copies, before, `${store}.rows_${index}`, copies.before.tables.get(table ?? ''));
     if (found.counts.lost + found.counts.changed + found.counts.added > 0) differences.push(found);
   }
   return differences;
@@ -104,7 +106,12 @@ function isNamed({tables}: AccidentCommits, {members}: TableFacts): boolean {
 
 type Shape = Omit<TableDifference, 'changed' | 'counts'>;
 
-async function compare(copies: BeforeAndAfterCopies, before: TableFacts, rows: string): Promise<TableDifference> {
+async function compare(
+  copies: BeforeAndAfterCopies,
+  before: TableFacts,
+  rows: string,
+  wanted: TableFacts | undefined,
+): Promise<TableDifference> {
   const {psql} = copies.before;
   const after = copies.after?.tables.get(before.name);
   const columns = [...new Set([...before.columns, ...(after?.columns ?? [])].map(({name}) => name))];
@@ -119,6 +126,13 @@ async function compare(copies: BeforeAndAfterCopies, before: TableFacts, rows: s
       from (select ${textsOf(before, columns)} as was from ${rowsOf(before)} t) as old`);
   } else await pairRows(copies, copies.after, shape, after, placesOf(stored));
   if (isShared) await keepOwnRows(psql, shape);
+  if (isOfLargeObjects(before)) {
+    const returning = `${rows}_returning`;
+    await psql.run(
+      `create ${after === undefined ? 'view' : 'unlogged table'} ${returning} as ${returningObjectsQuery(before, rows, wanted)}`,
+    );
+    return describe(psql, {...shape, rows: returning}, placesOf(stored));
+  }
   if (copies.after !== undefined && (after !== undefined || isShared)) await markDoubts(psql, shape, copies.after.span);
   const isRun = copies.after?.span.isRun === true && after !== undefined && shape.key.length > 0;
   const strangers = isRun ? await keepUnrelatedRows(psql, shape) : undefined;

@@ -1,15 +1,18 @@
 import {createHash} from 'node:crypto';
 import {identifier, literal} from '../../text/quoting.ts';
+import {isOfLargeObjects} from '../loss.ts';
 import type {StagedDifference} from './staged.ts';
-import {type ColumnFacts, nameOf, rowsOf, type TableFacts} from './table-facts.ts';
+import {type ColumnFacts, isImplied, nameOf, rowsOf, type TableFacts} from './table-facts.ts';
 import type {RowSelection} from './write-rows.ts';
 
 /*
  * An undo keeps what it cannot restore, and what it overwrites, in tables of a schema of its own. Their columns have only built-in types, so that they
- * keep no migration from dropping a type. They belong to the owner of the database, whose pg_dump would fail otherwise.
+ * keep no migration from dropping a type. They belong to the owner of the database, whose pg_dump would fail otherwise. Rows that this role
+ * may not read stay with the superuser.
  */
 
-export type SideTable = {schema: string; ownName: string};
+/** `isShared` is the condition that the role `datdba` may read all rows of the original. */
+export type SideTable = {schema: string; ownName: string; isShared: string};
 
 /** PostgreSQL cuts a name after this many bytes. */
 const mostBytes = 63;
@@ -20,8 +23,16 @@ export function withSuffix(name: string, suffix: string): string {
 }
 
 export function sideTable(schema: string, table: TableFacts, suffix: string): SideTable {
-  const name = table.schema === 'public' ? table.ownName : `${table.schema}.${table.ownName}`;
-  return {schema, ownName: withSuffix(name, `_${suffix}`)};
+  const name = isImplied(table.schema) ? table.ownName : `${table.schema}.${table.ownName}`;
+  return {schema, ownName: withSuffix(name, `_${suffix}`), isShared: isReadable(table)};
+}
+
+function isReadable(table: TableFacts): string {
+  if (isOfLargeObjects(table))
+    return "not exists (select from pg_largeobject_metadata where not pg_has_role(datdba, lomowner, 'usage'))";
+  const hasNoPolicy = "not relrowsecurity or not relforcerowsecurity and pg_has_role(datdba, relowner, 'usage')";
+  return `coalesce((select has_table_privilege(datdba, c.oid, 'select') and (${hasNoPolicy}) from pg_class c where c.oid = to_regclass(${literal(table.name)})),
+    pg_has_role(datdba, to_regrole(${literal(identifier(table.owner))}), 'usage'))`;
 }
 
 function typeOf({isBuiltIn, type}: ColumnFacts): string {
@@ -29,7 +40,7 @@ function typeOf({isBuiltIn, type}: ColumnFacts): string {
 }
 
 /** Adds the rows of a query to a side table. Without a row, it creates nothing. */
-function savingStatement({schema, ownName}: SideTable, query: string): string {
+function savingStatement({schema, ownName, isShared}: SideTable, query: string): string {
   const table = nameOf(schema, ownName);
   const owning = (object: string) =>
     `execute ${literal(`alter ${object} owner to `)} || (select datdba::regrole from pg_database where datname = current_database());`;
@@ -39,7 +50,7 @@ function savingStatement({schema, ownName}: SideTable, query: string): string {
       create schema if not exists ${identifier(schema)};
       create table ${table} as ${query} with no data;
       ${owning(`schema ${identifier(schema)}`)}
-      ${owning(`table ${table}`)}
+      if (select ${isShared} from pg_database where datname = current_database()) then ${owning(`table ${table}`)} end if;
     end if;
     insert into ${table} ${query};
   end`)};\n`;

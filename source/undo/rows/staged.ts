@@ -1,6 +1,7 @@
 import {identifier, literal} from '../../text/quoting.ts';
 import {type DatabaseClient, type UndoSession, valueOrThrow} from '../psql.ts';
 import {differenceColumns, type TableDifference} from './difference.ts';
+import {findingOwners} from './large-objects.ts';
 import {columnOf, rowsOf, slice, type TableFacts, type TablesByName, textsOf} from './table-facts.ts';
 
 /**
@@ -46,7 +47,7 @@ export async function stageRows(
       await copy(['psql', '-Xq', '-c', `copy (select ${differenceColumns} from ${difference.rows}) to stdout`]),
     );
     await psql.feed(`copy ${stage} (${differenceColumns}) from stdin;`, source, sent);
-    await psql.run(`analyze ${stage} (n, nth)`);
+    await psql.run(...findingOwners(difference.before, stage), `analyze ${stage} (n, nth)`);
   }
 }
 

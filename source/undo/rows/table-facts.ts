@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import {identifier, plainIdentifier} from '../../text/quoting.ts';
+import {largeObjectCatalogs} from '../loss.ts';
 import type {UndoSession} from '../psql.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
 
@@ -22,6 +23,8 @@ const table = z.object({
   owner: z.string(),
   isPartitioned: z.boolean(),
   isUnlogged: z.boolean(),
+  /** It is unlogged, or one of its partitions is. */
+  hasUnloggedRows: z.boolean(),
   /** The table and its partitions. */
   members: z.array(z.number()),
   /** The numbers of their files, which a TRUNCATE changes. */
@@ -55,9 +58,10 @@ const firing = (catalog: string, word: string, [name, relation, enabled]: readon
 const factsQuery = `select coalesce(json_agg(json_build_object(
   'oid', c.oid::bigint, 'schema', nspname, 'ownName', relname, 'owner', pg_get_userbyid(relowner), 'isPartitioned', relkind = 'p',
   'isUnlogged', relpersistence = 'u', 'members', members::bigint[],
+  'hasUnloggedRows', exists (select from pg_class where oid = any (members) and relpersistence = 'u'),
   'files', array(select relfilenode from pg_class where oid = any (members) order by oid)::text,
   'bytes', (select 8192 * (1 + sum(greatest(relpages, 0)::bigint)) from pg_class where oid = any (members) or oid = c.reltoastrelid),
-  'columns', array(select json_build_object('name', attname, 'type', format_type(atttypid, atttypmod), 'isBuiltIn', atttypid < 10000,
+  'columns', array(select json_build_object('name', attname, 'type', format_type(atttypid, atttypmod), 'isBuiltIn', atttypid < 10000 and (c.oid <> ${largeObjectCatalogs.metadata} or attnum = 1),
       'isGenerated', attgenerated <> '', 'isRequired', attnotnull and not atthasdef and attidentity = '')
     from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped order by attnum),
   'keys', array(select to_json(${namesOf('c.oid', 'indkey[0:indnkeyatts - 1]')}) from pg_index
@@ -77,10 +81,19 @@ const factsQuery = `select coalesce(json_agg(json_build_object(
 from pg_class c join pg_namespace n on n.oid = relnamespace,
   lateral (select array(with recursive tree (oid) as (select c.oid union
     select inhrelid from tree join pg_inherits on inhparent = tree.oid where c.relkind = 'p') select oid from tree)) as m (members)
-where relkind in ('r', 'p') and not relispartition and relpersistence <> 't' and c.oid >= 16384 and not starts_with(nspname, '${sideSchemaPrefix}')`;
+where relkind in ('r', 'p') and not relispartition and relpersistence <> 't' and (c.oid >= 16384 or c.oid in (${Object.values(largeObjectCatalogs)}))
+  and not starts_with(nspname, '${sideSchemaPrefix}')`;
 
+/** PostgreSQL declares no foreign key between its catalogs. */
+const objectOfPage: TableFacts['references'] = [
+  {columns: ['loid'], parent: ['pg_catalog', 'pg_largeobject_metadata'], parentColumns: ['oid']},
+];
+
+/** The tables of the application, and the two catalogs of the large objects. */
 export async function readTables(psql: UndoSession): Promise<TablesByName> {
-  const all = await psql.json(z.array(table), factsQuery);
+  const all = (await psql.json(z.array(table), factsQuery)).map(facts =>
+    facts.oid === largeObjectCatalogs.pages ? {...facts, references: objectOfPage} : facts,
+  );
   return new Map(
     all.map(facts => [nameOf(facts.schema, facts.ownName), {...facts, name: nameOf(facts.schema, facts.ownName)}]),
   );
@@ -90,9 +103,14 @@ export function nameOf(schema: string, name: string): string {
   return `${identifier(schema)}.${identifier(name)}`;
 }
 
+/** Whether people leave this schema out of a name. */
+export function isImplied(schema: string): boolean {
+  return schema === 'public' || schema === 'pg_catalog';
+}
+
 /** The name as people write it. */
 export function shownName({schema, ownName}: Pick<TableFacts, 'schema' | 'ownName'>): string {
-  return (schema === 'public' ? [ownName] : [schema, ownName]).map(plainIdentifier).join('.');
+  return (isImplied(schema) ? [ownName] : [schema, ownName]).map(plainIdentifier).join('.');
 }
 
 /** What a statement reads or changes. A plain table leaves out the tables that inherit from it. */

@@ -19,7 +19,7 @@ begin
     first = ranges[1]; last = ranges[2]; ranges = ranges[3:];
     begin
       execute statement using first, last;
-    exception when data_exception or integrity_constraint_violation or generated_always then
+    exception when data_exception or integrity_constraint_violation or generated_always or undefined_object then
       if first = last or jsonb_array_length(refused) >= 1000 then
         refused = refused || jsonb_build_array(jsonb_build_array(first, last, sqlerrm));
       else

@@ -1,14 +1,6 @@
-import {bulkRows, type LossList, lossOf, type ObjectChange} from '../loss.ts';
-import {
-  type CommitSeries,
-  kindOf,
-  pause,
-  pauseAfter,
-  type SortedRuns,
-  shapeOf,
-  sizeOf,
-  statementsOf,
-} from './commit-series.ts';
+import {bulkRows, isOfLargeObjects, type LossList, lossOf, type ObjectChange} from '../loss.ts';
+import {type CommitSeries, kindOf, pause, pauseAfter, shapeOf, sizeOf, statementsOf} from './commit-kinds.ts';
+import type {SortedRuns} from './commit-series.ts';
 
 /*
  * Which commits are one accident? The WAL does not say which session has made a commit, and undo takes back all that a line did. So closeness in time is
@@ -16,9 +8,9 @@ import {
  */
 
 /** Joins runs to lines. The newest comes first. */
-export function linesOf({unusual, usual}: SortedRuns): Pick<LossList, 'losses' | 'harmless'> {
+export function linesOf({unusual, usual, doubtful}: SortedRuns): Pick<LossList, 'losses' | 'harmless'> {
   const bursts = [...Map.groupBy(unusual, ({first}) => first.database)].flatMap(([database, own]) =>
-    burstsOf(own).flatMap(
+    withUnlinking(burstsOf(own)).flatMap(
       runs =>
         lossOf(
           database,
@@ -27,9 +19,11 @@ export function linesOf({unusual, usual}: SortedRuns): Pick<LossList, 'losses' |
     ),
   );
   const lines = [...bursts, ...usual].sort((one, other) => Number(other.lsn - one.lsn));
+  const listed = new Set(lines.flatMap(({commits}) => commits));
+  const unlisted = doubtful.flatMap(commit => (listed.has(commit) ? [] : (lossOf(commit.database, [commit]) ?? [])));
   return {
     losses: lines.filter(({changes}) => changes.length > 0),
-    harmless: lines.filter(({changes}) => changes.length === 0),
+    harmless: [...lines.filter(({changes}) => changes.length === 0), ...unlisted],
   };
 }
 
@@ -129,6 +123,35 @@ function partsWithin(migration: readonly CommitSeries[], runs: readonly CommitSe
       has(kind === 'UPDATE' ? 'ADD COLUMN' : 'CREATE', oid);
     return isOfSchema(run) || run.commits.every(commit => statementsOf(commit).every(fills));
   });
+}
+
+/** A script unlinks large objects right before or after it removes the rows that refer to them: as many of them, or many of both. */
+function withUnlinking(bursts: readonly (readonly CommitSeries[])[]): readonly (readonly CommitSeries[])[] {
+  const all = bursts.map(runs => {
+    const removals = runs
+      .flatMap(({commits}) => commits.flatMap(statementsOf))
+      .filter(({kind}) => /^(?:DELETE|TRUNCATE|DROP|DROP COLUMN)$/.test(kind));
+    return {
+      runs: [...runs],
+      unlinks: removals.length > 0 && runs.every(({first}) => statementsOf(first).every(isOfLargeObjects)),
+      rows: removals.reduce((sum, {rows = bulkRows}) => sum + rows, 0),
+      start: runs.reduce((least, {first}) => Math.min(least, first.at), Number.POSITIVE_INFINITY),
+      end: runs.reduce((most, {last}) => Math.max(most, last.at), 0),
+    };
+  });
+  for (const objects of all.filter(({unlinks}) => unlinks)) {
+    const table = all.find(({unlinks, rows, start, end}) => {
+      const waited = Math.max(start - objects.end, objects.start - end);
+      const areMany = Math.min(rows, objects.rows) >= bulkRows;
+      return (
+        !unlinks &&
+        (areMany || rows === objects.rows) &&
+        waited <= (areMany && rows === objects.rows ? pause.batches : pause.statements)
+      );
+    });
+    table?.runs.push(...objects.runs.splice(0));
+  }
+  return all.map(({runs}) => runs);
 }
 
 /** The batches of a script do the same to about as many rows. Only the last one may be much smaller. */

@@ -1,4 +1,4 @@
-import type {KnownTable} from '../loss.ts';
+import {isOfLargeObjects, type KnownTable} from '../loss.ts';
 import {
   type CatalogName,
   type CatalogRow,
@@ -105,6 +105,10 @@ export class CatalogTracker {
     return this.relation(database, this.#tableOfFile.get(`${database}/${file}`));
   }
 
+  hasHadFile(database: number, oid: number, file: number): boolean {
+    return this.#tableFiles.has(`${database}/${oid}/${file}`);
+  }
+
   /** The partitioned table that a partition belongs to. */
   parentOf(database: number, {oid, isPartition}: Relation): Relation | undefined {
     const row = isPartition ? this.#rows.get(rowKey(database, {of: 'parent', oid})) : undefined;
@@ -125,7 +129,7 @@ export class CatalogTracker {
     );
   }
 
-  /** The files that the tables have had at any position so far. */
+  /** The files that the tables and the large objects have had at any position so far. */
   tableFiles(): readonly TableFile[] {
     const rootOf = (database: number, oid: number, depth = 0): number => {
       const parent = depth < 32 ? this.#parents.get(`${database}/${oid}`) : undefined;
@@ -191,7 +195,7 @@ export class CatalogTracker {
   }
 
   #noteTableFile(database: number, row: CatalogRow): void {
-    if (row.of === 'relation' && row.isTable && row.rewrites === 0)
+    if (row.of === 'relation' && (row.isTable || isOfLargeObjects(row)) && row.rewrites === 0)
       this.#tableFiles.set(`${database}/${row.oid}/${row.file}`, {database, row});
   }
 

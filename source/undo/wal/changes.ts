@@ -1,8 +1,8 @@
 import {plainIdentifier} from '../../text/quoting.ts';
-import {mergedChanges, type ObjectChange} from '../loss.ts';
+import {isOfLargeObjects, largeObjectCatalogs, mergedChanges, type ObjectChange} from '../loss.ts';
 import {firstUserOid, type Relation} from './catalog-rows.ts';
 import type {CatalogTracker, RowChange} from './catalogs.ts';
-import type {SchemaEffect} from './commit-series.ts';
+import type {SchemaEffect} from './commit-kinds.ts';
 
 export const countedKinds = ['DELETE', 'UPDATE', 'INSERT', 'COPY'] as const;
 
@@ -42,6 +42,11 @@ export function changesOf(
       ? oldTable(catalogs.relation(database, before.oid))
       : [],
   );
+  const written = counts.flatMap(({kind, file, rows}) =>
+    oldTable(newFiles.has(file) ? undefined : catalogs.tableIn(database, file))
+      .map(rootOf)
+      .map(table => ({...change(kind, table), rows, refersTo: catalogs.referredBy(database, table.oid)})),
+  );
   return mergedChanges([
     ...deleted.flatMap(row => {
       if (row.of === 'database' && row.oid >= firstUserOid) return named('DROP DATABASE', row);
@@ -69,12 +74,31 @@ export function changesOf(
         ...(before.columns === after.columns ? [] : [{...change('ADD COLUMN', rootOf(table)), column: after.columns}]),
       ]);
     }),
-    ...counts.flatMap(({kind, file, rows}) =>
-      oldTable(newFiles.has(file) ? undefined : catalogs.tableIn(database, file))
-        .map(rootOf)
-        .map(table => ({...change(kind, table), rows, refersTo: catalogs.referredBy(database, table.oid)})),
-    ),
+    ...written,
+    ...largeObjectChanges(catalogs, counts, written),
   ]);
+}
+
+/** Unlinked objects count as objects, whatever their size, and as a cascade of the commit's own DELETE. Filling a new object also updates its pages. */
+function largeObjectChanges(
+  catalogs: CatalogTracker,
+  counts: readonly RowWriteCount[],
+  written: readonly ObjectChange[],
+): readonly ObjectChange[] {
+  const {metadata, pages} = largeObjectCatalogs;
+  const count = (kind: RowWriteCount['kind'], oid: number) =>
+    counts.find(each => each.kind === kind && (each.file === oid || catalogs.hasHadFile(each.database, oid, each.file)))
+      ?.rows ?? 0;
+  const unlinked = count('DELETE', metadata);
+  const cut = unlinked === 0 ? Math.min(1, count('DELETE', pages)) : 0;
+  const overwritten =
+    count('INSERT', metadata) > 0 ? 0 : Math.max(count('UPDATE', metadata), count('UPDATE', pages), cut);
+  const objects = {oid: metadata, name: 'large objects', refersTo: written.map(({oid}) => oid)};
+  const all: readonly ObjectChange[] = [
+    {...objects, kind: 'DELETE', rows: unlinked},
+    {...objects, kind: 'UPDATE', rows: overwritten},
+  ];
+  return all.filter(({rows}) => rows !== 0);
 }
 
 function named(kind: ObjectChange['kind'], {oid, name}: {oid: number; name: string}): ObjectChange {
@@ -90,8 +114,16 @@ const dependencies = 2608;
 /** The files of the catalogs that hold no schema: the statistics and the large objects. */
 const withoutSchema = [2619, 2840, 3429, 3430, 2613, 2995];
 
-/** What a transaction does to the schema. Temporary tables do not count. */
-export function schemaWorkOf(rows: readonly RowChange[], counts: readonly RowWriteCount[]): SchemaEffect {
+/** The file of pg_description. */
+const comments = 2609;
+
+/** What a transaction does to the schema. Temporary tables do not count, nor do the comments of the large objects that it unlinks. */
+export function schemaWorkOf(
+  rows: readonly RowChange[],
+  counts: readonly RowWriteCount[],
+  changes: readonly ObjectChange[],
+): SchemaEffect {
+  const ignored = changes.some(isOfLargeObjects) ? [...withoutSchema, comments] : withoutSchema;
   const relations = rows.flatMap(({before, after}) =>
     [before, after].flatMap(row => (row?.of === 'relation' ? row : [])),
   );
@@ -104,7 +136,7 @@ export function schemaWorkOf(rows: readonly RowChange[], counts: readonly RowWri
   const isPassing = relations.length > 0 && relations.every(({isTemporary}) => isTemporary);
   const isInCatalog =
     rows.length > 0 ||
-    counts.some(({database, file}) => database !== 0 && file < firstUserOid && !withoutSchema.includes(file));
+    counts.some(({database, file}) => database !== 0 && file < firstUserOid && !ignored.includes(file));
   const kind = isPassing || !isInCatalog ? undefined : drops && !creates ? 'removes' : 'changes';
   return {kind, created: indexes('after', 'before'), dropped: indexes('before', 'after')};
 }

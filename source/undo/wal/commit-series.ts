@@ -1,22 +1,16 @@
 import type {Lsn} from '../../cluster/lsn.ts';
-import {bulkRows, type CommittedTransaction, type LossEntry, lossOf, type ObjectChange, rowsIn} from '../loss.ts';
+import {bulkRows, type LossEntry, lossOf} from '../loss.ts';
+import {type CommitSeries, kindOf, pause, pauseAfter, type SeenCommit, shapeOf, sizeOf} from './commit-kinds.ts';
+import {watchBatches, withLastBatches} from './last-batch.ts';
 import {mostCommits} from './scan-script.ts';
 import {findSurges} from './surges.ts';
 
-/** What a commit does to the schema: it only `removes` things, it `changes` or adds some, or it leaves it alone. `created` and `dropped` name its indexes. */
-export type SchemaEffect = {
-  kind: 'removes' | 'changes' | undefined;
-  created: readonly string[];
-  dropped: readonly string[];
+/** `usual` has the newest line of each kind of usual work, in case that was one too many. `doubtful` may each be the last batch of an unusual run. */
+export type SortedRuns = {
+  unusual: readonly CommitSeries[];
+  usual: readonly LossEntry[];
+  doubtful: readonly SeenCommit[];
 };
-
-export type SeenCommit = CommittedTransaction & {database: string; schema: SchemaEffect};
-
-/** Commits of one kind that follow each other closely. `total` also counts those that are no longer kept. */
-export type CommitSeries = {commits: SeenCommit[]; total: number; first: SeenCommit; last: SeenCommit};
-
-/** `usual` has the newest line of each kind of usual work, in case that was one too many. */
-export type SortedRuns = {unusual: readonly CommitSeries[]; usual: readonly LossEntry[]};
 
 /** How many runs there were, and the longest of them. */
 type Runs = {count: number; longest: CommitSeries[]};
@@ -31,46 +25,12 @@ type Kind = {
 
 /** A kind with more runs than this is the usual work of an application. */
 const usualRuns = 10;
-/** The longest pauses, in milliseconds: between the batches of a script, between its single rows, between two statements, and while a dump loads its rows. */
-export const pause = {batches: 10_000, rows: 1000, statements: 2000, load: 600_000};
 const longestRunMs = 6 * 3_600_000;
 /** Single rows that have changed for this long, and still do, are the usual work of an application. */
 const steadyMs = 60_000;
 const mostSchemaCommits = 50_000;
 /** Runs that only insert are common and destroy nothing, so fewer of their commits are kept in memory. */
 const mostInserts = 1000;
-
-/** What the statements of a commit have done, without what a DELETE has cascaded to. */
-export function statementsOf({changes, additions}: CommittedTransaction): readonly ObjectChange[] {
-  const own = changes.filter(
-    ({refersTo}) => !changes.some(({kind, oid}) => kind === 'DELETE' && refersTo?.includes(oid)),
-  );
-  return [own, changes].find(({length}) => length > 0) ?? additions;
-}
-
-export function sizeOf(commit: CommittedTransaction): number {
-  return Math.max(0, ...statementsOf(commit).map(({rows = 0}) => rows));
-}
-
-export function shapeOf(changes: readonly ObjectChange[]): string {
-  return JSON.stringify(changes.map(({kind, name}) => `${kind} ${name}`).toSorted());
-}
-
-export function pauseAfter(commit: CommittedTransaction): number {
-  return sizeOf(commit) === 1 ? pause.rows : pause.batches;
-}
-
-/**
- * Two commits are of one kind if they do the same to the same tables, and their numbers of rows are between the same powers of four. What a small one
- * inserts besides tells a request of the application from a step of a script.
- */
-export function kindOf(commit: SeenCommit): string {
-  const scale = (rows: number) => (rows < 2 ? rows : 2 + Math.floor(Math.log2(rows) / 2));
-  const [statements, size] = [statementsOf(commit), sizeOf(commit)];
-  const cascaded = Math.max(4, rowsIn(commit.changes) - rowsIn(statements));
-  const besides = size > 0 && size < bulkRows ? shapeOf(commit.additions) : '';
-  return JSON.stringify([commit.database, shapeOf(statements), scale(size), scale(cascaded), besides]);
-}
 
 function runOf(commits: readonly SeenCommit[]): readonly CommitSeries[] {
   const [first, last] = [commits[0], commits.at(-1)];
@@ -91,6 +51,7 @@ function muchLonger({longest}: Runs): readonly CommitSeries[] {
 /** Collects commits in the order of the WAL, until `sorted`. It keeps a few runs of each kind, so its memory does not grow with the WAL. */
 export function collectSeries(from: Lsn): {add(commit: SeenCommit): void; sorted(): SortedRuns} {
   const kinds = new Map<string, Kind>();
+  const batches = watchBatches();
   let harmless: SeenCommit[] = [];
   let endedAt = 0;
 
@@ -111,6 +72,7 @@ export function collectSeries(from: Lsn): {add(commit: SeenCommit): void; sorted
       pace: findSurges(limits, commits => keep(kind.surges, runOf(commits))),
     };
     kinds.set(key, kind);
+    batches.add(commit, key);
     if (commit.at - kind.newest.last.at > limits.pauseMs) {
       keep(kind.runs, [kind.newest]);
       kind.newest = empty();
@@ -129,7 +91,7 @@ export function collectSeries(from: Lsn): {add(commit: SeenCommit): void; sorted
       first.lsn < from ||
       (sizeOf(first) === 1 && last.at - first.at > steadyMs && endedAt - last.at <= pause.rows));
 
-  function sortKind({newest, total, runs, surges, pace}: Kind): SortedRuns & {usualShape?: string} {
+  function sortKind({newest, total, runs, surges, pace}: Kind): Omit<SortedRuns, 'doubtful'> & {usualShape?: string} {
     pace.end();
     keep(runs, [newest]);
     const fast = surges.count <= usualRuns ? surges.longest : muchLonger(surges);
@@ -166,8 +128,13 @@ export function collectSeries(from: Lsn): {add(commit: SeenCommit): void; sorted
         changes.every(({rows}) => rows === 1) &&
         shapes.has(database + shapeOf(changes));
       const unusual = [...all.flatMap(each => each.unusual), ...harmless.flatMap(only => runOf([only]))];
+      const {runs, doubtful} = withLastBatches(
+        unusual.filter(run => run.first.lsn >= from && !isVariant(run)),
+        batches.after,
+      );
       return {
-        unusual: unusual.filter(run => run.first.lsn >= from && !isVariant(run)),
+        unusual: runs,
+        doubtful,
         usual: all.flatMap(({usual}) => usual).filter(({lsn}) => lsn >= from),
       };
     },

@@ -56,7 +56,7 @@ export function lossReader(catalogs: CatalogTracker, segmentBytes: number, from:
     const database = [...rows, ...counts].find(each => each.database !== 0)?.database ?? 0;
     const all = changesOf(catalogs, database, rows, counts);
     const [changes, additions] = [all.filter(destroys), all.filter(each => !destroys(each))];
-    const schema = schemaWorkOf(rows, counts);
+    const schema = schemaWorkOf(rows, counts, changes);
     const at = Date.parse(`${date}T${time}Z`);
     beganAt ??= at;
     const dropped = changes.find(({kind}) => kind === 'DROP DATABASE');

@@ -37,7 +37,7 @@ export async function labStage(
     commit: statements => sql(statements, 'live'),
     async undo([id]) {
       const {exitCode, stderr} = await pgaf('undo', `${id}`, '--yes');
-      expect(stderr).toMatch(exitCode === 0 ? /finds no difference/ : /not everything is back/);
+      expect(stderr).toMatch(exitCode === 0 ? /finds no difference/ : /not everything is back|may not be everything/);
       const file = /read (\S+\.sql)/.exec(stderr)?.[1];
       const comments = file === undefined ? [] : (readFileSync(file, 'utf8').match(/^-- .*/gm) ?? []);
       const leftovers = comments.slice(1).filter(line => !/^-- [\d,]+ rows? of /.test(line));

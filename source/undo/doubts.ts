@@ -1,0 +1,33 @@
+import {counted} from '../text/words.ts';
+import {bulkRows, type CommittedTransaction, isOfLargeObjects} from './loss.ts';
+import {hasId, type LossPart, partText} from './parts.ts';
+import type {UndoTarget} from './undo-target.ts';
+import {isRoundBatch, sizeOf, statementsOf, stepOf} from './wal/commit-kinds.ts';
+
+/** The commits that are not undone, and may belong to the accident, one sentence for each. Those that the user has left out do not count. */
+export function doubtsOf({parts, selection}: Pick<UndoTarget, 'parts' | 'selection'>): readonly string[] {
+  if (selection === undefined) return [];
+  const {line, leftOut} = selection;
+  const chosen = new Set(parts.flatMap(({isChosen, commits}) => (isChosen ? commits : [])));
+  const batches = Map.groupBy(
+    [...chosen].filter(each => each.changes.length > 0 && sizeOf(each) >= bulkRows),
+    stepOf,
+  );
+  function isBatch(commit: CommittedTransaction): boolean {
+    const [first, second] = batches.get(stepOf(commit)) ?? [];
+    if (first === undefined || second !== undefined) return first !== undefined;
+    const isRest = isRoundBatch(first) && commit.lsn > first.lsn && sizeOf(commit) < sizeOf(first);
+    return isRest || 4 * sizeOf(commit) >= 3 * sizeOf(first);
+  }
+  const unlinks = (commit: CommittedTransaction) =>
+    statementsOf(commit).every(each => each.kind === 'DELETE' && isOfLargeObjects(each)) && commit.changes.length > 0;
+  const isDoubtful = (part: LossPart) =>
+    !leftOut.some(id => hasId(part, id)) &&
+    part.commits.some(each => !chosen.has(each) && (isBatch(each) || (part.alike === 0 && unlinks(each))));
+  return [
+    ...parts.filter(isDoubtful).map(part => `${part.transaction} ${partText(part)} may belong to the accident`),
+    ...(line.alike === 0
+      ? []
+      : [`${counted(line.alike, 'earlier commit')} did the same, and only \`pgaf undo --at TIME\` reaches them`]),
+  ];
+}
