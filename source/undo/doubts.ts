@@ -4,10 +4,10 @@ import {hasId, type LossPart, partText} from './parts.ts';
 import type {UndoTarget} from './undo-target.ts';
 import {isRoundBatch, sizeOf, statementsOf, stepOf} from './wal/commit-kinds.ts';
 
-/** The commits that are not undone, and may belong to the accident, one sentence for each. Those that the user has left out do not count. */
+/** Where the chosen commits may differ from the accident, one sentence for each doubt. What the user has left out or vouched for is none. */
 export function doubtsOf({parts, selection}: Pick<UndoTarget, 'parts' | 'selection'>): readonly string[] {
   if (selection === undefined) return [];
-  const {line, leftOut} = selection;
+  const {line, added, leftOut} = selection;
   const chosen = new Set(parts.flatMap(({isChosen, commits}) => (isChosen ? commits : [])));
   const batches = Map.groupBy(
     [...chosen].filter(each => each.changes.length > 0 && sizeOf(each) >= bulkRows),
@@ -24,8 +24,10 @@ export function doubtsOf({parts, selection}: Pick<UndoTarget, 'parts' | 'selecti
   const isDoubtful = (part: LossPart) =>
     !leftOut.some(id => hasId(part, id)) &&
     part.commits.some(each => !chosen.has(each) && (isBatch(each) || (part.alike === 0 && unlinks(each))));
+  const isMixed = chosen.values().some(({isInSurge}) => isInSurge) && !added.some(id => hasId(line, id));
   return [
     ...parts.filter(isDoubtful).map(part => `${part.transaction} ${partText(part)} may belong to the accident`),
+    ...(isMixed ? ['the application did the same meanwhile, so the entry may have commits of both, or lack some'] : []),
     ...(line.alike === 0
       ? []
       : [`${counted(line.alike, 'earlier commit')} did the same, and only \`pgaf undo --at TIME\` reaches them`]),

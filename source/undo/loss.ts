@@ -58,6 +58,8 @@ export type CommittedTransaction = {
   /** What it has destroyed, the worst first. */
   changes: readonly ObjectChange[];
   additions: readonly ObjectChange[];
+  /** Only its pace has set it apart from a steady stream of such commits. */
+  isInSurge?: true;
 };
 
 /** A line of the list, or a part of one: commits in one database that seem to belong together. The other fields are those of the first commit. */

@@ -164,6 +164,13 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
       '- up to 1 later row of prices: written while the column prices price had another type',
     ],
     [
+      'a value that the application may have written again',
+      '',
+      "update customers set city = 'Bergen'",
+      "update customers set city = 'Bergen', name = 'moved' where id = 1",
+      "- 1 row of customers, updated since, may have got the accident's value on purpose; see pgaf_undo_1.customers_replaced",
+    ],
+    [
       'a large object that was overwritten, and written again',
       documents(12),
       'select lo_truncate(lo_open(900005, 131072), 10)',
@@ -268,7 +275,7 @@ describe.skipIf(programs === undefined)('undo on a real PostgreSQL', () => {
         [1 + ((commits * 97) % 3000)],
       );
     await writer.end();
-    expect(await undoing).toMatchObject({isComplete: true});
+    expect(await undoing).toMatchObject({leftovers: [], tallies: [{insert: 3000, update: 3000, conflicts: []}]});
     expect(
       await live('select count(*) filter (where note = md5(id::text)), sum(seen), count(*) - count(note) from events'),
     ).toBe(`6000|${commits}|${commits}`);

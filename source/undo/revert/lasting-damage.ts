@@ -1,9 +1,12 @@
 import {plainIdentifier} from '../../text/quoting.ts';
+import {counted} from '../../text/words.ts';
+import {isOfLargeObjects} from '../loss.ts';
 import type {DatabaseClient, UndoSession} from '../psql.ts';
 import {isWrittenSince} from '../rows/conflicts.ts';
 import {findBrokenReferences} from '../rows/large-objects.ts';
 import {missingRows} from '../rows/missing.ts';
-import type {StagedDifference} from '../rows/staged.ts';
+import {sideTable} from '../rows/side-tables.ts';
+import {columnAt, hasKey, nameAt, type StagedDifference} from '../rows/staged.ts';
 import {columnOf, nameOf, rowsOf, shownName, type TablesByName} from '../rows/table-facts.ts';
 import {unquoted} from '../schema/table-text.ts';
 import type {Accident} from './accident.ts';
@@ -41,14 +44,43 @@ export async function findAffectedWrites(
   return leftovers;
 }
 
+/**
+ * A row that was updated since, and still has a value of the accident, may have got that value again. The WAL does not say which columns an UPDATE has set.
+ * This has to run before the undo writes any row.
+ */
+export async function findRewrittenRows(
+  psql: UndoSession,
+  {transactions}: Accident,
+  table: StagedDifference,
+  sideSchema: string,
+): Promise<readonly string[]> {
+  const {before, after, now, stage, key, changed, common} = table;
+  const isThere = (place: number) => columnOf(now, nameAt(table, place)) !== undefined;
+  const places = changed.filter(place => common.includes(place) && isThere(place));
+  if (now === undefined || now.files !== after?.files || isOfLargeObjects(now)) return [];
+  if (places.length === 0 || key.length === 0 || !key.every(isThere)) return [];
+  const hasValue = (place: number) =>
+    `s.was[${place}] is distinct from s.became[${place}] and ${columnAt(table, place)}::text collate "C" is not distinct from s.became[${place}]`;
+  const rows = Number(
+    await psql.run(`select count(*) from ${stage} s join ${rowsOf(now)} t on ${hasKey(table, 's.became')}
+      where s.was is not null and ${isWrittenSince(transactions)} and (${places.map(hasValue).join(' or ')})`),
+  );
+  const saved = shownName(sideTable(sideSchema, before, 'replaced'));
+  return rows === 0
+    ? []
+    : [
+        `${counted(rows, 'row')} of ${shownName(before)}, updated since, may have got the accident's value on purpose; see ${saved}`,
+      ];
+}
+
 /** `--at` restores one table. This counts what the tables that refer to it lack, because a DELETE may have cascaded to them. */
 export async function findMissingChildren(
   accident: Accident,
   primary: DatabaseClient,
   tables: TablesByName,
 ): Promise<readonly Leftover[]> {
-  const {copy, table, counted, transactions, tablesInCopy} = accident;
-  if (counted === undefined && transactions.length > 0) return [];
+  const {copy, table, transactions, tablesInCopy} = accident;
+  if (accident.counted === undefined && transactions.length > 0) return [];
   const leftovers: Leftover[] = [];
   for (const renamed of accident.tables.values()) {
     const old = tablesInCopy.values().find(({oid}) => oid === renamed.oid);

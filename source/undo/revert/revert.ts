@@ -16,7 +16,13 @@ import {advancingStatements, readSequences, rewoundSequences} from '../schema/se
 import {unquoted} from '../schema/table-text.ts';
 import type {Accident} from './accident.ts';
 import {type CurrentSchema, readCurrentSchema, sessionOnPrimary} from './current-schema.ts';
-import {findAffectedWrites, findLastingDamage, findMissingChildren, type Leftover} from './lasting-damage.ts';
+import {
+  findAffectedWrites,
+  findLastingDamage,
+  findMissingChildren,
+  findRewrittenRows,
+  type Leftover,
+} from './lasting-damage.ts';
 import {comingOf} from './preview.ts';
 import {fillingStatements, type RowRevertRequest, revertRelatedRows, revertValues} from './revert-rows.ts';
 
@@ -84,6 +90,7 @@ export async function revertAccident(psql: UndoSession, order: RevertRequest): P
     sideSchema,
     transactions: accident.transactions,
   };
+  const rewritten = await Promise.all(tables.map(table => findRewrittenRows(psql, accident, table, sideSchema)));
   const withRows = await revertRelatedRows(psql, rows);
   let compared = 0;
   await revertValues(psql, rows, count => {
@@ -119,7 +126,11 @@ export async function revertAccident(psql: UndoSession, order: RevertRequest): P
     ...(tallies.some(({insert}) => insert > 0) ? await findMissingChildren(accident, primary, restored) : []),
   ];
   const named = accident.renames.length === 0 ? returned : await returnNames(psql, order, returned);
-  return {...named, leftovers: [...named.leftovers, ...lasting, ...affected]};
+  return {
+    ...named,
+    leftovers: [...named.leftovers, ...lasting, ...affected],
+    doubts: [...named.doubts, ...rewritten.flat()],
+  };
 }
 
 /** The statements of a leftover have the present names, so the old ones come back only if there is none. */

@@ -96,6 +96,7 @@ export function collectSeries(from: Lsn): {add(commit: SeenCommit): void; sorted
     keep(runs, [newest]);
     const fast = surges.count <= usualRuns ? surges.longest : muchLonger(surges);
     const isFast = new Set(fast.flatMap(({commits}) => commits));
+    for (const commit of isFast) commit.isInSurge = true;
     if (runs.count <= usualRuns && !runs.longest.some(isEndless))
       return {
         unusual: [...fast, ...runs.longest.flatMap(({commits}) => runOf(commits.filter(each => !isFast.has(each))))],

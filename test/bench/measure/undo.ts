@@ -38,7 +38,8 @@ export async function measureUndo(lab: Lab): Promise<Measure[]> {
     }, 200);
     program.once('exit', () => clearInterval(look));
     const {exitCode, stderr} = await ended(program);
-    if (exitCode !== 0) throw new Error(stderr);
+    // Beside a writer of the same rows, undo finds no difference and still has a doubt.
+    if (exitCode !== 0 && !stderr.includes('this may not be everything')) throw new Error(stderr);
     return megabytes;
   }
   const fill = (name: string) =>
