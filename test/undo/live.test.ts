@@ -156,6 +156,19 @@ describe.skipIf(programs === undefined)('undo beside an application that writes'
     expect(await contents()).toBe(before);
   });
 
+  test('a dropped role is named, and its large object comes back once a role has its name again', async () => {
+    const backup = await server.begin(documents(3));
+    await server.sql('live', 'create role clerk; alter large object 900001 owner to clerk', 'admin');
+    const before = await contents();
+    await server.sql('live', 'begin; drop owned by clerk; drop role clerk; commit', 'admin');
+    const {listed, compare} = await backup.list();
+    const {undo} = await compare(chosen(listed, 'DELETE 1 large objects'));
+    expect(await undo()).toMatchObject({isComplete: false, leftovers: [{label: 'role clerk'}]});
+    await server.sql('live', 'create role clerk', 'admin');
+    expect(await undo()).toMatchObject({isComplete: true});
+    expect(await contents()).toBe(before);
+  });
+
   test('a run of small updates is not done while it keeps a column that few rows share', async () => {
     const run = Array.from(
       {length: 12},
