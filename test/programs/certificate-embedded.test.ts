@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {programText} from '../../source/programs/program-text.ts';
 
-test("pg_autoctl's call of openssl gives a certificate for ten years with an ECDSA key", () => {
+test("pg_autoctl's call of openssl gives a certificate for ten years with an ECDSA key, and keeps a copied one", () => {
   const HOME = mkdtempSync(join(tmpdir(), 'pgaf-certificate-'));
   onTestFinished(() => rmSync(HOME, {recursive: true}));
   // The arguments of pg_create_self_signed_cert in pgctl.c.
@@ -18,4 +18,6 @@ test("pg_autoctl's call of openssl gives a certificate for ten years with an ECD
   expect((Date.parse(certificate.validTo) - Date.now()) / 86_400_000).toBeCloseTo(3650, 0);
   expect(certificate.publicKey.asymmetricKeyDetails).toEqual({namedCurve: 'prime256v1'});
   expect(certificate.checkPrivateKey(createPrivateKey(readFileSync(join(HOME, 'server.key'))))).toBe(true);
+  execFileSync('sh', ['-c', script], {cwd: HOME, env: {HOME, PATH: process.env.PATH}, stdio: 'pipe'});
+  expect(new X509Certificate(readFileSync(join(HOME, 'server.crt'))).fingerprint).toBe(certificate.fingerprint);
 });

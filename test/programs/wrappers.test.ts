@@ -73,7 +73,7 @@ test('the postgres wrapper replaces the link of an older script, and calls the s
   expect([call(`-D ${home}`), read('calls')]).toEqual([`real postgres -D ${home}\n`, 'before-postgres\n']);
   writeFileSync(`${home}/standby.signal`, '');
   call(`-D ${home}`);
-  expect(read('calls')).toBe('before-postgres\n');
+  expect(read('calls')).toBe('before-postgres\nupstream\n');
 });
 
 test('pg_rewind does not run if the start script could not keep the commits of this node', () => {

@@ -16,7 +16,14 @@ const deadPeerParameters = [
 /** The monitor's address for the data nodes: the part of its connection string after the user. */
 export function monitorAddress(cluster: DesiredCluster): string {
   const {monitor, settings} = cluster;
-  return withReach(`${uriHost(monitor.address)}:${monitor.port}/pg_auto_failover?${sslParameters(settings)}`, cluster);
+  const address = `${uriHost(monitor.address)}:${monitor.port}/pg_auto_failover?${sslParameters(settings)}`;
+  return withReach(withBinding(address, cluster), cluster);
+}
+
+/** Makes a node refuse a server at the monitor's address that does not know its password. `sslmode=require` alone accepts any certificate. */
+export function withBinding(address: string, {settings}: Pick<DesiredCluster, 'settings'>): string {
+  if (settings.authentication !== 'scram-sha-256' || address.includes('channel_binding=')) return address;
+  return address.replace(/(?<=[?&])sslmode=require(?=&|$)/, '$&&channel_binding=require');
 }
 
 /** Gives an address of the monitor the parameters that decide how soon a node notices that the monitor is away. All other parameters stay. */

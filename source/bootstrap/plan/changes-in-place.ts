@@ -2,7 +2,7 @@ import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-re
 import {dockerExec} from '../../docker/container-command.ts';
 import {isCreatedByBootstrap} from '../files/compose-project.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import {monitorAddress, withReach} from '../files/monitor-address.ts';
+import {monitorAddress, withBinding, withReach} from '../files/monitor-address.ts';
 import {withMask} from '../files/pg-hba.ts';
 import {wantsShortTimeouts} from '../survey/current-timeouts.ts';
 import type {HostSurvey, MonitorRegistration} from '../survey/host/facts.ts';
@@ -18,26 +18,29 @@ type InPlace = {
   docker: (host: string) => readonly string[];
 };
 
-/** The steps for a node that should reach its monitor in another way: at a new address (R46), without DNS, or with other TCP timeouts. */
+/** The steps for a node that should reach its monitor in another way: at a new address (R46), without DNS, with other TCP timeouts, or with channel binding. */
 export function reachMonitorSteps({cluster, surveys, monitor, docker}: InPlace, node: DesiredNode): BootstrapStep[] {
   const place = registrationOf(cluster, surveys, node)?.place;
   if (place === undefined || place === 'disabled' || nodeOf(monitor, node.container) === undefined) return [];
   const hasMoved = addressPart(place) !== addressPart(monitorAddress(cluster));
-  const wanted = hasMoved ? monitorAddress(cluster) : withReach(place, cluster);
-  const matters = hasMoved || place.includes('hostaddr=') || wantsShortTimeouts(cluster, surveys, monitor);
-  if (wanted === place || !matters) return [];
+  const matters = place.includes('hostaddr=') || wantsShortTimeouts(cluster, surveys, monitor);
+  const reached = matters ? withReach(place, cluster) : place;
+  const wanted = hasMoved ? monitorAddress(cluster) : withBinding(reached, cluster);
+  if (wanted === place) return [];
   const number = cluster.monitorNumber === undefined ? '' : `, at ${cluster.monitorNumber} without DNS`;
+  const binds = !hasMoved && wanted !== reached;
+  const ways = [...(binds ? ['channel binding'] : []), ...(reached === place ? [] : [`TCP timeouts of 2 s${number}`])];
   return [
     {
       kind: 'command',
       host: node.host,
       title: hasMoved
         ? `${node.container} connects to the monitor at ${addressPart(wanted)}, no longer at ${addressPart(place)}`
-        : `${node.container} connects to the monitor with TCP timeouts of 2 s${number}`,
+        : `${node.container} connects to the monitor with ${ways.join(' and ')}`,
       argv: dockerExec(docker(node.host), node.container, [
         'sh',
         '-c',
-        reachMonitorScript,
+        binds ? `${bindingWorks}\n${reachMonitorScript}` : reachMonitorScript,
         'follow',
         wanted,
         withMask(cluster.monitor.address),
@@ -154,6 +157,9 @@ export const letMonitorIn = [
   '  sync "$rules.new"; mv "$rules.new" "$rules"; sync "$PGDATA"; pg_ctl reload -s',
   'fi',
 ].join('\n');
+
+/** A custom rule that lets the node in without a password rules out channel binding. The node then keeps the address that works. */
+const bindingWorks = `PGCONNECT_TIMEOUT=10 psql -XAtqw -c 'select 1' "postgresql://autoctl_node@$1" >/dev/null || exit`;
 
 const reachMonitorScript = [
   'set -e',

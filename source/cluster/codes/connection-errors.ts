@@ -98,7 +98,7 @@ export const serverRefusals: readonly ConnectionError[] = [
       'One side requires TLS and the other does not use it, or the client does not trust the certificate. By default, the nodes and the pool have self-signed ones.',
     whatToDo: [
       'Take the TLS settings for your driver from: `pgaf connect`',
-      'With a self-signed certificate, use sslmode=require. Node.js also needs rejectUnauthorized: false',
+      'Get the setting for the driver, and a new copy of the certificate: `pgaf connect`',
     ],
   },
   {

@@ -15,6 +15,8 @@ try() {
     host=$2 port=$3
     line="host=$host port=$port user=$role dbname=postgres sslmode=${tls:-prefer}" query='select 1'
     if [ "$role" = pgautofailover_replicator ]; then line="$line replication=true" query=IDENTIFY_SYSTEM; fi
+    # The address of a lost VM may belong to a stranger.
+    if [ "$role $tls ${PGAF_AUTHENTICATION:-}" = 'pgautofailover_replicator require scram-sha-256' ]; then line="$line channel_binding=require"; fi
   fi
   if [ "$mode" = login ]; then
     text=$(PGPASSWORD=$secret PGCONNECT_TIMEOUT=3 psql -X -w -d "$line" -c "$query" 2>&1 >/dev/null)

@@ -21,7 +21,7 @@ ask_other_nodes() {
   [ -f "$members" ] || return 0
   while IFS='|' read -r name host port _; do
     [ "$name" != "$PGAF_NAME" ] || continue
-    PGCONNECT_TIMEOUT=2 timeout 10 psql -w -h "$host" -p "$port" -U pgautofailover_replicator -d postgres -X -A -t -q -v "me=$PGAF_NAME" 2>&1 <<'SQL' | head -n 1 &
+    PGCONNECT_TIMEOUT=2 timeout 10 psql -w -d "$(node_login "$host" "$port")" -X -A -t -q -v "me=$PGAF_NAME" 2>&1 <<'SQL' | head -n 1 &
 select (note -> 'lost' @> jsonb_build_array(jsonb_build_object('node', :'me', 'isCleared', false))) is true, note -> 'serial'
   from (select nullif(current_setting('${NOTE_PARAMETER}', true), '')::jsonb as note) as own
 SQL

@@ -54,9 +54,11 @@ if [ $# -gt 0 ]; then
     trim_logs
     repair_in_health_check
     fence_in_health_check
+    share_certificate 2>/dev/null
     ;;
   is-ready) is_ready ;;
   before-postgres) repair_before_postgres ;;
+  upstream) bound_upstream ;;
   after-status) repair_after_status ;;
   before-overwrite) repair_before_overwrite "$@" ;;
   esac
@@ -72,8 +74,7 @@ while [ -e "$HOME/upgrade/hold" ]; do
   wait $!
 done
 
-# How it encrypts it says as well: `pgaf bootstrap --ssl` changes that while the container runs.
-ssl() { sed -n "/^\[ssl\]/,/^\[/s/^$1 *= *//p" "$configuration" 2>/dev/null; }
+finish_certificate 2>/dev/null
 if [ "$(ssl active)" = 1 ]; then
   PGAF_SSL=--ssl-self-signed
   if [ -n "$(ssl ca_file)" ]; then
@@ -198,7 +199,7 @@ a_standby_and_no_primary() {
   database=$(sed -n 's/^dbname *= *//p' "$configuration")
   for host in $(sed -n 's/^host[a-z]* *replication *"\{0,1\}pgautofailover_replicator"\{0,1\} *\([^ /]*\).*/\1/p' "$PGDATA/pg_hba.conf" | sort -u); do
     [ "$host" != "$PGAF_HOSTNAME" ] || continue
-    case $(PGCONNECT_TIMEOUT=3 psql "host=$host port=$PGAF_PORT user=pgautofailover_replicator dbname=${database:-postgres}" -X -A -t -q -F ' ' \
+    case $(PGCONNECT_TIMEOUT=3 psql "$(node_login "$host" "$PGAF_PORT" "$database")" -X -A -t -q -F ' ' \
       -c "select pg_is_in_recovery(), timeline_id <= $own from pg_control_checkpoint()" 2>/dev/null) in
     't t') seen=0 ;;
     t* | f*) return 1 ;;
@@ -238,7 +239,8 @@ stop_postgres() {
 # Postgres as it was left, until a monitor with nodes answers, or this node has to run without one.
 run_alone() {
   say "Postgres runs without pg_autoctl until the monitor answers; this node was $role"
-  start_postgres -h '*'
+  upstream=$(bound_upstream)
+  start_postgres -h '*' ${upstream:+-c "primary_conninfo=$upstream"}
   until pg_autoctl_can_go_on; do
     kill -0 $postgres 2>/dev/null || exit 1
     pause

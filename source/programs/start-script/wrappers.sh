@@ -18,13 +18,16 @@ postgres_wrapper() {
   cat <<END
 #!/bin/sh
 [ -z "\${PGAF_START_SCRIPT:-}" ] || [ "\${1:-}" != -D ] || [ -e "\$2/standby.signal" ] || sh "\$PGAF_START_SCRIPT" before-postgres </dev/null >/dev/null 2>&1
-exec $1 "\$@"
+upstream=
+[ -z "\${PGAF_START_SCRIPT:-}" ] || [ "\${1:-}" != -D ] || [ ! -e "\$2/standby.signal" ] || upstream=\$(sh "\$PGAF_START_SCRIPT" upstream </dev/null 2>/dev/null)
+exec $1 "\$@" \${upstream:+-c "primary_conninfo=\$upstream"}
 END
 }
 
 overwriter_wrapper() {
   cat <<END
 #!/bin/sh
+case "\${PGAF_AUTHENTICATION:-} \$*" in 'scram-sha-256 '*sslmode=require*) export PGCHANNELBINDING=require ;; esac
 [ -z "\${PGAF_START_SCRIPT:-}" ] || sh "\$PGAF_START_SCRIPT" before-overwrite "\$@" </dev/null >/dev/null 2>&1
 [ \$? != ${OVERWRITE_REFUSED} ] || { echo 'pgaf: this data may have the only copy of a commit, and could not be kept: free disk space' >&2; exit 1; }
 exec $1 "\$@"

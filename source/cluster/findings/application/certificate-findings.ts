@@ -65,6 +65,7 @@ export const certificateCodes = [
     whatToDo: [
       'Put a new certificate in the place of the old one, on the host or in the container, then: `:reload NODE`',
       'Do this on one node after the other, the primary last',
+      'A self-signed one needs this only on the primary, if pgaf created the cluster. Then give the clients a new copy: `pgaf connect`',
     ],
   },
 ] as const satisfies readonly ExplainedCode[];

@@ -12,7 +12,7 @@ SQL
   set -- $rival
   limit=$(($(seconds) + 20))
   until answer=$(
-    PGCONNECT_TIMEOUT=2 timeout 10 psql -w -h "$1" -p "$2" -U pgautofailover_replicator -d postgres -X -A -t -q -v ON_ERROR_STOP=1 -v "position=$position" <<'SQL'
+    PGCONNECT_TIMEOUT=2 timeout 10 psql -w -d "$(node_login "$1" "$2")" -X -A -t -q -v ON_ERROR_STOP=1 -v "position=$position" <<'SQL'
 select min(('x' || substr(name, 9, 8))::bit(32)::bigint * 4294967296::numeric
          + ('x' || substr(name, 17))::bit(32)::bigint * pg_size_bytes(current_setting('wal_segment_size'))) > :'position'::pg_lsn - '0/0'
   from pg_ls_dir('pg_wal') name where name ~ '^[0-9A-F]{24}$'
