@@ -1,15 +1,17 @@
+import {resolve} from 'node:path';
+import {certificateFileName} from '../bootstrap/files/router/pool-files.ts';
 import {latest} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {applicationRouter, dockerHost} from '../connect/application-router.ts';
+import {applicationRouter, dockerHost, routerFolder} from '../connect/application-router.ts';
 import {committedSnippet, directSnippet, routedSnippet, tunedLines} from '../connect/application-snippet.ts';
-import type {ConnectionDetails} from '../connect/connection-details.ts';
+import {type ConnectionDetails, poolAdvice} from '../connect/connection-details.ts';
 import {type Framework, frameworkNamed, frameworks} from '../connect/frameworks.ts';
 import {openRuleNotes} from '../connect/open-rule-notes.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import {openControllingTerminal} from '../terminal/line-dialog.ts';
 import {safeLine} from '../text/safe-line.ts';
-import {hasPool, routerFolder, writeRouter} from './connect-router.ts';
+import {hasPool, writeRouter} from './connect-router.ts';
 import type {CommandIo} from './io/command-io.ts';
 
 /** Asks what the application is written with. Undefined after ctrl-C, or without a terminal. */
@@ -36,7 +38,7 @@ export async function askForFramework(): Promise<Framework | undefined> {
  * a router, which is the quick way for every driver. A script cannot start one, so it gets a URL that works as it is, if its driver has one.
  */
 export function printSetting(
-  {framework, wantsRouter}: {framework: Framework; wantsRouter: boolean},
+  {framework, wantsRouter, wantsPool = false}: {framework: Framework; wantsRouter: boolean; wantsPool?: boolean},
   {
     configuration,
     handover,
@@ -46,18 +48,26 @@ export function printSetting(
 ): Outcome<undefined> {
   const say = (...lines: readonly string[]) => io.stderr(`${lines.map(safeLine).join('\n')}\n`);
   const isRead = io.columns !== undefined;
-  let setting = wantsRouter || isRead ? undefined : directSnippet(framework, handover);
+  let setting = wantsRouter || wantsPool || isRead ? undefined : directSnippet(framework, handover);
   if (setting === undefined) {
     const folder = routerFolder(configuration.name);
-    const own = applicationRouter(configuration, handover, latest(snapshot.monitor)?.value, hasPool(folder));
+    const own = applicationRouter(
+      configuration,
+      handover,
+      latest(snapshot.monitor)?.value,
+      wantsPool || hasPool(folder),
+    );
     if (!own.ok) return own;
     const written = writeRouter(folder, own.value, handover);
     if (!written.ok) return written;
     say(...written.value.steps, ...openRuleNotes(snapshot.hosts), '');
-    const {port} = own.value.router;
+    const {port, pool} = own.value.router;
+    const certificateFile = own.value.files.has(certificateFileName) ? resolve(folder, certificateFileName) : undefined;
+    const local = wantsPool && pool !== undefined ? {port: pool.port, isPool: true} : {port, certificateFile};
+    if (wantsPool) say('The setting below is for the pool:', ...poolAdvice(port).map(line => `- ${line}`), '');
     // A script has only standard output, so its setting has the password.
     setting =
-      (isRead ? committedSnippet(framework, handover, port) : undefined) ?? routedSnippet(framework, handover, port);
+      (isRead ? committedSnippet(framework, handover, local) : undefined) ?? routedSnippet(framework, handover, local);
   }
   if (setting.lead !== undefined) say(...setting.lead, '');
   say(`${framework.instruction}${handover.password === undefined ? ', with its password for PASSWORD' : ''}:`, '');
@@ -73,7 +83,7 @@ export function printSetting(
       : isRead
         ? [`In a Docker container, write ${dockerHost.address} in place of 127.0.0.1.`]
         : ['In a Docker container, use this line instead:', setting.inContainer, '']),
-    ...(isRead && !wantsRouter ? tunedLines(framework, handover) : []),
+    ...(isRead && !wantsRouter && !wantsPool ? tunedLines(framework, handover) : []),
     'After a connection error, reconnect. A commit that ended in such an error may',
     'have happened: check before you repeat it (docs/application.md).',
     ...setting.notes,

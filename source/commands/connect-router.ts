@@ -1,16 +1,11 @@
 import {chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {projectName} from '../bootstrap/files/compose-project.ts';
 import {routerLoginFile} from '../bootstrap/files/router/router-service.ts';
 import {syncFolder} from '../config/state-files.ts';
 import {type ApplicationRouter, applicationRouterMark, dockerHost} from '../connect/application-router.ts';
-import {type ConnectionDetails, nodePostgresNote, poolAdvice, routerUrl} from '../connect/connection-details.ts';
+import {poolLines} from '../connect/application-snippet.ts';
+import {type ConnectionDetails, otherDriversNote, poolAdvice, routerUrl} from '../connect/connection-details.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
-
-/** The folder of `pgaf connect --router`, in the working directory. */
-export function routerFolder(cluster: string): string {
-  return `${projectName(cluster) || 'pgaf'}-router`;
-}
 
 /** Whether the router in this folder has a pool, which other clients may depend on. */
 export function hasPool(folder: string): boolean {
@@ -64,11 +59,13 @@ export function writeRouter(
     ...(router.pool === undefined
       ? []
       : [
-          `Pool    ${routerUrl(handover, '127.0.0.1', router.pool.port)}`,
+          ...poolLines({...handover, password: undefined}, {address: '127.0.0.1', port: router.pool.port}).map(
+            (line, index) => `${index === 0 ? 'Pool' : '    '}    ${line}`,
+          ),
           ...poolAdvice(router.port).map(line => `        ${line}`),
           `        this pool knows only the role in ${routerLoginFile}: other roles use port ${router.port}`,
         ]),
-    `        ${nodePostgresNote}`,
+    `        ${otherDriversNote}${router.pool === undefined ? '' : ' [--pool]'}`,
     `        in a Docker container: ${dockerHost.address} in place of 127.0.0.1`,
   ];
   const wrote = `Wrote a router into ${folder}. The cluster was not changed.`;

@@ -44,15 +44,16 @@ export async function startTunnel(
   const tunnel = await openTunnel(tunnelPort(configuration.name), {primary, subscribe: collector.subscribe, say});
   if (!tunnel.ok) return tunnel;
   const {port, close} = tunnel.value;
-  // No certificate names this address. SSH has proved which host it is.
-  const login = {...handover, sslMode: handover.sslMode.startsWith('verify') ? 'require' : handover.sslMode};
+  // SSH has proved which host it is. No certificate names this address, and loopback may need no password, which rules out channel binding.
+  const sslMode = handover.sslMode.startsWith('verify') ? 'require' : handover.sslMode;
+  const login = {...handover, sslMode, bindsChannel: false};
   const {database, user = anyUser, password} = login;
   say(
     `Host 127.0.0.1, port ${port}, database ${database}, user ${user}${password ? '. The URL has the password:' : ''}`,
     '',
   );
   const lines = framework
-    ? routedSnippet(framework, login, port).lines
+    ? routedSnippet(framework, login, {port}).lines
     : [routerUrl(login, '127.0.0.1', port, password)];
   io.stdout(`${lines.map(safeLine).join('\n')}\n`);
   say(

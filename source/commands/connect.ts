@@ -3,7 +3,7 @@ import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
 import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import {latest} from '../cluster/sample.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {applicationRouter} from '../connect/application-router.ts';
+import {applicationRouter, routerFolder} from '../connect/application-router.ts';
 import {type ConnectionDetails, connectionDetailsOf} from '../connect/connection-details.ts';
 import {connectionDocument} from '../connect/connection-document.ts';
 import {connectionLines} from '../connect/connection-text.ts';
@@ -19,7 +19,7 @@ import {answerMs} from '../watch/settled.ts';
 import {configurationStatus, unreachableStatus, usageStatus} from './command-line/exit-status.ts';
 import {wrongUsage} from './command-line/options.ts';
 import {askForFramework, printSetting} from './connect-application.ts';
-import {routerFolder, writeRouter} from './connect-router.ts';
+import {writeRouter} from './connect-router.ts';
 import {runTunnel} from './connect-tunnel.ts';
 import type {CommandIo} from './io/command-io.ts';
 import {reportProblem} from './io/report-problem.ts';
@@ -63,8 +63,8 @@ export async function connectCommand(
   const wantsMore = all || json || router || pool || showPassword || tunnel;
   let framework = typed === undefined ? undefined : frameworkNamed(typed);
   if (typed !== undefined && framework === undefined) return reportProblem(unknownFramework(typed), usageStatus, io);
-  if (framework !== undefined && (all || json || pool)) {
-    const message = 'a framework takes only --database, --reader, --router and --tunnel';
+  if (framework !== undefined && (all || json)) {
+    const message = 'a framework takes only --database, --reader, --router, --pool and --tunnel';
     return reportProblem(wrongUsage(message, `type pgaf connect ${framework.name}`).problem, usageStatus, io);
   }
   // A script gets everything, because nobody could answer.
@@ -81,7 +81,7 @@ export async function connectCommand(
     if (tunnel) return await runTunnel({configuration, collector, handover}, framework, io);
     if (framework !== undefined) {
       const found = {configuration, handover, snapshot: collector.snapshot()};
-      const printed = printSetting({framework, wantsRouter: router}, found, io);
+      const printed = printSetting({framework, wantsRouter: router, wantsPool: pool}, found, io);
       return printed.ok ? 0 : reportProblem(printed.problem, 1, io);
     }
     if (router || pool) {

@@ -2,6 +2,7 @@ import {builtImageNamed} from '../bootstrap/files/built-image.ts';
 import {composeText} from '../bootstrap/files/compose-file.ts';
 import {projectName} from '../bootstrap/files/compose-project.ts';
 import {loginScript, withMountedLogin} from '../bootstrap/files/router/login-script.ts';
+import {certificateFileName} from '../bootstrap/files/router/pool-files.ts';
 import {routerDockerfile, routerImage} from '../bootstrap/files/router/router-image.ts';
 import {
   type RoutedNode,
@@ -23,12 +24,17 @@ export const applicationRouterMark = '# A router for the application, written by
 /** The address at which containers reach their machine, and the networks that they come from. Both are the defaults of Docker. */
 export const dockerHost = {address: '172.17.0.1', networks: ['172.16.0.0/12', '192.168.0.0/16']} as const;
 
+/** The folder of `pgaf connect --router`, in the working directory. */
+export function routerFolder(cluster: string): string {
+  return `${projectName(cluster) || 'pgaf'}-router`;
+}
+
 /** The router for the application's own machine: its files by name, and where it listens. Its health check logs in as the application. */
 export type ApplicationRouter = {files: ReadonlyMap<string, string>; router: Router};
 
 export function applicationRouter(
   {name, bootstrap}: ClusterConfiguration,
-  {nodes: places, database, user = anyUser, password = '', sslMode}: ConnectionDetails,
+  {nodes: places, database, user = anyUser, password = '', sslMode, bindsChannel, certificate, file}: ConnectionDetails,
   monitor: MonitorReading | undefined,
   wantsPool = false,
 ): Outcome<ApplicationRouter> {
@@ -47,13 +53,20 @@ export function applicationRouter(
     (place, index): RoutedNode => ({...place, name: (areUsable && names[index]) || `node${index + 1}`, way: 'direct'}),
   );
   const {port, readPort, pool: settings = wantsPool ? usualPool : undefined} = bootstrap.router ?? usualRouterPorts;
-  if (settings !== undefined && sslMode.startsWith('verify'))
+  const isVerified = sslMode.startsWith('verify');
+  if (settings !== undefined && isVerified)
     return bad(
       'configuration',
       `a pool has only a self-signed certificate, which clients with sslmode=${sslMode} refuse`,
       {remedy: 'leave out --pool'},
     );
-  const pool = settings && {...settings, usesTls: sslMode === 'require', looksUpRoles: false};
+  const shared = certificate !== undefined && 'text' in certificate ? certificate.text : undefined;
+  const pool = settings && {
+    ...settings,
+    usesTls: sslMode === 'require',
+    looksUpRoles: false,
+    hasCertificateFile: shared !== undefined,
+  };
   const router = {
     port,
     readPort,
@@ -79,10 +92,17 @@ export function applicationRouter(
       : []),
     ...routerFiles(router),
     ['login.sh', loginScript],
-    // The application verifies the certificate itself, through the router.
+    ...(shared === undefined ? [] : [[certificateFileName, shared] as const]),
+    // The router has no copy of a custom authority's certificate. The application verifies that itself.
     [
       routerLoginFile,
-      routerLogin({database, user, password, sslMode: sslMode.startsWith('verify') ? 'require' : sslMode}),
+      routerLogin({
+        database,
+        user,
+        password,
+        sslMode: isVerified ? 'require' : sslMode,
+        bindsChannel: bindsChannel || (isVerified && file !== undefined),
+      }),
     ],
   ]);
   return good({files, router});

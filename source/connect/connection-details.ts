@@ -11,6 +11,7 @@ import type {ApplicationDatabase, ClusterConfiguration} from '../config/configur
 import type {Problem} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
 import type {ApplicationSettings} from './application-settings.ts';
+import type {ClusterCertificate} from './cluster-certificate.ts';
 import type {ConnectionFacts} from './find-connection.ts';
 import type {NodeStorage} from './node-storage.ts';
 
@@ -25,6 +26,10 @@ export type ConnectionDetails = {
   /** The application's role. Undefined if it is not known, as on a cluster that pgaf did not create. */
   user: string | undefined;
   sslMode: string;
+  /** Whether clients may require channel binding, which takes TLS and SCRAM. Only for a login of pgaf is SCRAM certain. */
+  bindsChannel: boolean;
+  /** What the clients that cannot require it verify instead. Undefined unless `bindsChannel`. */
+  certificate: ClusterCertificate | undefined;
   /** The file with the password and the variables, and the hosts that have it; undefined: none was found. */
   file: {path: string; hosts: readonly string[]} | undefined;
   /** The application's password. It is shown only on request. */
@@ -69,6 +74,8 @@ export function connectionDetailsOf(
   const [path = usualPath] = [...withFile, ...facts.hosts].flatMap(each => each.path ?? []);
   const others = [...new Set(facts.hosts.flatMap(each => each.others ?? []))];
   const sslMode = file?.sslMode ?? uri?.sslMode ?? 'prefer';
+  const isOwnLogin = file !== undefined || (described !== undefined && facts.hosts.some(({storage}) => storage?.isOwn));
+  const bindsChannel = isOwnLogin && sslMode === 'require';
   const hostErrors = facts.hosts.flatMap(({host, unreachable}) =>
     unreachable ? [formatHostError(host, unreachable)] : [],
   );
@@ -93,6 +100,8 @@ export function connectionDetailsOf(
       'postgres',
     user: file?.user ?? described?.user,
     sslMode,
+    bindsChannel,
+    certificate: bindsChannel ? facts.certificate : undefined,
     file: file && {path, hosts: withFile.filter(each => (each.path ?? path) === path).map(({host}) => host)},
     password: file?.password,
     data: hosts.flatMap(({name, node}) => {
@@ -124,9 +133,10 @@ export function connectionDetailsOf(
 }
 
 /** The libpq connection strings that list every node. */
-export function urlsOf({nodes, database, user = anyUser, sslMode}: ConnectionDetails, password?: string) {
+export function urlsOf(details: ConnectionDetails, password?: string) {
+  const {nodes, database, user = anyUser} = details;
   const to = {nodes, database, user, ...(password === undefined ? {} : {password})};
-  const others = {sslmode: sslMode, connect_timeout: String(connectTimeout)};
+  const others = {...libpqTls(details), connect_timeout: String(connectTimeout)};
   return {
     writes: clusterUrl(to, {target_session_attrs: targetSessionAttributes.writes, ...others}),
     reads: clusterUrl(to, {target_session_attrs: targetSessionAttributes.reads, ...others}),
@@ -134,20 +144,26 @@ export function urlsOf({nodes, database, user = anyUser, sslMode}: ConnectionDet
 }
 
 /** A connection string with a router as its only host, for drivers that do not accept a list of hosts. */
-export function routerUrl(
-  {database, user = anyUser, sslMode}: ConnectionDetails,
-  address: string,
-  port: number,
-  password?: string,
-): string {
+export function routerUrl(details: ConnectionDetails, address: string, port: number, password?: string): string {
+  const {database, user = anyUser} = details;
   return clusterUrl(
     {nodes: [{address, port}], database, user, ...(password !== undefined && {password})},
-    {sslmode: sslMode},
+    libpqTls(details),
   );
 }
 
-/** node-postgres treats `sslmode=require` as `verify-full`, and then refuses a self-signed certificate. */
-export const nodePostgresNote = 'node-postgres: add &uselibpqcompat=true';
+/** Some drivers ignore libpq's `channel_binding`, and would then give their password to any server. */
+export const otherDriversNote = 'for a driver without libpq, type pgaf connect FRAMEWORK';
+
+/** The TLS parameters of a libpq URL. With channel binding, a server has to prove that it knows the password. */
+export function libpqTls({sslMode, bindsChannel}: {sslMode: string; bindsChannel?: boolean}): Record<string, string> {
+  return {sslmode: sslMode, ...(bindsChannel === true && {channel_binding: 'require'})};
+}
+
+/** The details for a pool. PgBouncer has no channel binding. */
+export function withoutBinding(details: ConnectionDetails): ConnectionDetails {
+  return {...details, bindsChannel: false};
+}
 
 type NodeAddress = DatabaseAddress['nodes'][number];
 
@@ -239,7 +255,5 @@ export function poolAdvice(port: number): readonly string[] {
     `use this in place of port ${port}: a switchover then causes no error`,
     'a SET lasts for one transaction: put timeouts and search_path into ALTER ROLE … SET',
     `use port ${port} for migrations, pg_dump, LISTEN and session locks`,
-    'JDBC needs prepareThreshold=0, and pgx default_query_exec_mode=exec',
-    'what each driver needs: docs/application.md, "Through the pool"',
   ];
 }

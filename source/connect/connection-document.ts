@@ -1,7 +1,7 @@
 import {urlVariables} from '../bootstrap/files/application.ts';
 import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {type ConnectionDetails, routerUrl, urlsOf} from './connection-details.ts';
+import {type ConnectionDetails, routerUrl, urlsOf, withoutBinding} from './connection-details.ts';
 import {loginTestCommand} from './connection-text.ts';
 
 /** The output of `pgaf connect --json`. Programs rely on these field names, so they must not change. */
@@ -11,7 +11,7 @@ export function connectionDocument(
   showPassword: boolean,
   newest?: KnownBackup,
 ) {
-  const {nodes, database, user, sslMode, file, password, data, notes} = handover;
+  const {nodes, database, user, sslMode, certificate, file, password, data, notes} = handover;
   const {writes, reads} = urlsOf(handover, showPassword ? password : undefined);
   return {
     cluster: configuration.name,
@@ -23,12 +23,13 @@ export function connectionDocument(
       writes: routerUrl(handover, address, port, showPassword ? password : undefined),
       reads: routerUrl(handover, address, readPort, showPassword ? password : undefined),
       ...(poolPort !== undefined && {
-        pool: routerUrl(handover, address, poolPort, showPassword ? password : undefined),
+        pool: routerUrl(withoutBinding(handover), address, poolPort, showPassword ? password : undefined),
       }),
     })),
     database,
     user: user ?? null,
     sslMode,
+    certificate: certificate !== undefined && 'text' in certificate ? certificate.text : null,
     nodes,
     tryCommand: loginTestCommand(configuration, handover),
     passwordKnown: password !== undefined,

@@ -1,10 +1,13 @@
 import {urlVariables} from '../bootstrap/files/application.ts';
+import {certificateFileName} from '../bootstrap/files/router/pool-files.ts';
 import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {typedExec} from '../docker/container-command.ts';
 import type {HostSettings} from '../ssh/host-settings.ts';
 import {pastedCommand} from '../ssh/quote.ts';
-import {type ConnectionDetails, nodePostgresNote, poolAdvice, routerUrl, urlsOf} from './connection-details.ts';
+import {routerFolder} from './application-router.ts';
+import {poolLines} from './application-snippet.ts';
+import {type ConnectionDetails, otherDriversNote, poolAdvice, routerUrl, urlsOf} from './connection-details.ts';
 import {lastBackupText} from './last-backup.ts';
 import type {NodeStorage} from './node-storage.ts';
 
@@ -21,10 +24,10 @@ export function connectionLines(
   const routed = routerLines(handover, showPassword ? password : undefined);
   const rows: readonly (readonly [string, readonly string[]])[] = [
     ['Writes', [urls.writes]],
-    ['Reads', [urls.reads, 'libpq 16 or newer: add &load_balance_hosts=random to use all standbys']],
+    ['Reads', [urls.reads, 'this is the primary: only a router knows which standbys are up to date']],
     ['One host', ['for a driver that takes no list of hosts: pgaf connect --router']],
     ...(routed.length === 0 ? [] : [['Router', routed] as const]),
-    ...poolRows(handover, showPassword ? password : undefined),
+    ...poolRows(configuration, handover, showPassword ? password : undefined),
     ['Try it', [loginTestCommand(configuration, handover)]],
     [
       'Password',
@@ -63,17 +66,23 @@ function routerLines(handover: ConnectionDetails, password: string | undefined):
     routerUrl(handover, first.address, first.port, password),
     'this address is gone while its VM is down; the ways above find a primary on another VM',
     `reads on port ${first.readPort}${also}`,
-    nodePostgresNote,
+    otherDriversNote,
   ];
 }
 
 function poolRows(
+  {name}: ClusterConfiguration,
   handover: ConnectionDetails,
   password: string | undefined,
 ): readonly (readonly [string, readonly string[]])[] {
   const [first] = handover.routers;
   if (first?.poolPort === undefined) return [];
-  return [['Pool', [routerUrl(handover, first.address, first.poolPort, password), ...poolAdvice(first.port)]]];
+  const {certificate} = handover;
+  const file =
+    certificate !== undefined && 'text' in certificate ? `${routerFolder(name)}/${certificateFileName}` : undefined;
+  const settings = poolLines({...handover, password}, {address: first.address, port: first.poolPort}, file);
+  const source = file === undefined ? [] : [`pgaf connect --router writes ${file}`];
+  return [['Pool', [...settings, ...source, ...poolAdvice(first.port)]]];
 }
 
 /** A command to try the connection: psql in a node's container with the host's settings file, or else psql with the connection string. */

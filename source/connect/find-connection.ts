@@ -6,10 +6,18 @@ import {latest, problemOf} from '../cluster/sample.ts';
 import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
+import {dockerExec} from '../docker/container-command.ts';
 import {connectionStrings} from '../monitor/connection/connection-strings.ts';
 import type {Problem} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type ApplicationSettings, parseApplicationFile} from './application-settings.ts';
+import {
+  type ClusterCertificate,
+  certificateScript,
+  clusterCertificate,
+  type NodeCertificate,
+  parseNodeCertificate,
+} from './cluster-certificate.ts';
 import {type NodeStorage, parseStorage, storageFormat} from './node-storage.ts';
 
 /** What the hosts and the monitor report about how to connect to a cluster. */
@@ -20,6 +28,7 @@ export type ConnectionFacts = {
   /** The output of `pg_autoctl show uri` for the formation, and for the monitor's own database. Undefined if the command did not answer. */
   formationUri: string | undefined;
   monitorUri: string | undefined;
+  certificate?: ClusterCertificate;
 };
 
 export type HostFacts = {
@@ -39,6 +48,7 @@ export type HostFacts = {
   published?: number;
   /** Whether a router runs on the host. */
   hasRouter?: boolean;
+  certificate?: NodeCertificate | undefined;
 };
 
 /** As long as `answerMs` of source/watch, for a busy host. A host that is known to be unreachable is not asked. */
@@ -52,7 +62,7 @@ export async function findConnection(
   database?: string,
   isReader = false,
 ): Promise<ConnectionFacts> {
-  const found = configuration.hosts.map(host => {
+  const found = configuration.hosts.map((host): HostFacts | Promise<HostFacts> => {
     const unreachable = problemOf(hosts.find(({name}) => name === host.name)?.link);
     const connection = unreachable === undefined ? connectionTo(host.name) : undefined;
     return connection === undefined
@@ -65,7 +75,11 @@ export async function findConnection(
     const hasRouter = host !== undefined && containerOfRouter(host)?.state === 'running';
     return {...each, ...publishedPort(host), ...(hasRouter && {hasRouter})};
   });
-  return {hosts: withPorts, monitor: latest(monitor)?.value, ...uris};
+  const certificate = clusterCertificate(
+    facts.flatMap(each => each.certificate ?? []),
+    Date.now(),
+  );
+  return {hosts: withPorts, monitor: latest(monitor)?.value, ...uris, certificate};
 }
 
 function publishedPort(host: HostSnapshot | undefined): Pick<HostFacts, 'published'> {
@@ -88,9 +102,10 @@ async function hostFacts(
     if (!answer.ok) unanswered ??= answer.problem;
     return answer;
   };
-  const [folder, inspected] = await Promise.all([
+  const [folder, inspected, shown] = await Promise.all([
     surveyFolder({name: cluster, settings: bootstrap}, docker, run),
     node && run([...docker, 'container', 'inspect', '--format', storageFormat, node.container]),
+    node && connection.run(dockerExec(docker, node.container, ['sh', '-c', certificateScript]), {deadlineMs}),
   ]);
   const usual = isReader ? `${readerPrefix}${database}.env` : applicationFileName;
   const isWanted = (each: string) => isApplicationFile(each) && each.startsWith(readerPrefix) === isReader;
@@ -114,6 +129,7 @@ async function hostFacts(
     host: name,
     unreachable: chosen === undefined ? unanswered : undefined,
     application: chosen?.settings,
+    certificate: shown?.ok === true ? parseNodeCertificate(shown.value.stdout) : undefined,
     ...(path !== undefined && {path}),
     others: files.flatMap(each => (each === chosen ? [] : (each.settings?.database ?? []))),
     hidden: files.find(({hidden}) => hidden !== undefined)?.hidden,

@@ -1,7 +1,17 @@
 import {clusterUrl, connectTimeout, type DatabaseAddress} from '../bootstrap/files/application.ts';
 import {uriHost} from '../monitor/connection/connection-string.ts';
 
-export type FrameworkLogin = Required<DatabaseAddress> & {sslMode: string};
+import {libpqTls} from './connection-details.ts';
+
+export type FrameworkLogin = Required<DatabaseAddress> & {
+  sslMode: string;
+  /** The server has to prove with channel binding that it knows the password. */
+  bindsChannel?: boolean;
+  /** The path of the certificate that the server has to show. It takes the place of channel binding. */
+  certificateFile?: string | undefined;
+  /** The address is that of PgBouncer, which hides a migration from the statements that a driver has cached. */
+  isPool?: boolean;
+};
 
 /** How a framework or a driver takes its connection settings. */
 export type Framework = {
@@ -11,6 +21,10 @@ export type Framework = {
   instruction: string;
   /** The setting for the one address of a router. It needs no timeout, because the router closes the sessions of a lost node. */
   routed: (login: FrameworkLogin) => string;
+  /** The driver cannot require channel binding, or gives its password in clear although it does. */
+  needsCertificate?: true;
+  /** The name of the driver in the list of a pool's URLs. */
+  poolLabel?: string;
   /** The same for a file that people commit. It takes the password from `passwordVariable`. */
   committed?: {
     setting: (login: FrameworkLogin) => string;
@@ -30,8 +44,26 @@ export const passwordVariable = 'DATABASE_PASSWORD';
  */
 const silenceSeconds = 70;
 
-function url(login: FrameworkLogin, more: Readonly<Record<string, string>> = {}): string {
-  return clusterUrl(login, {sslmode: login.sslMode, ...more});
+type UrlParameters = Readonly<Record<string, string>>;
+
+/** No certificate names the address of a router, and the cluster's certificate signs nothing else. So verify-ca is enough. */
+function tlsParameters(login: FrameworkLogin): UrlParameters {
+  const {certificateFile: path} = login;
+  if (path === undefined) return libpqTls(login);
+  return {sslmode: 'verify-ca', sslrootcert: encodeURIComponent(path).replaceAll('%2F', '/')};
+}
+
+function url(login: FrameworkLogin, more: UrlParameters = {}): string {
+  return clusterUrl(login, {...tlsParameters(login), ...more});
+}
+
+/** The URL for a driver that ignores `channel_binding`, or sends it to the server as a setting. */
+function unboundUrl(login: FrameworkLogin, more: UrlParameters = {}): string {
+  return url({...login, bindsChannel: false}, more);
+}
+
+function ifPool({isPool}: FrameworkLogin, parameters: UrlParameters): UrlParameters {
+  return isPool === true ? parameters : {};
 }
 
 const ofPrimary = {target_session_attrs: 'read-write', connect_timeout: String(connectTimeout - 1)};
@@ -52,12 +84,32 @@ const libpq: Pick<Framework, 'routed' | 'direct' | 'tuned'> = {
 
 /** node-postgres treats `require` as `verify-full` by default. It also insists on TLS with `prefer`, the mode of a cluster without TLS. */
 function nodePostgresUrl(login: FrameworkLogin): string {
-  return url(login, login.sslMode === 'prefer' ? {sslmode: 'disable'} : {uselibpqcompat: 'true'});
+  return unboundUrl(login, login.sslMode === 'prefer' ? {sslmode: 'disable'} : {uselibpqcompat: 'true'});
 }
 
-function jdbcUrl({nodes, database, user, password, sslMode}: FrameworkLogin): string {
-  const login = `user=${encodeURIComponent(user)}&password=${encodeURIComponent(password)}`;
-  return `jdbc:postgresql://${hostList(nodes)}/${encodeURIComponent(database)}?${login}&sslmode=${sslMode}`;
+/**
+ * Two drivers read this URL. The client is node-postgres, for which `require` with `sslrootcert` means `verify-ca`. The engine of the migrations knows
+ * neither, but requires channel binding, and verifies a certificate with `sslaccept`.
+ */
+function prismaUrl(login: FrameworkLogin): string {
+  const {sslMode, bindsChannel} = login;
+  if (sslMode.startsWith('verify')) return `${nodePostgresUrl(login)}&sslaccept=strict`;
+  if (bindsChannel !== true) return nodePostgresUrl(login);
+  return url(login, {sslmode: sslMode, uselibpqcompat: 'true', channel_binding: 'require'});
+}
+
+function jdbcParameters(login: FrameworkLogin): string {
+  const {channel_binding: binding, ...tls} = tlsParameters(login);
+  const all = {...tls, ...(binding && {channelBinding: binding}), ...ifPool(login, {prepareThreshold: '0'})};
+  return Object.entries(all)
+    .map(([name, value]) => `${name}=${value}`)
+    .join('&');
+}
+
+function jdbcUrl(login: FrameworkLogin): string {
+  const {nodes, database, user, password} = login;
+  const who = `user=${encodeURIComponent(user)}&password=${encodeURIComponent(password)}`;
+  return `jdbc:postgresql://${hostList(nodes)}/${encodeURIComponent(database)}?${who}&${jdbcParameters(login)}`;
 }
 
 function jdbcPrimaryUrl(login: FrameworkLogin): string {
@@ -68,7 +120,8 @@ function hostList(nodes: FrameworkLogin['nodes']): string {
   return nodes.map(({address, port}) => `${uriHost(address)}:${port}`).join(',');
 }
 
-function djangoSetting({nodes, database, user, password, sslMode}: FrameworkLogin): string {
+function djangoSetting(login: FrameworkLogin): string {
+  const {nodes, database, user, password, isPool} = login;
   const values = {
     ENGINE: 'django.db.backends.postgresql',
     HOST: nodes.map(({address}) => address).join(','),
@@ -76,11 +129,13 @@ function djangoSetting({nodes, database, user, password, sslMode}: FrameworkLogi
     NAME: database,
     USER: user,
     PASSWORD: password,
-    OPTIONS: {sslmode: sslMode},
+    OPTIONS: libpqTls(login),
   };
   // Python reads the strings and objects of JSON.
   const lines = Object.entries(values).map(([name, value]) => `    "${name}": ${JSON.stringify(value)},`);
-  return ['DATABASES = {"default": {', ...lines, '}}'].join('\n');
+  // Django keeps such a cursor open after its transaction.
+  const forPool = isPool === true ? ['    "DISABLE_SERVER_SIDE_CURSORS": True,'] : [];
+  return ['DATABASES = {"default": {', ...lines, ...forPool, '}}'].join('\n');
 }
 
 function committedDjangoSetting(login: FrameworkLogin): string {
@@ -91,8 +146,21 @@ function committedDjangoSetting(login: FrameworkLogin): string {
 /** Rails 8 does not boot without a database for each of Solid Cache, Solid Queue and Solid Cable. */
 const railsDatabases = ['cache', 'queue', 'cable'];
 
+/** Rails holds the advisory lock of a migration for the session, and fails if it cannot release it. */
+const railsPool = {prepared_statements: 'false', advisory_locks: 'false'};
+
+function yamlLines(values: UrlParameters, indent: string): readonly string[] {
+  return Object.entries(values).map(([name, value]) => `${indent}${name}: ${value}`);
+}
+
+function railsSetting(login: FrameworkLogin): string {
+  const values = {adapter: 'postgresql', url: url(login), ...ifPool(login, railsPool)};
+  return ['production:', ...yamlLines(values, '  ')].join('\n');
+}
+
 /** A `url` would override the `database` of the further entries. */
-function committedRailsSetting({nodes, database, user, sslMode}: FrameworkLogin): string {
+function committedRailsSetting(login: FrameworkLogin): string {
+  const {nodes, database, user} = login;
   return [
     'production:',
     '  primary: &primary',
@@ -101,7 +169,7 @@ function committedRailsSetting({nodes, database, user, sslMode}: FrameworkLogin)
     `    database: ${JSON.stringify(database)}`,
     `    username: ${JSON.stringify(user)}`,
     `    password: "<%= ENV['${passwordVariable}'] %>"`,
-    `    sslmode: ${sslMode}`,
+    ...yamlLines({...libpqTls(login), ...ifPool(login, railsPool)}, '    '),
     ...railsDatabases.map(
       each =>
         `  ${each}: {<<: *primary, database: ${JSON.stringify(`${database}_${each}`)}, migrations_paths: db/${each}_migrate}`,
@@ -119,15 +187,18 @@ function railsNotes({database, user}: Pick<FrameworkLogin, 'database' | 'user'>)
   ];
 }
 
-function committedSpringSetting({nodes, database, user, sslMode}: FrameworkLogin): string {
+function committedSpringSetting(login: FrameworkLogin): string {
+  const {nodes, database, user} = login;
   return [
-    `spring.datasource.url=jdbc:postgresql://${hostList(nodes)}/${encodeURIComponent(database)}?sslmode=${sslMode}`,
+    `spring.datasource.url=jdbc:postgresql://${hostList(nodes)}/${encodeURIComponent(database)}?${jdbcParameters(login)}`,
     `spring.datasource.username=${user}`,
     `spring.datasource.password=\${${passwordVariable}}`,
   ].join('\n');
 }
 
-function npgsqlSetting({nodes, database, user, password, sslMode}: FrameworkLogin): string {
+function npgsqlSetting(login: FrameworkLogin): string {
+  const {nodes, database, user, password, certificateFile} = login;
+  const sslMode = certificateFile === undefined ? login.sslMode : 'verify-ca';
   const values = {
     Host: nodes.map(({address}) => address).join(','),
     Port: nodes.map(({port}) => port).join(','),
@@ -140,6 +211,7 @@ function npgsqlSetting({nodes, database, user, password, sslMode}: FrameworkLogi
       .replace(/^./, first => first.toUpperCase()),
     // Npgsql 6 and 7 refuse Require without it.
     ...(sslMode === 'require' && {'Trust Server Certificate': 'true'}),
+    ...(certificateFile !== undefined && {'Root Certificate': certificateFile}),
     // By default, Npgsql cancels a statement after 30 s.
     'Command Timeout': '0',
   };
@@ -161,27 +233,28 @@ export const frameworks: readonly Framework[] = [
     name: 'rails',
     otherNames: ['ruby on rails', 'activerecord'],
     instruction: 'Put this into config/database.yml',
-    routed: login => `production:\n  adapter: postgresql\n  url: ${url(login)}`,
+    routed: railsSetting,
     committed: {setting: committedRailsSetting, notes: railsNotes},
   },
   {
     name: 'laravel',
     otherNames: [],
     instruction: 'Put this into .env (before Laravel 11, DB_URL is called DATABASE_URL)',
-    routed: login => `DB_CONNECTION=pgsql\nDB_URL=${url(login)}`,
+    // Laravel passes no channel_binding to PDO. Option 1000 turns off PDO's named statements, whose DEALLOCATE fails in a pool.
+    routed: login => `DB_CONNECTION=pgsql\nDB_URL=${unboundUrl(login, ifPool(login, {'options%5B1000%5D': 'true'}))}`,
+    needsCertificate: true,
   },
   {
     name: 'prisma',
     otherNames: [],
     instruction: 'Put this into .env',
-    // The client connects with node-postgres. The engine of the migrations verifies a certificate only with sslaccept.
-    routed: login =>
-      `DATABASE_URL=${nodePostgresUrl(login)}${login.sslMode.startsWith('verify') ? '&sslaccept=strict' : ''}`,
+    routed: login => `DATABASE_URL=${prismaUrl(login)}`,
+    needsCertificate: true,
   },
   {
     name: 'spring',
     otherNames: ['spring boot'],
-    instruction: 'Put this into application.properties',
+    instruction: 'Put this into application.properties (JDBC 42.7.7 or newer)',
     routed: login => `spring.datasource.url=${jdbcUrl(login)}`,
     committed: {setting: committedSpringSetting},
   },
@@ -190,15 +263,31 @@ export const frameworks: readonly Framework[] = [
     otherNames: ['dotnet', 'asp.net', 'c#', 'csharp', 'npgsql', 'ef core', 'entity framework'],
     instruction: 'Give this connection string to Npgsql',
     routed: npgsqlSetting,
+    needsCertificate: true,
   },
   {name: 'sqlalchemy', otherNames: ['flask'], instruction: 'Give this to create_engine of SQLAlchemy', routed: url},
-  {name: 'asyncpg', otherNames: [], instruction: 'Give this to asyncpg', routed: url},
-  {name: 'postgres.js', otherNames: [], instruction: 'Give this to postgres.js', routed: url},
+  {
+    name: 'asyncpg',
+    otherNames: [],
+    instruction: 'Give this to asyncpg',
+    // asyncpg sends a parameter of the URL that it does not know to the server.
+    routed: login =>
+      login.isPool === true ? `${JSON.stringify(unboundUrl(login))}, statement_cache_size=0` : unboundUrl(login),
+    needsCertificate: true,
+  },
+  {
+    name: 'postgres.js',
+    otherNames: [],
+    instruction: 'Give this to postgres.js 4 or newer',
+    routed: login => url(login, ifPool(login, {prepare: 'false'})),
+  },
   {
     name: 'node',
     otherNames: ['node.js', 'javascript', 'typescript', 'node-postgres', 'pg', 'express', 'next.js', 'nestjs'],
     instruction: 'Give this to node-postgres (postgres.js and prisma have their own settings)',
     routed: nodePostgresUrl,
+    needsCertificate: true,
+    poolLabel: 'node-postgres',
   },
   {
     name: 'python',
@@ -209,8 +298,9 @@ export const frameworks: readonly Framework[] = [
   {
     name: 'java',
     otherNames: ['kotlin', 'scala', 'jdbc'],
-    instruction: 'Give this to JDBC',
+    instruction: 'Give this to JDBC 42.7.7 or newer',
     routed: jdbcUrl,
+    poolLabel: 'JDBC',
     direct: {
       setting: login => `${jdbcPrimaryUrl(login)}&socketTimeout=${silenceSeconds}`,
       notes: [
@@ -228,14 +318,32 @@ export const frameworks: readonly Framework[] = [
     name: 'go',
     otherNames: ['golang', 'pgx'],
     instruction: 'Give this to pgx',
-    routed: url,
+    routed: login => url(login, ifPool(login, {default_query_exec_mode: 'exec'})),
+    // Only from 5.12 on does pgx enforce channel binding.
+    needsCertificate: true,
+    poolLabel: 'pgx',
     direct: {
       setting: login => url(login, ofPrimary),
-      notes: ["When the primary's VM loses power, a statement hangs until its context ends."],
+      notes: [
+        "When the primary's VM loses power, a statement hangs until its context ends.",
+        'It needs pgx 5.12 or newer.',
+      ],
     },
   },
-  {name: 'psql', otherNames: ['libpq', 'c'], instruction: 'Give this to psql, or another program on libpq', ...libpq},
-  {name: 'other', otherNames: ['ruby', 'php', 'rust', 'elixir'], instruction: 'Give this to your driver', routed: url},
+  {
+    name: 'psql',
+    otherNames: ['libpq', 'c'],
+    instruction: 'Give this to psql, or another program on libpq',
+    ...libpq,
+    poolLabel: 'libpq',
+  },
+  {
+    name: 'other',
+    otherNames: ['ruby', 'php', 'rust', 'elixir'],
+    instruction: 'Give this to your driver',
+    routed: unboundUrl,
+    needsCertificate: true,
+  },
 ];
 
 export function frameworkNamed(typed: string): Framework | undefined {

@@ -16,11 +16,13 @@ const handover = {
 };
 
 function routed(name: string, more: Partial<ConnectionDetails> = {}): string {
-  return routedSnippet(frameworkNamed(name) ?? assert.fail(name), {...handover, ...more}, 5100).lines.join('\n');
+  return routedSnippet(frameworkNamed(name) ?? assert.fail(name), {...handover, ...more}, {port: 5100}).lines.join(
+    '\n',
+  );
 }
 
 test.each(frameworks)('$name has the port of its router, a line for containers, and a row in the manual', framework => {
-  const {lines, inContainer} = routedSnippet(framework, handover, 5100);
+  const {lines, inContainer} = routedSnippet(framework, handover, {port: 5100});
   expect(lines.join(' ')).toMatch(/127\.0\.0\.1\D+5100/);
   expect(lines.join(' ')).not.toMatch(/timeout=[1-9]/i);
   expect(inContainer).toBe(lines.find(line => line.includes('127.0.0.1'))?.replace('127.0.0.1', '172.17.0.1'));
@@ -77,7 +79,7 @@ test('a framework may be typed as people call it', () => {
 });
 
 function committed(name: string) {
-  return committedSnippet(frameworkNamed(name) ?? assert.fail(name), handover, 5100) ?? assert.fail(name);
+  return committedSnippet(frameworkNamed(name) ?? assert.fail(name), handover, {port: 5100}) ?? assert.fail(name);
 }
 
 test.each(['django', 'rails', 'spring'])('the file of %s takes the password from the environment', name => {
@@ -97,4 +99,26 @@ test('Rails 8 gets its four databases with one login, and the entries that creat
     migrations_paths: 'db/queue_migrate',
   });
   expect(after).toContain('    - {name: postgres_queue, user: shop}');
+});
+
+test.each([
+  ['go', 'default_query_exec_mode=exec'],
+  ['java', 'prepareThreshold=0'],
+  ['spring', 'prepareThreshold=0'],
+  ['rails', 'prepared_statements: false'],
+  ['django', '"DISABLE_SERVER_SIDE_CURSORS": True'],
+  ['laravel', 'options%5B1000%5D=true'],
+  ['asyncpg', 'statement_cache_size=0'],
+  ['postgres.js', 'prepare=false'],
+])('%s gets %s for the pool, and no channel binding', (name, setting) => {
+  const framework = frameworkNamed(name) ?? assert.fail(name);
+  const [own, pool] = [
+    {...handover, bindsChannel: true},
+    {port: 5002, isPool: true},
+  ];
+  for (const {lines} of [routedSnippet(framework, own, pool), committedSnippet(framework, own, pool) ?? []].flat()) {
+    expect(lines.join()).toContain(setting);
+    expect(lines.join()).not.toMatch(/binding/i);
+  }
+  expect(routed(name)).not.toContain(setting);
 });

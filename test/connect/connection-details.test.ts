@@ -50,9 +50,9 @@ describe('`pgaf connect` for a database that pgaf created', () => {
     ).toEqual([
       expect.stringContaining(`Writes       postgresql://shopper@${everyNode}/`),
       expect.stringContaining(`Reads        postgresql://shopper@${everyNode}/`),
-      expect.stringContaining('load_balance_hosts'),
+      expect.stringContaining('this is the primary'),
       'One host     for a driver that takes no list of hosts: pgaf connect --router',
-      'Router       postgresql://shopper@10.0.0.11:5000/shop?sslmode=require',
+      'Router       postgresql://shopper@10.0.0.11:5000/shop?sslmode=require&channel_binding=require',
       '             this address is gone while its VM is down; the ways above find a primary on another VM',
       '             reads on port 5001; also on 10.0.0.13',
     ]);
@@ -60,9 +60,9 @@ describe('`pgaf connect` for a database that pgaf created', () => {
 
   test('shows URLs, a command to try, where the password is, the data and the last backup', () => {
     expect(textOf(clusterOf({database}), facts).split('\n')).toEqual([
-      `Writes       postgresql://shopper@${everyNode}/shop?target_session_attrs=read-write&sslmode=require&connect_timeout=3`,
-      `Reads        postgresql://shopper@${everyNode}/shop?target_session_attrs=prefer-standby&sslmode=require&connect_timeout=3`,
-      '             libpq 16 or newer: add &load_balance_hosts=random to use all standbys',
+      `Writes       postgresql://shopper@${everyNode}/shop?target_session_attrs=read-write&sslmode=require&channel_binding=require&connect_timeout=3`,
+      `Reads        postgresql://shopper@${everyNode}/shop?target_session_attrs=primary&sslmode=require&channel_binding=require&connect_timeout=3`,
+      '             this is the primary: only a router knows which standbys are up to date',
       'One host     for a driver that takes no list of hosts: pgaf connect --router',
       'Try it       ssh -t root@10.0.0.11 docker exec -it --env-file /opt/pgaf/application.env pg_node1 psql',
       'Password     pgaf connect --show-password',

@@ -1,6 +1,7 @@
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {connect, createServer, type Socket} from 'node:net';
+import {join} from 'node:path';
 import {pipeline} from 'node:stream';
 import {beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {applicationFile} from '../../source/bootstrap/files/application.ts';
@@ -39,6 +40,7 @@ describe('the example of docs/application.md', () => {
       const program = start(
         commands[language] ?? [],
         language === 'js' ? [await oneAddress(primary, standby)] : [primary, standby],
+        join(standby.data, 'server.crt'),
       );
       onTestFinished(() => void program.child.kill('SIGKILL'));
       await program.until('its insert waits for the lock', async () => {
@@ -72,10 +74,10 @@ async function count(client: Awaited<ReturnType<PairServer['client']>>): Promise
 /** Imitates a router that switches too early: it forwards to the standby as soon as the primary is gone. */
 async function oneAddress(primary: PairServer, standby: PairServer): Promise<{port: number}> {
   const server = createServer(client => {
-    const join = (socket: Socket) => pipeline(client, socket, client, () => undefined);
+    const link = (socket: Socket) => pipeline(client, socket, client, () => undefined);
     const first = connect(primary.port, '127.0.0.1');
-    const joinStandby = () => join(connect(standby.port, '127.0.0.1'));
-    first.once('error', joinStandby).once('connect', () => join(first.off('error', joinStandby)));
+    const joinStandby = () => link(connect(standby.port, '127.0.0.1'));
+    first.once('error', joinStandby).once('connect', () => link(first.off('error', joinStandby)));
   });
   onTestFinished(() => void server.close());
   const port = await freePort();
@@ -84,7 +86,7 @@ async function oneAddress(primary: PairServer, standby: PairServer): Promise<{po
 }
 
 /** Starts an example with the connection settings that a bootstrap would write for these servers. */
-function start(argv: readonly string[], servers: readonly {port: number}[]) {
+function start(argv: readonly string[], servers: readonly {port: number}[], PGSSLROOTCERT: string) {
   const nodes = orders.nodes.slice(0, servers.length).map((node, index) => {
     return {...node, address: '127.0.0.1', port: servers[index]?.port ?? 0};
   });
@@ -93,7 +95,7 @@ function start(argv: readonly string[], servers: readonly {port: number}[]) {
   const variables = Object.fromEntries([...file.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]));
   const [command = '', ...words] = argv;
   const child: ChildProcess = spawn(command, words, {
-    env: {...process.env, ...variables},
+    env: {...process.env, ...variables, PGSSLROOTCERT},
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';

@@ -146,6 +146,7 @@ test('real clients run a statement of 30 s, and write again after a power cut of
       '--user=root',
       '-v',
       `${repositoryDirectory}:${repositoryDirectory}:ro`,
+      ...[...stdout.matchAll(/sslrootcert=([^&]+)/g)].flatMap(([, path]) => ['-v', `${path}:${path}:ro`]),
       lab().image,
     ];
     const client =

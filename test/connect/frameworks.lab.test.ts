@@ -8,8 +8,10 @@ import {dockerHost} from '../../source/connect/application-router.ts';
 import {frameworkNamed} from '../../source/connect/frameworks.ts';
 import {freePort} from '../free-port.ts';
 import {must} from '../lab/command.ts';
+import {newerJdbc} from '../router/drivers.ts';
 import {answer, runRouter, stagedRouter} from '../router/staged-router.ts';
 import {clients, installClients} from './clients.ts';
+import {startImpostor} from './impostor.ts';
 import {type PairServer, serverPrograms, startPrimary} from './postgres-pair.ts';
 
 // The printed settings in real libraries, against one PostgreSQL. The password has every character that pgaf allows.
@@ -20,10 +22,11 @@ let stop: (() => Promise<void>) | undefined;
 let owner: pg.Client;
 
 function setting(name: string, routerPort?: number): string {
-  const {routed, direct} = frameworkNamed(name) ?? assert.fail(name);
+  const {routed, direct, needsCertificate} = frameworkNamed(name) ?? assert.fail(name);
+  const proof = {bindsChannel: true, certificateFile: needsCertificate && join(server.data, 'server.crt')};
   const format = routerPort === undefined ? (direct?.setting ?? routed) : routed;
   // A busy machine may need more than the printed 2 s for a login.
-  return format({...login, nodes: [{address: '127.0.0.1', port: routerPort ?? server.port}]}).replace(
+  return format({...login, ...proof, nodes: [{address: '127.0.0.1', port: routerPort ?? server.port}]}).replace(
     /(?<=connect_?timeout=)2/i,
     '60',
   );
@@ -44,6 +47,22 @@ afterAll(() => stop?.());
 test.each(Object.entries(clients))('%s logs in with its setting', {timeout}, async (name, argv) => {
   await must([...argv, setting(name), `create table by_${name} as select 1; commit`], {timeout});
   expect(await count(`by_${name}`)).toBe(1);
+});
+
+test.each(Object.entries(clients))('%s gives a stranger no password', {timeout}, async (name, argv) => {
+  const {port, seen} = await startImpostor();
+  // Debian 12 has a JDBC from before channel binding.
+  const words = argv === clients.java ? argv.with(2, await newerJdbc()) : argv;
+  await expect(must([...words, setting(name, port), 'select'], {timeout})).rejects.toThrow();
+  expect(seen.connections).toBeGreaterThan(0);
+  expect(seen.passwords).toEqual([]);
+});
+
+test('JDBC logs in with channel binding', {timeout}, async () => {
+  await must([...clients.java.with(2, await newerJdbc()), setting('java'), 'create table bound as select 1'], {
+    timeout,
+  });
+  expect(await count('bound')).toBe(1);
 });
 
 test('a statement and a large batch wait a minute for a lock, directly and through a router', {timeout}, async () => {

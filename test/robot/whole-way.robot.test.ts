@@ -23,10 +23,10 @@ function openBare(home: string, ...more: readonly string[]) {
 test("the console leads from three empty machines to the application's URLs, at 80x24", async () => {
   const robot = openBare(temporaryFolder(), '--speed', '10');
   const nodes = '127.0.0.11:5432,127.0.0.12:5432,127.0.0.13:5432';
-  const others = 'sslmode=require&connect_timeout=3';
+  const others = 'sslmode=require&channel_binding=require&connect_timeout=3';
   expect(await createAndConnect(robot)).toEqual({
     writes: `postgresql://orders@${nodes}/orders?target_session_attrs=read-write&${others}`,
-    reads: `postgresql://orders@${nodes}/orders?target_session_attrs=prefer-standby&${others}`,
+    reads: `postgresql://orders@${nodes}/orders?target_session_attrs=primary&${others}`,
   });
 });
 

@@ -1,5 +1,5 @@
 import {existsSync, mkdirSync, renameSync, writeFileSync} from 'node:fs';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {example} from '../connect/examples.ts';
 import {must, plainEnvironment} from '../lab/command.ts';
 import {withLock} from '../lab/lock.ts';
@@ -7,16 +7,32 @@ import {unpackPackages} from '../lab/machines/image.ts';
 import {installPackages} from '../lab/machines/packages.ts';
 import {cacheDirectory} from '../lab/places.ts';
 
-const jdbc = '/usr/share/java/postgresql.jar';
 const hikari = ['HikariCP', 'slf4j-api', 'slf4j-nop'].map(name => `/usr/share/java/${name}.jar`);
-/** Debian 12 has a psycopg and a pgx that are older than the examples need. Only Debian testing has pgx 5. */
+/** Debian 12 has a psycopg, a JDBC and a pgx that are older than the examples need. Only Debian testing has pgx 5. */
 const newerDrivers = [
   'python3-psycopg',
   'python3-psycopg-pool',
   'python3-typing-extensions',
+  'libpostgresql-jdbc-java',
   'golang-go',
   'golang-github-jackc-pgx-v5-dev',
 ];
+
+async function unpackDrivers(): Promise<string> {
+  const debian = join(cacheDirectory(), 'drivers', `debian-${newerDrivers.length}`);
+  await withLock('drivers', async () => {
+    if (existsSync(debian)) return;
+    mkdirSync(dirname(debian), {recursive: true});
+    await unpackPackages('forky', newerDrivers, `${debian}.unfinished`);
+    renameSync(`${debian}.unfinished`, debian);
+  });
+  return debian;
+}
+
+/** The class path of a JDBC that can require channel binding. */
+export async function newerJdbc(): Promise<string> {
+  return join(await unpackDrivers(), 'usr/share/java/*');
+}
 
 type Sources = Record<'js' | 'java' | 'python' | 'go', string>;
 
@@ -35,19 +51,13 @@ export async function preparePrograms(
     () => undefined,
     [
       ['javac', 'default-jdk-headless'],
-      [jdbc, 'libpostgresql-jdbc-java'],
       ['/usr/share/java/HikariCP.jar', 'libhikaricp-java'],
     ],
   );
   const folder = join(cacheDirectory(), 'drivers');
-  const debian = join(folder, `debian-${newerDrivers.length}`);
-  const classes = [jdbc, ...hikari, folder].join(':');
+  const debian = await unpackDrivers();
+  const classes = [await newerJdbc(), ...hikari, folder].join(':');
   await withLock('drivers', async () => {
-    mkdirSync(folder, {recursive: true});
-    if (!existsSync(debian)) {
-      await unpackPackages('forky', newerDrivers, `${debian}.unfinished`);
-      renameSync(`${debian}.unfinished`, debian);
-    }
     const [java, go] = [join(folder, `${name}.java`), join(folder, `${name}.go`)];
     writeFileSync(java, sources.java);
     writeFileSync(go, sources.go);

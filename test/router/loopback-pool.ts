@@ -4,7 +4,7 @@ import {chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync,
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import pg from 'pg';
-import {lookUpStatements} from '../../source/bootstrap/files/router/pool-files.ts';
+import {certificateFileName, lookUpStatements} from '../../source/bootstrap/files/router/pool-files.ts';
 import {type Router, routerFiles, routerService} from '../../source/bootstrap/files/router/router-service.ts';
 import {routerRole} from '../../source/cluster/readings/containers/router-reading.ts';
 import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
@@ -64,18 +64,21 @@ export async function loopbackPool(place: 'on a VM' | 'beside the application', 
 
   const isOnVm = place === 'on a VM';
   const ports = {port: await freePort(), readPort: await freePort()};
-  const pool = {port: await freePort(), size, usesTls: true, looksUpRoles: isOnVm};
+  const pool = {port: await freePort(), size, usesTls: true, looksUpRoles: isOnVm, hasCertificateFile: !isOnVm};
   const nodes = [{name: 'a', address: '127.0.0.1', port: server.port, way: 'direct' as const}];
   const router: Router = {...ports, listens: '127.0.0.1', admits: ['127.0.0.0/8'], nodes, pool};
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-pool-'));
   chmodSync(folder, 0o777);
   for (const [name, text] of routerFiles(router)) writeFileSync(join(folder, name), text);
+  const certificateFile = join(server.data, 'server.crt');
+  writeFileSync(join(folder, certificateFileName), readFileSync(certificateFile));
   const {environment, ulimits} = routerService(router, 'router');
   const env = {
     ...environment,
     PGUSER: isOnVm ? routerRole : shopper.user,
     PGDATABASE: isOnVm ? 'postgres' : shopper.database,
     PGPASSWORD: shopper.password,
+    PGCHANNELBINDING: 'require',
     // The router holds a client of the plain port only this long, so a short outage is a long one for the pool.
     PGAF_HOLD_SECONDS: '1',
     PATH: '/usr/lib/postgresql/17/bin:/usr/sbin:/usr/bin:/sbin:/bin',
@@ -102,6 +105,7 @@ export async function loopbackPool(place: 'on a VM' | 'beside the application', 
   return {
     plainPort: ports.port,
     poolPort: pool.port,
+    certificateFile,
     asSuperuser,
     sees,
     log: () => log,

@@ -1,9 +1,12 @@
+import {X509Certificate} from 'node:crypto';
 import {once} from 'node:events';
-import {readFileSync} from 'node:fs';
+import {readFileSync, writeFileSync} from 'node:fs';
 import {connect} from 'node:net';
 import pg from 'pg';
-import {beforeAll, describe, expect, onTestFinished, test} from 'vitest';
-import {poolAdvice} from '../../source/connect/connection-details.ts';
+import {assert, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
+import {frameworkNamed} from '../../source/connect/frameworks.ts';
+import {clients as drivers, installClients} from '../connect/clients.ts';
+import {selfSigned} from '../connect/impostor.ts';
 import {must} from '../lab/command.ts';
 import {type LoopbackPool, loopbackPool, poolSize, settingsOf, shopper} from './loopback-pool.ts';
 import {prepareMigrating} from './migrating-drivers.ts';
@@ -29,6 +32,14 @@ describe.each(['on a VM', 'beside the application'] as const)('the pool %s', pla
     return client;
   }
 
+  /** A pool on a VM shows the certificate of the node. */
+  function settingOf(name: string): string {
+    const nodes = [{address: '127.0.0.1', port: router.poolPort}];
+    const certificateFile = place === 'on a VM' ? router.certificateFile : undefined;
+    const {routed} = frameworkNamed(name) ?? assert.fail(name);
+    return routed({...shopper, nodes, sslMode: 'require', isPool: true, certificateFile});
+  }
+
   async function newRole(user: string, options = ''): Promise<pg.ClientConfig> {
     await router.asSuperuser(`create role ${user} login ${options} password '${shopper.password}'`);
     return {user};
@@ -37,21 +48,28 @@ describe.each(['on a VM', 'beside the application'] as const)('the pool %s', pla
   test('answers as the plain port does, while other clients change their sessions', () =>
     expectSameAnswers(plain, pool));
 
-  test('lets a migration pass under four drivers, with the settings of the manual', async () => {
+  test('lets a migration pass under four drivers, with their settings for the pool', async () => {
     const migrate = await prepareMigrating();
     const login = {...shopper, port: router.poolPort};
     const settings = [
       ['js', ''],
       ['python', ''],
-      ['go', 'default_query_exec_mode=exec'],
-      ['java', 'prepareThreshold=0'],
+      ['go', settingOf('go')],
+      ['java', settingOf('java').replace(/.*\?/, '')],
     ] as const;
-    for (const [language, setting] of settings) {
+    for (const [language, setting] of settings)
       expect(await migrate(language, setting, login), language).toEqual(['7']);
-      for (const text of [readFileSync('docs/application.md', 'utf8'), poolAdvice(5000).join()])
-        expect(text).toContain(setting);
-    }
     await expect(migrate('java', 'currentSchema=public', login)).rejects.toThrow('unsupported startup parameter');
+  }, 1_800_000);
+
+  test('admits the frameworks with their settings for the pool', async () => {
+    await installClients();
+    for (const name of ['django', 'rails', 'laravel', 'sqlalchemy', 'node'] as const)
+      await must([...drivers[name], settingOf(name), `create table by_${name} (); commit`]);
+    expect(await router.asSuperuser("select from pg_tables where tablename ~ '^by_'")).toHaveLength(5);
+    // A failed DEALLOCATE would abort this transaction.
+    const inTransaction = `${drivers.laravel[2]} $c = $manager->getConnection(); $c->transaction(fn() => [$c->select('select ?::int', [1]), $c->select('select 2')]);`;
+    await must(['php', '-r', inTransaction, settingOf('laravel'), 'select']);
   }, 1_800_000);
 
   test('resets a session whose own timeout is too short for that', async () => {
@@ -159,3 +177,36 @@ describe.each(['on a VM', 'beside the application'] as const)('the pool %s', pla
     expect(errors.length).toBeLessThanOrEqual(3 * poolSize);
   });
 });
+
+test.each(['on a VM', 'beside the application'] as const)(
+  'the pool %s logs in to no server with an unknown certificate',
+  async place => {
+    const router = await loopbackPool(place);
+    onTestFinished(router.close);
+    const pair = selfSigned();
+    // Without its function, a pool on a VM cannot learn the new certificate over the login of its checks.
+    const owner = new pg.Client({...settingsOf(router.plainPort), user: 'docker', database: 'postgres'});
+    await owner.connect();
+    onTestFinished(() => owner.end());
+    await owner.query('alter function pgaf_pool.certificate rename to hidden');
+    writeFileSync(router.certificateFile, new X509Certificate(pair).toString());
+    writeFileSync(router.certificateFile.replace(/crt$/, 'key'), pair);
+    await owner.query('select pg_reload_conf()');
+    await router.tellPool('reconnect');
+    const write = async (ssl: pg.ClientConfig['ssl']) => {
+      const client = new pg.Client({...settingsOf(router.poolPort), ssl, connectionTimeoutMillis: 3000}).on(
+        'error',
+        () => undefined,
+      );
+      await client.connect();
+      return (await client.query('select').finally(() => client.end())).rowCount;
+    };
+    write({rejectUnauthorized: false}).catch(() => undefined);
+    await expect.poll(router.log, {timeout: 60_000}).toContain('certificate verify failed');
+    if (place !== 'on a VM') return;
+    await owner.query('alter function pgaf_pool.hidden rename to certificate');
+    const pinned = {ca: readFileSync(router.certificateFile), checkServerIdentity: () => undefined};
+    await expect.poll(() => write(pinned), {timeout: 60_000, interval: 500}).toBe(1);
+  },
+  1_800_000,
+);

@@ -68,7 +68,7 @@ const routed: readonly HostSurvey[] = without.map(survey => {
       ...noRouter,
       container,
       ports: [5000, 5001],
-      login: routerLogin({database: 'postgres', user: 'pgaf_router', password, sslMode: 'prefer'}),
+      login: routerLogin({database: 'postgres', user: 'pgaf_router', password, sslMode: 'prefer', bindsChannel: true}),
     },
   };
 });

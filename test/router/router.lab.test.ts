@@ -27,7 +27,7 @@ test(
   'a bootstrap adds the routers and stops no node; they lead to the primary and the standbys',
   async () => {
     isRouted = true;
-    const address = /^Router +postgresql:\/\/shopper@[\d.]+:5000\/shop\?sslmode=require$/m;
+    const address = /^Router +postgresql:\/\/shopper@[\d.]+:5000\/shop\?sslmode=require&channel_binding=require$/m;
     expect(await touchedBy(lab, () => routed.add())).toEqual(routers);
     expect((await routed.pgaf('connect', '--all')).stdout).toMatch(address);
     const healthCheck = {user: 'pgautofailover_monitor', database: 'postgres', password: 'none'};

@@ -167,6 +167,28 @@ test('a standby that lags or does not stream gets no new reads, and keeps its qu
   expect([await router.open('readPort').ask(), await query.ask()]).toEqual(['a', 'b']);
 });
 
+test('a standby that follows nobody loses its sessions when it lacks rows of the primary', async () => {
+  const router = await stagedRouter({...healthy, c: refusedConnection});
+  await router.sees('a=primary b=standby');
+  const session = router.open('readPort');
+  expect(await session.ask()).toBe('b');
+  router.say({a: answer('primary', {position: 2001}), b: answer('standby', {links: 0})});
+  await session.closed;
+  expect(await router.open('readPort').ask()).toBe('a');
+});
+
+test('without a primary, standbys that follow nobody get reads only while they are most of the nodes', async () => {
+  const alone = answer('standby', {links: 0});
+  const router = await stagedRouter({a: refusedConnection, b: alone, c: alone});
+  await router.sees('a=silent b=standby c=standby');
+  const session = router.open('readPort');
+  const reader = await session.ask();
+  expect(reader).toMatch(/^[bc]$/);
+  router.say({[reader === 'b' ? 'c' : 'b']: refusedConnection});
+  await session.closed;
+  expect(await router.open('readPort').ask()).toBe('closed');
+});
+
 test.each([
   [
     'a standby was promoted by hand',

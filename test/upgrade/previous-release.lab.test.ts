@@ -16,6 +16,8 @@ const limits = {timeout: patience};
 
 const sql = async (statements: string) => cluster().ask(await primaryOf(cluster().lab), statements);
 
+const sharedCertificate = async () => String(JSON.parse(await cluster().done('connect', '--json')).certificate);
+
 async function guards(): Promise<number> {
   return (
     await cluster().lab.monitorQuery("select tgname from pg_trigger where tgname = 'pgaf_guard' and tgenabled <> 'D'")
@@ -47,6 +49,8 @@ test('after apply --rolling, it fails over during an import, and loses no row', 
   await type('apply', '--rolling', '--yes');
   expect(await guards()).toBe(1);
   await expectWhole();
+  await expect.poll(sharedCertificate, {timeout: 120_000, interval: 1000}).toContain('BEGIN CERTIFICATE');
+  const certificate = await sharedCertificate();
   const primary = await primaryOf(lab);
   await outrunStandbys(lab, primary, lab.monitor);
   const offAt = Date.now();
@@ -56,6 +60,13 @@ test('after apply --rolling, it fails over during an import, and loses no row', 
   await lab.fault('heal');
   await lab.fault('poweron', primary.host);
   await expectWhole();
+  expect(await sharedCertificate()).toBe(certificate);
+  const bound = "select count(*) from pg_stat_wal_receiver where conninfo ~ 'channel_binding=require'";
+  const counts = await Promise.all(lab.nodes.map(node => cluster().ask(node, bound)));
+  expect(counts.filter(count => count === '1')).toHaveLength(2);
+  const registration = ['pg_autoctl', 'config', 'get', 'pg_autoctl.monitor'];
+  for (const {host, container} of lab.nodes)
+    expect((await lab.dockerExec(host, container, registration)).stdout).toContain('channel_binding=require');
 });
 
 test('update gives every server a new image, and loses no row', limits, async () => {

@@ -34,10 +34,11 @@ export function newPasswordOf({database}: BootstrapSettings, user: string, secre
 /** The connect timeout for each address, in seconds. Without it, a VM without power delays an application for two minutes. */
 export const connectTimeout = 3;
 
-/** The variables in application.env that hold libpq connection strings: one for the writable node, one for standbys. */
+/** The variables in application.env that hold libpq connection strings: one for writes, one for reads. */
 export const urlVariables = {writes: 'DATABASE_URL', reads: 'DATABASE_READ_URL'} as const;
 
-export const targetSessionAttributes = {writes: 'read-write', reads: 'prefer-standby'} as const;
+/** Reads also go to the primary: libpq would take a standby that follows nobody, and return its old rows. Only a router can tell. */
+export const targetSessionAttributes = {writes: 'read-write', reads: 'primary'} as const;
 
 /**
  * The text of application.env: the environment variables for libpq and the drivers built on it. The URLs contain no `&`, which would end the line in
@@ -55,6 +56,8 @@ export function applicationFile(cluster: DesiredCluster, {name, user}: Applicati
     `PGPASSWORD=${password}`,
     `PGTARGETSESSIONATTRS=${targetSessionAttributes.writes}`,
     `PGSSLMODE=${sslMode(settings.ssl)}`,
+    // An application may load this file and connect to a pool, which has no channel binding.
+    ...(settings.ssl === 'self-signed' && settings.router?.pool === undefined ? ['PGCHANNELBINDING=require'] : []),
     `PGCONNECT_TIMEOUT=${connectTimeout}`,
     `${urlVariables.writes}=${url(targetSessionAttributes.writes)}`,
     `${urlVariables.reads}=${url(targetSessionAttributes.reads)}`,

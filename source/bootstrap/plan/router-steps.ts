@@ -9,6 +9,7 @@ import {buildWords, builtImageNamed, dockerfileOf} from '../files/built-image.ts
 import {composeCommand, recreateOptions, routerLabel} from '../files/compose-file.ts';
 import {configurationLabel} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
+import {trustedLoopbackIn} from '../files/pg-hba.ts';
 import {imageOfRouter, routerHosts} from '../files/router/cluster-routers.ts';
 import {lookUpStatements} from '../files/router/pool-files.ts';
 import {routerBuildWords, routerDockerfile, routerImage} from '../files/router/router-image.ts';
@@ -36,7 +37,12 @@ export function routerSteps(
   const derived = (purpose: string) => createHmac('sha256', fresh.replicationPassword).update(purpose).digest();
   const [kept] = surveys.flatMap(survey => applicationPassword(survey.router?.login ?? '') ?? []);
   const password = kept ?? derived(routerRole).toString('hex').slice(0, 32);
-  const login = routerLogin({database: 'postgres', user: routerRole, password, sslMode: 'prefer'});
+  // A VM's own name may resolve to loopback. Where that needs no password, channel binding would fail.
+  const trustsLoopback =
+    cluster.access?.keepsLoopback === true &&
+    cluster.nodes.some(node => trustedLoopbackIn(serverSurveyOf(found, node)?.hba ?? '').length > 0);
+  const bindsChannel = cluster.settings.ssl !== 'none' && !trustsLoopback;
+  const login = routerLogin({database: 'postgres', user: routerRole, password, sslMode: 'prefer', bindsChannel});
   const runs = (survey: HostSurvey) => survey.router?.container?.state === 'running';
   const isCurrent = ({host, router: present}: HostSurvey) =>
     present?.container?.labels?.[configurationLabel] === routerLabel(cluster, router, host) &&

@@ -185,7 +185,7 @@ export const commands = {
       all: toggle('show every URL, the variables, and where the data is'),
       showPassword: toggle("show all that, with the password of the application's user"),
       router: toggle("write a router for the application's machine into the directory CLUSTER-router"),
-      pool: toggle('write that router with a pool, whose clients get no error in a switchover'),
+      pool: toggle('write that router with a pool, and print the setting for it: no error in a switchover'),
       json,
     },
     examples: [

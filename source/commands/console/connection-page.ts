@@ -1,3 +1,4 @@
+import {usualPool, usualRouterPorts} from '../../config/router-settings.ts';
 import {directSnippet, routedSnippet} from '../../connect/application-snippet.ts';
 import {frameworkNamed} from '../../connect/frameworks.ts';
 import type {PageContext} from '../../console/prompt/page-command.ts';
@@ -12,11 +13,10 @@ type ConnectRequest = {
   framework: string | undefined;
   database?: string | undefined;
   reader: boolean;
+  pool?: boolean;
   tunnel: boolean;
   isSimulated: boolean;
 };
-
-const routerPort = 5000;
 
 /** `:connect` with a framework or `--tunnel`. `tunnel` holds the one that is open, which the same command closes. */
 export async function connectionPage(
@@ -46,13 +46,15 @@ export async function connectionPage(
     tunnel.closing = closing;
   } else if (request.isSimulated) {
     // A demo leaves no router in the user's directory.
-    const {lines} = directSnippet(framework, handover) ?? routedSnippet(framework, handover, routerPort);
+    const {lines} = request.pool
+      ? routedSnippet(framework, handover, {port: usualPool.port, isPool: true})
+      : (directSnippet(framework, handover) ?? routedSnippet(framework, handover, usualRouterPorts));
     output.io.stderr(`${framework.instruction}:\n\n`);
     output.io.stdout(`${lines.join('\n')}\n`);
     output.io.stderr('\nFor a real cluster, pgaf also writes the router that this setting may name.\n');
   } else {
     const found = {configuration, handover, snapshot: collector.snapshot()};
-    const printed = printSetting({framework, wantsRouter: false}, found, output.io);
+    const printed = printSetting({framework, wantsRouter: false, wantsPool: request.pool === true}, found, output.io);
     if (!printed.ok) return printed;
   }
   copy(output.stdout().trimEnd());

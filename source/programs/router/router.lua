@@ -180,9 +180,14 @@ local function decide(now)
   markPromotedByHand()
   local primary = findPrimary(markReplaced())
   if primary then notePosition(primary, now) end
+  -- Without a primary, the standbys have the newest rows only if they are most of the nodes. Otherwise the cluster may continue elsewhere.
+  local isWithoutWrites = not primary and #inState('standby') * 2 > #nodes
   for _, node in ipairs(inState('standby')) do
-    if primary and node.links == 0 then node.state = 'not-streaming'
-    elseif marks[1] and node.position < marks[1].position then node.state = 'lagging' end
+    local isBehind = marks[1] and node.position < marks[1].position
+    if node.links == 0 and not isWithoutWrites then node.state = 'not-streaming'
+    elseif isBehind then node.state = 'lagging' end
+    -- The connections of an application's pool would read old rows for as long as they stay open.
+    node.isStale = node.links == 0 and (primary and isBehind or not primary and not isWithoutWrites)
   end
   local readers = inState('standby')
   if #readers == 0 then readers = {primary} end
@@ -194,7 +199,7 @@ local function decide(now)
     local isReadOnly = node ~= primary and node.role and node.role ~= 'primary'
     -- Another router closes such sessions itself, but not if its VM has lost power.
     if isOut or (isReadOnly and not isRouter(serverOf('writes', node))) then serverOf('writes', node):shut_sess() end
-    if isOut then serverOf('reads', node):shut_sess() end
+    if isOut or node.isStale and node.state == 'not-streaming' then serverOf('reads', node):shut_sess() end
   end
   return true
 end

@@ -143,7 +143,7 @@ describe('`enable-tls`', () => {
     expect(rule?.input).toContain('hostssl "shop" "shopper" 10.8.0.0/16 scram-sha-256\n');
     const told = steps.filter(({title}) => title?.includes('application.env'));
     expect(told.map(({host}) => host)).toEqual(hosts);
-    expect(told[0]?.input).toBe(before.replace('prefer', 'require'));
+    expect(told[0]?.input).toBe(before.replace('prefer', 'require\nPGCHANNELBINDING=require'));
     expect(JSON.stringify(steps.map(({argv, title}) => [argv, title]))).not.toContain('applicationApplication');
   });
 

@@ -44,9 +44,10 @@ const application = [
   'PGPASSWORD=keptKeptKeptKept',
   'PGTARGETSESSIONATTRS=read-write',
   'PGSSLMODE=require',
+  'PGCHANNELBINDING=require',
   'PGCONNECT_TIMEOUT=3',
   'DATABASE_URL=postgresql://shopper:keptKeptKeptKept@10.0.0.11:5432,10.0.0.12:5432,10.0.0.13:5432/shop?target_session_attrs=read-write',
-  'DATABASE_READ_URL=postgresql://shopper:keptKeptKeptKept@10.0.0.11:5432,10.0.0.12:5432,10.0.0.13:5432/shop?target_session_attrs=prefer-standby',
+  'DATABASE_READ_URL=postgresql://shopper:keptKeptKeptKept@10.0.0.11:5432,10.0.0.12:5432,10.0.0.13:5432/shop?target_session_attrs=primary',
   '',
 ].join('\n');
 

@@ -7,7 +7,10 @@ import {signature} from '../compose-project.ts';
 import {lostClientSeconds} from '../first-parameters.ts';
 
 /** The pool of one router. On a VM it looks up the roles on the primary. Beside the application it knows only the login of its check. */
-export type Pool = PoolSettings & {usesTls: boolean; looksUpRoles: boolean};
+export type Pool = PoolSettings & {usesTls: boolean; looksUpRoles: boolean; hasCertificateFile?: boolean};
+
+/** The copy of the cluster's certificate beside a router on the application's machine. A pool on a VM fetches it from the nodes instead. */
+export const certificateFileName = 'cluster.crt';
 
 type PoolListener = {port: number; listens: string; alsoListens?: string; admits: readonly string[]};
 
@@ -43,21 +46,23 @@ export function poolFiles(pool: Pool, router: PoolListener, folder: string): Rea
   const networks = new Set(router.admits.flatMap(each => parseNetwork(each) ?? []).map(networkText));
   const rule = (each: string) => `${pool.usesTls ? 'hostssl' : 'host'} all all ${each} scram-sha-256\n`;
   return new Map([
-    [configuration, poolConfiguration(pool, router, `${folder}/${access}`)],
+    [configuration, poolConfiguration(pool, router, folder)],
     [
       access,
       `# The pool admits the same addresses as the router. This file is ${signature}.\n${[...networks].map(rule).join('')}`,
     ],
-    [script, poolScript(router.port)],
+    [script, poolScript(router.port, pool)],
   ]);
 }
 
 /** The pool connects to the router's own port for writes, so that it follows the same rules as every other client. */
-function poolConfiguration({port, size, usesTls, looksUpRoles}: Pool, router: PoolListener, access: string): string {
+function poolConfiguration(pool: Pool, router: PoolListener, folder: string): string {
+  const {port, size, usesTls, looksUpRoles, hasCertificateFile = false} = pool;
+  const verifies = usesTls && (looksUpRoles || hasCertificateFile);
   const writes = `host=${poolEntrance} port=${router.port}`;
   const lookUp = `auth_user = ${routerRole}\nauth_dbname = postgres\nauth_query = select * from ${lookUpFunction}($1)\n`;
   const tls =
-    'client_tls_sslmode = require\nclient_tls_cert_file = /tmp/pool.crt\nclient_tls_key_file = /tmp/pool.key\n';
+    'client_tls_sslmode = require\nclient_tls_cert_file = /tmp/pool.pem\nclient_tls_key_file = /tmp/pool.pem\n';
   return `; A pool of transactions in front of the router's port for writes. This file is ${signature}.
 [databases]
 postgres = ${writes}
@@ -84,12 +89,12 @@ tcp_user_timeout = ${lostClientSeconds * 1000}
 ; Do not add a timeout here or to track_extra_parameters: PgBouncer would accept it, and never send it to PostgreSQL.
 ignore_startup_parameters = extra_float_digits
 auth_type = hba
-auth_hba_file = ${access}
+auth_hba_file = ${folder}/${poolFileNames[1]}
 auth_file = /tmp/pool.logins
-${looksUpRoles ? lookUp : ''}${usesTls ? tls : ''}server_tls_sslmode = ${usesTls ? 'require' : 'prefer'}
-; PgBouncer needs these files to start. It verifies no certificate with them.
+${looksUpRoles ? lookUp : ''}${usesTls ? tls : ''}server_tls_sslmode = ${verifies ? 'verify-ca' : usesTls ? 'require' : 'prefer'}
+; PgBouncer needs both files to start, also if it verifies nothing.
 client_tls_ca_file = /tmp/pool.crt
-server_tls_ca_file = /tmp/pool.crt
+server_tls_ca_file = ${hasCertificateFile ? `${folder}/${certificateFileName}` : '/tmp/pool.crt'}
 ; After a login that has failed, clients get an error until the next one works. So the router holds a login until a primary accepts it.
 server_connect_timeout = 86400
 server_login_retry = 1
@@ -100,6 +105,9 @@ log_stats = 0
 }
 
 const lookUpFunction = 'pgaf_pool.login';
+
+/** Gives a pool the certificate and the key of a node. With the verifiers, the routers' role could pose as a node anyway. */
+const certificateFunction = 'pgaf_pool.certificate';
 
 /**
  * Creates the function with which the pools read the SCRAM verifier of a role. So they keep no password of an application, and follow a new one at
@@ -112,11 +120,19 @@ export const lookUpStatements: readonly string[] = [
     select rolname, rolpassword from pg_authid
      where rolname = $1 and rolcanlogin and (rolvaliduntil < now()) is not true
        and not rolsuper and not rolreplication and rolname not like 'pgautofailover%' $$;`,
-  `revoke all on function ${lookUpFunction} from public;`,
+  `create or replace function ${certificateFunction}() returns text
+    language sql security definer set search_path = pg_catalog, pg_temp as $$
+    select pg_read_file(current_setting('ssl_cert_file')) || chr(10) || pg_read_file(current_setting('ssl_key_file')) $$;`,
+  `revoke all on function ${lookUpFunction}, ${certificateFunction} from public;`,
   `grant usage on schema pgaf_pool to ${routerRole};`,
-  `grant execute on function ${lookUpFunction} to ${routerRole};`,
+  `grant execute on function ${lookUpFunction}, ${certificateFunction} to ${routerRole};`,
 ];
 
 /** pool.sh compares the pool with the wish of router.lua again and again. So a command that is lost or late never leaves the pool paused. */
-const poolScript = (writesPort: number) =>
-  programText('router/pool.sh', {SIGNATURE: signature, WRITES_PORT: writesPort, PAUSED_SIGNAL: signalNames.paused});
+const poolScript = (writesPort: number, {usesTls, looksUpRoles}: Pool) =>
+  programText('router/pool.sh', {
+    SIGNATURE: signature,
+    WRITES_PORT: writesPort,
+    PAUSED_SIGNAL: signalNames.paused,
+    CERTIFICATE_FUNCTION: usesTls && looksUpRoles ? certificateFunction : '',
+  });

@@ -6,7 +6,7 @@ import {signature} from '../compose-project.ts';
 import {lostClientSeconds} from '../first-parameters.ts';
 import {checkScript} from './check-script.ts';
 import {decisionScript} from './decision-script.ts';
-import {type Pool, poolEntrance, poolFileNames, poolFiles, poolOpenFiles} from './pool-files.ts';
+import {certificateFileName, type Pool, poolEntrance, poolFileNames, poolFiles, poolOpenFiles} from './pool-files.ts';
 
 /** One router: on a VM of the cluster, or on the machine of the application. */
 export type Router = Omit<RouterPorts, 'pool'> & {
@@ -59,18 +59,27 @@ export function routerService({nodes, pool}: Pick<Router, 'nodes' | 'pool'>, con
       PGOPTIONS: '-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3',
       ...(pool && {PGAF_POOL_PORT: String(pool.port)}),
     },
-    volumes: (pool === undefined ? plainFileNames : routerFileNames).map(name => `./${name}:/pgaf/${name}:ro`),
+    volumes: [
+      ...(pool === undefined ? plainFileNames : routerFileNames),
+      ...(pool?.hasCertificateFile ? [certificateFileName] : []),
+    ].map(name => `./${name}:/pgaf/${name}:ro`),
     entrypoint: ['/bin/sh', '/pgaf/router.sh'],
     logging: {driver: 'json-file', options: {'max-size': '10m', 'max-file': '2'}},
   };
 }
 
-/** The text of router.env, which sets libpq's environment variables. */
-export function routerLogin(login: {database: string; user: string; password: string; sslMode: string}): string {
-  const {database, user, password, sslMode} = login;
+/** The text of router.env, which sets libpq's environment variables. With channel binding, a stranger at a node's address gets neither the password nor clients. */
+export function routerLogin(login: {
+  database: string;
+  user: string;
+  password: string;
+  sslMode: string;
+  bindsChannel?: boolean;
+}): string {
+  const {database, user, password, sslMode, bindsChannel = false} = login;
   // login.sh removes one pair of quotes around a value.
   const written = /^(['"]).*\1$/.test(password) ? `'${password}'` : password;
-  return `PGDATABASE=${database}\nPGUSER=${user}\nPGPASSWORD=${written}\nPGSSLMODE=${sslMode}\n`;
+  return `PGDATABASE=${database}\nPGUSER=${user}\nPGPASSWORD=${written}\nPGSSLMODE=${sslMode}\n${bindsChannel ? 'PGCHANNELBINDING=require\n' : ''}`;
 }
 
 function haproxyConfiguration(router: Router, folder: string): string {
