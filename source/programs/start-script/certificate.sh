@@ -53,6 +53,7 @@ SQL
   umask 077
   trap 'rm -f server.crt.new server.key.new' EXIT
   echo "$pair" | sed '/^-----END CERTIFICATE/q' >server.crt.new && echo "$pair" | openssl pkey >server.key.new && is_self_signed server.crt.new &&
+    openssl x509 -in server.crt.new -noout -checkend 0 >/dev/null &&
     [ "$(openssl x509 -in server.crt.new -noout -pubkey)" = "$(openssl pkey -in server.key.new -pubout)" ] && sync server.crt.new server.key.new || exit 0
   trap - EXIT
   mv server.key.new server.key && finish_certificate && pg_ctl reload --silent && say 'this standby now has the certificate of the primary'
