@@ -72,6 +72,8 @@ export type Action = {
    * of the whole.
    */
   conduct?(parts: SubActionRunner): Promise<ActionOutcome>;
+  /** Frees what its preparation has started, once the action has ended or was not confirmed. */
+  release?(): Promise<void>;
   /** The action only reads from the cluster. It takes no lock, and the audit log does not record it. */
   changesNothing?: true;
   /** The action cannot affect writes or another action. It takes no lock, and an outage is not counted as its own. */

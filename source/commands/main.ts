@@ -179,6 +179,13 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     withCluster(flags, 'act', async cluster =>
       (await import('./undo/undo.ts')).undoCommand(cluster, transaction, flags, processIo(), await auditOf(cluster)),
     ),
+  import(flags, [source]) {
+    // The URL may have a password, which `ps` would show.
+    process.title = 'pgaf import';
+    return withCluster(flags, 'act', async cluster =>
+      (await import('./import/import.ts')).importCommand(cluster, source, flags, processIo(), await auditOf(cluster)),
+    );
+  },
   bootstrap: flags =>
     withCluster(flags, 'act', async cluster =>
       (await import('./bootstrap/bootstrap.ts')).bootstrap(

@@ -6,7 +6,7 @@ import type {NodeContainer} from './node-session.ts';
 import {programOf, readLines, runProgram} from './program.ts';
 import {copyFolder, imageWithDiskSpace, isDiskLow, limitedOptions, memoryLimit} from './temporary-container.ts';
 
-/** A temporary container without a network, beside the node `source`. It lives until `remove`, or until its signal aborts. */
+/** A temporary container, by default without a network, beside the node `source`. It lives until `remove`, or until its signal aborts. */
 export type TemporaryContainer = {
   place: NodeContainer;
   source: NodeContainer;
@@ -37,7 +37,7 @@ const deadlineMs = 30_000;
 /** Starts the container if the host has disk space for `bytes`. Its /tmp is a volume, which a second container can fill. `image` replaces that of the node. */
 export async function startIdleContainer(
   source: NodeContainer,
-  {name, bytes, image: other}: {name: string; bytes: number; image?: string},
+  {name, bytes, image: other, network = 'none'}: {name: string; bytes: number; image?: string; network?: string},
   signal: AbortSignal,
 ): Promise<Outcome<TemporaryContainer>> {
   const {host, docker, owner} = source;
@@ -51,7 +51,7 @@ export async function startIdleContainer(
   const options = ['--volume', '/tmp', '--name', container, ...limits];
   const removal = [...docker, 'rm', '--force', '--volumes', container];
   const opened = await host.session(
-    dockerRun(docker, image.value, ['sh', '-c', holdScript], {interactive: true, options}),
+    dockerRun(docker, image.value, ['sh', '-c', holdScript], {interactive: true, network, options}),
     {deadlineMs, signal, afterLoss: removal},
   );
   if (!opened.ok) return opened;

@@ -76,6 +76,6 @@ export async function memoryLimit(host: HostConnection, signal: AbortSignal): Pr
   if (kilobytes === undefined) return bad('command-failed', `${host.name} does not report its available memory`);
   const available = Number(kilobytes) * 1024;
   if (available >= 2 * leastMemory) return good(Math.min(mostMemory, available / 2));
-  const message = `${host.name} has ${size(available)} of memory available, a test restore needs ${size(2 * leastMemory)}`;
+  const message = `${host.name} has ${size(available)} of memory available, and a temporary container needs ${size(2 * leastMemory)}`;
   return bad('command-failed', message);
 }

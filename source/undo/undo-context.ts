@@ -36,7 +36,7 @@ export async function primaryContainer(work: UndoContext): Promise<Outcome<NodeC
 }
 
 /** These settings replace those of a database or role. With this search path, no function of an application can stand in for a built-in one. */
-const settings = {
+export const neutralSettings = {
   search_path: 'pg_catalog',
   statement_timeout: '0',
   lock_timeout: '5s',
@@ -58,7 +58,7 @@ const settings = {
 
 /** The argv of a client program in a database. The name is not an argument, where `=` would turn it into a connection string. */
 export function inDatabase(database: string, argv: readonly string[] = psqlArgv({})): readonly string[] {
-  const options = Object.entries(settings).map(([name, value]) => `-c ${name}=${value}`);
+  const options = Object.entries(neutralSettings).map(([name, value]) => `-c ${name}=${value}`);
   const variables = [`PGDATABASE=${database}`, 'PGAPPNAME=pgaf undo', 'PGCLIENTENCODING=UTF8'];
   return ['env', ...variables, `PGOPTIONS=${options.join(' ')}`, ...argv];
 }

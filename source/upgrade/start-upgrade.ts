@@ -1,5 +1,6 @@
 import type {Action, Check, Situation, Step} from '../actions/action.ts';
 import {monitorOf} from '../actions/checks/cluster-facts.ts';
+import {imageIdentityOn} from '../bootstrap/apply/ensure-image.ts';
 import {composeFile} from '../bootstrap/files/compose-file.ts';
 import {hostsOf} from '../bootstrap/files/desired-cluster.ts';
 import type {UpgradeRecord} from '../bootstrap/files/upgrade-record.ts';
@@ -18,7 +19,7 @@ import {directions, switchingSteps} from './parts/switching.ts';
 import {unlessDone} from './parts/unfinished.ts';
 import {dockerOf, nodesAround, type UpgradeHosts} from './parts/upgrade-hosts.ts';
 import {obstaclesIn, readFacts} from './rehearsal/facts.ts';
-import {hostsWithImage, imageIdentityOn, type UpgradeTarget} from './rehearsal/new-image.ts';
+import {hostsWithImage, type UpgradeTarget} from './rehearsal/new-image.ts';
 import {formatPause} from './rehearsal/pause.ts';
 import {lastRehearsal} from './rehearsal/stored-rehearsal.ts';
 import {runRollback} from './rollback.ts';

@@ -40,7 +40,7 @@ test('a test restore runs as the owner of the data, without a network, and with 
 test('a host that is short of memory gets no test restore', async () => {
   const {outcome, last} = await tried({stdout: ''}, {availableMb: 500});
   expect(outcome).toMatchObject({
-    problem: {message: 'vm2 has 500 MB of memory available, a test restore needs 512 MB'},
+    problem: {message: 'vm2 has 500 MB of memory available, and a temporary container needs 512 MB'},
   });
   expect(last).toBe('cat /proc/meminfo');
 });

@@ -14,9 +14,16 @@ const known = new Map<string, Pick<Extension, 'package' | 'preload'>>([
   ['postgis', {package: 'postgis-3'}],
   ['postgis_raster', {package: 'postgis-3'}],
   ['postgis_topology', {package: 'postgis-3'}],
+  ['postgis_sfcgal', {package: 'postgis-3'}],
+  ['postgis_tiger_geocoder', {package: 'postgis-3'}],
   ['pg_cron', {package: 'cron', preload: 'pg_cron'}],
   ['vector', {package: 'pgvector'}],
 ]);
+
+/** Whether pgaf knows the Debian package of an extension that PostgreSQL's own lacks. */
+export function hasKnownPackage(name: string): boolean {
+  return known.has(name);
+}
 
 export function extensionsOf(settings: BootstrapSettings): readonly Extension[] {
   const {extensions = [], database, databases = [], parameters} = settings;

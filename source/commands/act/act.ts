@@ -98,7 +98,7 @@ export async function act(
     // On a busy host, the first reading of a server's files may be late or may have failed.
     if (dependsOnSetup(openAction(action, situation()).checks.filter(({result}) => result === 'fail')))
       await untilAborted(Promise.resolve(collector.readSetup?.()), io.signal);
-    return await confirmAndFollow(action, options, {collector, situation}, io, recording);
+    return await confirmAndFollow(action, options, {collector, situation}, io, recording).finally(action.release);
   } finally {
     if ('choose' in asked) await asked.end?.();
     await collector.close();

@@ -286,6 +286,20 @@ export const commands = {
     ],
     exits: exitMeanings.undo,
   },
+  import: {
+    usage: 'import SOURCE [--database NAME] [--role NAME]',
+    help: 'copy an existing database into the cluster, from its URL or a dump of pg_dump',
+    options: {
+      database: text('NAME', 'the database of an application other than the first'),
+      role: text('NAME', 'the role as which the application logs in to the source, if pgaf cannot tell'),
+      ...actionOptions,
+    },
+    examples: [
+      ['pgaf import postgresql://shop@old.example.com/shop', 'asks for the password'],
+      ['pgaf import shop.sql.gz --dry-run', 'rehearse it, and change nothing'],
+    ],
+    exits: exitMeanings.import,
+  },
   bootstrap: {
     usage: 'bootstrap [--plan]',
     help: 'create the cluster that the configuration describes',

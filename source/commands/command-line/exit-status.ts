@@ -118,6 +118,15 @@ export const exitMeanings = {
     unreachable,
     badConfiguration,
   ],
+  import: [
+    [0, 'imported: every table has the rows of the source'],
+    [1, 'failed: the database is as it was, unless the message says otherwise'],
+    [3, 'unknown: it was interrupted'],
+    [refusedStatus, 'refused or not confirmed: nothing was changed'],
+    [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],
+    unreachable,
+    badConfiguration,
+  ],
   undo: [
     [0, 'listed, or restored: the last comparison finds no difference'],
     [1, 'failed, or something is or may be still lost: the message names it'],

@@ -38,6 +38,7 @@ export function complete(words: readonly string[], list: readonly CommandEntry[]
   const next = fitting.map(({usage, help}) => ({part: partsOf(usage)[plain.length], help}));
   // A scenario may also be given as a file. A dot or a slash marks a file name.
   if (next.some(({part}) => part === 'NAME|FILE') && /[./]/.test(last)) return 'files';
+  if (next.some(({part}) => part === 'SOURCE')) return 'files';
   return beginning(
     last,
     next.flatMap(({part, help}) => completionsOf(part, names).map(word => ({word, help: part === word ? help : ''}))),

@@ -81,6 +81,19 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
         return backupInConsole(cluster, {directory: read.value.operands[0], rate: read.value.flags.rate}, ask);
       },
     },
+    {
+      usage: commands.import.usage,
+      help: commands.import.help,
+      activity: 'Rehearsing the import',
+      async prepare(words, preparing) {
+        if (program.isSimulated) return needsRealCluster(':import');
+        const read = readWords(['import', ...words], commands.import, commands.import.options);
+        if (!read.ok) return read;
+        const {findSource, proposeImport} = await import('../import/propose-import.ts');
+        const source = await findSource(read.value.operands[0]);
+        return source.ok ? proposeImport(source.value, read.value.flags, preparing, program) : source;
+      },
+    },
     task('backup try [BACKUP]', commands['backup try'].help, 'Looking for the backup', 'testRestoreTask'),
     task('archive backup', commands['archive backup'].help, 'Looking at the archive', 'archiveBackupTask'),
     task('archive try', commands['archive try'].help, 'Looking at the archive', 'archiveTestTask'),

@@ -1,5 +1,4 @@
 import type {StepTools} from '../../actions/action.ts';
-import {followTransfer} from '../../actions/run/transfer.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {type EnteredTime, enteredTime} from '../../config/entered-time.ts';
 import type {ExecRecorder} from '../../exec/exec-record.ts';
@@ -20,6 +19,7 @@ import {usageStatus} from '../command-line/exit-status.ts';
 import {wrongUsage} from '../command-line/options.ts';
 import {onTerminal} from '../exec.ts';
 import type {CommandIo} from '../io/command-io.ts';
+import {printingTools} from '../io/printing-tools.ts';
 import {problemLines} from '../io/problem-lines.ts';
 import {reportProblem} from '../io/report-problem.ts';
 import {askLine, chooseParts, chooseRevertMethod, hasTerminal, idsIn} from './undo-questions.ts';
@@ -170,24 +170,5 @@ function refusal(problem: Problem): ActionChoice {
   return {
     lines: problemLines(problem),
     status: problem.kind === 'configuration' ? actionStatus.refused : actionStatus.failed,
-  };
-}
-
-const progressMs = 3000;
-
-function printingTools({stderr, signal}: CommandIo): StepTools {
-  const noteOf = followTransfer(Date.now);
-  let printedAt = Date.now();
-  const note = (line: string) => {
-    printedAt = Date.now();
-    stderr(`${safeLine(line)}\n`);
-  };
-  return {
-    signal,
-    note,
-    transferred(transfer) {
-      const text = noteOf(transfer)?.text;
-      if (text !== undefined && Date.now() - printedAt > progressMs) note(text);
-    },
   };
 }

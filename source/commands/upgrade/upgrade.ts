@@ -6,7 +6,6 @@ import {loadConfiguration, locationsOfProcess} from '../../config/load-configura
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
-import {safeLine} from '../../text/safe-line.ts';
 import {proposeUpgrade, type UpgradeRequest} from '../../upgrade/propose-upgrade.ts';
 import type {UpgradeContext} from '../../upgrade/upgrade-context.ts';
 import type {Collector} from '../../watch/collector.ts';
@@ -16,6 +15,7 @@ import type {ActRecord} from '../act/follow-action.ts';
 import {adaptersOn, bootstrapContextFor} from '../bootstrap/bootstrap-context.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
+import {printingTools} from '../io/printing-tools.ts';
 import {problemLines} from '../io/problem-lines.ts';
 import {reportProblem} from '../io/report-problem.ts';
 import {type UpgradeFlags, upgradeRequestOf} from './upgrade-request.ts';
@@ -31,10 +31,10 @@ export async function upgrade(
   if (!order.ok) return reportProblem(order.problem, usageStatus, io);
   const choose = async (situation: () => Situation, collector: Collector): Promise<ActionChoice> => {
     await untilAborted(collector.settled(answerMs), io.signal);
-    const note = (line: string) => io.stderr(`${safeLine(line)}\n`);
+    const tools = printingTools(io);
     const proposed = await prepareUpgrade(
       order.value,
-      {cluster, collector, situation, note, warn: note, ...io},
+      {cluster, collector, situation, ...tools, warn: tools.note, ask: io.ask},
       options.config,
     );
     return proposed.ok

@@ -16,7 +16,7 @@ export type PreparedCommand = {
 };
 
 /** What the console gives to a command that prepares its action. `signal` aborts when the user leaves. */
-export type PreparationContext = Pick<StepTools, 'note' | 'signal'> & {
+export type PreparationContext = StepTools & {
   cluster: ClusterConfiguration;
   collector: Collector;
   ask: SshPrompter;

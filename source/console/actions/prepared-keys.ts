@@ -1,4 +1,5 @@
-import type {Action} from '../../actions/action.ts';
+import type {Action, Transfer} from '../../actions/action.ts';
+import {followTransfer} from '../../actions/run/transfer.ts';
 import {bad, errorText, good} from '../../outcome/outcome.ts';
 import {fewNames} from '../../text/words.ts';
 import type {ConsoleContext} from '../console-context.ts';
@@ -39,14 +40,32 @@ export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: Acti
         context.replace({name: 'action', preparing: [checking, line]});
     };
     const warn = (line: string) => notify(line, 'warning');
+    const noteOf = followTransfer(context.now);
+    const transferred = (transfer: Transfer) => {
+      const text = noteOf(transfer)?.text;
+      if (text !== undefined) note(text);
+    };
     const action = await command
-      .prepare(words, {cluster, collector, ask, situation, note, warn, signal: own.signal})
+      .prepare(words, {cluster, collector, ask, situation, note, transferred, warn, signal: own.signal})
       .catch((error: unknown) => bad('internal', `an error in pgaf: ${errorText(error)}`));
     unsubscribe();
     if (own.signal.aborted) return;
     context.back();
-    if (action.ok) start(action.value, forced);
-    else context.answered(action);
+    if (!action.ok) return context.answered(action);
+    releaseWhenOver(action.value);
+    start(action.value, forced);
+  }
+
+  function releaseWhenOver({release}: Action): void {
+    if (release === undefined) return;
+    let wasShown = false;
+    const unsubscribe = store.subscribe(({screens, action: run}) => {
+      const isShown = screens.some(({name}) => name === 'action');
+      wasShown ||= isShown;
+      if (!wasShown || run?.phase === 'running' || (isShown && run?.phase === 'confirm')) return;
+      unsubscribe();
+      void release();
+    });
   }
 
   return {

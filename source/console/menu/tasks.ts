@@ -93,6 +93,7 @@ export const taskSections: readonly TaskSection[] = [
     title: 'CHANGE THE CLUSTER',
     tasks: [
       task('Create the cluster', 'bootstrap'),
+      task('Import or migrate an existing database', 'import DUMP'),
       task('Apply the configuration', 'apply'),
       task('Apply it, also with new containers', 'apply --rolling'),
       task('Add a node that the configuration has', 'add-node NODE'),

@@ -1,11 +1,9 @@
 import type {Action, ActionKind, Check, Situation, StepTools} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
-import {check, warning} from '../../actions/checks/check.ts';
+import {check} from '../../actions/checks/check.ts';
+import {diskSpaceCheck} from '../../actions/checks/disk-space.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
-import {current} from '../../cluster/sample.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
-import {size} from '../../text/size.ts';
-import {fewNames} from '../../text/words.ts';
 import {primaryStep, type StartCommand} from './primary-step.ts';
 
 /** One way to bring data back. */
@@ -88,28 +86,6 @@ function checksOf(situation: Situation, {obstacle, bytes, temporaryBytes = 0}: U
       ),
       absolute: true,
     },
-    diskSpaceCheck(situation, bytes, temporaryBytes),
+    diskSpaceCheck(situation, 'the undo', bytes, temporaryBytes),
   ];
-}
-
-/** A twentieth of each disk must stay free. */
-function diskSpaceCheck({snapshot}: Situation, bytes: number, temporaryBytes: number): Check {
-  const hosts = snapshot.hosts.filter(({node}) => node !== undefined);
-  const disks = hosts.flatMap(({name, nodeDisk, postgres}) =>
-    (current(nodeDisk)?.filesystems ?? []).map(disk => ({
-      name,
-      ...disk,
-      written: bytes + (current(postgres)?.inRecovery === true ? 0 : temporaryBytes),
-    })),
-  );
-  const title = 'every node has enough disk space';
-  const short = disks.find(({freeBytes, totalBytes, written}) => freeBytes - written < totalBytes / 20);
-  if (short !== undefined) {
-    const fault = `${short.name} has ${size(short.freeBytes)} free, and the undo writes up to ${size(short.written)} there`;
-    return {...check('room', false, title, fault, {fault, remedy: 'free some space first'}), absolute: true};
-  }
-  const unknown = hosts.filter(({name}) => !disks.some(disk => disk.name === name)).map(({name}) => name);
-  return warning('room', unknown.length === 0, title, `it writes up to ${size(bytes + temporaryBytes)}`, {
-    fault: `pgaf cannot see whether ${fewNames(unknown)} has disk space for ${size(bytes)}`,
-  });
 }

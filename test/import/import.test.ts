@@ -1,0 +1,212 @@
+import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest';
+import {serverPrograms} from '../connect/postgres-pair.ts';
+import {type LocalServer, localServer, localWorkplace} from './local-import.ts';
+import {oldRoles, oldShop, questions} from './old-shop.ts';
+
+const programs = serverPrograms();
+/** With PGAF_SOURCE_PROGRAMS, the source has another version. */
+const sourcePrograms = process.env.PGAF_SOURCE_PROGRAMS ?? programs;
+
+describe.skipIf(programs === undefined)('import between two real servers', {timeout: 120_000}, () => {
+  let [source, target]: LocalServer[] = [];
+  let folder = '';
+  let expected: readonly string[] = [];
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'pgaf-dumps-'));
+    [source, target] = await Promise.all([
+      localServer(sourcePrograms ?? '', "datestyle = 'SQL, DMY'"),
+      localServer(programs ?? ''),
+    ]);
+    old().sql('postgres', oldRoles);
+    old().sql('shop', oldShop);
+    expected = answers(old(), 'shop', 'app');
+  }, 300_000);
+  afterAll(async () => {
+    await Promise.all([source?.close(), target?.close()]);
+    rmSync(folder, {recursive: true, force: true});
+  });
+  beforeEach(() => {
+    fresh().sql(
+      'postgres',
+      `select format('drop database %I with (force)', datname) from pg_database where datname in ('orders', 'former') \\gexec
+      select format('drop role %I', rolname) from pg_roles where oid > 16383 \\gexec
+      create role orders login; create database orders owner orders`,
+    );
+  });
+
+  const old = () => source ?? expect.unreachable();
+  const fresh = () => target ?? expect.unreachable();
+  const state = () =>
+    fresh().sql('postgres', 'select oid, datname from pg_database order by 1; select rolname from pg_roles order by 1');
+
+  function answers(server: LocalServer, database: string, user: string, before = ''): readonly string[] {
+    return questions.map(question => {
+      try {
+        return server.sql(database, `${before}${question}`, user);
+      } catch (error) {
+        return /ERROR: .*/.exec(String(error))?.[0] ?? String(error);
+      }
+    });
+  }
+
+  function workplace() {
+    const opened = localWorkplace(fresh(), sourcePrograms);
+    onTestFinished(opened.close);
+    return opened;
+  }
+
+  let dumps = 0;
+  function dumped(command: string): string {
+    const file = join(folder, `dump${++dumps}`);
+    old().run(['sh', '-ec', command, file]);
+    return file;
+  }
+
+  function script(text: string | Buffer): string {
+    const file = join(folder, `script${++dumps}`);
+    writeFileSync(file, text);
+    return file;
+  }
+
+  function database(name: string, statements: string) {
+    old().sql('postgres', `create database ${name} owner shop_owner`);
+    old().sql(name, `set role shop_owner; ${statements}`);
+    return old().login(name);
+  }
+
+  test('from a URL, the application gets the same answers, and no argv has the password', async () => {
+    const {prepare, copy, commands} = workplace();
+    const prepared = await prepare(old().login('shop'));
+    expect(prepared.rehearsal).toMatchObject({application: {name: 'app'}, losses: [], timeZone: 'Pacific/Auckland'});
+    expect(await copy(prepared)).toEqual({rows: 11, tables: 5, isOldKept: false, fault: undefined});
+    expect(expected.slice(0, 5)).toEqual([
+      'apa Zebra ärlig Öl',
+      '1|an invoice',
+      '0',
+      expect.stringMatching(/^02\/03\/2026\|/),
+      'ERROR:  permission denied for function wipe',
+    ]);
+    expect(answers(fresh(), 'orders', 'orders')).toEqual(expected);
+    expect(commands.join()).not.toContain('w#rd');
+    expect(fresh().sql('orders', "select count(*) from pg_stats where tablename = 'orders'")).not.toBe('0');
+    expect(fresh().sql('orders', 'select rolname from pg_roles where oid > 16383 and (rolcanlogin or rolsuper)')).toBe(
+      'orders',
+    );
+    fresh().sql('orders', 'set role shop_owner; create table sales.later (id int)');
+    expect(fresh().sql('orders', 'select count(*) from later', 'orders')).toBe('0');
+  });
+
+  test.each([
+    ['custom', 'pg_dump -Fc shop >$0'],
+    ['directory', 'pg_dump -Fd -j2 -f $0 shop'],
+    ['tar with gzip', 'pg_dump -Ft shop | gzip >$0'],
+    ['custom with INSERT', 'pg_dump -Fc --inserts shop >$0'],
+    ['plain with zstd', 'pg_dump --create --clean shop | zstd >$0'],
+    ['plain with CRLF', "pg_dump --create shop | sed 's/$/\\r/' >$0"],
+    ['pg_dumpall', 'pg_dumpall --exclude-database=first >$0'],
+  ])('from a dump in the format %s, the application gets the same answers', async (_, command) => {
+    const {prepare, copy} = workplace();
+    const prepared = await prepare(dumped(command));
+    expect(prepared.rehearsal.losses).toEqual([]);
+    expect(await copy(prepared)).toMatchObject({rows: 11, tables: 5});
+    // No dump has the settings of the server, and only that of pg_dumpall has those of the roles.
+    const settings = "set datestyle = 'SQL, DMY'; set statement_timeout = '7s'; ";
+    expect(answers(fresh(), 'orders', 'orders', settings)).toEqual(expected);
+  });
+
+  test('the user owns what a sole owner had, and the reader can read it', async () => {
+    fresh().sql('postgres', 'create role dashboard login');
+    const {prepare, copy} = workplace();
+    const from = database(
+      'plain',
+      'create table notes as select 1 as id; create schema shop_owner; create table mine ()',
+    );
+    await copy(await prepare(from, {database: {name: 'orders', user: 'orders', reader: 'dashboard'}}));
+    expect(fresh().sql('orders', 'alter table notes add more text; select count(*) from mine', 'orders')).toBe('0');
+    expect(fresh().sql('orders', 'select id from notes', 'dashboard')).toBe('1');
+  });
+
+  test("a role of the cluster gets nothing from a source's role of the same name", async () => {
+    fresh().sql('postgres', 'create role readers login');
+    const {prepare, copy} = workplace();
+    await copy(await prepare(old().login('shop')));
+    expect(() => fresh().sql('orders', 'table sales.orders', 'readers')).toThrow('permission denied');
+    expect(fresh().sql('orders', 'set role orders_readers; select count(*) from sales.orders')).toBe('5');
+  });
+
+  test('two roles that write are refused by name, and --role chooses one', async () => {
+    const from = database('two', 'create table notes (id int); grant insert on notes to app');
+    await expect(workplace().prepare(from)).rejects.toThrow('app and shop_owner have different rights');
+    expect((await workplace().prepare(from, {role: 'shop_owner'})).rehearsal.application.name).toBe('shop_owner');
+  });
+
+  test('what cannot be kept is named, and the rest can be imported', async () => {
+    const {prepare, copy} = workplace();
+    const prepared = await prepare(
+      script(`CREATE EXTENSION aws_s3; CREATE TABLE notes AS SELECT 1 AS id; CREATE TABLE places (at geography);
+CREATE SUBSCRIPTION feed CONNECTION 'host=127.0.0.1 port=1' PUBLICATION everything WITH (connect = false);
+ALTER TABLE notes ENABLE ROW LEVEL SECURITY;`),
+    );
+    expect(prepared.rehearsal.losses).toEqual([
+      'CREATE EXTENSION aws_s3 (extension "aws_s3" is not available)',
+      'CREATE TABLE places (type "geography" does not exist)',
+      expect.stringContaining('the row security of notes'),
+      expect.stringContaining('the subscription feed'),
+    ]);
+    expect(await copy(prepared)).toMatchObject({rows: 1, tables: 1});
+  });
+
+  test.each([
+    ['a truncated script', () => dumped('pg_dump shop | head -n -12 >$0'), 'the dump is truncated'],
+    ['a truncated archive', () => dumped('pg_dump -Fc shop | head -c -40 >$0'), 'end of file'],
+    ['a truncated gzip file', () => dumped('pg_dump shop | gzip | head -c -99 >$0'), 'truncated or damaged'],
+    ['an empty file', () => script(''), 'is empty'],
+    ['UTF-16', () => script(Buffer.from('\ufeffselect 1', 'utf16le')), 'UTF-16'],
+    ['CSV', () => script('id,name\n1,apa\n'), 'this is no dump of PostgreSQL'],
+    ['a row that does not fit', () => script("CREATE TABLE t (id int);\nINSERT INTO t VALUES ('x');"), 'INSERT INTO t'],
+    ['a missing locale', () => script("CREATE DATABASE x TEMPLATE template0 LOCALE 'xx_XX';"), 'locale xx_XX'],
+  ])('%s is refused before anything changes', async (_, file, cause) => {
+    const before = state();
+    await expect(workplace().prepare(file())).rejects.toThrow(cause);
+    expect(state()).toBe(before);
+  });
+
+  test('a script that drops a database reaches none of the cluster', async () => {
+    const before = state();
+    const file = script(readFileSync(dumped('pg_dump shop >$0'), 'utf8').replace(/^/, 'DROP DATABASE orders;\n'));
+    await workplace().prepare(file);
+    expect(state()).toBe(before);
+  });
+
+  test.each(['copying the rows', 'building the indexes and constraints', 'comparing every table with the source'])(
+    'an interruption while it is %s leaves the cluster as it was',
+    async step => {
+      const before = state();
+      const {prepare, copy, interrupt} = workplace();
+      const copied = copy(await prepare(old().login('shop')), line => line === step && setImmediate(interrupt));
+      await expect(copied).rejects.toThrow();
+      expect(state()).toBe(before);
+    },
+  );
+
+  test('a write to the source during the copy fails the import', async () => {
+    const before = state();
+    const from = database('busy', "create table notes as select 'old' as note");
+    const {prepare, copy} = workplace();
+    const write = (line: string) => line.startsWith('building') && old().sql('busy', "update notes set note = 'new'");
+    await expect(copy(await prepare(from), write)).rejects.toThrow('the copy differs from the source in notes');
+    expect(state()).toBe(before);
+  });
+
+  test('what the application wrote to the new database since the plan is kept', async () => {
+    const {prepare, copy} = workplace();
+    const prepared = await prepare(old().login('shop'));
+    expect(prepared.target.contents).toEqual([]);
+    fresh().sql('orders', 'create table early as select 7', 'orders');
+    expect(await copy(prepared)).toMatchObject({isOldKept: true});
+    expect(fresh().sql('former', 'table early')).toBe('7');
+  });
+});
