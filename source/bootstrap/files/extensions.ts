@@ -17,6 +17,7 @@ const known = new Map<string, Pick<Extension, 'package' | 'preload'>>([
   ['postgis_sfcgal', {package: 'postgis-3'}],
   ['postgis_tiger_geocoder', {package: 'postgis-3'}],
   ['pg_cron', {package: 'cron', preload: 'pg_cron'}],
+  ['pg_partman', {package: 'partman'}],
   ['vector', {package: 'pgvector'}],
 ]);
 

@@ -48,6 +48,8 @@ const harmlessErrors = [
   [/./, /^SET default_(tablespace|with_oids)/],
   [/already exists$/, /^CREATE (ROLE|USER|SCHEMA public;|EXTENSION plpgsql)/i],
   [/does not exist$/, /^(DROP |ALTER (TABLE|INDEX) .* DROP |SELECT pg_catalog\.lo_unlink)/i],
+  // The object is named as a loss already, or belongs to a managed service.
+  [/^(?!role ).* does not exist$/, /^(COMMENT ON|GRANT|REVOKE|ALTER .* OWNER TO) /],
   [/./, /^(CREATE|ALTER|COMMENT ON) TABLESPACE |^(GRANT|REVOKE) .* ON TABLESPACE /],
   // These get the cluster's superuser as their owner.
   [/^permission denied to change owner/, /^ALTER (EVENT TRIGGER|FOREIGN DATA WRAPPER) /],

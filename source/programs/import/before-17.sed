@@ -13,5 +13,6 @@
   }
   x
 }
+/^GRANT [^ ]* TO [^ ]* WITH /s/ WITH \(ADMIN OPTION, \)\?INHERIT TRUE GRANTED BY [^ ]*;/;/
 # The builtin locales sort by code point, as C.UTF-8 does.
 /^CREATE DATABASE /s/LOCALE_PROVIDER = builtin .*;/LOCALE = 'C.UTF-8';/
