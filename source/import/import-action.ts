@@ -130,9 +130,8 @@ function checksOf(prepared: PreparedImport, {assessment}: Situation, host: strin
     ...losses.slice(0, mostLosses),
     ...(losses.length > mostLosses ? [`${losses.length - mostLosses} more`] : []),
   ];
-  const hint = losses.some(each => each.startsWith('CREATE EXTENSION'))
-    ? 'add its package to `bootstrap.extensions`, or '
-    : '';
+  const lacksExtension = losses.some(each => each.startsWith('CREATE EXTENSION'));
+  const loss = (...words: Parameters<typeof check>): Check => ({...check(...words), isLoss: true});
   return [
     {
       ...check('writable', primary?.host === host, 'the primary accepts writes', assessment.verdict.summary, {
@@ -141,20 +140,20 @@ function checksOf(prepared: PreparedImport, {assessment}: Situation, host: strin
       }),
       absolute: true,
     },
-    check('empty', target.contents.length === 0, `${target.name} is empty`, '', {
+    loss('empty', target.contents.length === 0, `${target.name} is empty`, '', {
       fault: `${target.name} is not empty: it has ${fewNames(target.contents)}`,
-      remedy: `choose another with --database, or override this to keep it as ${keptAs}`,
+      remedy: `choose another with --database. With --force, it stays as ${keptAs}`,
     }),
-    check('kept', losses.length === 0, 'everything can be kept', 'the schema was rehearsed', {
+    loss('kept', losses.length === 0, 'everything can be kept', 'the schema was rehearsed', {
       fault: `this cannot be kept: ${shown.join('; ')}`,
-      remedy: `${hint}override this to import the rest`,
+      ...(lacksExtension && {remedy: 'add its package to `bootstrap.extensions`, and run `pgaf apply --rolling`'}),
     }),
     ...(source.server === undefined
       ? []
       : [
-          check('source-stopped', !isWritten, 'no write to the source was seen', '', {
+          loss('source-stopped', !isWritten, 'no write to the source was seen', '', {
             fault: 'the source is being written to, and those writes would be lost',
-            remedy: 'stop the application first, or override this for a trial',
+            remedy: 'stop the application first, unless this is a trial',
           }),
         ]),
   ];

@@ -82,6 +82,18 @@ export const applicationSituations = {
           },
     ),
   },
+  'policies-bypassed': {
+    steps: [],
+    seen: withPrimary(({nodeSetup}) =>
+      nodeSetup === undefined
+        ? {}
+        : {
+            nodeSetup: changed(nodeSetup, {
+              bypassedPolicies: [{database: 'shop', table: 'public.orders', owner: 'shop'}],
+            }),
+          },
+    ),
+  },
   'left-behind': {
     steps: ['5 failover'],
     seen: snapshot => ({

@@ -2,6 +2,7 @@ import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest';
+import {policiesStatement} from '../../source/postgres/setup/setup-queries.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {type LocalServer, localServer, localWorkplace} from './local-import.ts';
 import {oldRoles, oldShop, questions} from './old-shop.ts';
@@ -115,6 +116,17 @@ describe.skipIf(programs === undefined)('import between two real servers', {time
     // No dump has the settings of the server, and only that of pg_dumpall has those of the roles.
     const settings = "set datestyle = 'SQL, DMY'; set statement_timeout = '7s'; ";
     expect(answers(fresh(), 'orders', 'orders', settings)).toEqual(expected);
+  });
+
+  test('policies-bypassed names the tables after pg_restore --no-owner, and none after an import', async () => {
+    const bypassed = () => fresh().sql('orders', `set search_path = pg_catalog; ${policiesStatement}`);
+    const schema = old().run(['pg_dump', '--no-owner', '--no-acl', '--table=sales.orders', '--schema-only', 'shop']);
+    fresh().sql('postgres', 'create role app');
+    fresh().run(['psql', '-Xq', 'orders'], `create extension citext; create schema sales; ${schema}`, 'orders');
+    expect(bypassed()).toBe('policies {"database" : "orders", "table" : "sales.orders", "owner" : "orders"}');
+    const {prepare, copy} = workplace();
+    await copy(await prepare(old().login('shop')));
+    expect(bypassed()).toBe('');
   });
 
   test('the user owns what a sole owner had, and the reader can read it', async () => {

@@ -2,6 +2,7 @@ import {expect, test} from 'vitest';
 import {parseSetup} from '../../source/postgres/setup/parse-setup.ts';
 import {
   librariesStatement,
+  policiesStatement,
   replicationLogin,
   setupStatements,
   stampQuery,
@@ -10,10 +11,17 @@ import {
 import {setupLines} from '../../source/postgres/setup/setup-script.ts';
 
 test('the statements about the setup read catalogs, and never a table of an application', () => {
-  const sql = [stampQuery, setupStatements, librariesStatement, unloggedStatement, replicationLogin].join('\n');
+  const sql = [
+    stampQuery,
+    setupStatements,
+    librariesStatement,
+    unloggedStatement,
+    policiesStatement,
+    replicationLogin,
+  ].join('\n');
   const relations = [...sql.matchAll(/(?<!epoch )\b(?:from|join) ([a-z_.]+)/g)].map(([, name = '']) => name);
   expect(relations.length).toBeGreaterThan(15);
-  expect(relations.filter(name => !/^(pg_\w+|unnest|generate_series|next)$/.test(name))).toEqual([]);
+  expect(relations.filter(name => !/^(pg_\w+|unnest|aclexplode|generate_series|next)$/.test(name))).toEqual([]);
   expect(sql).not.toMatch(/\b(insert|update|delete|alter|create|drop|lock|pg_reload_conf)\b/i);
 });
 

@@ -7,6 +7,7 @@ import {crashCodes} from '../findings/application/crash-findings.ts';
 import {errorCodes} from '../findings/application/error-findings.ts';
 import {lockCodes} from '../findings/application/lock-findings.ts';
 import {loginCodes} from '../findings/application/login-findings.ts';
+import {policyCodes} from '../findings/application/policy-findings.ts';
 import {readOnlyCodes} from '../findings/application/read-only-findings.ts';
 import {sequenceCodes} from '../findings/application/sequence-findings.ts';
 import {slowWriteCodes} from '../findings/application/slow-write-findings.ts';
@@ -80,6 +81,7 @@ const ofRules = [
   ...trafficCodes,
   ...connectCodes,
   ...leftBehindCodes,
+  ...policyCodes,
   ...libraryCodes,
   ...limitCodes,
   ...lockCodes,

@@ -318,6 +318,7 @@ export const causeTable: Readonly<Record<CauseRowName, CauseRow>> = {
   'unsafe-timeouts': chore,
   'stale-timeline': chore,
   'not-in-effect': {},
+  'policies-bypassed': chore,
   'loopback-trust': chore,
   'sql-ascii': chore,
   'small-shared-memory': chore,

@@ -5,6 +5,7 @@ import type {RuleFinding} from '../assessment.ts';
 import {withConsumer} from '../causes/top-consumer.ts';
 import {alertFindings} from './alert-findings.ts';
 import {applicationFindings} from './application/application-findings.ts';
+import {policyFindings} from './application/policy-findings.ts';
 import {slowdownFindings} from './application/slowdown-findings.ts';
 import {backupFindings} from './backup-findings.ts';
 import {damageFindings} from './damage-findings.ts';
@@ -60,6 +61,7 @@ const rules: readonly Rule[] = [
   ofGroups(nodeFindings),
   ofGroups(recentTroubleFindings),
   ofGroups(placementFindings),
+  ofGroups(policyFindings),
   ofGroups(replicationFindings),
   ofGroups(settingsFindings),
   ofGroups(slowdownFindings),

@@ -31,6 +31,8 @@ export type SetupReading = {
   sequences?: readonly SequenceUsage[];
   /** Up to 20 unlogged tables. The nodes that read the sequences read them too. */
   unloggedTables?: readonly UnloggedTable[];
+  /** Up to 20 tables whose policies limit nobody, read in the same way. `table` is quoted. */
+  bypassedPolicies?: readonly {database: string; table: string; owner: string}[];
   /** Present if this reading skipped the databases because there are too many. Sequences and function libraries then date from `lastAt`. */
   unvisited?: {lastAt?: number};
   /** network_partition_timeout in the configuration of pg_autoctl. */

@@ -2,7 +2,7 @@ import {createPublicKey, X509Certificate} from 'node:crypto';
 import {maskLine} from '../../cluster/secrets/mask-passwords.ts';
 import {type BadFile, fileFaults, type SetupReading, type UnloggedTable} from '../../cluster/setup/setup-reading.ts';
 import {parseKeeperProcess} from '../../docker/pg-autoctl/keeper-process.ts';
-import {parseJsonObject} from '../../text/json.ts';
+import {parseJsonObject, text} from '../../text/json.ts';
 import {parseSequences} from '../clients/sequences.ts';
 import {parseMonitorConnection} from './monitor-connection.ts';
 import {parseServer} from './parse-server.ts';
@@ -32,6 +32,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
   const [values, replayed] = [numbersIn(linesAbout('value')), numbersIn(linesAbout('replayed'))];
   const sequences = parseSequences(linesAbout('sequence'));
   const unloggedTables = linesAbout('unlogged').slice(0, 20).map(parseUnlogged);
+  const bypassedPolicies = linesAbout('policies').slice(0, 20).map(parseBypassed);
   const keeper = parseKeeperProcess(linesAbout('autoctl')[0] ?? '');
   const monitorReach = parseMonitorConnection(linesAbout('reach')[0] ?? '');
   const timeline = Math.max(0, ...linesAbout('timeline').map(Number));
@@ -61,6 +62,7 @@ export function parseSetup(lines: readonly string[]): SetupReading | undefined {
     ...(replicationRefusal === undefined ? {} : {replicationRefusal}),
     ...(sequences.length === 0 ? {} : {sequences}),
     ...(unloggedTables.length === 0 ? {} : {unloggedTables}),
+    ...(bypassedPolicies.length === 0 ? {} : {bypassedPolicies}),
     ...(lines.includes(`${setupMark} unvisited`) ? {unvisited: {}} : {}),
     ...(server === undefined ? {} : {server}),
   };
@@ -76,6 +78,11 @@ function numbersIn(lines: readonly string[]): readonly (readonly [name: string, 
 function parseUnlogged(line: string): UnloggedTable {
   const [, seconds = 0, name = line] = /^(\d+) (.*)$/.exec(line) ?? [];
   return {name: name.replace('.public.', '.'), createdAt: Number(seconds) * 1000};
+}
+
+function parseBypassed(line: string): {database: string; table: string; owner: string} {
+  const {database, table, owner} = parseJsonObject(line) ?? {};
+  return {database: text(database) ?? '', table: text(table) ?? '', owner: text(owner) ?? ''};
 }
 
 function parseBadFile(line: string): readonly BadFile[] {

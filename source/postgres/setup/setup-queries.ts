@@ -141,6 +141,20 @@ export const librariesStatement = `select distinct 'needs function ' || probin f
 /** The unlogged tables of a database, each with the time at which its file was created. */
 export const unloggedStatement = `select 'unlogged ' || coalesce(extract(epoch from (pg_stat_file(pg_relation_filepath(oid) || '_init', true)).modification)::bigint, 0) || ' ' || current_database() || '.' || oid::regclass from pg_class where relpersistence = 'u' and relkind = 'r' and relname !~ '[[:cntrl:]]' order by relpages desc limit 20;`;
 
+/**
+ * The tables with policies that belong to the database's owner, and that no other role may write to. A policy for a role that only reads is meant for
+ * that role.
+ */
+export const policiesStatement = `
+select 'policies ' || json_build_object('database', current_database(), 'table', c.oid::regclass, 'owner', rolname)::text
+  from pg_class c join pg_roles r on r.oid = relowner join pg_database d on datname = current_database() and datdba = relowner
+ where relrowsecurity and not relforcerowsecurity and not rolsuper
+   and not exists (select from aclexplode(relacl) where grantee <> relowner and privilege_type <> 'SELECT')
+   and exists (select from pg_policy where polrelid = c.oid and not exists (select from aclexplode(relacl) where grantee not in (0, relowner) and grantee = any (polroles)))
+ order by c.oid limit 20;`
+  .trim()
+  .replaceAll(/\s+/g, ' ');
+
 /** psql's input with which a standby logs in to its primary as its WAL receiver would. The password stays inside psql. */
 export const replicationLogin = `
 select current_setting('primary_conninfo') ~ 'host=' and pg_is_in_recovery() as follows,

@@ -6,7 +6,14 @@ import {sequencesStatement} from '../clients/sequences.ts';
 import {asOwnerOnly} from '../owner-only.ts';
 import {findServingServer} from '../serving-server.ts';
 import {monitorConnectionLines} from './monitor-connection.ts';
-import {librariesStatement, replicationLogin, setupMark, setupStatements, unloggedStatement} from './setup-queries.ts';
+import {
+  librariesStatement,
+  policiesStatement,
+  replicationLogin,
+  setupMark,
+  setupStatements,
+  unloggedStatement,
+} from './setup-queries.ts';
 
 /** `postgres -C` reads the configuration files as a start does, prints one value and ends. It touches nothing in PGDATA. */
 const ofFiles = programText('readings/setup-of-files.sh', {
@@ -28,6 +35,7 @@ const ofServer = programText('readings/setup-of-server.sh', {
   FEW_DATABASES: fewDatabases,
   LIBRARIES_STATEMENT: singleQuoteWord(librariesStatement),
   UNLOGGED_STATEMENT: singleQuoteWord(unloggedStatement),
+  POLICIES_STATEMENT: singleQuoteWord(policiesStatement),
   SEQUENCES_STATEMENT: singleQuoteWord(sequencesStatement),
   MONITOR_REACH_LINES: monitorConnectionLines(`${setupMark} reach`),
   KEEPER_PROCESS_LINES: keeperProcessLines(`${setupMark} autoctl`),

@@ -127,15 +127,16 @@ export function watchSetup(
   };
 }
 
-/** Keeps the sequences, unlogged tables and missing libraries from the last reading that included the databases. */
+/** Keeps the sequences, tables and missing libraries from the last reading that included the databases. */
 function withLastVisit(before: Sample<SetupReading> | undefined, after: SetupReading): SetupReading {
   const last = latest(before);
   if (last === undefined) return after;
-  const {sequences, unloggedTables, badFiles, unvisited} = last.value;
+  const {sequences, unloggedTables, bypassedPolicies, badFiles, unvisited} = last.value;
   return {
     ...after,
     ...(sequences === undefined ? {} : {sequences}),
     ...(unloggedTables === undefined ? {} : {unloggedTables}),
+    ...(bypassedPolicies === undefined ? {} : {bypassedPolicies}),
     badFiles: [...after.badFiles, ...badFiles.filter(({need}) => need === 'function')],
     unvisited: unvisited ?? {lastAt: last.at},
   };

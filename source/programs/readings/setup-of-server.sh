@@ -16,11 +16,11 @@ printf '%s\n' ${SETUP_STATEMENTS} | (PGOPTIONS=; ask) | {
   [ $# -gt 0 ] || exit
   [ $# -le ${FEW_DATABASES} ] || [ -n "$visits_all" ] || { echo '${SETUP_MARK} unvisited'; exit; }
   for each in $databases; do
-    printf '\\connect "%s"\n%s\n%s\n%s\n' "$each" ${LIBRARIES_STATEMENT} ${UNLOGGED_STATEMENT} ${SEQUENCES_STATEMENT}
+    printf '\\connect "%s"\n%s\n%s\n%s\n%s\n' "$each" ${LIBRARIES_STATEMENT} ${UNLOGGED_STATEMENT} ${POLICIES_STATEMENT} ${SEQUENCES_STATEMENT}
   done | ask | sort -u | while read -r word rest; do
     case $word in
       needs) look "${rest%% *}" "${rest#* }" </dev/null ;;
-      sequence | unlogged) printf '%s\n' "${SETUP_MARK} $word $rest" ;;
+      sequence | unlogged | policies) printf '%s\n' "${SETUP_MARK} $word $rest" ;;
     esac
   done
 }
