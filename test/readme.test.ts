@@ -75,8 +75,7 @@ describe('the docs', () => {
     expect(example('sql')).toContain('create table orders');
     for (const language of ['sh', 'js', 'java', 'python', 'go'])
       expect(example(language)).toContain('insert into orders');
-    for (const words of ['drop table trial', '\\dx', '<old.dump', '<new.sql'])
-      expect(firstCommands(words)).toContain('pgaf exec');
+    expect(firstCommands('drop table trial')).toContain('pgaf exec');
   });
 
   it('are all linked from the README', () => {

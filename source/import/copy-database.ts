@@ -6,7 +6,7 @@ import {counted, fewNames} from '../text/words.ts';
 import {giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../undo/psql.ts';
 import {shownName} from '../undo/rows/table-facts.ts';
 import {type ImportTarget, stagingName} from './import-target.ts';
-import type {Rehearsal} from './rehearsal/rehearse.ts';
+import type {RehearsedImport} from './rehearsal/rehearse.ts';
 import {inRehearsal, rehearsalPlace} from './rehearsal/run-script.ts';
 import {askedOf, type Expectation, type OpenedSource, type RowStream} from './source/opened-source.ts';
 import {checksumQuery, comparableFloats, largeObjectsQuery, readContents} from './tables.ts';
@@ -16,7 +16,7 @@ export type CopyRequest = {
   workplace: ImportWorkplace;
   source: OpenedSource;
   target: ImportTarget;
-  rehearsal: Rehearsal;
+  rehearsal: RehearsedImport;
   /** The name that the present database gets, unless it is empty. */
   keptAs: string;
   note(line: string): void;

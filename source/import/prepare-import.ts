@@ -2,7 +2,7 @@ import type {StepTools} from '../actions/action.ts';
 import {librariesIn} from '../bootstrap/files/extensions.ts';
 import {giveUp} from '../undo/psql.ts';
 import {type ImportTarget, readTarget, type TargetDatabase} from './import-target.ts';
-import {type Rehearsal, rehearse} from './rehearsal/rehearse.ts';
+import {type RehearsedImport, rehearse} from './rehearsal/rehearse.ts';
 import {scanScript} from './rehearsal/run-script.ts';
 import {type DumpFile, openDump} from './source/open-dump.ts';
 import {openServer, type SourceLogin} from './source/open-server.ts';
@@ -19,7 +19,7 @@ export type ImportRequest = {
 };
 
 /** An import that only has to be confirmed. `isWritten`: the source's rows have changed meanwhile. */
-export type PreparedImport = {source: OpenedSource; target: ImportTarget; rehearsal: Rehearsal; isWritten: boolean};
+export type PreparedImport = {source: OpenedSource; target: ImportTarget; rehearsal: RehearsedImport; isWritten: boolean};
 
 /** Reads the source and rehearses its schema, unless the nodes need extensions first. It changes nothing in the cluster. */
 export async function prepareImport(

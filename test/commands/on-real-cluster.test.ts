@@ -9,6 +9,7 @@ const needNoCluster = ['help', 'demo', 'drill', 'scenarios', 'explain', 'config 
 const runs: readonly {file: string; helper?: string; names: readonly string[]}[] = [
   {file: 'commands/on-call', names: ['', 'autoctl', 'shell', 'install-on', 'replay', 'events', 'report', 'repair']},
   {file: 'commands/on-call', names: ['backup', 'backup list', 'backup try']},
+  {file: 'journey/04-working-import', names: ['import']},
   {file: 'commands/status/status', names: ['status']},
   {file: 'commands/config/config-check', names: ['config check']},
   {file: 'robot/lifeline', names: ['triage', 'logs']},

@@ -40,8 +40,7 @@ async function sql(node: 0 | 1, statement: string, database = 'orders'): Promise
   return `${stdout}${stderr}`.trim();
 }
 
-/** The old database is one of the first node's, which its container reaches through the socket. */
-const onPage = (commands: string) => `set -e; OLD=postgresql:///old; pgaf() { ${pgaf} "$@"; }; ${commands}`;
+const onPage = (commands: string) => `set -e; pgaf() { ${pgaf} "$@"; }; ${commands}`;
 
 /** Without a route, the laptop reaches only the SSH ports of the VMs. */
 async function setRoute(hasRoute: boolean) {
@@ -96,34 +95,6 @@ test('the commands of "Try an undo" in the tutorial work', {timeout}, async () =
 
 test('the commands of "When something is wrong" in the tutorial work', {timeout}, async () => {
   expect((await typed(`${pgaf} triage`)).stdout).toContain('The application can write');
-});
-
-test('the tutorial imports an existing database completely or not at all', {timeout}, async () => {
-  await sql(1, 'create database old');
-  const table = `create table old as select id, 'x'::citext as name from generate_series(1, 50000) id; comment on table old is 'kept'`;
-  await sql(1, `create extension citext; ${table}`, 'old');
-  const content = "select count(*), obj_description('old'::regclass) from old where name = 'X'";
-  await expect.poll(() => sql(0, content, 'old'), {timeout: minutes}).toBe('50000|kept');
-  expect(await output(onPage(firstCommands('\\dx')))).toContain('citext');
-  await output(
-    onPage("sed -i 's/^    bootstrap:.*/&\\n      extensions: [citext]/' pgaf.yaml; pgaf apply --rolling --yes"),
-  );
-
-  // From version 17 on, pg_dump writes this setting.
-  await output(
-    onPage(
-      `echo 'SET transaction_timeout = 0;' >old.sql; pgaf exec pg_node1 -- pg_dump -Ox --extension=plpgsql $OLD >>old.sql`,
-    ),
-  );
-  for (const file of ['old.dump', 'new.sql']) {
-    const commands = firstCommands(`<${file}`);
-    const broken = await typed(onPage(commands.replace(`>${file} &&`, `>${file} && truncate -s 60000 ${file} &&`)));
-    expect([broken.exitCode === 0, await sql(1, "select to_regclass('old')")]).toEqual([false, '']);
-    await output(onPage(commands));
-    expect(await sql(1, `set role orders; ${content}; drop table old`)).toBe('50000|kept');
-  }
-  const {password} = JSON.parse(await output(`${pgaf} connect --json --show-password`));
-  expect(await output('cat .local/state/pgaf/audit*')).not.toContain(password);
 });
 
 test('real clients run a statement of 30 s, and write again after a power cut of the primary', {timeout}, async () => {

@@ -73,14 +73,14 @@ export async function proposeImport(
     );
   const cause = prepared.ok ? undefined : await workplace.value.causeOf(prepared.problem);
   await workplace.value.close();
-  if (cause !== undefined) return {ok: false, problem: withRemedy(cause, workplace.value.host)};
+  if (cause !== undefined) return {ok: false, problem: withFix(cause, workplace.value.host)};
   const missing = prepared.ok && 'missingExtensions' in prepared.value ? prepared.value.missingExtensions : [];
   return withExtensionsFirst({missing, database: name, from: shown}, preparing, program, (changed, tools) =>
     proposeImport(source, words, {...preparing, ...tools, cluster: changed}, program),
   );
 }
 
-function withRemedy(problem: Problem, host: string): Problem {
+function withFix(problem: Problem, host: string): Problem {
   if (/no password supplied/.test(problem.message))
     return bad('configuration', 'the source asks for a password', {remedy: 'set PGPASSWORD, or type it on a terminal'})
       .problem;

@@ -25,7 +25,7 @@ import type {ScriptFacts} from './script-facts.ts';
 import {differingSettings, mergedSettings, renamedSettings, valueIn} from './settings.ts';
 
 /** The new database as it will be, on the rehearsal's server under `stagingName`, without the rows that go straight to the primary. */
-export type Rehearsal = {
+export type RehearsedImport = {
   /** The role whose place the application's user takes. */
   application: RoleRights;
   roles: RolePlan;
@@ -55,7 +55,7 @@ export type RehearsalRequest = {
 const here = '(select oid from pg_database where datname = current_database())';
 
 /** Loads the source's schema on a temporary server, and adapts it to the cluster. Whatever fails there would fail on the primary. */
-export async function rehearse(workplace: ImportWorkplace, request: RehearsalRequest): Promise<Rehearsal> {
+export async function rehearse(workplace: ImportWorkplace, request: RehearsalRequest): Promise<RehearsedImport> {
   const {source, facts, target} = request;
   const {database, hasName, refused} = await runScript(workplace, facts, source.server, target);
   const rehearsal = await inRehearsal(workplace, database, async psql => {

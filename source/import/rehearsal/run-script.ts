@@ -41,7 +41,7 @@ export async function scanScript(workplace: ImportWorkplace): Promise<ScriptFact
 }
 
 /** The database that a script has filled. `hasName`: the script has created it, with its collation and settings. */
-export type ScriptResult = {database: string; hasName: boolean; refused: readonly RefusedStatement[]};
+export type LoadedScript = {database: string; hasName: boolean; refused: readonly RefusedStatement[]};
 
 /** Runs the script on an empty server of the nodes' version, where it can harm nothing. */
 export async function runScript(
@@ -49,7 +49,7 @@ export async function runScript(
   facts: ScriptFacts,
   server: SourceServer | undefined,
   target: ImportTarget,
-): Promise<ScriptResult> {
+): Promise<LoadedScript> {
   const first = facts.databases[0] ?? usualDatabase;
   const settings = [
     `shared_preload_libraries = ${literal(librariesIn(target.preload).join(','))}`,
