@@ -1,4 +1,4 @@
-import {access} from 'node:fs/promises';
+import {access, lstat} from 'node:fs/promises';
 import path from 'node:path';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
@@ -9,6 +9,8 @@ export type ConfigurationPlaces = {
   workingDirectory: string;
   homeDirectory: string;
   environment: Readonly<Record<string, string | undefined>>;
+  /** The account that runs pgaf. */
+  userId?: number | undefined;
 };
 
 /** Finds the absolute path of the configuration file. The order is --config, `./pgaf.yaml`, `$XDG_CONFIG_HOME/pgaf/config.yaml`. */
@@ -16,6 +18,11 @@ export async function findConfiguration(places: ConfigurationPlaces): Promise<Ou
   const candidates = candidatesOf(places);
   const found = await firstPresent(candidates);
   if (!found.ok) return found;
+  const [nearest = ''] = candidates;
+  if (places.file === undefined && found.value === nearest && (await isOfStranger(nearest, places)))
+    return bad('configuration', `${nearest} belongs to another account, and a configuration can run commands`, {
+      remedy: 'if you trust it, add --config pgaf.yaml',
+    });
   if (found.value !== undefined) return good(found.value);
   if (places.file !== undefined) {
     return bad('configuration', `there is no configuration at ${places.file}`, {
@@ -25,6 +32,12 @@ export async function findConfiguration(places: ConfigurationPlaces): Promise<Ou
   return bad('configuration', `there is no configuration: neither ${candidates.join(' nor ')} exists`, {
     remedy: 'run `pgaf config init` to write one, or name a file with --config FILE',
   });
+}
+
+/** Anybody can put a file into a directory such as /tmp. */
+async function isOfStranger(file: string, {userId, environment}: ConfigurationPlaces): Promise<boolean> {
+  const found = await lstat(file).catch(() => undefined);
+  return userId !== undefined && found !== undefined && ![0, userId, Number(environment.SUDO_UID)].includes(found.uid);
 }
 
 /** Whether no configuration file exists. An unreadable file counts as existing. */

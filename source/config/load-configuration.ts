@@ -48,6 +48,7 @@ export function locationsOfProcess(file: string | undefined): LoadOptions {
     workingDirectory: process.cwd(),
     homeDirectory: os.homedir(),
     environment: process.env,
+    userId: process.getuid?.(),
     localUser: os.userInfo().username,
     accountHome: os.userInfo().homedir,
   };

@@ -13,9 +13,9 @@ export function parseImportSource(typed: string): Outcome<ImportSource> {
   if (scheme === undefined)
     return /(^|\s)(host|dbname|password)\s*=/.test(typed) ? notPostgres : good({kind: 'dump', path: typed});
   if (!/^postg(res|resql|is)(\+\w+)?$/i.test(scheme)) return notPostgres;
-  // A parameter may have an @ too.
+  // Without a login, an @ belongs to a parameter.
   const [, user, inLogin, place = '', query = ''] =
-    /^(?:([^:/?]*)(?::(.*))?@)?([^@?]*)(?:\?(.*))?$/s.exec(/^[^@]*\?\w+=/.test(rest) ? withoutAtInQuery(rest) : rest) ??
+    /^(?:([^:/?]*)(?::(.*))?@)?([^@?]*)(?:\?(.*))?$/s.exec(/^[^@:/?]*(:\d+)?(\/[^@?]*)?\?\w+=/.test(rest) ? withoutAtInQuery(rest) : rest) ??
     [];
   if (place === '' && query === '') return notPostgres;
   const parameters = query.split('&').map(each => [each.split('=', 1).join(), each.replace(/^[^=]*=?/, '')] as const);

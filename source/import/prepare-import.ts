@@ -19,7 +19,12 @@ export type ImportRequest = {
 };
 
 /** An import that only has to be confirmed. `isWritten`: the source's rows have changed meanwhile. */
-export type PreparedImport = {source: OpenedSource; target: ImportTarget; rehearsal: RehearsedImport; isWritten: boolean};
+export type PreparedImport = {
+  source: OpenedSource;
+  target: ImportTarget;
+  rehearsal: RehearsedImport;
+  isWritten: boolean;
+};
 
 /** Reads the source and rehearses its schema, unless the nodes need extensions first. It changes nothing in the cluster. */
 export async function prepareImport(

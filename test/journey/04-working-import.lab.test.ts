@@ -16,7 +16,8 @@ async function startOldServer({host}: LabServer) {
   const options = ['--rm', '-d', '--name=old', '--network=host', '-ePGPORT=5544', '-ePGHOST=/tmp', '-ePGUSER=postgres'];
   await lab.exec(host, ['docker', 'run', ...options, lab.image, 'bash', '-c', start]);
   onTestFinished(async () => void (await lab.exec(host, ['docker', 'rm', '-f', 'old'])));
-  const run = (argv: readonly string[], input = '') => lab.exec(host, ['docker', 'exec', '-i', 'old', ...argv], {input});
+  const run = (argv: readonly string[], input = '') =>
+    lab.exec(host, ['docker', 'exec', '-i', 'old', ...argv], {input});
   await expect.poll(async () => (await run(['pg_isready'])).exitCode, {timeout: minutes}).toBe(0);
   const filled = await run(['psql', '-Xq', '-vON_ERROR_STOP=1'], `${oldRoles}\n\\connect shop\n${oldShop}`);
   expect(filled).toMatchObject({exitCode: 0});
@@ -51,7 +52,8 @@ chapter('import copies a database from its URL and from a dump, and writes conti
   expect(await output('cat .local/state/pgaf/audit*')).not.toContain(password);
   expect((await lab.exec(primary.host, ['docker', 'ps', '-aq', '--filter=name=pgaf-import'])).stdout).toBe('');
   // An unlogged table would make every later switchover ask.
-  const dropping = "select format('drop database %I with (force)', datname) from pg_database where datname ~ '^shop' \\gexec";
+  const dropping =
+    "select format('drop database %I with (force)', datname) from pg_database where datname ~ '^shop' \\gexec";
   expect(await ask(primary, dropping)).toBe('');
   await expectNoOutage(since);
 });

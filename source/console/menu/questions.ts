@@ -51,7 +51,10 @@ export function questionFor(placeholder: string, {snapshot, assessment, now}: Qu
     case 'SOURCE':
       return {title: 'Which password? Or type a file that has it', choices: [['new', 'pgaf chooses one']]};
     case 'DUMP':
-      return {title: 'Which dump file? Or postgresql://USER@HOST/DATABASE', choices: [[typedWord(`${snapshot.cluster.name}.dump`)]]};
+      return {
+        title: 'Which dump file? Or postgresql://USER@HOST/DATABASE',
+        choices: [[typedWord(`${snapshot.cluster.name}.dump`)]],
+      };
     case 'CLUSTER':
       return {title: 'Which cluster?', choices: [[typedWord(snapshot.cluster.name)]]};
     case 'PRIORITY':
