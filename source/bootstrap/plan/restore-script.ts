@@ -8,7 +8,7 @@ import {programText} from '../../programs/program-text.ts';
 /** A file beside PGDATA that names the backup from which the data was restored. */
 export const restoredFromFile = 'restored-from';
 
-/** With this variable, a restore disables the subscriptions and the jobs of pg_cron. */
+/** With this variable, a restore disables the subscriptions, the jobs of pg_cron and the foreign servers. */
 export const copyVariable = 'PGAF_IS_COPY';
 
 /** A file beside PGDATA with the statements that enable them again. */
@@ -86,7 +86,7 @@ printf %s "$sql" | psql -X -q -v ON_ERROR_STOP=1 -h /tmp -p 5432 -d postgres >&2
 ${askDatabasesFunction}
 export PGHOST=/tmp PGPORT=5432 PGDATABASE=postgres
 ${programText('backup/disable-jobs.sh')}
-[ -z "\${${copyVariable}:-}" ] || disable_jobs >"$HOME/${disabledFile}" || fail 'the subscriptions and the jobs of pg_cron could not be disabled'
+[ -z "\${${copyVariable}:-}" ] || disable_jobs >"$HOME/${disabledFile}" || fail 'the subscriptions, the jobs of pg_cron and the foreign servers could not be disabled'
 unanswered=
 ask_databases >/dev/null 2>/tmp/errors || unanswered="${unansweredText} $(sed -n '1 { s/^psql: error: .*FATAL: *//; p; }' /tmp/errors)"
 lacking=$(xargs -0 -I '{}' env 'PGDATABASE={}' psql -XAtc '${lackingQuery}' 2>/dev/null </tmp/databases) || :

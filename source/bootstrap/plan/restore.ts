@@ -67,7 +67,7 @@ export function withRestore<Found extends {checks: readonly HostCheck[]; plan: B
     ...(hasData ? [] : fitChecks(cluster, first, backup, facts)),
   ];
   const plan = hasData ? found.plan : planWithRestore(found.plan, cluster, first, backup, facts);
-  const disabling = `enable the subscriptions and pg_cron jobs that this copy should run: under another name, all are disabled. \`pgaf exec ${typedWord(first.container)} -- cat ${home}/${disabledFile}\` prints the SQL for each`;
+  const disabling = `enable the subscriptions, pg_cron jobs and foreign servers that this copy should use: under another name, all are disabled. \`pgaf exec ${typedWord(first.container)} -- cat ${home}/${disabledFile}\` prints the SQL for each`;
   return {
     ...found,
     checks,
