@@ -3,8 +3,10 @@ import {expect, test} from 'vitest';
 import {targetLines} from '../../source/backup/archive/recovery.ts';
 import {parseStanzas, type RecoveryWindow, readWindow, recoveryTo} from '../../source/backup/archive/stanza.ts';
 import {isDamage} from '../../source/backup/archive/test-archive-restore.ts';
+import {surveyArchive} from '../../source/bootstrap/apply/survey-archive.ts';
 import {
   archiveFiles,
+  archiveParameters,
   archiveScriptName,
   archiveSettings,
   desiredArchive,
@@ -14,10 +16,11 @@ import {
 } from '../../source/bootstrap/files/archive-files.ts';
 import {archivePushScript} from '../../source/bootstrap/files/archive-push-script.ts';
 import {chooseMoment} from '../../source/bootstrap/plan/archive-restore.ts';
-import {archiveSteps} from '../../source/bootstrap/plan/archive-steps.ts';
+import {archiveSteps, withArchive} from '../../source/bootstrap/plan/archive-steps.ts';
 import {archiveSchema} from '../../source/config/schema/archive-schema.ts';
 import {good} from '../../source/outcome/outcome.ts';
-import {hosts, madeHost, orders} from '../bootstrap/fixtures.ts';
+import {bareServer, hosts, madeHost, orders} from '../bootstrap/fixtures.ts';
+import {mockHost} from './mock-host.ts';
 
 const at = (time: string) => Date.parse(`2026-12-20T${time}Z`);
 const backup = (time: string, more = {}) => ({
@@ -175,4 +178,24 @@ test('a host with the script of an earlier version gets the present one, and not
   const {steps} = archiveSteps({...orders, archive}, {surveys, monitor: undefined, docker: new Map()});
   const step = {kind: 'file', path: expect.stringContaining(archiveScriptName), content: archivePushScript};
   expect(steps).toMatchObject([step, step, step]);
+});
+
+const encrypted = {s3: {...s3, passphrase: {environment: 'PASSPHRASE'}}};
+
+test.each([
+  ['a passphrase is added', {s3}, encrypted, false, true],
+  ['the passphrase is removed', encrypted, {s3}, false, true],
+  ['the bucket changes', {s3}, {s3: {...s3, bucket: 'another'}}, false, true],
+  ['the folder changes', {folder: '/mnt/a'}, {folder: '/mnt/b'}, true, true],
+  ['the nodes do not see the new folder yet', {folder: '/mnt/a'}, {folder: '/mnt/b'}, false, false],
+  ['only the keys and the retention change', encrypted, encrypted, false, false],
+])('apply takes a backup if it moves the archive: %s', async (_, before, place, rolling, lacksBackup) => {
+  const files = archiveFiles({place: before, keep: 7, keys: good('old')}, undefined);
+  const parameters = new Map(Object.entries(archiveParameters('orders-20261220-104100')));
+  const servers = new Map([['pg_node1', {...bareServer, parameters}]]);
+  const surveys = hosts.map(host => ({...madeHost(host), files, servers}));
+  const cluster = withArchive(orders, {place, keep: 9, keys: good('new')}, {surveys, rolling, now: 0});
+  // An archive that does not answer counts as having a backup.
+  const host = (name: string) => mockHost(name, () => ({stdout: '', exitCode: 1})).connection;
+  expect(await surveyArchive(cluster, {host, docker: new Map(), surveys}, rolling)).toMatchObject({lacksBackup});
 });

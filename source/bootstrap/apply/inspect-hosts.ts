@@ -11,7 +11,7 @@ import {absenceChecks} from '../checks/absence-checks.ts';
 import {backupCheck, hasNoData} from '../checks/backup-check.ts';
 import {copySourceChecks} from '../checks/copy-source-check.ts';
 import {growthLines} from '../checks/wal-sizes.ts';
-import {type DesiredArchive, stanzaIn} from '../files/archive-files.ts';
+import type {DesiredArchive} from '../files/archive-files.ts';
 import {type BootstrapChoices, noChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
@@ -29,7 +29,7 @@ import {planWatchers} from '../watchers/plan-watchers.ts';
 import {watcherProgramChecks} from '../watchers/program-check.ts';
 import type {WatcherInputs} from '../watchers/watcher-files.ts';
 import {readRestoredFrom} from './restore-backup.ts';
-import {archiveHasBackup, checkArchiveMounts, lastInArchive, momentInArchive} from './survey-archive.ts';
+import {checkArchiveMounts, lastInArchive, momentInArchive, surveyArchive} from './survey-archive.ts';
 import {followSurvey} from './survey-progress.ts';
 
 /** The inputs and dependencies of a bootstrap. They are the same whether a command or the console started it. */
@@ -75,6 +75,8 @@ export type HostInspection = CheckedPlan & {
   surveys: readonly HostSurvey[];
   /** The cluster archives its WAL once the plan is done, and the archive has no backup of it. */
   lacksBackup?: boolean;
+  /** The plan changes the repository. An earlier backup there is not enough, because the WAL since then is elsewhere. */
+  isArchiveMoved?: boolean;
   watchers?: WatchersPlan | undefined;
   storing?: StoringPlan | undefined;
 };
@@ -101,8 +103,7 @@ export async function inspectHosts(
   const facts = {surveys, monitor: current(monitor), hosts};
   const docker = dockerByHost(configuration);
   const reach = {host: adapters.host, docker, surveys};
-  const archives = archive !== undefined && stanzaIn(cluster.settings.parameters.archive_command) !== undefined;
-  const lacksBackup = archives && !(await archiveHasBackup(cluster, reach));
+  const {lacksBackup, isArchiveMoved} = await surveyArchive(cluster, reach, choices.rolling);
   const planned = checksAndPlan(cluster, facts, choices, docker, fresh);
   // The watchers keep running through an upgrade. While a VM is lost, a new key would lock its watcher out.
   const isWhole = choices.lostAddresses === undefined;
@@ -138,6 +139,7 @@ export async function inspectHosts(
   const found = {
     surveys,
     lacksBackup,
+    isArchiveMoved,
     watchers,
     storing,
     ...planned,

@@ -7,6 +7,7 @@ import type {HostCheck} from '../checks/host-check.ts';
 import {archiveSettingsName, stanzaIn} from '../files/archive-files.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {ChosenRecoveryTarget, RecoveryTarget} from '../plan/archive-restore.ts';
+import {movesArchive} from '../plan/archive-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {findMoment, readWindows} from './restore-archive.ts';
 
@@ -16,8 +17,19 @@ type Reach = {
   surveys: readonly HostSurvey[];
 };
 
+/** Whether the archive needs a backup once the plan is done. Until then, the nodes can answer only for the repository that they use now. */
+export async function surveyArchive(
+  cluster: DesiredCluster,
+  reach: Reach,
+  rolling: boolean,
+): Promise<{lacksBackup: boolean; isArchiveMoved: boolean}> {
+  const archives = cluster.archive !== undefined && stanzaIn(cluster.settings.parameters.archive_command) !== undefined;
+  const isArchiveMoved = archives && movesArchive(cluster, reach.surveys, rolling);
+  return {isArchiveMoved, lacksBackup: isArchiveMoved || (archives && !(await archiveHasBackup(cluster, reach)))};
+}
+
 /** Asks a node that archives. An archive that does not answer counts as having a backup, so that it holds up no other change. */
-export async function archiveHasBackup({nodes}: DesiredCluster, {host, docker, surveys}: Reach): Promise<boolean> {
+async function archiveHasBackup({nodes}: DesiredCluster, {host, docker, surveys}: Reach): Promise<boolean> {
   const node = nodes.find(each => {
     const server = surveys.find(survey => survey.host === each.host)?.servers.get(each.container);
     return (

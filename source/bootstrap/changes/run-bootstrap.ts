@@ -82,7 +82,8 @@ export async function runBootstrap(
   ): Promise<Stop> {
     const now = known ?? (await inspect());
     if (!now.ok) return failure(problemLine(now.problem));
-    const action = changeAction(work, now.value, which);
+    // Once the settings are written, the hosts no longer show that the archive has moved.
+    const action = changeAction(work, which === 'first backup' && found.isArchiveMoved ? found : now.value, which);
     const stop = action && (await run(action));
     if (stop !== undefined && which === 'rolling' && mayGoBack && !signal.aborted) return goBack(stop);
     if (action === undefined || stop !== undefined || (which !== 'rolling' && which !== 'encryption')) return stop;

@@ -50,6 +50,17 @@ function hostsWithSettings({nodes}: DesiredCluster, surveys: readonly HostSurvey
   });
 }
 
+/** Whether the plan leads the running nodes to another repository. They see a new folder only once they are recreated. */
+export function movesArchive(cluster: DesiredCluster, surveys: readonly HostSurvey[], rolling: boolean): boolean {
+  const {archive} = cluster;
+  if (archive === undefined || (archive.place.folder !== undefined && !rolling)) return false;
+  const repositoryIn = (settings: string) =>
+    settings.match(/^repo1-(path|s3-bucket|s3-endpoint|storage-port)=.*/gm)?.join();
+  return hostsWithSettings(cluster, surveys).some(
+    ({before}) => before !== undefined && repositoryIn(before) !== repositoryIn(archiveSettings(archive)),
+  );
+}
+
 /** The keys are needed on this machine only to change the settings. A colleague can apply everything else without them. */
 export function archiveChecks(cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly HostCheck[] {
   const {archive} = cluster;
