@@ -3,9 +3,12 @@ import {checkSentence} from '../../actions/checks/check.ts';
 import {fixToResume, nothingChanged} from '../../actions/run/early-end.ts';
 import {closingBackup, watchersBackup} from '../../backup/tasks/backup-action.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
+import {dockerByHost} from '../../config/configuration.ts';
+import {dockerOn} from '../../docker/container-command.ts';
 import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import type {SshPrompter} from '../../ssh/ask.ts';
 import {type HostInspection, inspectEveryHost, inspectWithProgress} from '../apply/inspect-hosts.ts';
+import {lostRuleSentences} from '../apply/lost-hba-rules.ts';
 import {rotationIsUnfinished} from '../checks/rotation-checks.ts';
 import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
 import type {DesiredNode} from '../files/desired-cluster.ts';
@@ -53,6 +56,7 @@ export async function runBootstrap(
   /** The messages of the parts that are done. One of them may say that the application needs a new password. */
   const done: string[] = [];
   let later: readonly string[] = [];
+  const stillToDo = () => later.map(sentence => `Still to do: ${sentence}`);
 
   function announceSurvey(): Pick<StepTools, 'note' | 'signal'> {
     const what = 'the hosts to be checked again';
@@ -157,6 +161,12 @@ export async function runBootstrap(
     const stop = signal.aborted && done.length > 0 ? failure('it was interrupted') : await stage();
     if (stop !== undefined) return {...stop, message: lastFirst([...done, stop.message]).join('\n')};
   }
+  const [restored] = options.restore === undefined ? [] : found.cluster.nodes;
+  if (restored !== undefined) {
+    const {host, container} = restored;
+    const node = {host: work.adapters.host(host), docker: dockerOn(dockerByHost(work.configuration), host), container};
+    later = [...later, ...(await lostRuleSentences(node, signal))];
+  }
   await confirmed.onFinishing?.();
   const messages = lastFirst([...new Set(done.splice(0))]);
   const backup =
@@ -167,7 +177,10 @@ export async function runBootstrap(
   for (const each of last) {
     const stop = signal.aborted ? failure('it was interrupted') : await change(each, false, finished);
     if (stop !== undefined)
-      return {kind: 'failed', message: lastFirst([...messages, failure(stop.message).message]).join('\n')};
+      return {
+        kind: 'failed',
+        message: [...lastFirst([...messages, failure(stop.message).message]), ...stillToDo()].join('\n'),
+      };
   }
   // After a restore, a schedule takes a backup automatically, and an archive already has one.
   const {schedule, archive} = work.configuration.backup ?? {};
@@ -178,7 +191,7 @@ export async function runBootstrap(
     done.push(await watchersBackup(work.configuration, work.adapters.snapshot, perform));
   const lines = [...messages, ...backup, ...done];
   const all = lines.length === 0 ? ['nothing had to be changed'] : lines;
-  return {kind: 'done', message: [...all, ...later.map(sentence => `Still to do: ${sentence}`)].join('\n')};
+  return {kind: 'done', message: [...all, ...stillToDo()].join('\n')};
 }
 
 /** The last message says how the cluster is now, so it leads. */

@@ -14,6 +14,9 @@ export const copyVariable = 'PGAF_IS_COPY';
 /** A file beside PGDATA with the statements that enable them again. */
 export const disabledFile = 'disabled.sql';
 
+/** A file in PGDATA with the pg_hba.conf of the backup. */
+export const restoredHbaFile = 'pg_hba.conf.restored';
+
 /** With these words a restore reports a database that does not answer. It keeps the data, so that one lost database cannot hold up all others. */
 export const unansweredText = 'the data is restored, but';
 export const missingExtensionText = `${unansweredText} the image lacks its extension`;
@@ -71,7 +74,7 @@ ${fetch}
 cd "$new"
 sed -i -E '/^(${foreignSettings}) *=/d' postgresql.auto.conf
 [ ! -f postgresql-auto-failover-standby.conf ] || : >postgresql-auto-failover-standby.conf
-mv pg_hba.conf pg_hba.conf.restored
+mv pg_hba.conf ${restoredHbaFile}
 printf '%s\\n' ${firstHbaLines.map(line => `'${line}'`).join(' ')} >pg_hba.conf
 rm -f standby.signal backup_manifest
 [ "$(postgres -D "$new" -C archive_mode)" = off ] || echo "archive_mode = 'off'" >>postgresql.auto.conf
