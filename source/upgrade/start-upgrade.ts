@@ -11,6 +11,7 @@ import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import {choiceOf} from '../config/schema/failover-schema.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import {size} from '../text/size.ts';
+import {monitorAdditionsCheck} from './monitor-additions.ts';
 import {joinRemainingNodes} from './parts/joining.ts';
 import {recordStep} from './parts/notes.ts';
 import {preparationSteps} from './parts/preparation.ts';
@@ -47,13 +48,19 @@ export async function startUpgrade(
   if (!read.ok) return read;
   const facts = read.value;
   const reading = monitorOf(work.situation());
-  if (reading === undefined)
+  const host = work.collector.host(cluster.monitor.host);
+  if (reading === undefined || host === undefined)
     return bad('postgres-down', 'the monitor does not answer', {remedy: '`pgaf status` shows what is wrong'});
   if (facts.major >= target.major) return bad('configuration', `the cluster runs PostgreSQL ${facts.major} already`);
   if (target.image === cluster.image)
     return bad('configuration', `the configuration has ${target.image} already`, {
       remedy: 'write the image that the cluster runs there; the upgrade then changes it',
     });
+  const additions = await monitorAdditionsCheck(
+    {...cluster.monitor, host, docker: dockerOf(site, cluster.monitor)},
+    signal,
+  );
+  if (!additions.ok) return additions;
   const rehearsed = await lastRehearsal(cluster.name);
   const imageOn = (host: string) => imageIdentityOn(work.collector.host(host), dockerOf(site, {host}), target.image);
   const images = await Promise.all(hostsOf(cluster).map(async host => [host, await imageOn(host)] as const));
@@ -66,6 +73,7 @@ export async function startUpgrade(
     rehearsedCheck(rehearsed, facts, target, {hasImage: owner !== undefined, now: work.situation().now}),
     await backedUpCheck(site, facts),
     ...describedChecks(site),
+    additions.value,
     ...obstaclesIn(facts).map(
       (obstacle, index): Check => ({
         id: `obstacle-${index}`,

@@ -55,7 +55,7 @@ function commandRows({host, argv = [], title}: Step, columns: number): readonly 
 
 /** A bootstrap moves the primary only in a rolling change. Its request does not have the words that were typed. */
 function typedAction({kind, request}: Action): string {
-  if (!kind.id.startsWith('bootstrap')) return formatRequest(kind, request);
+  if (kind.id !== 'upgrade' && !kind.id.startsWith('bootstrap')) return formatRequest(kind, request);
   if (request.options?.includes('update') === true) return 'update';
   return request.options?.join() === 'rolling' ? 'apply --rolling' : 'before the same command';
 }
