@@ -60,6 +60,8 @@ export type CommittedTransaction = {
   additions: readonly ObjectChange[];
   /** Only its pace has set it apart from a steady stream of such commits. */
   isInSurge?: true;
+  /** The previous commit of its kind is too long ago to be a batch of the same script. */
+  isAfterLongPause?: true;
 };
 
 /** A line of the list, or a part of one: commits in one database that seem to belong together. The other fields are those of the first commit. */

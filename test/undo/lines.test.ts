@@ -186,3 +186,12 @@ test.each([
     problem: {message},
   });
 });
+
+test.each([
+  ['an hour', 3_600_000, []],
+  ['a minute', 60_000, [expect.stringContaining('11 earlier commits did the same')]],
+])('the last of twelve like DELETEs is in doubt only if they may be one script: %s apart', (_, ms, doubts) => {
+  const listed = listOf(every(ms, 12, 1, deleted('visits', 731)));
+  const line = listed.losses[0] ?? expect.unreachable();
+  expect([line.alike, doubtsOf(valueOrThrow(targetOfLine(listed, wholeLine(line))))]).toEqual([11, doubts]);
+});

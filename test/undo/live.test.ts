@@ -125,6 +125,36 @@ describe.skipIf(programs === undefined)('undo beside an application that writes'
     );
   });
 
+  test.each([
+    ['a DELETE', 'delete from customer where id between 101 and 500'],
+    ['a DELETE of three rows', 'delete from customer where id <= 3'],
+    ['an UPDATE', "update customer set name = 'nobody' where id <= 500"],
+    ['a DROP', 'drop table coupon'],
+    ['a DELETE and a DROP', 'delete from customer where id between 101 and 500; drop table coupon'],
+  ])('%s is done without a doubt while the application inserts into that table and another', async (_, accident) => {
+    const backup = await server.begin(`create table customer (id serial primary key, name text);
+      insert into customer (name) select 'name ' || n from generate_series(1, 500) n;
+      create table coupon as select generate_series(1, 100) as id; create table orders (id text primary key);
+      create trigger same before update on coupon for each row execute function suppress_redundant_updates_trigger()`);
+    const kept = 'select (select sum(hashtext(c::text)) from customer c where id <= 500), sum(id) from coupon';
+    const before = await live(kept);
+    const requests = `insert into orders values (gen_random_uuid()) on conflict (id) do update set id = excluded.id;
+      insert into customer (name) values ('new');`;
+    const bulk = "insert into customer (name) select 'new' from generate_series(1, 400);";
+    // The application becomes much faster just when the accident happens.
+    await backup.sql(`${(requests + waiting(0.3)).repeat(20)} ${requests.repeat(20)} ${bulk} ${accident};
+      ${bulk} ${requests.repeat(20)}`);
+    const {listed, compare} = await backup.list();
+    const results = [];
+    for (const line of listed.losses) {
+      const {undo} = await compare(valueOrThrow(targetOfLine(listed, wholeLine(line))));
+      await live(requests);
+      results.push(await undo());
+    }
+    expect(results).toMatchObject(listed.losses.map(() => ({isComplete: true, doubts: [], leftovers: []})));
+    expect([await live(kept), await live('select count(*) from orders')]).toEqual([before, `${60 + results.length}`]);
+  });
+
   const contents = () => server.sql('live', everything, 'admin');
 
   test('305 rows that were deleted in batches of 100 come back, with the large objects that the script has unlinked first', async () => {

@@ -73,6 +73,7 @@ export function collectSeries(from: Lsn): {add(commit: SeenCommit): void; sorted
     };
     kinds.set(key, kind);
     batches.add(commit, key);
+    if (commit.at - kind.newest.last.at > pause.load) commit.isAfterLongPause = true;
     if (commit.at - kind.newest.last.at > limits.pauseMs) {
       keep(kind.runs, [kind.newest]);
       kind.newest = empty();
