@@ -38,7 +38,7 @@ export function bootstrapSettings({
   };
 }
 
-/** The default is `samenet`, which in pg_hba.conf means the network of the VMs if the containers use host networking. */
+/** The default is `samenet`, which `describedAccess` limits to the cluster's network. It needs host networking. */
 function applicationDatabase({from, ...names}: NonNullable<BootstrapEntry['database']>): ApplicationDatabase {
   return {...names, from: from?.map(addressForRule) ?? ['samenet']};
 }

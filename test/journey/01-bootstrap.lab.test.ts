@@ -32,6 +32,21 @@ test('no account of a VM logs in without a password, and a VACUUM has its shared
   }
 });
 
+test("the monitor's health check has no password, and reaches neither the application's database nor its settings", async () => {
+  for (const {host, port} of lab.nodes) {
+    const asked = (database: string, sql: string) =>
+      typed(
+        `psql -XAtw -h ${lab.hosts.find(({name}) => name === host)?.address} -p ${port} -U pgautofailover_monitor -d ${database} -c '${sql}'`,
+        lab.monitor.host,
+      );
+    expect((await asked('template1', 'select 1')).stderr).toContain('pg_hba.conf rejects connection');
+    expect((await asked('postgres', 'table pg_db_role_setting')).stderr).toContain('permission denied for table');
+  }
+  const {host, container, port} = lab.nodes[0] ?? lab.monitor;
+  const sql = "select rolpassword is null from pg_authid where rolname = 'pgautofailover_monitor'";
+  expect(await output(`docker exec ${container} psql -XAt -p ${port} -d postgres -c "${sql}"`, host)).toMatch(/^t\s*$/);
+});
+
 test('the key of the watchers works only from the VMs', async () => {
   const key = await inWatcher(lab.monitor, 'cat ~/.ssh/id_ed25519');
   expect(key).toContain('PRIVATE KEY');

@@ -1,6 +1,7 @@
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
 import {buildFix} from '../../source/bootstrap/apply/build-image.ts';
+import {accessChecks} from '../../source/bootstrap/checks/access-checks.ts';
 import {routerChecks} from '../../source/bootstrap/checks/router-checks.ts';
 import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {composeFile, routerLabel} from '../../source/bootstrap/files/compose-file.ts';
@@ -28,6 +29,7 @@ const noRouter: RouterSurvey = {container: undefined, imageId: 'sha256:1', lacks
 const without = hosts.map(host => ({
   ...madeHost(host),
   networks: [`10.0.0.1${host.at(-1)}/24`, '172.17.0.1/16'],
+  innerNetworks: ['172.17.0.1/16'],
   router: noRouter,
 }));
 
@@ -117,6 +119,15 @@ describe('the plan of the routers', () => {
     expect(plan(other, routed, {rolling: true}).said).toContain(
       'Recreate the router on every host. That closes its connections.',
     );
+  });
+
+  test('refuses to remove an address that the routers admit, until --remove-access', () => {
+    const moved = {database: {...database, from: ['10.0.6.0/24']}};
+    const checked = (choices = {}) => accessChecks(described(moved, routed, choices));
+    expect(checked()).toMatchObject([
+      {result: 'fail', fault: expect.stringContaining('admit shopper from 10.0.5.0/24')},
+    ]);
+    expect(checked({removeAccess: true})).toEqual([]);
   });
 
   test('keeps routers and their lines of pg_hba.conf until --remove-access', () => {

@@ -1,5 +1,6 @@
 import type {Action, CommandStep, Plan, Situation, Step} from '../../actions/action.ts';
 import {nodeNamed} from '../../actions/checks/cluster-facts.ts';
+import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
@@ -19,6 +20,7 @@ import {
 } from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
 import {keptPassword} from '../plan/application-steps.ts';
+import {routerPasswordSteps} from '../plan/router-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {
   formatConnectionHint,
@@ -59,7 +61,7 @@ export function rotation(
       id: 'bootstrap-rotate-passwords',
       usage: 'change-passwords',
       title: 'New passwords',
-      help: 'change the passwords of the monitor, of replication and of the applications',
+      help: 'change all passwords of the cluster and of the applications',
       tier: 'service',
     },
     cluster,
@@ -74,7 +76,7 @@ export function rotation(
 }
 
 function plan(
-  {formation, name}: DesiredCluster,
+  {formation, name, settings}: DesiredCluster,
   changing: readonly ApplicationDatabase[],
   steps: readonly Step[],
 ): Plan {
@@ -82,9 +84,12 @@ function plan(
     meaning: [
       `the roles autoctl_node and pgautofailover_replicator of ${formation} get new passwords`,
       changing.length === 0
-        ? 'this leaves the password of the application as it is; writes continue'
-        : `${usersOf(changing).join(' and ')} of the application too: its open connections stay, and new ones need the new password`,
-      'nothing restarts; for some seconds the nodes cannot report to the monitor',
+        ? 'this leaves the password of the application as it is'
+        : `${usersOf(changing).join(' and ')} of the application too: its new connections need the new password`,
+      ...(settings.router === undefined
+        ? []
+        : [`${routerRole} too: the routers are recreated one after the other, which closes their connections`]),
+      'no node restarts; for some seconds the nodes cannot report to the monitor',
       'whoever else connects to the monitor as autoctl_node needs the new password',
       'to resume after an interruption: the same command',
     ],
@@ -133,6 +138,15 @@ function stepsOf(
         ...inContainer(node, psqlArgv({database: replicatorAt(primary), statements: ['select 1']})),
         title: `${node.container} may connect to ${primary.container} with the new password`,
       })),
+    ...routerPasswordSteps(cluster, primary, {surveys, monitor: undefined, docker: situation.docker}, next).map(
+      ({host, title, argv, secret}): Step => ({
+        kind: 'command',
+        host,
+        title,
+        argv,
+        ...(secret !== undefined && {input: secret}),
+      }),
+    ),
     ...usersOf(keptDatabases(cluster, surveys)).flatMap(user => {
       if (applicationPassword === undefined) return [];
       const password = newPasswordOf(cluster.settings, user, {...next, applicationPassword});

@@ -41,12 +41,18 @@ export type DesiredCluster = {
 export type RequiredHbaEntries = {
   /** The networks of the VMs. Empty if all VMs are in one network. */
   networks: readonly string[];
+  /** The addresses that replace `samenet`, if PostgreSQL would admit more than the cluster's network for it. */
+  sameNetwork?: readonly string[] | undefined;
   /** The addresses of registered nodes that the configuration does not name. */
   strangers: readonly string[];
   /** The addresses of lost VMs. Their node and their router have to learn from the other nodes that they are replaced. */
   lost?: readonly string[];
   /** The applications that an earlier bootstrap admitted, and that are no longer in the configuration. */
   kept: readonly ApplicationDatabase[];
+  /** The kept lines that `apply` would remove, if no client might depend on them. */
+  inUse?: readonly RemovedRule[];
+  /** The lines that `--remove-access` removes. Their clients are disconnected. */
+  removed?: readonly RemovedRule[];
   /** Keeps initdb's lines that trust every account on a VM, because a program on the VM may depend on them. */
   keepsLoopback: boolean;
   /** The addresses and networks that the routers admit. */
@@ -58,6 +64,9 @@ export type RequiredHbaEntries = {
   /** The pg_hba.conf lines of routers that still exist, although the configuration has no router any more. */
   routerLines?: readonly string[];
 };
+
+/** An application's line of pg_hba.conf that the configuration no longer has, and the addresses of the connected clients that depend on it. */
+export type RemovedRule = {name: string; user: string; from: string; clients: readonly string[]};
 
 /** The folder with the files of the cluster on a host. */
 export function folderOn({settings, places}: Pick<DesiredCluster, 'settings' | 'places'>, host: string): string {

@@ -153,7 +153,7 @@ export const letMonitorIn = [
   'if ! grep -F pgautofailover_monitor "$rules" | grep -qF " $2 "; then',
   // The last line of the file may lack its line break.
   '  cp -p "$rules" "$rules.new"; [ -z "$(tail -c 1 "$rules")" ] || echo >>"$rules.new"',
-  '  echo "host all pgautofailover_monitor $2 trust # by pgaf bootstrap" >>"$rules.new"',
+  '  echo "host postgres pgautofailover_monitor $2 trust # by pgaf bootstrap" >>"$rules.new"',
   '  sync "$rules.new"; mv "$rules.new" "$rules"; sync "$PGDATA"; pg_ctl reload -s',
   'fi',
 ].join('\n');

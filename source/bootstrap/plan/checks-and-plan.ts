@@ -1,6 +1,7 @@
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
 import type {Problem} from '../../outcome/outcome.ts';
+import {accessChecks} from '../checks/access-checks.ts';
 import {extensionChecks} from '../checks/extension-checks.ts';
 import {folderCheck} from '../checks/folder-check.ts';
 import type {HostCheck} from '../checks/host-check.ts';
@@ -95,6 +96,7 @@ export function checksAndPlan(
           ),
           ...newAddresses(survey).flatMap(address => ownAddressChecks(address, survey, surveys)),
         ]),
+      ...accessChecks(cluster),
       ...archiveChecks(cluster, surveys),
       ...memberChecks(cluster, {hosts, surveys, monitor}),
       ...rotationChecks(cluster, surveys, choices, withoutMonitor.length + down.length > 0),

@@ -37,9 +37,10 @@ export function driftOf(
 function keptAccess({access, settings}: DesiredCluster, surveys: readonly HostSurvey[]): readonly string[] {
   const isOpen = surveys.some(({servers}) => [...servers.values()].some(({hba}) => trustedLoopbackIn(hba).length > 0));
   return [
-    ...(access?.kept ?? []).map(
+    // A failed check names the lines that are in use.
+    ...(access?.inUse === undefined ? (access?.kept ?? []) : []).map(
       ({name, user, from}) =>
-        `${user} may still connect to ${name} from ${from.join(', ')}, which is not in the configuration: \`pgaf apply --remove-access\` locks it out`,
+        `${user} may still connect to ${name} from ${from.join(', ')}, which is not in the configuration: \`pgaf apply\` locks it out`,
     ),
     ...(access?.keepsLoopback === true && isOpen && settings.authentication !== 'trust'
       ? [

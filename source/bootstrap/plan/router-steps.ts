@@ -8,7 +8,7 @@ import {applicationPassword} from '../files/application.ts';
 import {buildWords, builtImageNamed, dockerfileOf} from '../files/built-image.ts';
 import {composeCommand, recreateOptions, routerLabel} from '../files/compose-file.ts';
 import {configurationLabel} from '../files/compose-project.ts';
-import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredContainer, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
 import {trustedLoopbackIn} from '../files/pg-hba.ts';
 import {imageOfRouter, routerHosts} from '../files/router/cluster-routers.ts';
 import {lookUpStatements} from '../files/router/pool-files.ts';
@@ -75,6 +75,29 @@ export function routerSteps(
   };
 }
 
+/**
+ * The steps that give the routers a new password, which follows from the new one of replication, so that an interrupted change continues with it. A
+ * router reads it only when its container is created.
+ */
+export function routerPasswordSteps(
+  cluster: DesiredCluster,
+  primary: DesiredContainer,
+  found: SurveyedServers,
+  {replicationPassword}: Pick<FreshSecrets, 'replicationPassword'>,
+): readonly RouterStep[] {
+  const {router} = cluster.settings;
+  const surveys = found.surveys.filter(survey => survey.router?.login !== undefined);
+  if (router === undefined || surveys.length === 0) return [];
+  const derived = (purpose: string) => createHmac('sha256', replicationPassword).update(purpose).digest();
+  const password = derived(routerRole).toString('hex').slice(0, 32);
+  const loginOf = ({router}: HostSurvey) => (router?.login ?? '').replace(/^PGPASSWORD=.*$/m, `PGPASSWORD=${password}`);
+  return [
+    ...surveys.map(survey => loginStep(cluster, survey.host, loginOf(survey))),
+    roleStep(primary, scramVerifier(password, derived('salt').subarray(0, 16)), router, found),
+    ...surveys.flatMap(survey => startSteps(cluster, router, survey, found)),
+  ];
+}
+
 /** The steps that get the router's image, if it differs from the cluster's image. */
 function imageSteps(
   cluster: DesiredCluster,
@@ -111,7 +134,7 @@ function loginStep(cluster: DesiredCluster, host: string, login: string): Router
 
 /** The step that creates the routers' role. The role's settings keep its statements out of the log, whatever the server's log settings are. */
 function roleStep(
-  {host, container, port}: DesiredNode,
+  {host, container, port}: DesiredContainer,
   verifier: string,
   {pool}: RouterSettings,
   {docker}: SurveyedServers,

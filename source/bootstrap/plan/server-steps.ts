@@ -74,10 +74,15 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
   const trusted = mayClose ? trustedLoopbackIn(server?.hba ?? '') : [];
   const closes = server === undefined ? mayClose : trusted.length > 0;
   const before = linesIn(server?.hba ?? '');
-  if (sameLines(before, lines) && !closes) return {exists: [`${what} has its ${lines.length} lines`], steps: []};
+  const isOpen = server?.isHealthCheckOpen === true;
+  if (sameLines(before, lines) && !closes && !isOpen)
+    return {exists: [`${what} has its ${lines.length} lines`], steps: []};
   const written = writeHba(cluster, container, closes ? loopbackChange(cluster) : '');
   const losses = [
-    ...before.filter(line => !lines.includes(line)).map(line => `remove \`${line}\``),
+    ...before.filter(line => !lines.includes(line) && !wideHealthCheck.test(line)).map(line => `remove \`${line}\``),
+    ...(isOpen || before.some(line => wideHealthCheck.test(line))
+      ? ["let the monitor's health check reach only the database postgres, without a password"]
+      : []),
     ...(trusted.length === 0 ? [] : [`ask for a password on loopback (was \`${trusted[0]}\`)`]),
   ];
   const argv = fedIn(found, container, written.argv);
@@ -174,6 +179,8 @@ function fedIn(
 ): readonly string[] {
   return dockerExec(dockerOn(docker, host), container, argv, {interactive: true});
 }
+
+const wideHealthCheck = /^host all pgautofailover_monitor \S+ trust$/;
 
 const nothing: PlanPart = {exists: [], steps: []};
 

@@ -23,6 +23,7 @@ import {sslOf, strengthOf} from './encryption.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {nodeOf} from './membership.ts';
 import {otherNetworks} from './required-hba-entries.ts';
+import {sameNetwork} from './same-network.ts';
 import type {ServerSurvey} from './server.ts';
 
 /**
@@ -147,7 +148,7 @@ function notedParameters({noted, parameters}: ServerSurvey): readonly (readonly 
 }
 
 /** Matches the pg_hba.conf lines that pg_auto_failover needs. Every bootstrap generates them again. */
-const isForCluster = /^host(ssl)? (all pgautofailover_monitor|all,replication pgautofailover_replicator) /;
+const isForCluster = /^host(ssl)? ((all|postgres) pgautofailover_monitor|all,replication pgautofailover_replicator) /;
 
 /** The databases and the other lines of pg_hba.conf. A line counts as a database's only if its user owns that database. */
 function accessSettings(
@@ -166,8 +167,11 @@ function accessSettings(
     return access !== undefined && isOwner ? [access] : [];
   };
   const networks = otherNetworks(monitor?.nodes.map(({host}) => host) ?? [], surveys);
+  const same = sameNetwork(monitor?.nodes.map(({host}) => host) ?? [], surveys);
   const all = [...Map.groupBy(lines.flatMap(ownedIn), ({name}) => name)].map(([name, rules]): ApplicationDatabase => {
-    const from = rules.map(rule => rule.from);
+    const written = rules.map(rule => rule.from);
+    const isSame = same?.every(each => written.includes(each)) === true;
+    const from = isSame ? [...written.filter(each => !same.includes(each)), 'samenet'] : written;
     return {
       name,
       user: rules[0]?.user ?? name,

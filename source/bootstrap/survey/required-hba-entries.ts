@@ -1,25 +1,34 @@
 import {isIPv4} from 'node:net';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import {isInNetwork} from '../../cluster/setup/network.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
-import type {DesiredCluster, RequiredHbaEntries} from '../files/desired-cluster.ts';
-import {accessIn, describedAccess, linesIn} from '../files/pg-hba.ts';
+import type {DesiredCluster, RemovedRule, RequiredHbaEntries} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {numbersOf} from './registered-addresses.ts';
+import {asDatabases, nodeServers, removedRules} from './removed-access.ts';
 import {routerAccess} from './router-access.ts';
+import {sameNetwork} from './same-network.ts';
 
 /** Adds the entries that pg_hba.conf needs beyond the configuration, so that a bootstrap does not lock out existing clients. */
 export function withRequiredHbaEntries(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  choices: Pick<BootstrapChoices, 'rolling' | 'removeAccess' | 'isUpgrading' | 'isRecovering' | 'lostAddresses'>,
+  choices: Pick<
+    BootstrapChoices,
+    'rolling' | 'removeAccess' | 'isUpgrading' | 'isRecovering' | 'lostAddresses' | 'purpose'
+  >,
 ): DesiredCluster {
-  const {nodes, settings} = cluster;
+  const {nodes} = cluster;
   const {rolling, removeAccess} = choices;
   const isOlder = surveys.some(({containers}) => [...containers.values()].some(({isCurrent}) => isCurrent === false));
   const access: RequiredHbaEntries = {
     networks: otherNetworks(
       nodes.map(({address}) => address),
+      surveys,
+    ),
+    sameNetwork: sameNetwork(
+      [cluster.monitor, ...nodes].map(({address}) => address),
       surveys,
     ),
     strangers: (monitor?.nodes ?? [])
@@ -33,22 +42,20 @@ export function withRequiredHbaEntries(
     ...cluster,
     access: {...found, ...routerAccess(cluster, found, surveys, choices)},
   });
-  if (removeAccess === true) return withRouters(access);
-  const described = describedAccess({...cluster, access});
-  const lines = nodes.flatMap(({host, container}) =>
-    linesIn(surveys.find(each => each.host === host)?.servers.get(container)?.hba ?? ''),
-  );
-  const undescribed = lines
-    .filter(line => !settings.hba.some(each => each.trim() === line))
-    .flatMap(line => accessIn(line) ?? [])
-    .filter(
-      ({name, user, from}) =>
-        !described.some(each => each.name === name && each.user === user && each.from.includes(from)),
-    );
-  const kept = [...Map.groupBy(undescribed, ({name, user}) => `${name} ${user}`).values()].flatMap(rules =>
-    rules.slice(0, 1).map(({name, user}) => ({name, user, from: [...new Set(rules.map(({from}) => from))]})),
-  );
-  return withRouters({...access, kept});
+  const removed = removedRules({...cluster, access}, surveys);
+  if (removeAccess === true) return withRouters({...access, removed});
+  // Another command may run with an old file, and while a node is down, its clients are not connected.
+  const isApplying = choices.purpose === undefined && choices.isUpgrading !== true && choices.isRecovering !== true;
+  if (!isApplying || nodeServers(cluster, surveys).includes(undefined))
+    return withRouters({...access, kept: asDatabases(removed)});
+  const hasRouters = surveys.some(({router}) => router?.container !== undefined);
+  const routedWith = (rules: readonly RemovedRule[]) =>
+    withRouters({...access, kept: asDatabases(rules)}).access?.routed ?? [];
+  const routed = routedWith([]);
+  const isRouted = (rule: RemovedRule) =>
+    hasRouters && routedWith([rule]).some(each => !routed.some(network => isInNetwork(network, each)));
+  const inUse = removed.filter(rule => rule.clients.length > 0 || isRouted(rule));
+  return withRouters({...access, kept: asDatabases(inUse), inUse});
 }
 
 /** The sorted networks of the VMs with these addresses. Empty if all VMs are in one network. */

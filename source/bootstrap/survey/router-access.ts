@@ -6,6 +6,7 @@ import {type DesiredCluster, databasesOf, type RequiredHbaEntries} from '../file
 import {isRouterLine, linesIn} from '../files/pg-hba.ts';
 import type {HostSurvey} from './host/facts.ts';
 import {numbersOf} from './registered-addresses.ts';
+import {addressOf, withoutPublicSubnet} from './same-network.ts';
 
 /** The addresses that the routers admit. If no router is configured any more, returns the pg_hba.conf lines that the existing routers keep. */
 export function routerAccess(
@@ -17,7 +18,8 @@ export function routerAccess(
     removeAccess = false,
     isUpgrading,
     isRecovering = false,
-  }: Pick<BootstrapChoices, 'rolling' | 'removeAccess' | 'isUpgrading' | 'isRecovering'>,
+    purpose,
+  }: Pick<BootstrapChoices, 'rolling' | 'removeAccess' | 'isUpgrading' | 'isRecovering' | 'purpose'>,
 ): Pick<RequiredHbaEntries, 'routed' | 'hostsWithIPv6' | 'routerLines' | 'mayStopRouters'> {
   const {router} = cluster.settings;
   if (router === undefined) {
@@ -27,12 +29,15 @@ export function routerAccess(
   }
   const numbers = ({address}: {address: string}) => numbersOf(surveys, address).filter(each => isIP(each) !== 0);
   const machines = [cluster.monitor, ...cluster.nodes].flatMap(numbers);
+  const subnets = surveys.flatMap(({networks = []}) => networks).filter(each => machines.includes(addressOf(each)));
   const words: Readonly<Record<string, readonly string[]>> = {
     all: ['0.0.0.0/0', '::/0'],
     samehost: machines,
-    samenet: surveys.flatMap(({networks = []}) => networks).filter(each => machines.includes(addressOf(each))),
+    samenet: subnets.map(withoutPublicSubnet),
   };
-  const from = router.from ?? [...databasesOf(cluster.settings), ...kept].flatMap(database => database.from);
+  // A kept `samenet` still admits a public subnet.
+  const keptFrom = kept.flatMap(database => database.from).flatMap(each => (each === 'samenet' ? subnets : each));
+  const from = router.from ?? [...databasesOf(cluster.settings).flatMap(database => database.from), ...keptFrom];
   const networks = from.map(parseAddress).flatMap(address => {
     if (address.kind === 'keyword') return words[address.text] ?? [];
     return address.kind === 'network' ? address.network : [];
@@ -49,6 +54,7 @@ export function routerAccess(
       rolling ||
       removeAccess ||
       isRecovering ||
+      purpose?.verb === 'change-passwords' ||
       (isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
   };
 }
@@ -62,8 +68,4 @@ export function getsMonitor({monitor}: DesiredCluster, {host, containers, volume
 /** Whether clients can reach this address by IPv6. Every interface has a link-local address, also in a network without IPv6. */
 function isRoutedIPv6(address: string): boolean {
   return isIPv6(address) && !isInNetwork('fe80::/10', address);
-}
-
-function addressOf(network: string): string {
-  return network.split('/')[0] ?? '';
 }

@@ -7,6 +7,7 @@ import {parseRule} from '../../postgres/setup/parse-server.ts';
 import {isJsonObject, parseJson, records, text, texts} from '../../text/json.ts';
 import {literal} from '../../text/quoting.ts';
 import type {DesiredContainer} from '../files/desired-cluster.ts';
+import {isHealthCheckOpen} from '../files/pg-hba.ts';
 import type {ExtensionSurvey} from './extensions.ts';
 import type {SurveyCommandRunner} from './host/run-on-host.ts';
 import {notedFile, parseNoted} from './noted-parameters.ts';
@@ -32,6 +33,10 @@ export type ServerSurvey = {
   /** The owner of each database, and whether that is a superuser. */
   databases: ReadonlyMap<string, {owner: string; isSuperuser: boolean; locale?: string}>;
   roles: readonly string[];
+  /** Who is connected over the network. */
+  clients?: readonly {database: string; user: string; address: string}[];
+  /** On a primary: the role of the health check has a password, or may read the settings of every database. */
+  isHealthCheckOpen?: boolean;
   /** The size of all databases on disk. */
   bytes: number;
   /** The size of the WAL on disk. */
@@ -71,6 +76,8 @@ export const serverSurveyQuery = `select json_build_object(
   'follows', case when pg_is_in_recovery() then substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)') end,
   'walSender', (select setting::int from pg_settings where name = 'wal_sender_timeout'),
   'roles', (select json_agg(rolname) from pg_authid where rolcanlogin),
+  'clients', (select json_agg(c) from (select distinct datname, usename, host(client_addr) from pg_stat_activity where client_addr is not null) c),
+  'isHealthCheckOpen', ${isHealthCheckOpen},
   'isSlotLimitSet', (select source <> 'default' from pg_settings where name = 'max_slot_wal_keep_size'),
   'slotBytes', (select max(case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - restart_lsn) from pg_replication_slots),
   'walBytes', (select sum(size) from pg_ls_waldir()),
@@ -107,6 +114,12 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
     waiting: texts(waiting),
     databases: new Map(owners),
     roles: texts(roles),
+    clients: records(value.clients).map(({datname, usename, host}) => ({
+      database: text(datname) ?? '',
+      user: text(usename) ?? '',
+      address: text(host) ?? '',
+    })),
+    isHealthCheckOpen: value.isHealthCheckOpen === true,
     bytes: typeof bytes === 'number' ? bytes : 0,
     walBytes: typeof value.walBytes === 'number' ? value.walBytes : undefined,
     ...(typeof isSlotLimitSet === 'boolean' && {

@@ -40,6 +40,24 @@ export function isLoopback(text: string): boolean {
   return network.size === 32 ? network.length >= 8 && network.bits >> 24n === 127n : network.bits === 1n;
 }
 
+const privateNetworks = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', '198.18.0.0/15', 'fc00::/7'];
+const linkLocalNetworks = ['169.254.0.0/16', 'fe80::/10', 'fec0::/10'];
+
+/** The bridges that lead only to the containers and guests of one machine. */
+export const innerBridge = /^(docker|br-[0-9a-f]{12}$|podman|cni|virbr|lx[cd]br)/;
+
+export function isPrivate(address: string): boolean {
+  return privateNetworks.some(network => isInNetwork(network, address));
+}
+
+export function isLinkLocal(address: string): boolean {
+  return linkLocalNetworks.some(network => isInNetwork(network, address));
+}
+
+export function isPublic(address: string): boolean {
+  return parseNetwork(address) !== undefined && !isLoopback(address) && !isLinkLocal(address) && !isPrivate(address);
+}
+
 function ofVersion4(address: string): bigint | undefined {
   if (!/^\d{1,3}(\.\d{1,3}){3}$/.test(address)) return undefined;
   return address.split('.').reduce((bits, part) => (bits << 8n) + BigInt(part), 0n);

@@ -110,7 +110,7 @@ export const bootstrapOptions = {
   replace: text('NODE', 'register this node again after its machine has lost its data'),
   rebuildMonitor: toggle('recreate a lost monitor, or move it to another host'),
   changeAddresses: toggle('register the nodes and the monitor at the addresses in the configuration'),
-  removeAccess: toggle('lock out applications whose database or addresses are no longer in the configuration'),
+  removeAccess: toggle('lock out connected clients and routers that are no longer in the configuration'),
   restore: text(
     'BACKUP',
     'create the cluster with the data of a backup: latest, a name that `pgaf backup list` shows, or a directory',

@@ -1,11 +1,5 @@
-import {isInNetwork, isLoopback, parseNetwork} from '../../cluster/setup/network.ts';
+import {innerBridge, isInNetwork, isLoopback, isPrivate, isPublic} from '../../cluster/setup/network.ts';
 import type {DiscoveredHost} from '../discovered-host.ts';
-
-const privateNetworks = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', '198.18.0.0/15', 'fc00::/7'];
-const linkLocalNetworks = ['169.254.0.0/16', 'fe80::/10', 'fec0::/10'];
-
-/** The bridges that lead only to the containers and guests of one machine. */
-const innerBridge = /^(docker|br-[0-9a-f]{12}$|podman|cni|virbr|lx[cd]br)/;
 
 /**
  * The hosts for which the address that ssh uses may be the wrong one for the cluster, each with a better one if it has any. Private addresses that ssh
@@ -83,13 +77,4 @@ function isBesidePublic(host: DiscoveredHost, address: string): boolean {
 
 function interfaceOf({network}: DiscoveredHost, address: string) {
   return network?.interfaces.find(each => each.address === address);
-}
-
-function isPrivate(address: string): boolean {
-  return privateNetworks.some(network => isInNetwork(network, address));
-}
-
-function isPublic(address: string): boolean {
-  const isLinkLocal = linkLocalNetworks.some(network => isInNetwork(network, address));
-  return parseNetwork(address) !== undefined && !isLoopback(address) && !isLinkLocal && !isPrivate(address);
 }

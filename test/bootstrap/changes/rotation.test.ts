@@ -10,6 +10,7 @@ import {rotationIsUnfinished} from '../../../source/bootstrap/checks/rotation-ch
 import {applicationFile} from '../../../source/bootstrap/files/application.ts';
 import {passwordFile, passwordFileCommand} from '../../../source/bootstrap/files/password-file.ts';
 import {keptSecrets, parseSecrets, type Secrets, secretsFile} from '../../../source/bootstrap/files/secrets.ts';
+import {usualRouterPorts} from '../../../source/config/router-settings.ts';
 import {type Changes, cluster, dead, situationOf} from '../../actions/situation.ts';
 import {hosts, madeHost, orders} from '../fixtures.ts';
 
@@ -49,6 +50,27 @@ describe('`change-passwords`', () => {
         `${host}: keep only the new passwords`,
       ]),
     ]);
+  });
+
+  test('gives the routers a new password: their files, the role, and then one router after the other', () => {
+    const routed = {...asking, settings: {...asking.settings, router: usualRouterPorts}};
+    const router = {
+      container: undefined,
+      imageId: '',
+      lacks: [],
+      ports: [],
+      login: 'PGUSER=pgaf_router\nPGPASSWORD=old\n',
+    };
+    const surveys = surveysWith(old, old, old).map(survey => ({...survey, router}));
+    const {steps} = rotation(routed, surveys, {...fresh, applicationPassword}, random).plan(situationOf(cluster()));
+    const own = steps.filter(({title = ''}) => title.includes('router'));
+    expect(own.map(({host, title = ''}) => `${host} ${title.split(' ')[0]}`)).toEqual([
+      ...hosts.map(host => `${host} write`),
+      'vm1 let',
+      ...hosts.flatMap(host => [`${host} start`, `${host} wait`]),
+    ]);
+    expect(own[0]?.input).toMatch(/^PGUSER=pgaf_router\nPGPASSWORD=[0-9a-f]{32}\n$/);
+    expect(own[3]?.input).toContain("alter role pgaf_router login password 'SCRAM-SHA-256");
   });
 
   test('continues with the new passwords of an interrupted run', () => {

@@ -8,7 +8,8 @@ const database = {name: 'shop', user: 'shopper', from: ['samenet']};
 describe('the lines for pg_hba.conf', () => {
   const [node = orders.monitor] = orders.nodes;
   const own = [
-    'host all pgautofailover_monitor 10.0.0.13/32 trust',
+    'host postgres pgautofailover_monitor 10.0.0.13/32 trust',
+    'host all pgautofailover_monitor 10.0.0.13/32 reject',
     ...[11, 12, 13].map(id => `hostssl all,replication pgautofailover_replicator 10.0.0.${id}/32 trust`),
   ];
 
@@ -29,9 +30,11 @@ describe('the lines for pg_hba.conf', () => {
       'behind a bridge: what is on the same VM comes from the bridge',
       {network: 'bridge'},
       [
-        'host all pgautofailover_monitor 10.0.0.13/32 trust',
-        'host all pgautofailover_monitor samenet trust',
-        ...own.slice(1),
+        'host postgres pgautofailover_monitor 10.0.0.13/32 trust',
+        'host all pgautofailover_monitor 10.0.0.13/32 reject',
+        'host postgres pgautofailover_monitor samenet trust',
+        'host all pgautofailover_monitor samenet reject',
+        ...own.slice(2),
         'hostssl all,replication pgautofailover_replicator samenet trust',
       ],
     ],

@@ -7,6 +7,8 @@ import {checksAndPlan} from '../../../source/bootstrap/plan/checks-and-plan.ts';
 import {shortPlanLines} from '../../../source/bootstrap/plan/plan-text.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {readBack} from '../../../source/bootstrap/survey/read-back.ts';
+import {sameNetwork} from '../../../source/bootstrap/survey/same-network.ts';
+import type {ServerSurvey} from '../../../source/bootstrap/survey/server.ts';
 import {defaultBootstrap} from '../../../source/config/configuration.ts';
 import {configurationText} from '../../../source/config/configuration-text.ts';
 import {parseConfiguration} from '../../../source/config/parsing/parse-configuration.ts';
@@ -62,6 +64,27 @@ function made(cluster: DesiredCluster, rest = '', isCurrent = true): readonly Ho
 function planOf(cluster: DesiredCluster, surveys: readonly HostSurvey[], choices: Partial<BootstrapChoices> = {}) {
   return checksAndPlan(cluster, {surveys, monitor, hosts: []}, {...noChoices, ...choices}, new Map(), fresh).plan;
 }
+
+function accessFaults(
+  cluster: DesiredCluster,
+  surveys: readonly HostSurvey[],
+  choices: Partial<BootstrapChoices> = {},
+) {
+  const {checks} = checksAndPlan(cluster, {surveys, monitor, hosts: []}, {...noChoices, ...choices}, new Map(), fresh);
+  return checks.filter(({id, result}) => id.startsWith('access-') && result === 'fail').map(({fault}) => fault);
+}
+
+function withServers(surveys: readonly HostSurvey[], more: Partial<ServerSurvey>): readonly HostSurvey[] {
+  return surveys.map(survey => ({
+    ...survey,
+    servers: new Map([...survey.servers].map(([name, server]) => [name, {...server, ...more}])),
+  }));
+}
+
+function withClient(surveys: readonly HostSurvey[], client: {database: string; user: string; address: string}) {
+  return withServers(surveys, {clients: [client]});
+}
+
 const textOf = (...given: Parameters<typeof planOf>) => shortPlanLines(planOf(...given)).join('\n');
 const changed = (more: Partial<DesiredCluster['settings']>) => withSettings({...everything.settings, ...more});
 
@@ -104,15 +127,63 @@ describe('a plan', () => {
     expect(text).toContain('mem_limit (was 4g)');
   });
 
-  test('locks an application out only with --remove-access', () => {
-    const without = changed({databases: []});
-    expect(planOf(without, made(everything))).toMatchObject({
-      steps: [],
-      drift: [expect.stringMatching(/^billing may still connect.*--remove-access/)],
-    });
-    expect(textOf(without, made(everything), {removeAccess: true})).toContain(
-      'remove `hostssl "billing" "billing" samenet',
+  test('removes the access of an address that has left the configuration, but not as a part of another command', () => {
+    const moved = changed({database: {...shop, from: ['10.7.0.0/16']}});
+    expect(textOf(moved, made(everything))).toContain('remove `hostssl "shop" "shopper" 10.8.0.0/16');
+    expect(textOf(moved, made(everything), {isRecovering: true})).not.toContain('remove `');
+  });
+
+  test('locks out and disconnects a connected client only with --remove-access', () => {
+    const moved = changed({database: {...shop, from: ['10.7.0.0/16']}});
+    const surveys = withClient(made(everything), {database: 'shop', user: 'shopper', address: '10.8.0.5'});
+    expect(accessFaults(moved, surveys)).toEqual([expect.stringContaining('connected to shop from 10.8.0.5')]);
+    expect(accessFaults(moved, surveys, {removeAccess: true})).toEqual([]);
+    expect(JSON.stringify(planOf(moved, surveys, {removeAccess: true}).steps)).toMatch(
+      /pg_terminate_backend.*'shop', 'shopper', '10\.8\.0\.5'/,
     );
+  });
+
+  describe('on VMs with a public subnet', () => {
+    const surveys = made(everything).map(survey => ({
+      ...survey,
+      networks: [
+        '127.0.0.1/8',
+        `10.0.0.1${survey.host.at(-1)}/24`,
+        `203.0.113.${survey.host.at(-1)}/24`,
+        '172.17.0.1/16',
+      ],
+      innerNetworks: ['172.17.0.1/16'],
+    }));
+    const admitted = (of: readonly HostSurvey[]) => {
+      const [input = ''] = planOf(everything, of).steps.flatMap(step => (step.kind === 'server' ? [step.input] : []));
+      return [...input.matchAll(/"billing" "billing" (\S+)/g)].map(([, from]) => from);
+    };
+
+    test("replaces samenet by the cluster's network, the VMs and their containers", () => {
+      const connected = withClient(surveys, {database: 'billing', user: 'billing', address: '10.0.0.77'});
+      expect(admitted(connected)).toEqual(['10.0.0.0/24', '172.17.0.0/16', 'samehost']);
+      expect(accessFaults(everything, connected)).toEqual([]);
+    });
+
+    test('is refused while the application is connected from that subnet', () => {
+      const connected = withClient(surveys, {database: 'billing', user: 'billing', address: '203.0.113.77'});
+      expect(accessFaults(everything, connected)).toEqual([expect.stringContaining('from 203.0.113.77')]);
+    });
+
+    test('admits only the VMs if the cluster has no private network', () => {
+      const addresses = ['203.0.113.1', '203.0.113.2', '203.0.113.3'];
+      expect(sameNetwork(addresses, surveys)).toEqual([
+        '172.17.0.0/16',
+        ...addresses.map(each => `${each}/32`),
+        'samehost',
+      ]);
+    });
+  });
+
+  test('takes the password from the role of the health check', () => {
+    const open = withServers(made(everything), {isHealthCheckOpen: true});
+    expect(textOf(everything, open)).toContain("let the monitor's health check reach only the database postgres");
+    expect(JSON.stringify(planOf(everything, open).steps)).toContain('alter role pgautofailover_monitor password null');
   });
 
   test('closes the loopback of an older cluster only with --rolling', () => {

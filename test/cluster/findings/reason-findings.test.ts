@@ -182,7 +182,7 @@ test("the error of the monitor's health check decides the fix", () => {
     code: 'R26',
     // An earlier line that rejects or asks for a password would win.
     remedy: expect.stringMatching(
-      /^On \S+2: docker exec .*"1i host all pgautofailover_monitor 10\.0\.0\.13\/32 trust"/,
+      /^On \S+2: docker exec .*"1i host postgres pgautofailover_monitor 10\.0\.0\.13\/32 trust"/,
     ),
   });
   expect(refused('FATAL: pg_hba.conf rejects connection for host "fd00::13", user "x"')?.remedy).toContain(

@@ -1,4 +1,4 @@
-import {isLoopback} from '../../../cluster/setup/network.ts';
+import {innerBridge, isLoopback} from '../../../cluster/setup/network.ts';
 import type {ImageIdentity} from '../../../docker/image-identity.ts';
 import type {Outcome, Problem} from '../../../outcome/outcome.ts';
 import type {CertificateSurvey} from '../../files/certificates.ts';
@@ -44,6 +44,8 @@ export type HostSurvey = {
   addresses: readonly string[];
   /** The addresses of the host with the lengths of their networks: `10.0.0.11/24`. */
   networks?: readonly string[];
+  /** Those of `networks` that lead only to the host's containers and guests. */
+  innerNetworks?: readonly string[];
   /** The folder of the bootstrap on this host; undefined if the host did not answer. */
   folder: FolderSurvey | undefined;
   docker: {version: string} | {problem: Problem} | undefined;
@@ -202,6 +204,7 @@ export function parseHostFacts(
   | 'listeningPorts'
   | 'addresses'
   | 'networks'
+  | 'innerNetworks'
   | 'isDockerDisabled'
   | 'isDockerSnap'
   | 'isClockUnsynchronized'
@@ -222,6 +225,7 @@ export function parseHostFacts(
     name === 'address' && address !== undefined && !isLoopback(address) ? [address] : [],
   );
   const all = (name: string) => facts.flatMap(([each, text]) => (each === name && text !== undefined ? [text] : []));
+  const inner = parseInterfaces(output).filter(({name}) => innerBridge.test(name));
   const [leasedAddresses, passingNames] = [all('leased'), all('passing-name')];
   return {
     ...(value('docker-snap') === 'yes' && {isDockerSnap: true}),
@@ -231,6 +235,7 @@ export function parseHostFacts(
     ...(value('docker-unit') === 'disabled' && {isDockerDisabled: true}),
     addresses: [...new Set(addresses)],
     networks: all('network'),
+    ...(inner.length > 0 && {innerNetworks: inner.map(({address, length}) => `${address}/${length}`)}),
     architecture: /^\w+$/.exec(value('architecture') ?? '')?.[0],
     memoryBytes: kilobytes('memory'),
     freeBytes: kilobytes('free'),

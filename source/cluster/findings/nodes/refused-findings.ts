@@ -59,7 +59,7 @@ function inMonitor({hosts}: Snapshot, line: string): Fix {
 /** Advises a line for the health check at the top of pg_hba.conf. The first match wins, so an earlier line could still refuse the monitor. */
 function letIn(node: NodeEvidence, from: string | undefined): Fix {
   const address = from === undefined ? 'samenet' : `${from}/${from.includes(':') ? 128 : 32}`;
-  const line = `host all pgautofailover_monitor ${address} trust`;
+  const line = `host postgres pgautofailover_monitor ${address} trust`;
   const edit = `sed -i "1i ${line}" "$PGDATA"/pg_hba.conf && pg_autoctl reload`;
   return [fixCommand(node.host?.name, `${execCommand(node)} sh -c '${edit}'`)];
 }
@@ -81,7 +81,7 @@ export const refusedCodes = [
     effect: 'Writes continue. If this is the primary, nobody takes over when it fails.',
     whatToDo: [
       'Try it from the host of the monitor: `docker exec MONITOR psql "host=ADDRESS port=PORT user=pgautofailover_monitor dbname=postgres"`',
-      'If it names pg_hba.conf, put this line first in that file of the node: `host all pgautofailover_monitor ADDRESS/32 trust`, then: `:reload NODE`. ADDRESS is the one in the error',
+      'If it names pg_hba.conf, put this line first in that file of the node: `host postgres pgautofailover_monitor ADDRESS/32 trust`, then: `:reload NODE`. ADDRESS is the one in the error',
       'If there is no answer, repair the firewall or the published port',
     ],
     avoid: [
