@@ -45,6 +45,8 @@ const schema = z.object({
   verifiedAt: z.iso.datetime().nullable(),
   /** The folder name under which the schedule stored the backup. pgaf deletes a backup only while its folder still has this name. */
   scheduledAs: z.string().optional(),
+  /** When the timer of `pgaf backup fetch` copied it from the VMs. Only that copy has it. */
+  fetchedAt: z.iso.datetime().optional(),
   /** The schedule took it between its times, because the WAL since the last one was about to go. */
   isExtra: z.boolean().optional(),
   /** A bootstrap took it of a cluster that was still empty. It is the start of an undo, and no copy of anybody's data. */

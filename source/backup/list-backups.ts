@@ -95,6 +95,8 @@ export function entryOf(backup: StoredBackup): BackupEntry {
     bytes: description.files.reduce((sum, {bytes}) => sum + bytes, 0),
     isChecked: isChecked(backup),
     isEmpty: isEmpty(backup),
+    ...(description.scheduledAs !== undefined && {isScheduled: true}),
+    ...(description.fetchedAt !== undefined && {isFetched: true}),
     ...(trial?.result === 'passed' && {testRestore: {result: 'passed', at, seconds: trial.seconds}}),
     ...(trial?.result === 'failed' && {testRestore: {result: 'failed', at, reason: trial.reason}}),
     ...(description.damagedNodes && {damaged: description.damagedNodes}),

@@ -155,6 +155,11 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     withCluster(flags, 'act', async cluster =>
       (await import('./backup/backup.ts')).listCommand(cluster, {directory, json}, processIo()),
     ),
+  'backup fetch': ({due, dryRun, ...flags}) =>
+    withCluster(flags, 'act', async cluster => {
+      const machine = (await import('./serve/install-service.ts')).thisMachine(program);
+      return (await import('./backup/fetch.ts')).fetchCommand(cluster, {due, dryRun}, machine, processIo());
+    }),
   'backup try': ({rate, json, ...flags}, [word]) =>
     withCluster(flags, 'act', async cluster =>
       (await import('./backup/backup.ts')).testRestoreCommand(cluster, {word, rate, json}, processIo()),

@@ -1,4 +1,5 @@
 import type {InterfaceAddress} from '../bootstrap/survey/host/facts.ts';
+import type {DiskUsage} from '../cluster/disk-budget.ts';
 import type {MonitorNode} from '../cluster/servers/monitor-reading.ts';
 import type {Container, NodeIdentity} from '../cluster/snapshot.ts';
 import type {HostDraft} from '../config/configuration-text.ts';
@@ -49,6 +50,8 @@ export type DiscoveredHost = {
     ports: readonly number[];
     listenerOn(port: number): Promise<string | undefined>;
   };
+  /** Set for such a host too: the disk of Docker's volumes. */
+  disk?: DiskUsage;
   /** The configuration that the host keeps. No further question is needed then. */
   stored?: ReadableConfiguration;
   /** The containers that the user has chosen as data nodes. */

@@ -1,4 +1,4 @@
-import {hostFactsScript, parseHostFacts, parseInterfaces} from '../bootstrap/survey/host/facts.ts';
+import {hostFactsScript, parseHostFacts, parseInterfaces, volumeFolders} from '../bootstrap/survey/host/facts.ts';
 import {listenerOn} from '../bootstrap/survey/host/listener.ts';
 import {surveyPeers} from '../bootstrap/survey/host/peers.ts';
 import type {SurveyCommandRunner} from '../bootstrap/survey/host/run-on-host.ts';
@@ -26,7 +26,7 @@ export async function inspectHost(
   connection: HostConnection,
   settings: HostSettings,
   adapters: ConnectionAdapters,
-): Promise<Pick<DiscoveredHost, 'docker' | 'containers' | 'names' | 'network'>> {
+): Promise<Pick<DiscoveredHost, 'docker' | 'containers' | 'names' | 'network' | 'disk'>> {
   const {docker, all} = await findDocker(ask, connection, adapters);
   if (all === undefined) return {docker, containers: undefined, names: []};
   const place = {connection, settings, docker, adapters};
@@ -35,27 +35,33 @@ export async function inspectHost(
   const found = {docker, containers, names: all.map(({name}) => name)};
   if (containers.length > 0) return found;
   ask.say('  it has no containers of pg_auto_failover\n');
-  return {...found, network: await ask.during(networkOf(connection, docker, settings.address))};
+  return {...found, ...(await ask.during(factsOf(connection, docker, settings.address)))};
 }
 
-async function networkOf(
+async function factsOf(
   connection: HostConnection,
   docker: readonly string[],
   address: string,
-): Promise<NonNullable<DiscoveredHost['network']>> {
+): Promise<Pick<DiscoveredHost, 'network' | 'disk'>> {
   const run: SurveyCommandRunner = argv => connection.run(argv, {deadlineMs: 15_000});
   const [facts, [own]] = await Promise.all([
-    run(['sh', '-c', hostFactsScript, 'survey', '/']),
+    run(['sh', '-c', hostFactsScript, 'survey', ...volumeFolders]),
     surveyPeers([address], run),
   ]);
-  const {addresses = [], listeningPorts = []} = facts.ok ? parseHostFacts(facts.value.stdout, 0, 0) : {};
-  return {
+  const {
+    addresses = [],
+    listeningPorts = [],
+    usedBytes,
+    freeBytes,
+  } = facts.ok ? parseHostFacts(facts.value.stdout, 0, 0) : {};
+  const network = {
     addresses,
     interfaces: facts.ok ? parseInterfaces(facts.value.stdout) : [],
     ports: listeningPorts,
-    listenerOn: port => listenerOn(port, docker, run),
+    listenerOn: (port: number) => listenerOn(port, docker, run),
     resolved: own?.resolved ?? [address],
   };
+  return {network, ...(usedBytes !== undefined && freeBytes !== undefined && {disk: {usedBytes, freeBytes}})};
 }
 
 type FoundDocker = {docker: readonly string[]; all: readonly Container[] | undefined};

@@ -42,11 +42,11 @@ export function unitText({scope, argv, directory, variablesFile}: UnitParts): st
   ].join('\n');
 }
 
-function withoutSpecifiers(text: string): string {
+export function withoutSpecifiers(text: string): string {
   return text.replaceAll('%', '%%');
 }
 
-function unitWord(word: string): string {
+export function unitWord(word: string): string {
   if (/^[\w/.:=@+-]+$/.test(word)) return word;
   return JSON.stringify(withoutSpecifiers(word).replaceAll('$', '$$$$'));
 }

@@ -10,6 +10,7 @@ const runs: readonly {file: string; helper?: string; names: readonly string[]}[]
   {file: 'commands/on-call', names: ['', 'autoctl', 'shell', 'install-on', 'replay', 'events', 'report', 'repair']},
   {file: 'commands/on-call', names: ['backup', 'backup list', 'backup try']},
   {file: 'journey/04-working-import', names: ['import']},
+  {file: 'journey/04-safety', names: ['backup fetch']},
   {file: 'commands/status/status', names: ['status']},
   {file: 'commands/config/config-check', names: ['config check']},
   {file: 'robot/lifeline', names: ['triage', 'logs']},
@@ -41,6 +42,7 @@ test.each(runs)('`test:all` runs $file, which types $names', ({file, helper = ''
   const url = new URL(`../${file}.lab.test.ts`, import.meta.url);
   expect(readFileSync(url, 'utf8')).toContain(helper);
   const text = readFileSync(new URL(helper, url), 'utf8');
-  const typed = (name: string) => (name === '' ? 'openConsole(' : `'${name.replaceAll(' ', "', '")}'`);
-  expect(names.filter(name => !text.includes(typed(name)))).toEqual([]);
+  const forms = (name: string) =>
+    name === '' ? ['openConsole('] : [`'${name.replaceAll(' ', "', '")}'`, `pgaf('${name} `];
+  expect(names.filter(name => !forms(name).some(form => text.includes(form)))).toEqual([]);
 });

@@ -36,7 +36,7 @@ test("the monitor's health check has no password, and reaches neither the applic
   for (const {host, port} of lab.nodes) {
     const asked = (database: string, sql: string) =>
       typed(
-        `psql -XAtw -h ${lab.hosts.find(({name}) => name === host)?.address} -p ${port} -U pgautofailover_monitor -d ${database} -c '${sql}'`,
+        `psql -XAtw -h ${lab.hosts().find(({name}) => name === host)?.address} -p ${port} -U pgautofailover_monitor -d ${database} -c '${sql}'`,
         lab.monitor.host,
       );
     expect((await asked('template1', 'select 1')).stderr).toContain('pg_hba.conf rejects connection');

@@ -6,7 +6,7 @@ import type {Robot} from '../robot/driver/robot.ts';
 import {expectNoOutage} from './cast/accounts.ts';
 import {chapter} from './cast/chapter.ts';
 import {confirmAction, pressOn} from './cast/keys.ts';
-import {output} from './cast/person.ts';
+import {output, pgaf} from './cast/person.ts';
 import {ask} from './cast/servers.ts';
 
 function keepPicture(robot: Robot, name: string, title: string): void {
@@ -15,7 +15,7 @@ function keepPicture(robot: Robot, name: string, title: string): void {
 }
 
 chapter(
-  'Safety shows that no copy is outside the VMs; B, T and A take a backup, test its restore and send a test alert',
+  'Safety shows that no copy is outside the VMs until one arrives automatically; B, T and A take a backup, test its restore and send a test alert',
   async ({primary}) => {
     const since = Date.now();
     const robot = await pressOn(primary, 'b');
@@ -23,7 +23,10 @@ chapter(
     robot.press('B');
     await confirmAction();
     await pressOn(primary, 'b');
-    await robot.waitFor(/✔ all VMs are lost/);
+    await robot.waitFor(/! all VMs are lost +the copy here is .*nothing has renewed it/);
+    // The laptop has no systemd, so this stands for its timer.
+    expect(await pgaf('backup fetch --due')).toMatch(/^fetched /m);
+    expect(await pgaf('backup fetch --due')).toContain('has a fetched backup of the last day');
     robot.press('T');
     await robot.waitFor(/Which backup\?[\s\S]*this machine/);
     robot.press('enter');

@@ -37,7 +37,7 @@ export async function startBootstrap(robot: Robot): Promise<void> {
   robot.press('enter');
 }
 
-/** Types the hosts, and presses Enter at every question of `pgaf config init`, until the screen says that it is over. */
+/** Types the hosts, declines a copy outside the VMs, and presses Enter at every other question of `pgaf config init`, until the screen says that it is over. */
 export async function answerQuestions(
   robot: Robot,
   hosts: readonly string[],
@@ -50,8 +50,10 @@ export async function answerQuestions(
     if (isOver(robot.screen())) return;
     answered = lines();
     const [, number] = /^Host (\d)/.exec(robot.row(robot.cursor().y)) ?? [];
-    const isReceiver = robot.row(robot.cursor().y).startsWith('Send alerts');
-    robot.type(isReceiver ? receiver : (hosts[Number(number) - 1] ?? ''));
+    const question = robot.row(robot.cursor().y);
+    // Enter would install a timer on the machine that runs the tests.
+    const other = question.startsWith('Copy outside') ? 'none' : hosts[Number(number) - 1];
+    robot.type(question.startsWith('Send alerts') ? receiver : (other ?? ''));
     robot.press('enter');
   }
 }

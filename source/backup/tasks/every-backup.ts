@@ -15,13 +15,12 @@ import {folderOf} from './newest-backup.ts';
 /** pgaf's own images. A cluster may run one of them in place of its configured image. */
 const ownImages = ['pgaf-postgres:17', 'pgaf-postgres:15'];
 
-/** The backups of a cluster on this machine and on its watchers, the newest first. `silent` says which watchers could not be asked. */
-export async function everyBackup(
+/** Every copy of a backup on the watchers. `silent` says which watchers could not be asked. */
+export async function backupsOnWatchers(
   cluster: ClusterConfiguration,
   hostOf: HostLookup,
   signal: AbortSignal,
-  folder = folderOf(cluster),
-): Promise<Required<BackupListing>> {
+): Promise<{backups: readonly StoredBackup[]; silent: readonly string[]; hasAnswer: boolean}> {
   async function on({name, docker}: HostConfiguration): Promise<Outcome<readonly StoredBackup[]>> {
     const host = hostOf(name);
     if (host === undefined) return bad('not-connected', `${name} is not connected`);
@@ -36,31 +35,50 @@ export async function everyBackup(
     return prefix.value === undefined ? good([]) : backupsOfWatcher(host, prefix.value, signal);
   }
   const watchers = cluster.hosts.filter(({watcher}) => watcher !== undefined);
-  const [local, answers] = await Promise.all([listBackups(folder), Promise.all(watchers.map(on))]);
-  const all = [...local.backups, ...answers.flatMap(answer => (answer.ok ? answer.value : []))];
-  const backups = groupCopies(all, entryOf).flatMap(each => {
-    const [best] = each;
-    return best?.watcher === undefined ? (best ?? []) : {...best, copies: each.flatMap(({watcher}) => watcher ?? [])};
-  });
+  const answers = await Promise.all(watchers.map(on));
   return {
-    backups,
-    unread: local.unread,
+    backups: answers.flatMap(answer => (answer.ok ? answer.value : [])),
     silent: answers.flatMap((answer, index) =>
       answer.ok ? [] : `pgaf cannot see the backups on ${watchers[index]?.name}: ${answer.problem.message}`,
     ),
+    hasAnswer: answers.some(({ok}) => ok),
   };
 }
 
+/** The backups of a cluster on this machine and on its watchers, the newest first. */
+export async function everyBackup(
+  cluster: ClusterConfiguration,
+  hostOf: HostLookup,
+  signal: AbortSignal,
+  folder = folderOf(cluster),
+): Promise<Required<BackupListing>> {
+  const [local, remote] = await Promise.all([listBackups(folder), backupsOnWatchers(cluster, hostOf, signal)]);
+  const backups = groupCopies([...local.backups, ...remote.backups], entryOf).flatMap(each => {
+    const [best] = each;
+    return best?.watcher === undefined ? (best ?? []) : {...best, copies: each.flatMap(({watcher}) => watcher ?? [])};
+  });
+  return {backups, unread: local.unread, silent: remote.silent};
+}
+
 /** The same for a command that has no connections yet. */
-export async function askForEveryBackup(
+export function askForEveryBackup(
   cluster: ClusterConfiguration,
   {ask, signal}: {ask: SshPrompter; signal: AbortSignal},
 ): Promise<Required<BackupListing>> {
+  return withWatcherHosts(cluster, ask, hostOf => everyBackup(cluster, hostOf, signal));
+}
+
+/** Connects to the hosts that have a watcher, for as long as `work` takes. */
+export async function withWatcherHosts<Result>(
+  cluster: ClusterConfiguration,
+  ask: SshPrompter,
+  work: (hostOf: HostLookup) => Promise<Result>,
+): Promise<Result> {
   const hosts = cluster.hosts.flatMap(({ssh, watcher}) =>
     watcher === undefined ? [] : openHost(ssh, {ask, now: Date.now, random: Math.random}),
   );
   try {
-    return await everyBackup(cluster, name => hosts.find(host => host.name === name), signal);
+    return await work(name => hosts.find(host => host.name === name));
   } finally {
     await Promise.all(hosts.map(host => host.close()));
   }

@@ -8,6 +8,7 @@ import {advice, type Fix, pgafCommand} from '../fixes/fix.ts';
 import {archivingPrimary} from '../readings/backups/archiving-primary.ts';
 import {oldBackupSeconds} from '../readings/backups/backup-readings.ts';
 import {dataSince} from '../readings/backups/data-since.ts';
+import {outsideCopy} from '../readings/backups/outside-copy.ts';
 import {undoWindow} from '../readings/backups/undo-window.ts';
 import {knownBackups, workingWatchers} from '../readings/containers/watcher-reading.ts';
 import {latest, problemOf} from '../sample.ts';
@@ -37,7 +38,7 @@ function onlyOnVms({snapshot, now}: Evidence): readonly RuleFinding[] {
   const hasArchive = snapshot.hosts.some(
     ({nodeSetup}) => (latest(nodeSetup)?.value.server?.parameters.archive_mode?.now ?? 'off') !== 'off',
   );
-  if (!isSettled || !isOnVms || hasArchive) return [];
+  if (!isSettled || !isOnVms || hasArchive || outsideCopy(snapshot, now)?.isRenewed === true) return [];
   return [
     {
       code: 'no-outside-copy',
@@ -45,7 +46,7 @@ function onlyOnVms({snapshot, now}: Evidence): readonly RuleFinding[] {
       node: null,
       title: 'the scheduled backups are only on the VMs of the cluster',
       evidence: ['losing the VMs, or the account at their provider, loses the data and these backups'],
-      remedy: 'Keep them in a bucket at another provider. :explain no-outside-copy shows how',
+      remedy: 'Let this machine fetch them, or keep them in a bucket. :explain no-outside-copy shows how',
     },
   ];
 }
@@ -214,11 +215,12 @@ export const backupCodes = [
     topic: 'settings',
     symptoms: ['nextFailure'],
     name: 'the scheduled backups are only on the VMs of the cluster',
-    meaning: 'The cluster is more than a week old. Its watchers keep the backups, and it archives nothing.',
+    meaning:
+      'The cluster is more than a week old. Its watchers keep the backups, it archives nothing, and no copy has arrived on this machine automatically for two days.',
     effect: 'Writes work. If all VMs are lost, only a backup that you have copied elsewhere is left.',
     whatToDo: [
       'Create a bucket at another provider, write it under `backup.archive` in the configuration, and type: `pgaf apply --rolling`',
-      'Or copy a backup to this machine regularly: `pgaf backup`',
+      'Or let this machine fetch the newest one daily: `pgaf backup fetch`',
     ],
   },
   {

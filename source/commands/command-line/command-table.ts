@@ -222,6 +222,19 @@ export const commands = {
     examples: [['pgaf backup list'], ['pgaf backup list /mnt/backups']],
     exits: exitMeanings.printedForCluster,
   },
+  'backup fetch': {
+    usage: 'backup fetch [--due] [--dry-run]',
+    help: 'let this machine fetch the newest verified backup of the VMs daily, and after sleep',
+    options: {
+      due: toggle('install no timer, but do its work: fetch a backup unless one of the last day is here'),
+      dryRun: toggle('only try the connections to the VMs'),
+    },
+    examples: [
+      ['pgaf backup fetch', 'installs a timer of systemd or launchd'],
+      ['pgaf backup fetch --due', 'for another scheduler, every hour'],
+    ],
+    exits: exitMeanings.backupFetch,
+  },
   'backup try': {
     usage: 'backup try [BACKUP] [--rate RATE] [--json]',
     help: 'start PostgreSQL on a copy of a backup, in a temporary container, and query it',

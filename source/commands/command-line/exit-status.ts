@@ -82,6 +82,7 @@ export const exitMeanings = {
     ...commonExits,
   ],
   archive: [[0, 'done'], [1, 'failed, or the cluster has no archive'], ...commonExits],
+  backupFetch: [[0, 'done'], [1, 'failed, or the cluster has no watchers'], ...commonExits],
   backupTry: [
     [0, 'the backup has passed'],
     [1, 'the backup has failed, and no longer counts'],

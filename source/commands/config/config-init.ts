@@ -11,8 +11,14 @@ import {askForMonitor} from '../../init/ask-monitor.ts';
 import {askForUnseenNodes} from '../../init/ask-nodes.ts';
 import type {DiscoveredHost} from '../../init/discovered-host.ts';
 import {ownLogins} from '../../init/fetch-configuration.ts';
-import {archiveAdvice, askForArchive} from '../../init/new-cluster/archive.ts';
+import {archiveAdvice} from '../../init/new-cluster/archive.ts';
 import {clusterOf, type NewClusterChoices, usualChoices} from '../../init/new-cluster/choices.ts';
+import {
+  askForOutsideCopy,
+  type FetchInstaller,
+  startFetching,
+  whyNotHere,
+} from '../../init/new-cluster/outside-copy.ts';
 import {askForReceiver, type TestAlertSender} from '../../init/new-cluster/receiver.ts';
 import {review} from '../../init/new-cluster/review.ts';
 import {DialogAbort, type Questionnaire, questions} from '../../init/questions.ts';
@@ -31,6 +37,8 @@ import {checkCluster, checkStatus} from './config-check.ts';
 export type InitEnvironment = HostDiscovery & {
   load: LoadOptions;
   sendTest: TestAlertSender;
+  /** Undefined on a machine without a scheduler. */
+  installFetch: FetchInstaller | undefined;
   /** The dialog with the user; undefined when standard input is not a terminal. */
   dialog: LineDialog | undefined;
 };
@@ -124,21 +132,25 @@ async function dialogue(
   );
   const about = {name: cluster, environment: environmentName};
   const usualFile = environment.load.file ?? './pgaf.yaml';
-  let outside: Pick<NewClusterChoices, 'receiver' | 'archive'> | undefined;
+  let outside: Pick<NewClusterChoices, 'receiver' | 'archive' | 'isFetched'> | undefined;
   for (;;) {
     const hosts = await askForHosts(saveAnswers(plain, answers), cluster, environment);
     const keeper = hosts.at(-1);
     if (keeper?.stored !== undefined) return writeFetched(plain, keeper, keeper.stored, environment);
     if (!(await isForNewCluster(ask, hosts))) return describeCluster({ask, plain}, about, hosts, environment);
+    const obstacle = whyNotHere(hosts, environment.installFetch);
     outside ??= {
       receiver: await askForReceiver(plain, environment.sendTest, cluster),
-      archive: await askForArchive(ask),
+      ...(await askForOutsideCopy(ask, obstacle)),
     };
-    const usual = usualChoices({...about, ...outside, hosts, file: usualFile});
+    // The hosts may have changed since that answer.
+    if (outside.isFetched && obstacle !== undefined)
+      outside = {...outside, ...(await askForOutsideCopy(ask, obstacle))};
+    const usual = usualChoices({...about, ...outside, whyNotHere: obstacle, hosts, file: usualFile});
     const {end, choices} = await review(plain, answers, usual, environment.sendTest);
-    if (end === 'accepted') return writeNewCluster(plain, choices, environment.load);
+    if (end === 'accepted') return writeNewCluster(plain, choices, environment);
     if (end === 'declined') return describeCluster({ask, plain}, choices, hosts, environment);
-    outside = {receiver: choices.receiver, archive: choices.archive};
+    outside = {receiver: choices.receiver, archive: choices.archive, isFetched: choices.isFetched};
   }
 }
 
@@ -154,7 +166,7 @@ async function isForNewCluster(ask: Questionnaire, hosts: readonly DiscoveredHos
 async function writeNewCluster(
   ask: Questionnaire,
   choices: NewClusterChoices,
-  load: LoadOptions,
+  {load, installFetch}: InitEnvironment,
 ): Promise<Outcome<InitResult>> {
   const {name, environment, image, archive, receiver} = choices;
   const backup = archive === undefined ? choices.backup : {...choices.backup, archive};
@@ -171,15 +183,19 @@ async function writeNewCluster(
     };
   };
   const file = await writeConfiguration(ask, filesAt, load, choices.file);
+  if (!file.ok) return file;
+  const fetches = choices.isFetched && backup !== undefined && bootstrap.watch === true && installFetch !== undefined;
+  const cluster = {name, file: file.value};
   const served = [...(receiver === undefined ? [] : ['the alerts']), ...(backup === undefined ? [] : ['the backups'])];
   const next = [
+    ...(fetches ? [await startFetching(ask, installFetch, cluster)] : []),
     '`pgaf bootstrap --plan` shows what it would create',
     ...(archive === undefined ? [] : archiveAdvice(archive)),
     ...(served.length === 0 || bootstrap.watch
       ? []
       : [`After the bootstrap, \`pgaf serve --install\` starts ${served.join(' and ')}.`]),
   ];
-  return file.ok ? good({file: file.value, next: next.join('\n')}) : file;
+  return good({file: file.value, next: next.join('\n')});
 }
 
 /** Shows the configuration that a VM keeps, and writes it with the logins of this machine. */

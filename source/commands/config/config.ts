@@ -6,9 +6,11 @@ import {resolveHost} from '../../config/ssh-config/resolve-host.ts';
 import {sshAliases} from '../../config/ssh-config/ssh-config-file.ts';
 import {connectionAdapters} from '../../init/connection-adapters.ts';
 import {type LineDialog, openDialog} from '../../terminal/line-dialog.ts';
+import {hasScheduler, installFetchTimer} from '../backup/fetch-timer.ts';
 import {askOnTerminal, askThrough} from '../io/ask-on-terminal.ts';
 import {onOutputClosed} from '../io/process-io.ts';
 import {writeWrapped} from '../io/word-wrap.ts';
+import {thisMachine} from '../serve/install-service.ts';
 import {configCheck} from './config-check.ts';
 import {configInit} from './config-init.ts';
 import {configSchema} from './config-schema.ts';
@@ -44,12 +46,14 @@ async function init(load: LoadOptions): Promise<number> {
   const ask = askThrough(() => dialog && shared(dialog));
   const readOptions = await optionsReader(load);
   const context = {...load, readOptions, directory: load.workingDirectory};
+  const machine = thisMachine(new URL('cli.js', import.meta.url));
   return configInit(io, {
     load,
     aliases: sshAliases({homeDirectory: load.accountHome, localUser: load.localUser}),
     resolve: (name, given) => resolveHost(name, given, context),
     lookup: addressOf,
     sendTest,
+    installFetch: hasScheduler(machine) ? cluster => installFetchTimer(cluster, machine) : undefined,
     adapters: connectionAdapters(ask),
     dialog,
   });

@@ -95,6 +95,7 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       },
     },
     task('backup try [BACKUP]', commands['backup try'].help, 'Looking for the backup', 'testRestoreTask'),
+    task('backup fetch', commands['backup fetch'].help, 'Reading the configuration', 'fetchTask'),
     task('archive backup', commands['archive backup'].help, 'Looking at the archive', 'archiveBackupTask'),
     task('archive try', commands['archive try'].help, 'Looking at the archive', 'archiveTestTask'),
     task('serve --test', 'send a test alert to each receiver', 'Reading the configuration', 'testAlertTask'),

@@ -3,6 +3,7 @@ import {archiveTestFolder, runArchiveTest, storeInArchive} from '../../backup/ta
 import {backupAction, rateOf} from '../../backup/tasks/backup-action.ts';
 import {type BackupContext, recordTestRestore, whileConnected} from '../../backup/tasks/backup-context.ts';
 import {formatTestRestore} from '../../backup/tasks/backup-text.ts';
+import {folderOf} from '../../backup/tasks/newest-backup.ts';
 import {chooseTestedBackup, testAndRecord} from '../../backup/tasks/test-backup.ts';
 import type {TestRestore} from '../../backup/test-restore.ts';
 import {alertTest, testWatcher} from '../../bootstrap/watchers/test-watcher.ts';
@@ -14,6 +15,9 @@ import {dockerExec} from '../../docker/container-command.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {send} from '../../serve/alerts/delivery/send.ts';
 import {testAlert} from '../../serve/alerts/test-alert.ts';
+import {noWatchers} from '../backup/fetch.ts';
+import {installFetchTimer} from '../backup/fetch-timer.ts';
+import {thisMachine} from '../serve/install-service.ts';
 
 // The actions of the console that test what protects a cluster. None of them changes the cluster.
 
@@ -35,6 +39,21 @@ export async function testRestoreTask([word]: Words, preparing: PreparationConte
   const title = 'start PostgreSQL on a copy of the backup';
   return withOwnCollector(preparing, {heading: 'Test restore', title, meaning}, async work =>
     resultOf(await testAndRecord(work, backup, warn)),
+  );
+}
+
+/** `:backup fetch`. */
+export function fetchTask(_words: Words, {cluster}: PreparationContext): Outcome<Action> {
+  const {name, source} = cluster;
+  if (source === undefined) return noWatchers;
+  const meaning = [
+    'installs a timer of systemd or launchd on this machine',
+    `it copies the newest verified backup of the VMs into ${folderOf(cluster)}: now, daily, and after sleep`,
+  ];
+  return good(
+    backupAction(cluster, {heading: 'Daily copy', title: 'install the timer', meaning}, () =>
+      installFetchTimer({name, file: source.file}, thisMachine(new URL('cli.js', import.meta.url))),
+    ),
   );
 }
 

@@ -33,6 +33,8 @@ import {loadServed, messageProblems, variablesNamed} from './served-clusters.ts'
 /** The machine on which the service is installed. */
 export type ServiceMachine = {
   hasSystemd: boolean;
+  /** On macOS, the domain of launchd for the user's jobs. */
+  launchdDomain?: string;
   user: string;
   home: string;
   /** The folder for systemd's system units; undefined unless pgaf runs as root. */
@@ -48,6 +50,7 @@ export function thisMachine(program: URL): ServiceMachine {
   return {
     // sd_booted(3) detects systemd by the same folder.
     hasSystemd: existsSync('/run/systemd/system'),
+    ...(process.platform === 'darwin' && {launchdDomain: `gui/${uid}`}),
     user,
     home: homedir(),
     systemUnits: uid === 0 ? '/etc/systemd/system' : undefined,
@@ -61,7 +64,7 @@ const outsideAdvice =
   'Run it on a machine that is always on and is not part of the cluster: a VM that fails cannot report its own failure.';
 
 /** The variables that decide where pgaf finds its programs and its files. */
-const usualVariables = ['PATH', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'XDG_CACHE_HOME'];
+export const usualVariables = ['PATH', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'XDG_CACHE_HOME'];
 
 /** `pgaf serve --install`: checks that the service can work, then writes and starts its systemd unit. Root gets a system unit. */
 export async function installService(
@@ -143,7 +146,7 @@ export async function installService(
 }
 
 /** The value of a variable for a service that runs in another folder, and after updates. */
-function lastingValue(name: string, value: string): string {
+export function lastingValue(name: string, value: string): string {
   if (name === 'PATH') return value.split(delimiter).map(lastingPath).join(delimiter);
   return ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE'].includes(name) && value !== '' ? resolve(value) : value;
 }

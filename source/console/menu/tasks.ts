@@ -67,6 +67,7 @@ export const taskSections: readonly TaskSection[] = [
     title: 'BACKUPS AND ALERTS',
     tasks: [
       task('Take a backup to this machine', 'backup'),
+      task('Fetch the newest backup to this machine daily', 'backup fetch'),
       task('Test a restore', 'backup try BACKUP'),
       task('List the backups', 'backup list'),
       task('Take a backup into the archive', 'archive backup'),

@@ -16,7 +16,7 @@ export const safetyTopics = [
   {
     id: 'outside',
     condition: 'all VMs are lost',
-    tasks: ['backup', 'edit', 'archive backup', 'archive try', 'archive list'],
+    tasks: ['backup fetch', 'backup', 'edit', 'archive backup', 'archive try', 'archive list'],
   },
   {id: 'alerts', condition: 'nobody is looking', tasks: ['serve --test', 'silence', 'silence off', 'edit', 'apply']},
   {id: 'routers', condition: 'the primary moves', tasks: ['repair', 'map', 'renew-pools', 'apply']},

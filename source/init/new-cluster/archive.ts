@@ -3,14 +3,7 @@ import type {ArchiveLocation} from '../../config/schema/archive-schema.ts';
 import {archiveVariables, passphraseVariable} from '../../config/schema/archive-schema.ts';
 import type {Questionnaire} from '../questions.ts';
 
-export async function askForArchive(
-  ask: Questionnaire,
-  before?: ArchiveLocation,
-): Promise<ArchiveLocation | undefined> {
-  ask.say(
-    '\nThe VMs keep the backups, so the loss of all VMs loses them too.\nAn archive in a bucket of S3 survives that.\n',
-  );
-  if (!(await ask.yes('Keep an archive in S3?', before !== undefined))) return undefined;
+export async function askForArchive(ask: Questionnaire, before?: ArchiveLocation): Promise<ArchiveLocation> {
   const name = (label: string, usual = '') =>
     ask.text(label, usual, answer => (/^[\w.-]+$/.test(answer) ? undefined : 'expected letters, digits, . - and _'));
   const bucket = await name('  Name of a bucket that exists', before?.s3?.bucket);

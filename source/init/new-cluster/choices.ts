@@ -28,6 +28,10 @@ export type NewClusterChoices = Pick<
   /** The VMs send the alerts and take the backups. */
   hasWatch: boolean;
   archive: ArchiveLocation | undefined;
+  /** This machine keeps a copy of the backups. */
+  isFetched: boolean;
+  /** Why it cannot. */
+  whyNotHere: string | undefined;
   image: string;
   backup: BackupDraft | undefined;
   receiver: ReceiverChoice | undefined;
@@ -38,7 +42,10 @@ export const usualBackups: BackupDraft = {schedule: '30 2 * * *', keep: 7, try: 
 
 /** What a user gets who changes nothing. */
 export function usualChoices(
-  given: Pick<NewClusterChoices, 'name' | 'environment' | 'hosts' | 'receiver' | 'archive' | 'file'>,
+  given: Pick<
+    NewClusterChoices,
+    'name' | 'environment' | 'hosts' | 'receiver' | 'archive' | 'isFetched' | 'whyNotHere' | 'file'
+  >,
 ): NewClusterChoices {
   const {hosts} = given;
   const name = composeName(given.name);

@@ -10,7 +10,6 @@ import {hostPath} from '../../config/schema/host-path.ts';
 import {whatTheMonitorIs} from '../ask-monitor.ts';
 import type {Questionnaire} from '../questions.ts';
 import {lacksAddress, proposedAddresses, reachedAt} from './addresses.ts';
-import {askForArchive} from './archive.ts';
 import {
   composeName,
   mayHaveRouters,
@@ -19,6 +18,8 @@ import {
   nodeCount,
   usualBackups,
 } from './choices.ts';
+import {formatFittingBackups} from './fitting-backups.ts';
+import {askForOutsideCopy} from './outside-copy.ts';
 import {chooseRouterPorts} from './ports.ts';
 import {askForReceiver, receiverText, type TestAlertSender} from './receiver.ts';
 
@@ -168,9 +169,12 @@ export const topics: readonly ReviewTopic[] = [
   {label: 'TLS', shown: ({ssl}) => ssl, ask: askForEncryption},
   {
     label: 'Backups',
-    shown({backup, archive, hasWatch}) {
-      const place = archive === undefined ? (hasWatch ? 'on the VMs' : 'to this machine') : 'to the archive';
-      return backup === undefined ? 'only manually' : `every night at 02:30 ${place}; up to ${backup.keep} stay`;
+    shown(choices) {
+      const {backup, archive, hasWatch, hosts} = choices;
+      if (backup === undefined) return 'only manually';
+      if (archive === undefined && hasWatch && hosts.length > 1)
+        return `nightly on the VMs: ${formatFittingBackups(choices, backup.keep)}`;
+      return `every night at 02:30 to ${archive === undefined ? 'this machine' : 'the archive'}; ${backup.keep} stay`;
     },
     async ask(ask, {backup}) {
       ask.say('\npgaf can take a backup every night, and run a test restore every Sunday.\n');
@@ -203,9 +207,13 @@ export const topics: readonly ReviewTopic[] = [
     },
   },
   {
-    label: 'Archive',
-    shown: ({archive}) => (archive?.s3 ? `in the bucket ${archive.s3.bucket}` : 'none: no backup outside the VMs'),
-    ask: async (ask, {archive}) => ({archive: await askForArchive(ask, archive)}),
+    label: 'Outside copy',
+    shown({archive, isFetched, backup}) {
+      if (archive?.s3) return `in the bucket ${archive.s3.bucket}`;
+      if (!isFetched) return 'none: the loss of all VMs loses the data';
+      return backup === undefined ? 'none, because there is no nightly backup' : 'on this machine, renewed daily';
+    },
+    ask: (ask, choices) => askForOutsideCopy(ask, choices.whyNotHere, choices),
   },
   {label: 'File', shown: ({file}) => file, ask: async (ask, {file}) => ({file: await ask.text('Write this to', file)})},
 ];

@@ -1,8 +1,7 @@
 import type {Finding} from '../../cluster/assessment.ts';
 import type {FindingCode} from '../../cluster/codes/finding-code.ts';
 import {archivingPrimary} from '../../cluster/readings/backups/archiving-primary.ts';
-import {isRestorable, thisMachine} from '../../cluster/readings/backups/backup-list.ts';
-import {oldBackupSeconds} from '../../cluster/readings/backups/backup-readings.ts';
+import {outsideCopy} from '../../cluster/readings/backups/outside-copy.ts';
 import {undoWindow} from '../../cluster/readings/backups/undo-window.ts';
 import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import {current, latest} from '../../cluster/sample.ts';
@@ -124,13 +123,10 @@ function afterTotalLoss({snapshot, now}: SafetyInput): Answer {
   const archive = latest(snapshot.archiveBackups)?.value;
   if (archive?.newestAt) return good('the archive has a backup, and the WAL since then');
   if (archivingPrimary(snapshot) !== undefined) return unknown('pgaf has not read the archive');
-  const isOutside = snapshot.hosts.every(({runsThisProgram}) => runsThisProgram !== true);
-  const copy = snapshot.localBackups?.list?.find(
-    each => isRestorable(each) && isOutside && each.places?.includes(thisMachine),
-  );
+  const copy = outsideCopy(snapshot, now);
   if (copy === undefined) return gap('pgaf knows no copy of the data outside them');
-  const text = `the newest copy outside them is ${age(copy.takenAt, now)} old`;
-  return now - copy.takenAt < oldBackupSeconds * 1000 ? good(text) : gap(text);
+  const text = `the copy here is ${age(copy.takenAt, now)} old`;
+  return copy.isRenewed ? good(`${text}, and renews itself`) : gap(`${text}; nothing has renewed it`);
 }
 
 function alerting({snapshot, assessment, now}: SafetyInput): Answer {

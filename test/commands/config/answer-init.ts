@@ -22,6 +22,8 @@ export type Surroundings = {
   leavesAt?: number;
   /** Called when a question is open, before its answer. */
   whileAsked?(question: string, now: {ask: SshPrompter; closed: readonly string[]}): void;
+  /** Replaces the installer of the timer, which always succeeds. */
+  fetching?: Pick<InitEnvironment, 'installFetch'>;
   /** Real implementations that replace the fake connections and name resolution. */
   real?: Pick<InitEnvironment, 'load' | 'resolve' | 'adapters'>;
 };
@@ -78,6 +80,8 @@ export async function answerInit(hosts: Record<string, FakeHost>, answers: Answe
         ),
       adapters: fakes.adapters,
       ...real,
+      installFetch: async ({name, file}) => good(`fetches ${name} of ${file}`),
+      ...surroundings.fetching,
       sendTest: ({secret}) => Promise.resolve(secret.includes('revoked') ? 'it answered with status 404' : undefined),
       aliases,
       lookup: name => Promise.resolve(lookup[name]),

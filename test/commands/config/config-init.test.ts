@@ -2,7 +2,7 @@ import {existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} 
 import path from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {configInit} from '../../../source/commands/config/config-init.ts';
-import {good} from '../../../source/outcome/outcome.ts';
+import {bad, good} from '../../../source/outcome/outcome.ts';
 import {placesIn} from './answer-init.ts';
 import {container, type FakeHost, fakeAdapters, hostSettings} from './fake-adapters.ts';
 import {addresses, initPlace, off, vms, vmsByAddress} from './init-place.ts';
@@ -95,15 +95,38 @@ describe('a cluster that does not exist yet', () => {
       ' 10  PostgreSQL   15, with fixes until November 2027; pgaf builds the image',
       ' 11  Passwords    scram-sha-256',
       ' 12  TLS          self-signed',
-      ' 13  Backups      every night at 02:30 on the VMs; up to 7 stay',
+      ' 13  Backups      nightly on the VMs: up to 7 stay, as far as they fit',
       ' 14  Alerts       to nobody',
       ' 15  Monitoring   on the VMs, with an SSH key of their own',
-      ' 16  Archive      none: no backup outside the VMs',
+      ' 16  Outside copy on this machine, renewed daily',
       ' 17  File         ./pgaf.yaml',
       'Enter writes the file. Or type a number to change, or n for no new cluster: ',
     ]);
+    expect(said).toContain(`fetches orders of ${path.join(directory(), 'pgaf.yaml')}`);
     expect(said).toContain('`pgaf bootstrap --plan` shows what it would create');
     expect(status).toBe(0);
+  });
+
+  test('on a machine without a scheduler, Enter does not choose that no copy is outside the VMs', async () => {
+    const {said} = await init(bare, {'Copy outside': ['', 'here', 'none']}, {fetching: {installFetch: undefined}});
+    expect(said.match(/type one of bucket, none/g)).toHaveLength(2);
+    expect(said).toContain('Outside copy none: the loss of all VMs loses the data');
+  });
+
+  test('a timer that cannot be installed is tried again until the person types none', async () => {
+    const installFetch = async () => bad('command-failed', 'vm1 refused the key');
+    const {said} = await init(bare, {'Enter tries again': ['', 'none']}, {fetching: {installFetch}});
+    expect(said.match(/cannot fetch the backups: vm1 refused the key/g)).toHaveLength(2);
+    expect(said).toContain('No copy is outside the VMs');
+  });
+
+  test('the review says for how much data the backups fit on the smallest disk', async () => {
+    const withDisk = (gigabytes: number): FakeHost => ({
+      containers: [],
+      run: () => `free ${gigabytes * 1024 ** 2}\nused 0\n`,
+    });
+    const {said} = await init({vm1: withDisk(80), vm2: withDisk(20), vm3: withDisk(80)});
+    expect(said).toContain('nightly on the VMs: 7 fit for 2.8 GB of data, 2 for 4.1 GB');
   });
 
   test('a person can choose certificates, the database and where the application runs', async () => {
@@ -236,7 +259,12 @@ describe('a cluster that does not exist yet', () => {
   });
 
   test('a person can decline the watchers, and can have an archive', async () => {
-    const answers = {'Enter writes': ['15'], 'Let the VMs': 'n', 'Keep an archive': 'y', 'Name of a bucket': 'old-wal'};
+    const answers = {
+      'Enter writes': ['15'],
+      'Let the VMs': 'n',
+      'Copy outside': 'bucket',
+      'Name of a bucket': 'old-wal',
+    };
     const {said} = await init(bare, {...answers, 'Encrypt it': 'y'});
     expect(written().cluster?.bootstrap).not.toHaveProperty('watch');
     expect(written().cluster?.backup?.archive?.s3).toMatchObject({
@@ -360,6 +388,7 @@ test('without a terminal config init says so, and what to do instead', async () 
       lookup: () => Promise.resolve(undefined),
       adapters: fakeAdapters({}).adapters,
       sendTest: () => Promise.resolve(undefined),
+      installFetch: undefined,
       dialog: undefined,
     },
   );

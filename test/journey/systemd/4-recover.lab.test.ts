@@ -13,7 +13,7 @@ chapter('B in Safety takes a backup', async ({primary}) => {
   robot.press('B');
   await confirmAction();
   await pressOn(primary, 'b');
-  await robot.waitFor(/✔ all VMs are lost/);
+  await robot.waitFor(/! all VMs are lost +the copy here is .*nothing has renewed it/);
   await expectNoOutage(since);
 });
 

@@ -26,7 +26,8 @@ export async function initConfiguration(
     columns: 200,
     rows: 100,
   });
-  await acceptAll(robot, answers);
+  // Enter would install a timer on the machine that runs the tests.
+  await acceptAll(robot, {'Copy outside': 'none', ...answers});
   return {
     screen: robot.screen(),
     cluster: parse(readFileSync(join(folder, 'pgaf.yaml'), 'utf8')).clusters[0],

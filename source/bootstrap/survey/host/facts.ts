@@ -189,6 +189,9 @@ export const hostFactsScript = [
   passingNamesLine(),
 ].join('\n');
 
+/** Where Docker keeps its volumes, the most exact place first. */
+export const volumeFolders = ['/var/lib/docker/volumes', '/var/snap/docker/common', '/var/lib/docker', '/'];
+
 /** Parses the output of `hostFactsScript`. `askedAt` and `answeredAt` are in milliseconds, by this machine's clock. */
 export function parseHostFacts(
   output: string,

@@ -22,7 +22,14 @@ import {containerSurveyCommand, imageSurveyCommand, surveySoftware} from '../ima
 import type {ServerSurvey} from '../server.ts';
 import {surveyServer} from '../server.ts';
 import {surveyCertificates} from './certificate-files.ts';
-import {type ContainerSurvey, type HostSurvey, hostFactsScript, parseHostFacts, type VolumeSurvey} from './facts.ts';
+import {
+  type ContainerSurvey,
+  type HostSurvey,
+  hostFactsScript,
+  parseHostFacts,
+  type VolumeSurvey,
+  volumeFolders,
+} from './facts.ts';
 import {type FolderSurvey, surveyFolder} from './folder.ts';
 import {listenerOn} from './listener.ts';
 import {projectOn} from './project-on-host.ts';
@@ -50,13 +57,7 @@ export async function surveyHost(
   const askedAt = now();
   // The monitor needs little space, so its disk is measured only if the host has no node.
   const nodes = here.filter(each => each !== cluster.monitor);
-  const folders = [
-    ...storageFolders(nodes.length > 0 ? nodes : here),
-    '/var/lib/docker/volumes',
-    '/var/snap/docker/common',
-    '/var/lib/docker',
-    '/',
-  ];
+  const folders = [...storageFolders(nodes.length > 0 ? nodes : here), ...volumeFolders];
   const facts = await run(['sh', '-c', hostFactsScript, 'survey', ...folders]);
   if (!facts.ok) return unreachableHost(name, problemOf(connection.link()) ?? facts.problem);
   const answeredAt = now();

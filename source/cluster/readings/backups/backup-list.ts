@@ -21,7 +21,11 @@ export function groupCopies<Copy>(
 export function mergeLists(lists: readonly {place: string; entries: readonly BackupEntry[]}[]): readonly BackupEntry[] {
   const copies = lists.flatMap(({place, entries}) => entries.map(entry => ({place, entry})));
   return groupCopies(copies, ({entry}) => entry).flatMap(group =>
-    group.slice(0, 1).map(({entry}) => ({...entry, places: group.map(({place}) => place).sort()})),
+    group.slice(0, 1).map(({entry}) => ({
+      ...entry,
+      ...(group.some(each => each.entry.isFetched) && {isFetched: true}),
+      places: group.map(({place}) => place).sort(),
+    })),
   );
 }
 

@@ -31,6 +31,10 @@ export type BackupEntry = {
   isChecked: boolean;
   /** A bootstrap took it, so it has none of the application's data. */
   isEmpty: boolean;
+  /** A schedule took it. */
+  isScheduled?: true;
+  /** The timer of this machine has copied it from the VMs. */
+  isFetched?: true;
   testRestore?: {result: 'passed'; at: number; seconds: number} | {result: 'failed'; at: number; reason: string};
   /** The nodes that it has avoided. */
   damaged?: readonly DamagedNode[];
