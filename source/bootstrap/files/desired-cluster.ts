@@ -43,6 +43,8 @@ export type RequiredHbaEntries = {
   networks: readonly string[];
   /** The addresses that replace `samenet`, if PostgreSQL would admit more than the cluster's network for it. */
   sameNetwork?: readonly string[] | undefined;
+  /** The IP addresses of the monitor. Its name alone matches only with reverse DNS. */
+  monitorNumbers?: readonly string[];
   /** The addresses of registered nodes that the configuration does not name. */
   strangers: readonly string[];
   /** The addresses of lost VMs. Their node and their router have to learn from the other nodes that they are replaced. */

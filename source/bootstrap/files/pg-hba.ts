@@ -29,7 +29,10 @@ export function hbaLines(cluster: DesiredCluster, {container}: DesiredContainer)
   ];
   return [
     // The monitor's health check has no password, and has to get in with and without TLS. pg_autoctl's own line would open every database to it.
-    ...sources(cluster, [cluster.monitor]).flatMap(from => [
+    ...sources(cluster, [
+      cluster.monitor,
+      ...(cluster.access?.monitorNumbers ?? []).map(address => ({address})),
+    ]).flatMap(from => [
       `host postgres pgautofailover_monitor ${from} trust`,
       `host all pgautofailover_monitor ${from} reject`,
     ]),

@@ -1,4 +1,4 @@
-import {isIPv4} from 'node:net';
+import {isIP, isIPv4} from 'node:net';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {isInNetwork} from '../../cluster/setup/network.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
@@ -31,6 +31,9 @@ export function withRequiredHbaEntries(
       [cluster.monitor, ...nodes].map(({address}) => address),
       surveys,
     ),
+    monitorNumbers: numbersOf(surveys, cluster.monitor.address)
+      .filter(each => isIP(each) !== 0)
+      .sort(),
     strangers: (monitor?.nodes ?? [])
       .filter(({name}) => nodes.every(({container}) => container !== name))
       .map(({host}) => host),
@@ -48,12 +51,12 @@ export function withRequiredHbaEntries(
   const isApplying = choices.purpose === undefined && choices.isUpgrading !== true && choices.isRecovering !== true;
   if (!isApplying || nodeServers(cluster, surveys).includes(undefined))
     return withRouters({...access, kept: asDatabases(removed)});
-  const hasRouters = surveys.some(({router}) => router?.container !== undefined);
+  const routers = surveys.flatMap(({router}) => router?.container ?? []);
   const routedWith = (rules: readonly RemovedRule[]) =>
     withRouters({...access, kept: asDatabases(rules)}).access?.routed ?? [];
   const routed = routedWith([]);
   const isRouted = (rule: RemovedRule) =>
-    hasRouters && routedWith([rule]).some(each => !routed.some(network => isInNetwork(network, each)));
+    routers.length > 0 && routedWith([rule]).some(each => !routed.some(network => isInNetwork(network, each)));
   const inUse = removed.filter(rule => rule.clients.length > 0 || isRouted(rule));
   return withRouters({...access, kept: asDatabases(inUse), inUse});
 }

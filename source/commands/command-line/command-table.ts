@@ -227,7 +227,7 @@ export const commands = {
     help: 'let this machine fetch the newest verified backup of the VMs daily, and after sleep',
     options: {
       due: toggle('install no timer, but do its work: fetch a backup unless one of the last day is here'),
-      dryRun: toggle('only try the connections to the VMs'),
+      dryRun: {...toggle('only try the connections to the VMs; also --plan'), aliases: ['plan']},
     },
     examples: [
       ['pgaf backup fetch', 'installs a timer of systemd or launchd'],

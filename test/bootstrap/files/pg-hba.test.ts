@@ -42,6 +42,15 @@ describe('the lines for pg_hba.conf', () => {
     expect(hbaLines(withSettings(settings), node)).toEqual(lines);
   });
 
+  test('a monitor with a name is also trusted by its IP address, which needs no reverse DNS', () => {
+    const cluster = withSettings({});
+    const access = {networks: [], strangers: [], kept: [], keepsLoopback: false, monitorNumbers: ['10.0.0.13']};
+    const lines = hbaLines({...cluster, monitor: {...cluster.monitor, address: 'db3'}, access}, node);
+    expect(lines.filter(line => line.startsWith('host postgres'))).toEqual(
+      ['db3', '10.0.0.13/32'].map(from => `host postgres pgautofailover_monitor ${from} trust`),
+    );
+  });
+
   test('the monitor lets each node in, whatever its subnet is', () => {
     expect(hbaLines(withSettings({hba: ['host all all all md5']}), orders.monitor)).toEqual(
       [11, 12, 13].map(last => `hostssl pg_auto_failover autoctl_node 10.0.0.${last}/32 trust`),
