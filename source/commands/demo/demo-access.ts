@@ -32,7 +32,7 @@ export function writeAccess(folder: string, cluster: ClusterConfiguration, progr
 /** The commands that need the files of PostgreSQL, recordings or a real shell. */
 const needReal: readonly string[] = [
   ...['undo', 'upgrade', 'backup', 'backup list', 'backup try', 'archive list', 'archive backup', 'archive try'],
-  ...['replay', 'install-on', 'connect --tunnel'],
+  ...['backup fetch', 'replay', 'install-on', 'connect --tunnel'],
 ];
 
 export function needsRealCluster(command: string): {ok: false; problem: Problem} {
