@@ -40,6 +40,8 @@ export type Request = {
   group?: string;
   /** A time as the user typed it. `momentOf` parses it. */
   since?: string;
+  /** The command line of an action that is not in the registry, without secrets. */
+  words?: readonly string[];
   /** Long options of the usage that were given, without their dashes: `allow-failover`. */
   options?: readonly string[];
 };

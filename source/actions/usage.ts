@@ -39,6 +39,7 @@ export function readUsage(usage: string): {parts: readonly UsagePart[]; options:
 
 /** The words that the user types after `pgaf` for this request. `readRequest` parses them back. */
 export function formatRequest({usage}: Pick<ActionKind, 'usage'>, request: Request): string {
+  if (request.words !== undefined) return request.words.map(typedWord).join(' ');
   const {parts, options} = readUsage(usage);
   const {node, value, group, since} = request;
   const given = (placeholder: Placeholder) => (takesNodeName(placeholder) ? node : placeholder === 'N' ? group : since);

@@ -12,6 +12,8 @@ import {askedOf, type Expectation, type OpenedSource, type RowStream} from './so
 import {checksumQuery, comparableFloats, largeObjectsQuery, readContents} from './tables.ts';
 import {clientOf, type ImportWorkplace, linesOf, piped, sed, shell} from './workplace.ts';
 
+export type ImportStage = 'tables' | 'rows' | 'indexes' | 'comparison' | 'rename';
+
 export type CopyRequest = {
   workplace: ImportWorkplace;
   source: OpenedSource;
@@ -19,7 +21,7 @@ export type CopyRequest = {
   rehearsal: RehearsedImport;
   /** The name that the present database gets, unless it is empty. */
   keptAs: string;
-  note(line: string): void;
+  begins(stage: ImportStage): void;
   /** Gets the size of the new database every second, and may return a reason to stop. */
   grown(bytes: number): string | undefined;
 };
@@ -86,11 +88,11 @@ const newerLines = '1,30{/^SET transaction_timeout/d}; /^\\\\\\(un\\)\\?restrict
 
 /** Returns the number of rows. */
 async function fill(request: CopyRequest, stream: RowStream | undefined): Promise<number> {
-  const {workplace, rehearsal, note} = request;
+  const {workplace, rehearsal, begins} = request;
   const dump = (...sections: readonly string[]) =>
     rehearsalPlace(workplace)(['pg_dump', '--format=custom', '--compress=0', '--create', ...sections, stagingName]);
   const onPrimary = (...argv: readonly string[]) => workplace.primary([...loading, ...argv]);
-  note('creating the tables');
+  begins('tables');
   await linesOf(
     workplace,
     piped(
@@ -99,16 +101,16 @@ async function fill(request: CopyRequest, stream: RowStream | undefined): Promis
     ),
   );
   if (stream !== undefined) {
-    note('copying the rows');
+    begins('rows');
     const psql = checkedPipe('"$@"', `psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse -o /dev/null -d ${stagingName}`);
     await linesOf(workplace, piped(stream.command, onPrimary(...shell(psql, ...sed(newerLines)))), stream.input);
   }
-  note('building the indexes and constraints');
+  begins('indexes');
   await linesOf(
     workplace,
     piped(dump('--section=pre-data', '--section=post-data', '--no-blobs'), onPrimary(...shell(restoringInParallel))),
   );
-  note('comparing every table with the source');
+  begins('comparison');
   if (stream !== undefined) return compare(workplace, await stream.expect(rehearsal.tables));
   return inRehearsal(workplace, stagingName, async psql => {
     await psql.run(comparableFloats);
@@ -140,8 +142,8 @@ async function compare(workplace: ImportWorkplace, expectations: readonly Expect
 }
 
 /** A rename keeps new sessions out, and waits five seconds for the present ones. */
-async function exchangeNames(control: UndoSession, {workplace, target, rehearsal, keptAs, note}: CopyRequest) {
-  note(`giving the copy the name ${target.name}`);
+async function exchangeNames(control: UndoSession, {workplace, target, rehearsal, keptAs, begins}: CopyRequest) {
+  begins('rename');
   await withPsql(clientOf(workplace, workplace.primary, 'postgres')(psqlProgram), async other => {
     await control.run('begin', 'set local lock_timeout = 0', ...rehearsal.roles.granting);
     for (const [from, to] of [

@@ -1,23 +1,24 @@
-import type {Action, ActionKind, Check, Situation} from '../actions/action.ts';
+import type {Action, ActionKind, Check, Request, Situation} from '../actions/action.ts';
 import {mayChange} from '../actions/checks/availability.ts';
 import {check} from '../actions/checks/check.ts';
 import {diskSpaceCheck} from '../actions/checks/disk-space.ts';
 import {byExitStatus} from '../actions/run/by-exit-status.ts';
-import {good, type Outcome} from '../outcome/outcome.ts';
+import {good} from '../outcome/outcome.ts';
 import {duration} from '../text/duration.ts';
 import {size} from '../text/size.ts';
 import {counted, fewNames} from '../text/words.ts';
 import {orProblem, withPsql} from '../undo/psql.ts';
 import {primaryStep} from '../undo/revert/primary-step.ts';
 import type {Collector} from '../watch/collector.ts';
-import {type CopyResult, copyDatabase} from './copy-database.ts';
+import {type CopyResult, copyDatabase, type ImportStage} from './copy-database.ts';
 import type {OpenedWorkplace} from './open-workplace.ts';
 import type {PreparedImport} from './prepare-import.ts';
-import {dumpOwner} from './rehearsal/roles.ts';
+import {dumpOwner, type RoleRights} from './rehearsal/roles.ts';
+import {valueIn} from './rehearsal/settings.ts';
 
 export const importKind: Omit<ActionKind, 'of'> = {
   id: 'import',
-  usage: 'import',
+  usage: 'import SOURCE',
   title: 'Import',
   help: 'copy an existing database into the cluster',
   tier: 'reversible',
@@ -26,6 +27,7 @@ export const importKind: Omit<ActionKind, 'of'> = {
 /** `from` is the source as it is shown, and `at` the time of the plan. */
 type ImportSetting = {
   from: string;
+  request: Request;
   at: number;
   workplace: OpenedWorkplace;
   collector: Collector;
@@ -34,6 +36,14 @@ type ImportSetting = {
 
 /** The lab copies, indexes and compares at this rate, with all three nodes on two cores. */
 const bytesPerSecond = 12 * 1024 ** 2;
+
+const stageTitles: Readonly<Record<ImportStage, string>> = {
+  tables: 'creating the tables',
+  rows: 'copying the rows',
+  indexes: 'building the indexes and constraints',
+  comparison: 'comparing every table with the source',
+  rename: 'giving the copy its name',
+};
 
 export function importAction(prepared: PreparedImport, setting: ImportSetting): Action {
   const {target, rehearsal} = prepared;
@@ -45,7 +55,7 @@ export function importAction(prepared: PreparedImport, setting: ImportSetting): 
   let result: CopyResult | undefined;
   const action: Action = {
     kind: {...importKind, of: () => action},
-    request: {value: from},
+    request: setting.request,
     title: `Import into ${target.name}`,
     tier: target.contents.length === 0 ? 'reversible' : 'service',
     available: mayChange,
@@ -59,24 +69,31 @@ export function importAction(prepared: PreparedImport, setting: ImportSetting): 
       steps: [
         primaryStep(now, {title: 'copy the database, and compare it', database: 'postgres'}, async (tools, start) => {
           tools.signal.addEventListener('abort', workplace.stop);
-          let what = '';
-          const note = (line: string) => {
-            what = line;
-            tools.note(line);
-          };
+          let present: ImportStage = 'tables';
+          let isRenaming = false;
+          function begins(stage: ImportStage): void {
+            [present, isRenaming] = [stage, stage === 'rename'];
+            tools.note(stageTitles[stage]);
+          }
           function grown(bytes: number): string | undefined {
-            if (/^(creating|copying|building)/.test(what))
-              tools.transferred({what, bytes, totalBytes: rehearsal.bytes});
+            if (present === 'rows' || present === 'tables')
+              tools.transferred({what: stageTitles[present], bytes, totalBytes: rehearsal.bytes});
             const disks = diskSpaceCheck(situation(), 'the import', 0);
             return disks.result === 'fail' ? 'a node has less than a twentieth of its disk free' : undefined;
           }
           const copied = await orProblem(() =>
             withPsql(start(collector.host), control =>
-              copyDatabase(control, {...prepared, workplace, keptAs, note, grown}),
+              copyDatabase(control, {...prepared, workplace, keptAs, begins, grown}),
             ),
           );
-          result = copied.ok ? copied.value : undefined;
-          return withoutValue(copied);
+          if (!copied.ok) {
+            return {
+              ...copied,
+              problem: {...copied.problem, ...(!isRenaming && {remedy: `${target.name} is unchanged`})},
+            };
+          }
+          result = copied.value;
+          return good(undefined);
         }),
       ],
       confirmation: target.name,
@@ -98,26 +115,27 @@ export function importAction(prepared: PreparedImport, setting: ImportSetting): 
   return action;
 }
 
-function withoutValue(outcome: Outcome<unknown>): Outcome<undefined> {
-  return outcome.ok ? good(undefined) : outcome;
-}
-
 function meaningOf({target, rehearsal, source}: PreparedImport, keptAs: string): readonly string[] {
   const {application, roles, extensions, collation, timeZone, hasSettings} = rehearsal;
   const others = [...roles.names.values()].filter(name => name !== target.user && name !== target.reader);
-  const place =
-    application.name === dumpOwner
-      ? `${target.user} owns everything`
-      : `${target.user} gets the rights of ${application.name === 'public' ? 'PUBLIC' : `the role ${application.name}`}`;
-  const unknown = hasSettings ? "a dump lacks the server's time zone" : 'a dump without --create has neither';
+  const place = `the user ${target.user} ${formatPlace(application)}`;
+  const own = hasSettings ? " (the cluster's: the dump has none)" : " (the cluster's: only --create dumps them)";
+  const isOwn = source.server === undefined && (!hasSettings || timeZone === undefined);
   return [
     others.length === 0 ? place : `${place}; ${fewNames(others)} cannot log in`,
-    `collation ${collation}, time zone ${timeZone}${source.server === undefined ? ` (${unknown})` : ''}`,
+    `collation ${collation}, time zone ${timeZone ?? valueIn(target.settings, 'TimeZone')}${isOwn ? own : ''}`,
     ...(extensions.length === 0 ? [] : [`extensions: ${fewNames(extensions)}`]),
     target.contents.length === 0
       ? `${target.name} stays as it is until the copy equals the source; then its sessions end`
       : `the present ${target.name} is renamed to ${keptAs} at the end, and its sessions end`,
   ];
+}
+
+function formatPlace({name, owns}: RoleRights): string {
+  if (name === dumpOwner) return 'owns everything';
+  return owns
+    ? `owns what ${name} owned`
+    : `gets the privileges of ${name === 'public' ? 'PUBLIC' : `the role ${name}`}`;
 }
 
 const mostLosses = 5;

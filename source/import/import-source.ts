@@ -15,8 +15,9 @@ export function parseImportSource(typed: string): Outcome<ImportSource> {
   if (!/^postg(res|resql|is)(\+\w+)?$/i.test(scheme)) return notPostgres;
   // Without a login, an @ belongs to a parameter.
   const [, user, inLogin, place = '', query = ''] =
-    /^(?:([^:/?]*)(?::(.*))?@)?([^@?]*)(?:\?(.*))?$/s.exec(/^[^@:/?]*(:\d+)?(\/[^@?]*)?\?\w+=/.test(rest) ? withoutAtInQuery(rest) : rest) ??
-    [];
+    /^(?:([^:/?]*)(?::(.*))?@)?([^@?]*)(?:\?(.*))?$/s.exec(
+      /^[^@:/?]*(:\d+)?(\/[^@?]*)?\?\w+=/.test(rest) ? withoutAtInQuery(rest) : rest,
+    ) ?? [];
   if (place === '' && query === '') return notPostgres;
   const parameters = query.split('&').map(each => [each.split('=', 1).join(), each.replace(/^[^=]*=?/, '')] as const);
   const encoded = parameters.find(([name]) => name === 'password')?.[1] ?? inLogin;

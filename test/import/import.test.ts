@@ -193,8 +193,8 @@ ALTER TABLE notes ENABLE ROW LEVEL SECURITY;`),
     expect(state()).toBe(before);
   });
 
-  test.each(['copying the rows', 'building the indexes and constraints', 'comparing every table with the source'])(
-    'an interruption while it is %s leaves the cluster as it was',
+  test.each(['tables', 'rows', 'indexes', 'comparison'])(
+    'an interruption in the stage %s leaves the cluster as it was',
     async step => {
       const before = state();
       const {prepare, copy, interrupt} = workplace();
@@ -208,7 +208,7 @@ ALTER TABLE notes ENABLE ROW LEVEL SECURITY;`),
     const before = state();
     const from = database('busy', "create table notes as select 'old' as note");
     const {prepare, copy} = workplace();
-    const write = (line: string) => line.startsWith('building') && old().sql('busy', "update notes set note = 'new'");
+    const write = (line: string) => line === 'indexes' && old().sql('busy', "update notes set note = 'new'");
     await expect(copy(await prepare(from), write)).rejects.toThrow('the copy differs from the source in notes');
     expect(state()).toBe(before);
   });

@@ -81,9 +81,9 @@ export function localWorkplace(target: LocalServer, newer = target.programs) {
     return prepared;
   }
 
-  const copy = (prepared: PreparedImport, note: (line: string) => void = () => undefined) =>
+  const copy = (prepared: PreparedImport, begins: (stage: string) => void = () => undefined) =>
     withPsql(clientOf(workplace, workplace.primary, 'postgres')(psqlProgram), control =>
-      copyDatabase(control, {...prepared, workplace, keptAs: 'former', note, grown: () => undefined}),
+      copyDatabase(control, {...prepared, workplace, keptAs: 'former', begins, grown: () => undefined}),
     );
 
   function close(): void {

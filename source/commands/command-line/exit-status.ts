@@ -121,8 +121,8 @@ export const exitMeanings = {
   ],
   import: [
     [0, 'imported: every table has the rows of the source'],
-    [1, 'failed: the database is as it was, unless the message says otherwise'],
-    [3, 'unknown: it was interrupted'],
+    [1, 'failed or interrupted: the database is as it was, unless the message says otherwise'],
+    [3, 'unknown: the connection was lost'],
     [refusedStatus, 'refused or not confirmed: nothing was changed'],
     [usageStatus, 'wrong usage, or no terminal to confirm on and no --yes'],
     unreachable,

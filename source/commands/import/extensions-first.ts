@@ -1,4 +1,4 @@
-import type {Action, ActionOutcome, StepTools} from '../../actions/action.ts';
+import type {Action, ActionOutcome, Request, StepTools} from '../../actions/action.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {editConfiguration} from '../../config/edit-configuration.ts';
 import {findConfiguration} from '../../config/find-configuration.ts';
@@ -12,11 +12,11 @@ import {fewNames} from '../../text/words.ts';
 import {requestOfVerb} from '../bootstrap/verb-request.ts';
 import {type ChangeProgram, prepareChange, presentConfiguration} from '../console/prepare-change.ts';
 
-type ExtensionNeed = {missing: readonly string[]; database: string; from: string};
+type ExtensionNeed = {missing: readonly string[]; database: string; request: Request};
 
 /** An import that first lists extensions in the configuration, and applies that. Their objects can be rehearsed only afterwards. */
 export async function withExtensionsFirst(
-  {missing, database, from}: ExtensionNeed,
+  {missing, database, request}: ExtensionNeed,
   preparing: PreparationContext,
   program: ChangeProgram,
   proposeRest: (cluster: ClusterConfiguration, tools: StepTools) => Promise<Outcome<Action>>,
@@ -25,10 +25,10 @@ export async function withExtensionsFirst(
     findConfiguration(locationsOfProcess(program.file)),
     presentConfiguration(preparing, program),
   ]);
-  const request = requestOfVerb('apply', [], {rolling: true});
+  const rolling = requestOfVerb('apply', [], {rolling: true});
   if (!file.ok) return file;
   if (!present.ok) return present;
-  if (!request.ok) return request;
+  if (!rolling.ok) return rolling;
   const {name, bootstrap, source} = present.value;
   const listed = (bootstrap.extensions ?? []).map(each => (typeof each === 'string' ? each : each.name));
   const added = missing.filter(each => !listed.includes(each)).map(each => ({name: each, databases: [database]}));
@@ -39,20 +39,20 @@ export async function withExtensionsFirst(
     bootstrap: {...bootstrap, extensions},
     ...(source && {source: {...source, entry: {...entry, bootstrap: {...record(entry.bootstrap), extensions}}}}),
   };
-  const applying = await prepareChange(request.value, preparing, {...program, readAgain: async () => good(changed)});
+  const applying = await prepareChange(rolling.value, preparing, {...program, readAgain: async () => good(changed)});
   if (!applying.ok) return applying;
   const apply = applying.value;
   const action: Action = {
     ...apply,
     kind: {...importKind, of: () => action},
-    request: {value: from},
+    request,
     title: `Import into ${database}`,
     plan(situation) {
       const plan = apply.plan(situation);
       const meaning = [
-        `The source needs ${fewNames(missing)}. Add that to \`bootstrap.extensions\` in ${file.value}.`,
+        `The source needs ${fewNames(missing)}. Add that to bootstrap.extensions in ${file.value}.`,
         ...plan.meaning,
-        `Then rehearse the import of ${from}, and run it if its checks pass.`,
+        `Then rehearse the import of ${request.value}, and run it if its checks pass.`,
       ];
       return {...plan, meaning};
     },

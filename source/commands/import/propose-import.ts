@@ -19,8 +19,8 @@ import {withExtensionsFirst} from './extensions-first.ts';
 /** The options of `import`. */
 export type ImportWords = {database: string | undefined; role: string | undefined};
 
-/** `shown` has no password. */
-type FoundSource = {from: ImportRequest['from']; shown: string};
+/** `shown` and `typed` have no password. */
+type FoundSource = {from: ImportRequest['from']; shown: string; typed: string};
 
 export async function findSource(typed: string | undefined): Promise<Outcome<FoundSource>> {
   if (!typed)
@@ -30,11 +30,15 @@ export async function findSource(typed: string | undefined): Promise<Outcome<Fou
   const shown = formatSource(source.value);
   if (source.value.kind === 'server') {
     const {PGPASSWORD} = process.env;
-    return good({shown, from: {url: source.value.url, password: source.value.password ?? PGPASSWORD}});
+    return good({
+      shown,
+      typed: source.value.url,
+      from: {url: source.value.url, password: source.value.password ?? PGPASSWORD},
+    });
   }
   // No shell has read the words of the console's prompt.
   const dump = await findDump(source.value.path.replace(/^~(?=\/)/, homedir));
-  return dump.ok ? good({shown, from: dump.value}) : dump;
+  return dump.ok ? good({shown, typed, from: dump.value}) : dump;
 }
 
 /** Rehearses an import, and returns the action that the user confirms. Its temporary container lives until the action is released. */
@@ -54,13 +58,17 @@ export async function proposeImport(
   const [network, bytes = 0] = 'url' in from ? (['host'] as const) : (['none', from.bytes] as const);
   const workplace = await openWorkplace({cluster, collector, primary: primary.value, network, bytes}, preparing);
   if (!workplace.ok) return workplace;
-  const request = {
+  const options = (['database', 'role'] as const).flatMap(option =>
+    words[option] ? [`--${option}`, words[option]] : [],
+  );
+  const request = {value: shown, words: ['import', source.typed, ...options]};
+  const order = {
     database: configured.find(each => each.name === name) ?? {name},
     role: words.role,
     canAdd: (extension: string) =>
       hasKnownPackage(extension) && builtImageNamed(cluster.image) !== undefined && configured.length > 0,
   };
-  const attempt = () => orProblem(() => prepareImport(workplace.value, {...request, from}, preparing));
+  const attempt = () => orProblem(() => prepareImport(workplace.value, {...order, from}, preparing));
   let prepared = await attempt();
   if (!prepared.ok && 'url' in from && /no password supplied/.test(prepared.problem.message)) {
     const [, user = '', host = shown] = /^(.*)@(.*)$/.exec(shown) ?? [];
@@ -69,13 +77,20 @@ export async function proposeImport(
   }
   if (prepared.ok && 'rehearsal' in prepared.value)
     return good(
-      importAction(prepared.value, {from: shown, at: Date.now(), workplace: workplace.value, collector, situation}),
+      importAction(prepared.value, {
+        from: shown,
+        request,
+        at: Date.now(),
+        workplace: workplace.value,
+        collector,
+        situation,
+      }),
     );
   const cause = prepared.ok ? undefined : await workplace.value.causeOf(prepared.problem);
   await workplace.value.close();
   if (cause !== undefined) return {ok: false, problem: withFix(cause, workplace.value.host)};
   const missing = prepared.ok && 'missingExtensions' in prepared.value ? prepared.value.missingExtensions : [];
-  return withExtensionsFirst({missing, database: name, from: shown}, preparing, program, (changed, tools) =>
+  return withExtensionsFirst({missing, database: name, request}, preparing, program, (changed, tools) =>
     proposeImport(source, words, {...preparing, ...tools, cluster: changed}, program),
   );
 }

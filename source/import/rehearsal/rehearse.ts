@@ -36,7 +36,8 @@ export type RehearsedImport = {
   /** Whether the source has told its collation and settings. */
   hasSettings: boolean;
   collation: string;
-  timeZone: string;
+  /** Absent if it is that of the cluster. */
+  timeZone: string | undefined;
   extensions: readonly string[];
   /** Statements for the database once it has its name. */
   finishing: readonly string[];
@@ -183,7 +184,7 @@ async function keepSettings(
     ...(names.has(role.name) ? storingSettings(here, roleId(role.name), ofRole) : []),
   );
   return {
-    timeZone: valueIn([...effective, ...ofRole], 'TimeZone') ?? '',
+    timeZone: valueIn([...ofDatabase, ...ofRole], 'TimeZone'),
     losses: ofServer.flatMap((each, index) =>
       errors[index] === undefined ? [] : `the setting ${each} (${errors[index]})`,
     ),
