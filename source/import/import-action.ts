@@ -189,6 +189,6 @@ function formatResult({rows, tables, isOldKept, fault}: CopyResult, prepared: Pr
     ...(application.owns
       ? []
       : [`${target.user} owns no table, as before. For migrations: \`pgaf psql NODE --write\`.`]),
-    'Next: `pgaf connect`.',
+    ...(fault === undefined ? ['Next: `pgaf connect`.'] : []),
   ].join('\n');
 }

@@ -41,8 +41,8 @@ export function schedulingStatements(
     const texts = [schedule, command, role].map(literal).join(', ');
     return [
       `alter role ${identifier(role)} login`,
-      `insert into cron.job (jobid, jobname, schedule, command, username, database, active)
-        values (${jobid}, ${jobname === null ? 'null' : literal(jobname)}, ${texts}, current_database(), ${active})`,
+      `insert into cron.job (jobid, jobname, schedule, command, username, database, nodeport, active)
+        values (${jobid}, ${jobname === null ? 'null' : literal(jobname)}, ${texts}, current_database(), current_setting('port')::int, ${active})`,
       `select setval('cron.jobid_seq', ${jobid})`,
     ];
   });
