@@ -9,6 +9,9 @@ export const lockNames = {
   teardown: (cluster: string) => `Teardown of ${cluster}`,
 } as const;
 
+/** The name of an imported database until it is complete. */
+export const importStagingName = 'pgaf_import';
+
 /** What a piece of planned work does to the whole cluster. Undefined for work during which the cluster should stay up. */
 export function effectOf(work: string | undefined): 'stops' | 'starts' | 'restores' | undefined {
   if (work === lockNames.restore) return 'restores';

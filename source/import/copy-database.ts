@@ -1,33 +1,26 @@
 import {setTimeout as delay} from 'node:timers/promises';
+import {importStagingName} from '../cluster/planned-work.ts';
 import {programText} from '../programs/program-text.ts';
 import {checkedPipe} from '../text/checked-pipe.ts';
-import {identifier, literal} from '../text/quoting.ts';
 import {counted, fewNames} from '../text/words.ts';
 import {giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../undo/psql.ts';
 import {shownName} from '../undo/rows/table-facts.ts';
-import {type ImportTarget, stagingName} from './import-target.ts';
-import type {RehearsedImport} from './rehearsal/rehearse.ts';
+import {exchangeNames, type FinishedExchange, finishExchange, type NameExchange} from './exchange-names.ts';
 import {inRehearsal, rehearsalPlace} from './rehearsal/run-script.ts';
 import {askedOf, type Expectation, type OpenedSource, type RowStream} from './source/opened-source.ts';
-import {checksumQuery, comparableFloats, largeObjectsQuery, readContents} from './tables.ts';
+import {checksumQuery, comparableFloats, largeObjectsQuery} from './tables.ts';
 import {clientOf, type ImportWorkplace, linesOf, piped, sed, shell} from './workplace.ts';
 
 export type ImportStage = 'tables' | 'rows' | 'indexes' | 'comparison' | 'rename';
 
-export type CopyRequest = {
-  workplace: ImportWorkplace;
+export type CopyRequest = NameExchange & {
   source: OpenedSource;
-  target: ImportTarget;
-  rehearsal: RehearsedImport;
-  /** The name that the present database gets, unless it is empty. */
-  keptAs: string;
   begins(stage: ImportStage): void;
   /** Gets the size of the new database every second, and may return a reason to stop. */
   grown(bytes: number): string | undefined;
 };
 
-/** `fault` is what has failed after the new database got its name. */
-export type CopyResult = {rows: number; tables: number; isOldKept: boolean; fault: string | undefined};
+export type CopyResult = FinishedExchange & {rows: number; tables: number};
 
 /**
  * Builds the new database under another name, compares it with the source, and only then exchanges the names. `control` is a session in another
@@ -35,8 +28,8 @@ export type CopyResult = {rows: number; tables: number; isOldKept: boolean; faul
  */
 export async function copyDatabase(control: UndoSession, request: CopyRequest): Promise<CopyResult> {
   const {workplace, source, rehearsal} = request;
-  await control.run(`drop database if exists ${stagingName} with (force)`);
-  const cleanUp = shell(programText('import/clean-up.sh'), stagingName, ...rehearsal.roles.created);
+  await control.run(`drop database if exists ${importStagingName} with (force)`);
+  const cleanUp = shell(programText('import/clean-up.sh'), importStagingName, ...rehearsal.roles.created);
   const cleaner = valueOrThrow(await workplace.start(workplace.primary(cleanUp), 'cleans up'));
   cleaner.stdout.resume();
   let end = 'failed';
@@ -45,9 +38,10 @@ export async function copyDatabase(control: UndoSession, request: CopyRequest): 
     const rows = await watched(control, request, () =>
       source.rows ? source.rows.read(rehearsal.leftOut, stream => fill(request, stream)) : fill(request, undefined),
     );
+    request.begins('rename');
     await exchangeNames(control, request);
     end = 'done';
-    return {rows, tables: rehearsal.tables.length, ...(await finish(control, request))};
+    return {rows, tables: rehearsal.tables.length, ...(await finishExchange(control, request))};
   } finally {
     // An open transaction would keep the database from being dropped.
     await control.close();
@@ -62,7 +56,7 @@ async function watched<Value>(control: UndoSession, {grown}: CopyRequest, work: 
   async function watch(): Promise<void> {
     while (await delay(1000, true, {signal: ended.signal}).catch(() => false)) {
       const [bytes] = await control.run(
-        `select pg_database_size(oid) from pg_database where datname = '${stagingName}'`,
+        `select pg_database_size(oid) from pg_database where datname = '${importStagingName}'`,
       );
       const reason = grown(Number(bytes ?? 0));
       if (reason !== undefined) giveUp(reason);
@@ -81,7 +75,7 @@ const loading = [
 
 /** pg_restore needs a file to run several jobs. */
 const restoringInParallel = `file=$(mktemp) && trap 'rm -f "$file"' EXIT && cat >"$file" && jobs=$(nproc) &&
-pg_restore --exit-on-error --section=post-data --jobs=$((jobs < 4 ? jobs : 4)) --dbname=${stagingName} "$file"`;
+pg_restore --exit-on-error --section=post-data --jobs=$((jobs < 4 ? jobs : 4)) --dbname=${importStagingName} "$file"`;
 
 /** A newer pg_dump prints these lines for any server. No row can look like them. */
 const newerLines = '1,30{/^SET transaction_timeout/d}; /^\\\\\\(un\\)\\?restrict /d';
@@ -90,7 +84,14 @@ const newerLines = '1,30{/^SET transaction_timeout/d}; /^\\\\\\(un\\)\\?restrict
 async function fill(request: CopyRequest, stream: RowStream | undefined): Promise<number> {
   const {workplace, rehearsal, begins} = request;
   const dump = (...sections: readonly string[]) =>
-    rehearsalPlace(workplace)(['pg_dump', '--format=custom', '--compress=0', '--create', ...sections, stagingName]);
+    rehearsalPlace(workplace)([
+      'pg_dump',
+      '--format=custom',
+      '--compress=0',
+      '--create',
+      ...sections,
+      importStagingName,
+    ]);
   const onPrimary = (...argv: readonly string[]) => workplace.primary([...loading, ...argv]);
   begins('tables');
   await linesOf(
@@ -102,7 +103,10 @@ async function fill(request: CopyRequest, stream: RowStream | undefined): Promis
   );
   if (stream !== undefined) {
     begins('rows');
-    const psql = checkedPipe('"$@"', `psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse -o /dev/null -d ${stagingName}`);
+    const psql = checkedPipe(
+      '"$@"',
+      `psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse -o /dev/null -d ${importStagingName}`,
+    );
     await linesOf(workplace, piped(stream.command, onPrimary(...shell(psql, ...sed(newerLines)))), stream.input);
   }
   begins('indexes');
@@ -112,7 +116,7 @@ async function fill(request: CopyRequest, stream: RowStream | undefined): Promis
   );
   begins('comparison');
   if (stream !== undefined) return compare(workplace, await stream.expect(rehearsal.tables));
-  return inRehearsal(workplace, stagingName, async psql => {
+  return inRehearsal(workplace, importStagingName, async psql => {
     await psql.run(comparableFloats);
     const tables = rehearsal.tables.map(each => askedOf(psql, shownName(each), checksumQuery(each)));
     return compare(workplace, [...tables, askedOf(psql, 'the large objects', largeObjectsQuery)]);
@@ -121,7 +125,7 @@ async function fill(request: CopyRequest, stream: RowStream | undefined): Promis
 
 async function compare(workplace: ImportWorkplace, expectations: readonly Expectation[]): Promise<number> {
   const inStaging = (texts: readonly string[]) =>
-    withPsql(clientOf(workplace, workplace.primary, stagingName)(psqlProgram), psql => psql.runAll(texts));
+    withPsql(clientOf(workplace, workplace.primary, importStagingName)(psqlProgram), psql => psql.runAll(texts));
   const [expected, found] = await Promise.all([
     Promise.all(expectations.map(each => each.answer())),
     inStaging([comparableFloats, ...expectations.map(({query}) => query)]),
@@ -139,36 +143,4 @@ async function compare(workplace: ImportWorkplace, expectations: readonly Expect
     (sum, {query}, index) => sum + (query === largeObjectsQuery ? 0 : rowsIn(found[index])),
     0,
   );
-}
-
-/** A rename keeps new sessions out, and waits five seconds for the present ones. */
-async function exchangeNames(control: UndoSession, {workplace, target, rehearsal, keptAs, begins}: CopyRequest) {
-  begins('rename');
-  await withPsql(clientOf(workplace, workplace.primary, 'postgres')(psqlProgram), async other => {
-    await control.run('begin', 'set local lock_timeout = 0', ...rehearsal.roles.granting);
-    for (const [from, to] of [
-      [target.name, keptAs],
-      [stagingName, target.name],
-    ] as const) {
-      const renamed = control.run(`alter database ${identifier(from)} rename to ${identifier(to)}`).then(() => true);
-      while (!(await Promise.race([renamed, delay(100, false)])))
-        await other.run(`select pg_terminate_backend(pid) from pg_stat_activity where datname = ${literal(from)}`);
-    }
-    await control.run('commit');
-  });
-}
-
-async function finish(control: UndoSession, {workplace, target, rehearsal, keptAs}: CopyRequest) {
-  const inDatabase = (name: string) => clientOf(workplace, workplace.primary, name)(psqlProgram);
-  const [answers, contents] = await Promise.all([
-    withPsql(inDatabase(target.name), psql => psql.attempt(rehearsal.finishing)),
-    // The application may have written to it since the plan.
-    withPsql(inDatabase(keptAs), readContents),
-  ]);
-  const [dropped] =
-    contents.length > 0 ? [] : await control.attempt([`drop database ${identifier(keptAs)} with (force)`]);
-  return {
-    isOldKept: dropped === undefined || dropped.error !== undefined,
-    fault: answers.find(({error}) => error !== undefined)?.error?.message,
-  };
 }

@@ -42,7 +42,7 @@ const stageTitles: Readonly<Record<ImportStage, string>> = {
   rows: 'copying the rows',
   indexes: 'building the indexes and constraints',
   comparison: 'comparing every table with the source',
-  rename: 'giving the copy its name',
+  rename: 'giving the copy its name, and waiting for the standbys',
 };
 
 export function importAction(prepared: PreparedImport, setting: ImportSetting): Action {
@@ -183,7 +183,7 @@ function formatResult({rows, tables, isOldKept, fault}: CopyResult, prepared: Pr
   const moment = isWritten ? ' at the start; its later writes are missing' : '';
   return [
     `${target.name} has ${counted(rows, 'row')} in ${counted(tables, 'table')}, like the source${moment}`,
-    ...(fault === undefined ? [] : [`An extension or a pg_cron job is missing: ${fault}.`]),
+    ...(fault === undefined ? [] : [`But ${fault}.`]),
     ...(losses.length === 0 ? [] : [`Left out: ${fewNames(losses)}.`]),
     ...(isOldKept ? [`The former database is ${keptAs}.`] : []),
     ...(application.owns

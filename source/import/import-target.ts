@@ -6,9 +6,6 @@ import {answerSettings} from './source/opened-source.ts';
 import {readContents} from './tables.ts';
 import {clientOf, type ImportWorkplace} from './workplace.ts';
 
-/** The name of the new database until it is complete. */
-export const stagingName = 'pgaf_import';
-
 const targetFacts = z.object({
   major: z.number(),
   superuser: z.string(),

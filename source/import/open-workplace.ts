@@ -8,8 +8,9 @@ import {startIdleContainer} from '../exec/idle-container.ts';
 import {connectedArgv, type NodeContainer} from '../exec/node-session.ts';
 import {programOf} from '../exec/program.ts';
 import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
+import {nodeContainerOf, nodesOf, startProgram} from '../undo/undo-context.ts';
 import type {Collector} from '../watch/collector.ts';
-import type {ImportWorkplace} from './workplace.ts';
+import {connectedTo, type ImportWorkplace} from './workplace.ts';
 
 /** `stop` ends every program but the one that cleans up, and `close` removes the containers too. */
 export type OpenedWorkplace = ImportWorkplace & {
@@ -58,6 +59,20 @@ export async function openWorkplace(request: WorkplaceRequest, tools: StepTools)
     },
     temporary: argv => dockerExec(docker, container, ['env', `--chdir=${directory}`, ...argv], {interactive: true}),
     primary: argv => connectedArgv(primary, argv),
+    standbys() {
+      const work = {...tools, cluster, collector, folder: ''};
+      const nodes = nodesOf(work);
+      const all = nodes.ok ? [nodes.value.from, ...nodes.value.others] : [];
+      return all
+        .filter(({role}) => role === 'standby')
+        .map(node => ({
+          name: node.node,
+          async client(argv) {
+            const place = await nodeContainerOf(work, node);
+            return place.ok ? startProgram(place.value, connectedTo('postgres', argv), signal) : place;
+          },
+        }));
+    },
     async newerPrograms(major) {
       const image = builtImages.find(({postgres}) => postgres >= major)?.name ?? `postgres:${major}`;
       const ensured = await ensureImage({configuration: cluster, collector}, primary, image, tools);

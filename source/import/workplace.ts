@@ -21,7 +21,9 @@ export type ImportWorkplace = {
   temporary: ProgramPlace;
   /** The primary's container, with a superuser's connection. */
   primary: ProgramPlace;
-  /** The same directory, with the client programs of a PostgreSQL that is newer than the nodes'. */
+  /** The healthy standbys, each with a superuser's connection. */
+  standbys(): readonly {name: string; client: DatabaseClient}[];
+  /** The directory of the import, with the client programs of a PostgreSQL that is newer than the nodes'. */
   newerPrograms(major: number): Promise<Outcome<ProgramPlace>>;
 };
 

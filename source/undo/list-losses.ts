@@ -1,6 +1,7 @@
 import {join} from 'node:path';
 import {dataBytes, filesOfFormat} from '../backup/description.ts';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
+import {importStagingName} from '../cluster/planned-work.ts';
 import {walFileName} from '../cluster/wal-files.ts';
 import {interrupted, readLines} from '../exec/program.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
@@ -42,7 +43,7 @@ export async function listLosses(work: UndoContext, ways: UndoSources): Promise<
     return bad('configuration', `this version has no backup yet, and ${upgraded}`);
   if (read === undefined) return bad('command-failed', 'no node has WAL that pgaf can read');
   if (!read.ok) return read;
-  const unread = read.value.unread();
+  const [unread, found] = [read.value.unread(), read.value.found()];
   const isCut = !isLocal && kept?.start !== ways.archived?.stanza.backups[0].start;
   const cut = isCut
     ? 'the list has only the WAL that the nodes keep; for an older mistake: pgaf undo --at TIME'
@@ -55,7 +56,8 @@ export async function listLosses(work: UndoContext, ways: UndoSources): Promise<
   return good({
     since,
     listedSince,
-    ...read.value.found(),
+    ...found,
+    losses: found.losses.filter(({database}) => database !== importStagingName),
     doubt,
     ...(before && {backupBefore: endOf({backup: before})}),
   });

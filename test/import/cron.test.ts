@@ -33,6 +33,8 @@ test.skipIf(!existsSync(join(programs, '../lib/pg_cron.so'))).each(['URL', 'dump
     const prepared = await prepare(kind === 'URL' ? source.login('first') : join(source.env.PGHOST, 'dump'));
     expect(prepared.rehearsal.losses).toEqual([expect.stringContaining('the pg_cron job 1')]);
     expect(await copy(prepared)).toMatchObject({fault: undefined});
+    const scheduler = "select datname from pg_stat_activity where backend_type = 'pg_cron launcher'";
+    expect(target.sql('postgres', scheduler)).toBe('orders');
     const jobs = 'select jobid, jobname, username, database, active from cron.job';
     expect(target.sql('orders', jobs, 'orders')).toBe('2|beat|orders|orders|t');
     expect(target.sql('orders', "select cron.schedule('1 1 1 1 *', 'select 1')", 'orders')).toBe('3');

@@ -1,6 +1,7 @@
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import pg from 'pg';
 import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest';
 import {policiesStatement} from '../../source/postgres/setup/setup-queries.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
@@ -213,12 +214,18 @@ ALTER TABLE notes ENABLE ROW LEVEL SECURITY;`),
     expect(state()).toBe(before);
   });
 
-  test('what the application wrote to the new database since the plan is kept', async () => {
-    const {prepare, copy} = workplace();
+  test('what the application wrote to the new database since the plan is kept, and no reader stays in it', async () => {
+    const standby = await fresh().standby();
+    const reader = new pg.Client({host: fresh().env.PGHOST, port: standby.port, user: 'orders', database: 'orders'});
+    const ended = new Promise(resolve => reader.on('error', resolve));
+    await reader.connect();
+    const {prepare, copy, close} = localWorkplace(fresh(), sourcePrograms, [standby]);
+    onTestFinished(() => Promise.all([close(), standby.kill()]).then(() => undefined));
     const prepared = await prepare(old().login('shop'));
     expect(prepared.target.contents).toEqual([]);
     fresh().sql('orders', 'create table early as select 7', 'orders');
-    expect(await copy(prepared)).toMatchObject({isOldKept: true});
+    expect(await copy(prepared)).toMatchObject({isOldKept: true, fault: undefined});
+    expect(await ended).toMatchObject({code: '57P01'});
     expect(fresh().sql('former', 'table early')).toBe('7');
   });
 });

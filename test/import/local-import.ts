@@ -9,7 +9,7 @@ import {findDump} from '../../source/import/source/open-dump.ts';
 import {clientOf, type ImportWorkplace} from '../../source/import/workplace.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import {psqlProgram, valueOrThrow, withPsql} from '../../source/undo/psql.ts';
-import {startPrimary} from '../connect/postgres-pair.ts';
+import {type PairServer, startPrimary} from '../connect/postgres-pair.ts';
 
 // PostgreSQL refuses to run as root.
 const owner = process.getuid?.() === 0 ? {uid: 65_534, gid: 65_534} : {};
@@ -30,6 +30,7 @@ export async function localServer(programs: string, configuration = '') {
     env,
     close,
     run,
+    standby: primary.standby,
     login: (database: string) => ({url: `postgresql://admin@127.0.0.1:${primary.port}/${database}`, password}),
     sql: (database: string, statements: string, user?: string) =>
       run(['psql', '-XAtq', '-v', 'ON_ERROR_STOP=1', database], statements, user),
@@ -37,7 +38,7 @@ export async function localServer(programs: string, configuration = '') {
 }
 
 /** The programs of an import as processes of this machine. `newer` has the client programs for a newer source. */
-export function localWorkplace(target: LocalServer, newer = target.programs) {
+export function localWorkplace(target: LocalServer, newer = target.programs, standbys: readonly PairServer[] = []) {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-import-'));
   chmodSync(folder, 0o777);
   const commands: string[] = [];
@@ -65,6 +66,11 @@ export function localWorkplace(target: LocalServer, newer = target.programs) {
     },
     temporary: inFolder(target.programs),
     primary: argv => ['env', ...variables, ...argv],
+    standbys: () =>
+      standbys.map(({port}) => ({
+        name: 'the standby',
+        client: argv => workplace.start(workplace.primary(['env', `PGPORT=${port}`, ...argv])),
+      })),
     newerPrograms: async () => good(inFolder(newer)),
   };
   function interrupt(): void {

@@ -1,12 +1,13 @@
 import * as z from 'zod';
 import {databaseScript} from '../../bootstrap/files/application.ts';
+import {importStagingName} from '../../cluster/planned-work.ts';
 import {programText} from '../../programs/program-text.ts';
 import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
 import {type UndoSession, valueOrThrow} from '../../undo/psql.ts';
 import {shownName} from '../../undo/rows/table-facts.ts';
 import {inDatabase} from '../../undo/undo-context.ts';
-import {type ImportTarget, stagingName} from '../import-target.ts';
+import type {ImportTarget} from '../import-target.ts';
 import {type OpenedSource, type SourceServer, sortingQuery} from '../source/opened-source.ts';
 import {type DumpedTable, readDumpedTables, type TableName, without} from '../tables.ts';
 import {type ImportWorkplace, linesOf} from '../workplace.ts';
@@ -24,7 +25,7 @@ import {formatRefused, inRehearsal, rehearsalPlace, roleId, runScript, storingSe
 import type {ScriptFacts} from './script-facts.ts';
 import {differingSettings, mergedSettings, renamedSettings, valueIn} from './settings.ts';
 
-/** The new database as it will be, on the rehearsal's server under `stagingName`, without the rows that go straight to the primary. */
+/** The new database as it will be, on the rehearsal's server under `importStagingName`, without the rows that go straight to the primary. */
 export type RehearsedImport = {
   /** The role whose place the application's user takes. */
   application: RoleRights;
@@ -121,12 +122,16 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
   await inRehearsal(workplace, 'template1', psql =>
     psql.run(
       `alter database ${identifier(database)} is_template false connection limit -1`,
-      `alter database ${identifier(database)} rename to ${stagingName}`,
+      `alter database ${identifier(database)} rename to ${importStagingName}`,
     ),
   );
   if (target.reader !== undefined) {
-    const granting = databaseScript({name: stagingName, user: target.reader, readsFor: target.user, from: []}, '', '');
-    await linesOf(workplace, rehearsalPlace(workplace)(inDatabase(stagingName)), granting);
+    const granting = databaseScript(
+      {name: importStagingName, user: target.reader, readsFor: target.user, from: []},
+      '',
+      '',
+    );
+    await linesOf(workplace, rehearsalPlace(workplace)(inDatabase(importStagingName)), granting);
   }
   return rehearsal;
 }
