@@ -42,7 +42,7 @@ describe('the address of the monitor that pgaf gives the nodes', () => {
     expect(monitorAddress(withNamedMonitor('standard'))).not.toContain('hostaddr');
   });
 
-  test('replaces that of an older pgaf in place if the timeouts are shortened, and leaves its TLS as it is', () => {
+  test('replaces that of an older pgaf in place if the timeouts are shortened, and adds channel binding to TLS with SCRAM', () => {
     const stepsFrom = (place: string, failover: FailoverChoice = 'quick') => {
       const surveys = hosts.map(madeHost).map(survey => ({
         ...survey,
@@ -51,7 +51,7 @@ describe('the address of the monitor that pgaf gives the nodes', () => {
         ),
       }));
       const found = {
-        cluster: withSettings({failover}),
+        cluster: withSettings({failover, authentication: 'scram-sha-256'}),
         surveys,
         monitor: latest(snapshot().monitor)?.value,
         docker: () => ['docker'],
@@ -64,6 +64,13 @@ describe('the address of the monitor that pgaf gives the nodes', () => {
     expect(stepsFrom(older)).toMatchObject(orders.nodes.map(() => ({argv: expect.arrayContaining([wanted])})));
     expect(stepsFrom(wanted)).toEqual([]);
     expect(stepsFrom(older, 'standard')).toEqual([]);
+    const encrypted = wanted.replace('prefer', 'require');
+    const bound = wanted.replace('prefer', 'require&channel_binding=require');
+    for (const failover of ['quick', 'standard'] as const) {
+      const steps = stepsFrom(encrypted, failover);
+      expect(steps).toMatchObject(orders.nodes.map(() => ({argv: expect.arrayContaining([bound])})));
+      expect(stepsFrom(bound, failover)).toEqual([]);
+    }
   });
 });
 
