@@ -8,7 +8,7 @@ import {shownName} from '../undo/rows/table-facts.ts';
 import {exchangeNames, type FinishedExchange, finishExchange, type NameExchange} from './exchange-names.ts';
 import {inRehearsal, rehearsalPlace} from './rehearsal/run-script.ts';
 import {askedOf, type Expectation, type OpenedSource, type RowStream} from './source/opened-source.ts';
-import {checksumQuery, comparableFloats, largeObjectsQuery} from './tables.ts';
+import {checksumQuery, comparableFloats, largeObjectsQuery, without} from './tables.ts';
 import {clientOf, type ImportWorkplace, linesOf, piped, sed, shell} from './workplace.ts';
 
 export type ImportStage = 'tables' | 'rows' | 'indexes' | 'comparison' | 'rename';
@@ -77,8 +77,16 @@ const loading = [
 const restoringInParallel = `file=$(mktemp) && trap 'rm -f "$file"' EXIT && cat >"$file" && jobs=$(nproc) &&
 pg_restore --exit-on-error --section=post-data --jobs=$((jobs < 4 ? jobs : 4)) --dbname=${importStagingName} "$file"`;
 
-/** A newer pg_dump prints these lines for any server. No row can look like them. */
-const newerLines = '1,30{/^SET transaction_timeout/d}; /^\\\\\\(un\\)\\?restrict /d';
+/** The largest tables with plain names. An extension's table has rows already. */
+function frozenTables({source, rehearsal}: CopyRequest): string {
+  const own = rehearsal.tables.filter(each => !each.isOfExtension && /^\w+$/.test(each.schema + each.ownName));
+  const sizes = source.rows?.tables ?? [];
+  return without(sizes, without(sizes, own))
+    .toSorted((one, other) => other.size - one.size)
+    .slice(0, 500)
+    .map(({schema, ownName}) => `${schema}\\.${ownName}`)
+    .join('\\|');
+}
 
 /** Returns the number of rows. */
 async function fill(request: CopyRequest, stream: RowStream | undefined): Promise<number> {
@@ -107,7 +115,12 @@ async function fill(request: CopyRequest, stream: RowStream | undefined): Promis
       '"$@"',
       `psql -Xq -v ON_ERROR_STOP=1 -v VERBOSITY=terse -o /dev/null -d ${importStagingName}`,
     );
-    await linesOf(workplace, piped(stream.command, onPrimary(...shell(psql, ...sed(newerLines)))), stream.input);
+    const load = shell(psql, ...sed(programText('import/load-rows.sed', {FROZEN_TABLES: frozenTables(request)})));
+    // Docker's pipes between two containers cost as much CPU time as pg_dump.
+    const command = stream.place
+      ? piped(stream.place(stream.argv), onPrimary(...load))
+      : onPrimary(...piped(stream.argv, load));
+    await linesOf(workplace, command, stream.input);
   }
   begins('indexes');
   await linesOf(

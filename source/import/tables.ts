@@ -10,7 +10,9 @@ const table = z.object({
   isSequence: z.boolean(),
   condition: z.string(),
   isReadable: z.boolean(),
-  columns: z.array(z.string()),
+  isOfExtension: z.boolean(),
+  size: z.number(),
+  columns: z.array(z.object({name: z.string(), type: z.string()})),
 });
 
 /** A table or sequence whose contents a dump has. */
@@ -41,9 +43,27 @@ export function countQuery(each: DumpedTable): string {
   return `select count(*) from only ${quotedTable(each)} ${each.condition}`;
 }
 
-/** The number of rows, and a sum of their hashes. It works on every version, and costs a third of md5. */
+/** The functions of hash indexes, which are the same in every version. They are faster than the text of a value. */
+const hashFunctions = new Map([
+  ['smallint', 'hashint2'],
+  ['integer', 'hashint4'],
+  ['bigint', 'hashint8'],
+  ['uuid', 'uuid_hash'],
+  ['jsonb', 'jsonb_hash'],
+  ['timestamp without time zone', 'timestamp_hash'],
+]);
+
+function hashOf({name, type}: DumpedTable['columns'][number]): string {
+  const column = identifier(name);
+  if (type === 'timestamp with time zone') return `timestamp_hash(${column} at time zone 'UTC')`;
+  const own = hashFunctions.get(type);
+  return own === undefined ? `hashtext(${column}::text collate "C")` : `${own}(${column})`;
+}
+
+/** The number of rows, and a sum of their hashes. */
 export function checksumQuery(each: DumpedTable): string {
-  const hash = `hashtext(row(${each.columns.map(identifier).join(', ')})::text collate "C")`;
+  const values = each.columns.map((column, index) => ` + coalesce(${hashOf(column)}, 1)::bigint * ${2 * index + 1}`);
+  const hash = `hashint8(0::bigint${values.join('')})`;
   return `select count(*) || ' ' || coalesce(sum(${hash}), 0) from only ${quotedTable(each)} ${each.condition}`;
 }
 

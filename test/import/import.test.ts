@@ -92,6 +92,8 @@ describe.skipIf(programs === undefined)('import between two real servers', {time
       'ERROR:  permission denied for function wipe',
     ]);
     expect(answers(fresh(), 'orders', 'orders')).toEqual(expected);
+    const frozen = "create extension pg_visibility; select all_frozen from pg_visibility_map_summary('sales.orders')";
+    expect(fresh().sql('orders', frozen)).toBe('1');
     expect(commands.join()).not.toContain('w#rd');
     expect(fresh().sql('orders', "select count(*) from pg_stats where tablename = 'orders'")).not.toBe('0');
     expect(fresh().sql('orders', 'select rolname from pg_roles where oid > 16383 and (rolcanlogin or rolsuper)')).toBe(

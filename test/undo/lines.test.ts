@@ -151,7 +151,7 @@ test('a script is found in a steady stream of the same commits, and the stream a
       expect([more, script.filter(([ms]) => !times.has(ms))]).toEqual([[], []]);
       expect(times.size).toBeLessThan(370);
       expect(doubtsOf({parts: line ? [{...line, isChosen: true}] : [], selection: line && wholeLine(line)})).toEqual([
-        expect.stringContaining('the application did the same meanwhile'),
+        expect.stringContaining('the application did the same at that time'),
       ]);
     }),
     {numRuns: 8},

@@ -106,10 +106,11 @@ async function openArchive(workplace: ImportWorkplace, reader: ProgramPlace): Pr
   const rowsOf = new Map(counts.map(each => [quotedTable(each), String(each.rows)]));
   const rows: SourceRows = {
     bytes: Number.parseInt(counted.at(-1) ?? '', 10),
-    tables: counts,
+    tables: counts.map(each => ({...each, size: each.rows})),
     read: (leftOut, load) =>
       load({
-        command: reader(shell(printRows)),
+        argv: shell(printRows),
+        place: reader,
         input: listOf(data.filter(entry => !leftOut.some(each => isRowsOf(entry, `${each.schema} ${each.ownName} `)))),
         expect: async tables =>
           tables.map(each => ({

@@ -40,6 +40,7 @@ const writesQuery =
 
 /** The first line of standard input is the password, so that no argv and no file has it. */
 const withPassword = `IFS= read -r PGPASSWORD
+unset PGHOST PGPORT PGUSER PGDATABASE PGOPTIONS PGPASSFILE PGSSLMODE
 export PGPASSWORD PGAPPNAME='pgaf import' PGCONNECT_TIMEOUT=10
 exec "$@"`;
 
@@ -106,7 +107,8 @@ export async function openServer(
         const [snapshot] = await psql.run('begin isolation level repeatable read; select pg_export_snapshot()');
         const excluded = leftOut.map(each => `--exclude-table-data=${quotedTable(each)}`);
         return load({
-          command: client(reader, [...dump, '--data-only', '--no-blobs', `--snapshot=${snapshot}`, ...excluded]),
+          argv: shell(withPassword, ...dump, '--data-only', '--no-blobs', `--snapshot=${snapshot}`, ...excluded),
+          place: needed > major ? reader : undefined,
           input,
           async expect(copied) {
             // Outside the snapshot, the comparison also finds what was written during the copy.

@@ -2,6 +2,7 @@ import {literal} from '../../text/quoting.ts';
 import type {UndoSession} from '../../undo/psql.ts';
 import type {SourceRole} from '../rehearsal/roles.ts';
 import type {DumpedTable, TableName} from '../tables.ts';
+import type {ProgramPlace} from '../workplace.ts';
 
 /** The file in the import's directory with the SQL that the rehearsal runs. */
 export const scriptFile = 'script.sql';
@@ -38,14 +39,17 @@ export type OpenedSource = {
 /** The rows that go straight to the primary. */
 export type SourceRows = {
   bytes: number;
-  tables: readonly TableName[];
+  /** `size` is in any unit. */
+  tables: readonly (TableName & {size: number})[];
   /** Gives `load` the rows of all other tables than `leftOut`. */
   read<Value>(leftOut: readonly TableName[], load: (rows: RowStream) => Promise<Value>): Promise<Value>;
 };
 
 export type RowStream = {
   /** Prints SQL. */
-  command: readonly string[];
+  argv: readonly string[];
+  /** Absent if it can run in the primary's container. */
+  place: ProgramPlace | undefined;
   input: string;
   /** Says what the new database must answer. It is called once the rows are copied. */
   expect(tables: readonly DumpedTable[]): Promise<readonly Expectation[]>;

@@ -1,6 +1,6 @@
 # Waits until its input ends, however that happens, and then removes an unfinished import: the database $1, and the roles that follow.
 read -r word
-[ "$word" != done ] || exit 0
+[ "$word" != 'done' ] || exit 0
 database=$1
 shift
 # A database that has its final name keeps its roles.
