@@ -75,7 +75,7 @@ describe('the docs', () => {
     expect(example('sql')).toContain('create table orders');
     for (const language of ['sh', 'js', 'java', 'python', 'go'])
       expect(example(language)).toContain('insert into orders');
-    expect(firstCommands('drop table trial')).toContain('pgaf exec');
+    expect(firstCommands('drop table trial')).toContain('pgaf psql');
   });
 
   it('are all linked from the README', () => {

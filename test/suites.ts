@@ -32,7 +32,7 @@ const rows: readonly Row[] = [
   ['{ssh,install,robot,shell,simulator/embedded,simulator/host-server}/**/*', 'programs', 'test:slow'],
   ['{monitor/monitor,postgres/postgres,contract/contract,triage/sources/read-sources}', 'programs', 'test:slow'],
   [
-    '{postgres/{write-probe,client-errors,load-queries,long-work,node-probes,sizes-and-drift},triage/{connectivity,*fixes},undo/{cases,invented,live},import/{import,cron}}',
+    '{postgres/{write-probe,client-errors,load-queries,long-work,node-probes,sizes-and-drift},triage/{connectivity,*fixes},undo/{cases,invented,live},import/{import,cron,roles}}',
     'programs',
     'test:slow',
   ],

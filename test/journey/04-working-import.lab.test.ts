@@ -39,7 +39,7 @@ chapter('import copies a database from its URL and from a dump, and writes conti
   const robot = await backToTheTable();
   robot.type(`:import postgresql://postgres:${password}@${old.address}:5544/shop --database shop`);
   robot.press('enter');
-  await robot.waitFor('shop gets the rights of the role app', 2 * minutes);
+  await robot.waitFor('shop gets the privileges of the role app', 2 * minutes);
   expect(await confirmAction()).toContain('shop has 11 rows in 5 tables');
   expect(await lab.exec(primary.host, asShop, {input: script})).toEqual(expected);
 

@@ -65,12 +65,15 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
     const cron = extensions.includes('pg_cron') ? await takeCronJobs(psql) : {jobs: [], lost: []};
     const hasCron = target.cronDatabase === target.name;
     const isOwn = (job: CronJob) => hasCron && job.database === (hasName ? database : cron.jobs[0]?.database);
+    await mergeSuperusers(psql, request.role ?? target.user);
     const all = await psql.json(z.array(roleRights), programText('import/roles.sql'));
     const application = valueOrThrow(
       applicationRole(all, {user: target.user, given: request.role, login: source.server?.login}),
     );
     const comment = importedRoleComment(target.name);
+    const [policies] = await psql.run('select count(*) from pg_class where relrowsecurity');
     const roles = planRoles(all, application, {
+      keepsBypass: policies !== '0' && (source.server !== undefined || !application.isSuperuser),
       database: target.name,
       user: target.user,
       taken: target.roles.map(({name}) => name),
@@ -134,6 +137,15 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
     await linesOf(workplace, rehearsalPlace(workplace)(inDatabase(importStagingName)), granting);
   }
   return rehearsal;
+}
+
+/** Two roles cannot be members of each other, so one superuser gets the objects of all. `preferred` may be the application's role. */
+async function mergeSuperusers(psql: UndoSession, preferred: string): Promise<void> {
+  const [first, ...others] = await psql.run(`select quote_ident(rolname) from pg_roles r
+    where rolsuper and not exists (select from pg_auth_members where roleid = r.oid)
+      and exists (select from pg_shdepend where refobjid = r.oid and deptype = 'o' and dbid = ${here})
+    order by rolname <> ${literal(preferred)}, rolname = '${dumpOwner}', rolname`);
+  if (others.length > 0) await psql.run(`reassign owned by ${others.join(', ')} to ${first}`);
 }
 
 /** The ways in which the application's user cannot take the place of its role. */

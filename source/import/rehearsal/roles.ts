@@ -75,8 +75,26 @@ function isConcerned(all: readonly RoleRights[], role: RoleRights): boolean {
   return [...withGroups(all, role)].some(({isUsed}) => isUsed);
 }
 
+/** Makes each superuser a member of the roles in use, unless that closes a circle or gives the application more than it had. */
+function withSuperusersAsMembers(all: readonly RoleRights[], application: RoleRights): readonly RoleRights[] {
+  const roles = all.map(each => ({...each, memberOf: [...each.memberOf]}));
+  const inherited = [...withGroups(all, application)].map(({name}) => name);
+  const isApplication = ({name}: RoleRights) => name === application.name;
+  const superusers = roles.filter(each => each.isSuperuser && (isApplication(each) || !inherited.includes(each.name)));
+  for (const member of superusers.toSorted((one, other) => Number(isApplication(other)) - Number(isApplication(one))))
+    for (const group of roles)
+      if (group.isUsed && !withGroups(roles, group).has(member)) member.memberOf.push(group.name);
+  return roles;
+}
+
 /** The cluster's roles. `own` are those that may get rights in this database: its reader, and those of an earlier import. */
-export type TargetRoles = {database: string; user: string; taken: readonly string[]; own: readonly string[]};
+export type TargetRoles = {
+  database: string;
+  user: string;
+  taken: readonly string[];
+  own: readonly string[] /** The database has policies, and the source has said who bypasses them. */;
+  keepsBypass: boolean;
+};
 
 /** The roles of the new database. */
 export type RolePlan = {
@@ -115,11 +133,10 @@ export function planRoles(all: readonly RoleRights[], application: RoleRights, t
   const isNew = (role: RoleRights) => !taken.includes(nameOf(role));
   const options = ({bypassesPolicies, inherits}: RoleRights) =>
     `${bypassesPolicies ? '' : 'no'}bypassrls ${inherits ? '' : 'no'}inherit`;
-  const mayJoin = (member: RoleRights, group: RoleRights) =>
-    member.memberOf.includes(group.name) ||
-    (member.isSuperuser && !group.isSuperuser && group.isUsed && !withGroups(all, group).has(member));
-  const members = kept.filter(({name}) => names.has(name));
-  const isLimited = all.some(each => each.isUnderPolicies);
+  const members = withSuperusersAsMembers(
+    kept.filter(({name}) => names.has(name)),
+    application,
+  );
   return {
     names,
     created: members.filter(isNew).map(nameOf),
@@ -132,11 +149,11 @@ export function planRoles(all: readonly RoleRights[], application: RoleRights, t
     granting: [
       ...members.flatMap(member =>
         members
-          .filter(group => mayJoin(member, group))
+          .filter(group => member.memberOf.includes(group.name))
           .map(group => `grant ${identifier(nameOf(group))} to ${identifier(nameOf(member))}`),
       ),
       ...(application.inherits ? [] : [`alter role ${identifier(user)} noinherit`]),
-      ...(application.bypassesPolicies && isLimited ? [`alter role ${identifier(user)} bypassrls`] : []),
+      ...(application.bypassesPolicies && target.keepsBypass ? [`alter role ${identifier(user)} bypassrls`] : []),
     ],
   };
 }

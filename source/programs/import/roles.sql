@@ -16,7 +16,7 @@ with tables as (
   union all select null, 'public', false, false, false, true
 )
 select json_agg(json_build_object(
-  'name', rolname, 'canLogin', rolcanlogin, 'isSuperuser', rolsuper, 'bypassesPolicies', rolsuper or rolbypassrls, 'inherits', rolinherit,
+  'name', rolname, 'canLogin', rolcanlogin, 'isSuperuser', rolsuper, 'bypassesPolicies', rolsuper or rolbypassrls, 'inherits', rolsuper or rolinherit,
   'isUsed', exists (select from used where refobjid = r.oid),
   'owns', exists (select from tables where relowner = r.oid or not rolsuper and pg_has_role(r.oid, relowner, 'usage')),
   'reads', exists (select from tables where has_any_column_privilege(rolname, oid, 'select')),
