@@ -78,7 +78,11 @@ test.skipIf(programs === undefined)(
       target.sql('postgres', `${emptied('orders')}\ncreate role orders login; create database orders owner orders`);
       const {prepare, copy, close} = localWorkplace(target);
       try {
-        await copy(await prepare(source.login('shop'), {role: given.application}));
+        const prepared = await prepare(source.login('shop'), {role: given.application});
+        // This is the only refusal that such a database can get.
+        expect(prepared.rehearsal.losses.filter(each => !each.endsWith('in a superuser'))).toEqual([]);
+        fc.pre(prepared.rehearsal.losses.length === 0);
+        await copy(prepared);
       } finally {
         close();
       }

@@ -65,7 +65,7 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
     const cron = extensions.includes('pg_cron') ? await takeCronJobs(psql) : {jobs: [], lost: []};
     const hasCron = target.cronDatabase === target.name;
     const isOwn = (job: CronJob) => hasCron && job.database === (hasName ? database : cron.jobs[0]?.database);
-    await mergeSuperusers(psql, request.role ?? target.user);
+    const demoted = await mergeSuperusers(psql, request.role ?? target.user);
     const all = await psql.json(z.array(roleRights), programText('import/roles.sql'));
     const application = valueOrThrow(
       applicationRole(all, {user: target.user, given: request.role, login: source.server?.login}),
@@ -89,6 +89,7 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
       ...refused.map(formatRefused),
       ...(lostTables.length === 0 ? [] : [`the rows of ${fewNames(lostTables)}`]),
       ...ofRole,
+      ...demoted.filter(name => roles.names.has(name)).map(name => `the membership of ${name} in a superuser`),
       ...settings.losses,
       ...(await keepSorting(psql, source.server)),
       ...(await dropSubscriptions(psql)),
@@ -139,13 +140,20 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
   return rehearsal;
 }
 
-/** Two roles cannot be members of each other, so one superuser gets the objects of all. `preferred` may be the application's role. */
-async function mergeSuperusers(psql: UndoSession, preferred: string): Promise<void> {
-  const [first, ...others] = await psql.run(`select quote_ident(rolname) from pg_roles r
-    where rolsuper and not exists (select from pg_auth_members where roleid = r.oid)
-      and exists (select from pg_shdepend where refobjid = r.oid and deptype = 'o' and dbid = ${here})
+/**
+ * The cluster gets no superuser. One role takes the objects of all, and `preferred` if it is one. Returns the other roles that were members of a
+ * superuser, and no longer are.
+ */
+async function mergeSuperusers(psql: UndoSession, preferred: string): Promise<readonly string[]> {
+  const memberships =
+    'from pg_auth_members join pg_roles g on g.oid = roleid and g.rolsuper join pg_roles m on m.oid = member';
+  const members = await psql.run(`select distinct m.rolname ${memberships} where not m.rolsuper`);
+  await psql.runAll(await psql.run(`select format('revoke %I from %I cascade', g.rolname, m.rolname) ${memberships}`));
+  const [first, ...others] = await psql.run(`select quote_ident(rolname) from pg_roles r where rolsuper
+    and (rolname = ${literal(preferred)} or exists (select from pg_shdepend where refobjid = r.oid and deptype = 'o' and dbid = ${here}))
     order by rolname <> ${literal(preferred)}, rolname = '${dumpOwner}', rolname`);
   if (others.length > 0) await psql.run(`reassign owned by ${others.join(', ')} to ${first}`);
+  return members;
 }
 
 /** The ways in which the application's user cannot take the place of its role. */

@@ -75,18 +75,6 @@ function isConcerned(all: readonly RoleRights[], role: RoleRights): boolean {
   return [...withGroups(all, role)].some(({isUsed}) => isUsed);
 }
 
-/** Makes each superuser a member of the roles in use, unless that closes a circle or gives the application more than it had. */
-function withSuperusersAsMembers(all: readonly RoleRights[], application: RoleRights): readonly RoleRights[] {
-  const roles = all.map(each => ({...each, memberOf: [...each.memberOf]}));
-  const inherited = [...withGroups(all, application)].map(({name}) => name);
-  const isApplication = ({name}: RoleRights) => name === application.name;
-  const superusers = roles.filter(each => each.isSuperuser && (isApplication(each) || !inherited.includes(each.name)));
-  for (const member of superusers.toSorted((one, other) => Number(isApplication(other)) - Number(isApplication(one))))
-    for (const group of roles)
-      if (group.isUsed && !withGroups(roles, group).has(member)) member.memberOf.push(group.name);
-  return roles;
-}
-
 /** The cluster's roles. `own` are those that may get rights in this database: its reader, and those of an earlier import. */
 export type TargetRoles = {
   database: string;
@@ -133,10 +121,10 @@ export function planRoles(all: readonly RoleRights[], application: RoleRights, t
   const isNew = (role: RoleRights) => !taken.includes(nameOf(role));
   const options = ({bypassesPolicies, inherits}: RoleRights) =>
     `${bypassesPolicies ? '' : 'no'}bypassrls ${inherits ? '' : 'no'}inherit`;
-  const members = withSuperusersAsMembers(
-    kept.filter(({name}) => names.has(name)),
-    application,
-  );
+  const members = kept.filter(({name}) => names.has(name));
+  // No role is a member of a superuser, and only one superuser owns objects.
+  const mayJoin = (member: RoleRights, group: RoleRights) =>
+    member.memberOf.includes(group.name) || (member.isSuperuser && !group.isSuperuser && group.isUsed);
   return {
     names,
     created: members.filter(isNew).map(nameOf),
@@ -149,7 +137,7 @@ export function planRoles(all: readonly RoleRights[], application: RoleRights, t
     granting: [
       ...members.flatMap(member =>
         members
-          .filter(group => member.memberOf.includes(group.name))
+          .filter(group => mayJoin(member, group))
           .map(group => `grant ${identifier(nameOf(group))} to ${identifier(nameOf(member))}`),
       ),
       ...(application.inherits ? [] : [`alter role ${identifier(user)} noinherit`]),
