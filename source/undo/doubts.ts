@@ -27,7 +27,9 @@ export function doubtsOf({parts, selection}: Pick<UndoTarget, 'parts' | 'selecti
   const isMixed = chosen.values().some(({isInSurge}) => isInSurge) && !added.some(id => hasId(line, id));
   return [
     ...parts.filter(isDoubtful).map(part => `${part.transaction} ${partText(part)} may belong to the accident`),
-    ...(isMixed ? ['the application did the same at that time, so the entry may have commits of both, or lack some'] : []),
+    ...(isMixed
+      ? ['the application did the same at that time, so the entry may have commits of both, or lack some']
+      : []),
     ...(line.alike === 0 || line.commits[0].isAfterLongPause
       ? []
       : [`${counted(line.alike, 'earlier commit')} did the same, and only \`pgaf undo --at TIME\` reaches them`]),

@@ -27,7 +27,8 @@ describe.skipIf(programs === undefined)('an update of the application inside a r
 
     const guessed = await server.compare({...span, isRun: true});
     expect(guessed.accident.differences).toMatchObject([{strangers: {rows: 2, columns: ['is_sold']}}]);
-    expect(await guessed.undo()).toMatchObject({isComplete: true});
+    // The kept changes may be the script's, so the result is not certain.
+    expect(await guessed.undo()).toMatchObject({isComplete: false});
     expect(await rows()).toBe('3|5|t|0\n25|5|t|1');
 
     await server.sql('before', 'drop schema pgaf_undo_differences cascade', 'admin');

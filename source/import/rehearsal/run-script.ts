@@ -71,7 +71,8 @@ export async function runScript(
   const psql = `psql -Xq --echo-errors -v VERBOSITY=terse -U ${dumpOwner} -d ${usualDatabase} -f - >/dev/null 2>errors`;
   const running = `${checkedPipe('"$@"', psql)} || echo 'psql:-:0: error: psql has ended early' >>errors
 rm -f ${scriptFile} 2>/dev/null
-LC_ALL=C grep -aE '^psql:[^:]*:[0-9]+: (ERROR|STATEMENT|FATAL|error):' errors | LC_ALL=C cut -c -500 | head -n 200000`;
+LC_ALL=C grep -m 200000 -aE '^psql:[^:]*:[0-9]+: (ERROR|STATEMENT|FATAL|error):' errors >refused
+LC_ALL=C cut -c -500 refused`;
   const refused = refusedStatements(
     await linesOf(workplace, rehearsalPlace(workplace)(shell(running, ...sed(rewriting, scriptFile)))),
   );

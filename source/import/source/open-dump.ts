@@ -10,7 +10,7 @@ import {giveUp, valueOrThrow} from '../../undo/psql.ts';
 import {shownName} from '../../undo/rows/table-facts.ts';
 import {identifierPattern, unquoted} from '../rehearsal/script-facts.ts';
 import {countQuery, quotedTable, type TableName} from '../tables.ts';
-import {type ImportWorkplace, linesOf, type ProgramPlace, shell} from '../workplace.ts';
+import {type ImportWorkplace, linesOf, type ProgramPlace, piped, sed, shell} from '../workplace.ts';
 import {type OpenedSource, type SourceRows, scriptFile} from './opened-source.ts';
 
 /** A dump on this machine. The size of a directory or a pipe is not known. */
@@ -92,8 +92,10 @@ async function openArchive(workplace: ImportWorkplace, reader: ProgramPlace): Pr
   const isRowsOf = (entry: string, name = '') => /^\d+; \d+ \d+ TABLE DATA (.*)/.exec(entry)?.[1]?.startsWith(name);
   const data = entries.filter(entry => isRowsOf(entry) && !isRowsOf(entry, 'cron job '));
   const printRows = `${restore} --data-only --file=- dump`;
-  const counting = `{ ${checkedPipe(`{ ${printRows}; }`, 'LC_ALL=C dd bs=64k 2>copied | LC_ALL=C sed -n "$1"')}; } && tail -n 1 copied`;
-  const counted = await linesOf(workplace, reader(shell(counting, programText('import/count-rows.sed'))), listOf(data));
+  // The last line of dd begins with the number of bytes.
+  const counting = `${checkedPipe('LC_ALL=C dd bs=64k 2>copied', '"$@"')} && tail -n 1 copied`;
+  const counter = shell(counting, ...sed(programText('import/count-rows.sed'), '-n'));
+  const counted = await linesOf(workplace, reader(piped(shell(printRows), counter)), listOf(data));
   const counts = rowCounts(counted);
   // An archive of INSERT statements has no rows to count, so it goes through the rehearsal like a script.
   const inRows = new Set(counts.length === 0 ? [] : data);
