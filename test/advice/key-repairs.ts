@@ -15,6 +15,7 @@ export const playedRepairs: readonly FindingCode[] = [
   'no-election-guard',
   'not-identified',
   'not-registered',
+  'policies-bypassed',
   'primary-in-recovery',
   'psql-failed',
   'R03',
