@@ -34,10 +34,14 @@ export async function findConfiguration(places: ConfigurationPlaces): Promise<Ou
   });
 }
 
-/** Anybody can put a file into a directory such as /tmp. */
+/** Anybody can put a file into a directory such as /tmp. An owner that cannot be read is not trusted. */
 async function isOfStranger(file: string, {userId, environment}: ConfigurationPlaces): Promise<boolean> {
-  const found = await lstat(file).catch(() => undefined);
-  return userId !== undefined && found !== undefined && ![0, userId, Number(environment.SUDO_UID)].includes(found.uid);
+  if (userId === undefined) return false;
+  const trusted = [0, userId, Number(environment.SUDO_UID)];
+  return lstat(file).then(
+    ({uid}) => !trusted.includes(uid),
+    () => true,
+  );
 }
 
 /** Whether no configuration file exists. An unreadable file counts as existing. */

@@ -18,7 +18,7 @@ export type ImportRequest = {
   canAdd(extension: string): boolean;
 };
 
-/** An import that only has to be confirmed. `isWritten`: the source's rows have changed meanwhile. */
+/** An import that only has to be confirmed. `isWritten`: the source's rows have changed during the rehearsal. */
 export type PreparedImport = {
   source: OpenedSource;
   target: ImportTarget;

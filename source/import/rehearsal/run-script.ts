@@ -120,7 +120,7 @@ function formatLoss(refused: RefusedStatement): string {
     : `the nodes lack the source's locale ${locale}, so text would sort differently: set \`bootstrap.locale\` to it, and run \`pgaf update\``;
 }
 
-/** The beginning of a statement names its object. An INSERT goes on with rows. */
+/** The beginning of a statement names its object. The rest of an INSERT has row data. */
 export function formatRefused({statement, error}: RefusedStatement): string {
   const start = statement.replace(/ ?(\(| AS\b| VALUES\b| WITH\b|;).*/i, '').slice(0, 70);
   return start === '' ? error : `${start} (${error})`;

@@ -39,7 +39,7 @@ export function scriptFacts(lines: readonly string[]): ScriptFacts {
   };
 }
 
-/** A statement that the rehearsal has refused. `losesRows`: not even --force goes on without it. */
+/** A statement that the rehearsal has refused. `losesRows`: not even --force skips it. */
 export type RefusedStatement = {statement: string; error: string; losesRows: boolean};
 
 /** Errors that leave the same database: each is a message, and the statement that it counts for. */
