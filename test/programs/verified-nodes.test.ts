@@ -3,11 +3,13 @@ import {X509Certificate} from 'node:crypto';
 import {readFileSync, rmSync, symlinkSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
+import {rotation} from '../../source/bootstrap/changes/rotation.ts';
 import {monitorAddress} from '../../source/bootstrap/files/monitor-address.ts';
 import {startScriptValues} from '../../source/bootstrap/files/start-script.ts';
 import {defaultBootstrap} from '../../source/config/configuration.ts';
 import {programText} from '../../source/programs/program-text.ts';
-import {orders} from '../bootstrap/fixtures.ts';
+import {cluster, situationOf} from '../actions/situation.ts';
+import {hosts, madeHost, orders} from '../bootstrap/fixtures.ts';
 import {selfSigned, startImpostor} from '../connect/impostor.ts';
 import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 import {stagedContainer} from './staged-container.ts';
@@ -81,6 +83,17 @@ withPostgres("a node gives no password to a stranger at the monitor's address", 
   });
   expect(await standby().run(`psql -Xw 'postgresql://autoctl_node@${address}'`)).toContain('channel binding required');
   expect(seen.passwords).toEqual([]);
+});
+
+withPostgres("`change-passwords` gives no password to a stranger at the primary's address", async () => {
+  const {port, seen} = await startImpostor();
+  const secrets = {monitorPassword: 'old', replicationPassword: 'old', applicationPassword: 'old'};
+  const nodes = orders.nodes.map(node => ({...node, address: '127.0.0.1', port}));
+  const surveys = hosts.map(host => ({...madeHost(host), secrets}));
+  const action = rotation({...orders, nodes, settings: defaultBootstrap}, surveys, secrets, Buffer.alloc);
+  const {argv = []} = action.plan(situationOf(cluster())).steps.find(({title}) => title?.includes('may connect')) ?? {};
+  const output = await standby().run(`psql -Xw -d '${argv[argv.indexOf('-d') + 1]}'`);
+  expect(seen, output).toEqual({connections: 1, passwords: []});
 });
 
 withPostgres('a standby takes the certificate of its primary, once', {timeout: 120_000}, async () => {

@@ -24,14 +24,15 @@ function container() {
   return {home, wrappers: `${home}/${startScriptValues.WRAPPER_FOLDER}`, shell, start, read};
 }
 
-test('pg_autoctl gets the wrappers, and the real pg_ctl again when the automatic repairs are off', () => {
-  const {home, wrappers, start, read} = container();
-  expect(start()).toBe('');
-  expect(read('cfg')).toContain(`pg_ctl = ${wrappers}/pg_ctl\n`);
-  expect(readlinkSync(`${wrappers}/psql`)).toBe(`${home}/bin/psql`);
-  start({PGAF_REPAIRS: 'off'});
-  expect(read('cfg')).toContain(`pg_ctl = ${home}/bin/pg_ctl\n`);
-});
+test.each(['on', 'off'])(
+  'pg_autoctl gets the wrappers, which verify the primary, with the repairs %s',
+  PGAF_REPAIRS => {
+    const {home, wrappers, start, read} = container();
+    expect(start({PGAF_REPAIRS})).toBe('');
+    expect(read('cfg')).toContain(`pg_ctl = ${wrappers}/pg_ctl\n`);
+    expect(readlinkSync(`${wrappers}/psql`)).toBe(`${home}/bin/psql`);
+  },
+);
 
 test('a node starts with the real pg_ctl if the wrappers cannot be written, and logs that', () => {
   const {home, wrappers, start, read} = container();

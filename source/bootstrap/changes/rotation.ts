@@ -3,11 +3,14 @@ import {nodeNamed} from '../../actions/checks/cluster-facts.ts';
 import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
+import {uriHost} from '../../monitor/connection/connection-string.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
 import {rotationIsUnfinished} from '../checks/rotation-checks.ts';
 import {newPasswordOf} from '../files/application.ts';
+import {sslParameters} from '../files/certificates.ts';
 import {home} from '../files/compose-file.ts';
 import {type DesiredCluster, type DesiredContainer, folderOn, hostsOf, loginsOf} from '../files/desired-cluster.ts';
+import {withBinding} from '../files/monitor-address.ts';
 import {mountedPasswordsCommand, passwordFile, passwordFileCommand} from '../files/password-file.ts';
 import {
   type FreshSecrets,
@@ -135,7 +138,7 @@ function stepsOf(
     ...registered
       .filter(node => node !== primary)
       .map(node => ({
-        ...inContainer(node, psqlArgv({database: replicatorAt(primary), statements: ['select 1']})),
+        ...inContainer(node, psqlArgv({database: replicatorAt(primary, cluster), statements: ['select 1']})),
         title: `${node.container} may connect to ${primary.container} with the new password`,
       })),
     ...routerPasswordSteps(cluster, primary, {surveys, monitor: undefined, docker: situation.docker}, next).map(
@@ -171,8 +174,9 @@ function keptDatabases(cluster: DesiredCluster, surveys: readonly HostSurvey[]):
 }
 
 /** The connection string with which a standby reaches the primary. The password comes from ~/.pgpass. */
-function replicatorAt({address, port}: DesiredContainer): string {
-  return `host=${address} port=${port} user=pgautofailover_replicator dbname=postgres sslmode=prefer`;
+function replicatorAt({address, port}: DesiredContainer, cluster: DesiredCluster): string {
+  const place = `${uriHost(address)}:${port}/postgres?${sslParameters(cluster.settings)}`;
+  return `postgresql://pgautofailover_replicator@${withBinding(place, cluster)}`;
 }
 
 function writeSecrets(cluster: DesiredCluster, host: string, secrets: Secrets, title: string): CommandStep {

@@ -47,6 +47,8 @@ export const targetSessionAttributes = {writes: 'read-write', reads: 'primary'} 
 export function applicationFile(cluster: DesiredCluster, {name, user}: ApplicationDatabase, password: string): string {
   const {nodes, settings} = cluster;
   const url = (target: string) => clusterUrl({nodes, database: name, user, password}, {target_session_attrs: target});
+  // An application may load this file and connect to a pool, which has no channel binding. SCRAM alone still keeps the password from the server.
+  const verification = settings.router?.pool === undefined ? 'PGCHANNELBINDING=require' : 'PGREQUIREAUTH=scram-sha-256';
   return [
     '# The URLs need the other variables too: give the application the whole file.',
     `PGHOST=${nodes.map(node => node.address).join(',')}`,
@@ -56,8 +58,7 @@ export function applicationFile(cluster: DesiredCluster, {name, user}: Applicati
     `PGPASSWORD=${password}`,
     `PGTARGETSESSIONATTRS=${targetSessionAttributes.writes}`,
     `PGSSLMODE=${sslMode(settings.ssl)}`,
-    // An application may load this file and connect to a pool, which has no channel binding.
-    ...(settings.ssl === 'self-signed' && settings.router?.pool === undefined ? ['PGCHANNELBINDING=require'] : []),
+    ...(settings.ssl === 'self-signed' ? [verification] : []),
     `PGCONNECT_TIMEOUT=${connectTimeout}`,
     `${urlVariables.writes}=${url(targetSessionAttributes.writes)}`,
     `${urlVariables.reads}=${url(targetSessionAttributes.reads)}`,
@@ -98,7 +99,7 @@ export function clusterUrl(
   parameters: Readonly<Record<string, string>>,
 ): string {
   const places = nodes.map(({address, port}) => `${uriHost(address)}:${port}`).join(',');
-  const who = [user, ...(password === undefined ? [] : [password])].map(encodeURIComponent).join(':');
+  const who = [user, ...(password ? [password] : [])].map(encodeURIComponent).join(':');
   const query = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
   return `postgresql://${who}@${places}/${encodeURIComponent(database)}?${query.join('&')}`;
 }

@@ -20,7 +20,7 @@ export function monitorAddress(cluster: DesiredCluster): string {
   return withReach(withBinding(address, cluster), cluster);
 }
 
-/** Makes a node refuse a server at the monitor's address that does not know its password. `sslmode=require` alone accepts any certificate. */
+/** Makes a node refuse a server at this address that does not know its password. `sslmode=require` alone accepts any certificate. */
 export function withBinding(address: string, {settings}: Pick<DesiredCluster, 'settings'>): string {
   if (settings.authentication !== 'scram-sha-256' || address.includes('channel_binding=')) return address;
   return address.replace(/(?<=[?&])sslmode=require(?=&|$)/, '$&&channel_binding=require');

@@ -12,7 +12,7 @@ export const wrapperFolderName = '.pgaf-postgres';
  * `pg_ctl status`, which builds after the release 2.2 lack although they have its extension. Line 3 of the pidfile has the version of the program,
  * to which a package may add its revision.
  */
-export const awaitsReplayLine = `grep -qsz '^PGAF_START_SCRIPT=' /proc/1/environ &&
+export const awaitsReplayLine = `[ "\${PGAF_REPAIRS:-}" != off ] && grep -qsz '^PGAF_START_SCRIPT=' /proc/1/environ &&
   sed -n 3p "/tmp/pg_autoctl$data/pg_autoctl.pid" | grep -qxE '2\\.[012](-[0-9][^-]*)?' &&
   grep -qs '^pg_ctl = .*/${wrapperFolderName}/pg_ctl$' "$HOME/.config/pg_autoctl$data/pg_autoctl.cfg" && echo 'awaits replay'`;
 

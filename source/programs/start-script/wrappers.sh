@@ -53,16 +53,14 @@ write_wrappers() {
   done
 }
 
-# Sets `pg_ctl` to the one for pg_autoctl. The volume may be mounted with noexec.
+# Sets `pg_ctl` to the one for pg_autoctl. The volume may be mounted with noexec. With the repairs off, the wrappers still verify the primary.
 choose_pg_ctl() {
   real_pg_ctl=$(command -v pg_ctl)
   pg_ctl=$real_pg_ctl
-  if [ "${PGAF_REPAIRS:-on}" != off ]; then
-    if write_wrappers 2>/dev/null && "$wrappers/pg_ctl" --version >/dev/null 2>&1; then
-      pg_ctl=$wrappers/pg_ctl
-    else
-      say "ERROR: cannot write or run $wrappers/pg_ctl: an election does not wait for the replay of this node"
-    fi
+  if write_wrappers 2>/dev/null && "$wrappers/pg_ctl" --version >/dev/null 2>&1; then
+    pg_ctl=$wrappers/pg_ctl
+  else
+    say "ERROR: cannot write or run $wrappers/pg_ctl: an election does not wait for the replay of this node"
   fi
   export PGAF_START_SCRIPT="$0"
   grep -qs '^pg_ctl *=' "$configuration" && ! grep -qxF "pg_ctl = $pg_ctl" "$configuration" || return 0

@@ -1,4 +1,5 @@
 import {describe, expect, test} from 'vitest';
+import {applicationFile} from '../../../source/bootstrap/files/application.ts';
 import type {DesiredCluster} from '../../../source/bootstrap/files/desired-cluster.ts';
 import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/pg-hba.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
@@ -8,6 +9,7 @@ import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {parseNoted} from '../../../source/bootstrap/survey/noted-parameters.ts';
 import type {ServerSurvey} from '../../../source/bootstrap/survey/server.ts';
 import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
+import {usualPool, usualRouterPorts} from '../../../source/config/router-settings.ts';
 import {monitorNode, monitorReading} from '../../snapshots/snapshot.ts';
 import {bareHost, bareServer, hosts, madeHostOf, orders, withSettings} from '../fixtures.ts';
 
@@ -255,4 +257,11 @@ describe('the steps that a configuration key adds to the plan', () => {
     expect(of({isOwn: true, hasData: true, isEmpty: false})).toEqual([]);
     expect(of({isEmpty: false})).toEqual([]);
   });
+});
+
+test('application.env of a cluster with pools requires SCRAM, because a pool has no channel binding', () => {
+  const pooled = withSettings({ssl: 'self-signed', router: {...usualRouterPorts, pool: usualPool}});
+  expect(applicationFile(pooled, database, 'password').match(/^PG(CHANNELBINDING|REQUIREAUTH)=.*/gm)).toEqual([
+    'PGREQUIREAUTH=scram-sha-256',
+  ]);
 });
