@@ -1,5 +1,5 @@
 import {X509Certificate} from 'node:crypto';
-import {isOutdatedStartScript} from '../cluster/readings/containers/start-script-revision.ts';
+import {sharesCertificate} from '../cluster/readings/containers/start-script-revision.ts';
 import {parseStartScriptRevision, startScriptRevisionLine} from '../docker/pg-autoctl/start-script-facts.ts';
 
 /** Prints the revision of a node's start script, and its self-signed certificate. */
@@ -14,7 +14,7 @@ export function parseNodeCertificate(output: string): NodeCertificate | undefine
   try {
     const certificate = new X509Certificate(output.slice(output.indexOf('-----BEGIN CERTIFICATE-----')));
     if (certificate.issuer !== certificate.subject) return undefined;
-    const isShared = gateRevision !== undefined && !isOutdatedStartScript(gateRevision);
+    const isShared = sharesCertificate(gateRevision);
     return {text: certificate.toString(), expiresAt: certificate.validToDate.getTime(), isShared};
   } catch {
     return undefined;

@@ -4,8 +4,10 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
 import type {ExplainedCode} from '../codes/explained-code.ts';
 import {formatPsqlExample} from '../fixes/psql-command.ts';
+import {sharesCertificate} from '../readings/containers/start-script-revision.ts';
 import {latest} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
+import {renewCertificate} from './application/certificate-findings.ts';
 import {versionFindings} from './version-findings.ts';
 
 /** At this size, pgaf advises deleting old rows from the monitor's event table. */
@@ -127,26 +129,35 @@ function eventTable({monitor}: Evidence): readonly RuleFinding[] {
   ];
 }
 
-/** Reports a TLS certificate that expires soon. A self-signed one is only an info, because clients usually do not check it. */
-function certificate({now}: Evidence, {name, node, certificate: shown}: RiskInput): readonly RuleFinding[] {
+/** Reports a TLS certificate that expires soon. Clients check a self-signed one only if `pgaf connect` has given them a copy. */
+function certificate(evidence: Evidence, input: RiskInput): readonly RuleFinding[] {
+  const {name, node, host, reading, isPrimary, certificate: shown} = input;
   if (shown === undefined) return [];
   const {expiresAt, isSelfSigned} = shown;
-  const left = (expiresAt - now) / 1000;
+  const left = (expiresAt - evidence.now) / 1000;
   if (left > expiry.soon * day) return [];
+  const isShared = isSelfSigned && node !== null && sharesCertificate(reading.gateRevision);
+  // A standby takes the certificate of its primary.
+  if (isShared && !isPrimary) return [];
+  const sharing = isShared ? evidence.nodeOn(host) : undefined;
   return [
     {
       code: 'certificate-expires',
       kind: 'expiry-date',
-      severity: !isSelfSigned && left < expiry.urgent * day ? 'warning' : 'info',
+      // Every client needs a new copy, which takes longer than replacing a file.
+      severity: isShared || (!isSelfSigned && left < expiry.urgent * day) ? 'warning' : 'info',
       node,
       title: `the TLS certificate of ${name} ${left < 0 ? 'has expired' : `expires in ${duration(left)}`}`,
       evidence: [
         `it is valid until ${new Date(expiresAt).toISOString().slice(0, 10)}`,
-        isSelfSigned
+        isSelfSigned && !isShared
           ? 'no authority has signed it: clients that do not check it are not affected'
           : 'clients and nodes that check it cannot connect after that',
       ],
-      remedy: `Replace it on one node after the other. :explain certificate-expires says how`,
+      remedy:
+        sharing === undefined
+          ? `Replace it on one node after the other. :explain certificate-expires says how`
+          : renewCertificate(sharing),
     },
   ];
 }

@@ -1,6 +1,7 @@
 import {expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
 import type {Finding} from '../../../source/cluster/assessment.ts';
+import {startScriptRevision} from '../../../source/cluster/readings/containers/start-script-revision.ts';
 import type {MonitorReading} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {DiskReading, HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, deadHost, host, now, sample} from '../example-cluster.ts';
@@ -63,6 +64,20 @@ test('a certificate that others check is urgent in its last week', () => {
   const expiring = (days: number) => seeing({certificate: {expiresAt: now + days * day, isSelfSigned: false}});
   expect(found(judged(expiring(20)).findings, 'certificate-expires')?.severity).toBe('info');
   expect(found(judged(expiring(3)).findings, 'certificate-expires')?.severity).toBe('warning');
+});
+
+test('the self-signed certificate that clients have a copy of is one warning in its last month', () => {
+  const certificate = {expiresAt: now + 20 * day, isSelfSigned: true};
+  const expiring = (gateRevision: number) => {
+    const hosts = [1, 2, 3].map(id => host(id, {nodeDisk: sample({...disk, certificate, gateRevision})}));
+    return assess(cluster({hosts}), now).findings.filter(
+      ({code, severity}) => code === 'certificate-expires' && severity === 'warning',
+    );
+  };
+  expect(expiring(startScriptRevision)).toMatchObject([
+    {node: 'pg_node1', remedy: expect.stringMatching(/openssl x509.*need a copy of the new one/)},
+  ]);
+  expect(expiring(6)).toEqual([]);
 });
 
 test('a large table of events is named with its size', () => {

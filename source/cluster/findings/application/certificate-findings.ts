@@ -38,14 +38,14 @@ export function certificateFindings(served: NodeClients, now: number): readonly 
       remedy: !hasExpired
         ? 'Give the clients the certificate of its authority, and look at the clock of their machine. If the certificate file is new, reload the node'
         : certificate.isSelfSigned
-          ? renew(node)
+          ? renewCertificate(node)
           : 'Put a new certificate in the place of the old one. :explain certificate-expires says how',
     },
   ];
 }
 
 /** A fix that renews a self-signed certificate by signing it again with the same key. */
-function renew(node: NodeEvidence): Fix {
+export function renewCertificate(node: NodeEvidence): Fix {
   const setting = (name: string) => `$(${['psql', ...portOptions(node)].join(' ')} -d postgres -XAtc "show ${name}")`;
   const sign = 'openssl x509 -in "$c" -signkey "$k" -days 3650 -out "$c.new" && mv "$c.new" "$c"';
   const script = `cd "$PGDATA" && c=${setting('ssl_cert_file')} k=${setting('ssl_key_file')} && ${sign} && pg_autoctl reload`;

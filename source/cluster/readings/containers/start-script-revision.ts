@@ -26,6 +26,11 @@ export function lacksReplayWait(revision: number | undefined): boolean {
   return revision !== undefined && revision < 7;
 }
 
+/** Whether a start script gives a standby the certificate of its primary, so that clients can have a copy of it. */
+export function sharesCertificate(revision: number | undefined): boolean {
+  return revision !== undefined && revision >= 8;
+}
+
 /** Whether the start script of a monitor runs the repair `lagging-standbys`. */
 export function disregardsLag({gateRevision: revision = 0, repairsAreOff}: ContainerChecks = {}): boolean {
   return revision >= 4 && repairsAreOff !== true;
