@@ -4,7 +4,13 @@ import {latest} from '../cluster/sample.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {applicationRouter, dockerHost, routerFolder} from '../connect/application-router.ts';
-import {committedSnippet, directSnippet, routedSnippet, tunedLines} from '../connect/application-snippet.ts';
+import {
+  committedSnippet,
+  directSnippet,
+  routedSnippet,
+  tunedLines,
+  withPasswordApart,
+} from '../connect/application-snippet.ts';
 import {type ConnectionDetails, poolAdvice} from '../connect/connection-details.ts';
 import {type Framework, frameworkNamed, frameworks} from '../connect/frameworks.ts';
 import {openRuleNotes} from '../connect/open-rule-notes.ts';
@@ -48,6 +54,9 @@ export function printSetting(
 ): Outcome<undefined> {
   const say = (...lines: readonly string[]) => io.stderr(`${lines.map(safeLine).join('\n')}\n`);
   const isRead = io.columns !== undefined;
+  const {details, lines: passwordLines} = isRead
+    ? withPasswordApart(framework, handover)
+    : {details: handover, lines: []};
   let setting = wantsRouter || wantsPool || isRead ? undefined : directSnippet(framework, handover);
   if (setting === undefined) {
     const folder = routerFolder(configuration.name);
@@ -67,10 +76,14 @@ export function printSetting(
     if (wantsPool) say('The setting below is for the pool:', ...poolAdvice(port).map(line => `- ${line}`), '');
     // A script has only standard output, so its setting has the password.
     setting =
-      (isRead ? committedSnippet(framework, handover, local) : undefined) ?? routedSnippet(framework, handover, local);
+      (isRead ? committedSnippet(framework, details, local) : undefined) ?? routedSnippet(framework, details, local);
   }
   if (setting.lead !== undefined) say(...setting.lead, '');
-  say(`${framework.instruction}${handover.password === undefined ? ', with its password for PASSWORD' : ''}:`, '');
+  say(
+    ...passwordLines,
+    `${framework.instruction}${handover.password === undefined ? ', with its password for PASSWORD' : ''}:`,
+    '',
+  );
   io.stdout(`${setting.lines.map(safeLine).join('\n')}\n`);
   say(
     '',
@@ -83,7 +96,7 @@ export function printSetting(
       : isRead
         ? [`In a Docker container, write ${dockerHost.address} in place of 127.0.0.1.`]
         : ['In a Docker container, use this line instead:', setting.inContainer, '']),
-    ...(isRead && !wantsRouter && !wantsPool ? tunedLines(framework, handover) : []),
+    ...(isRead && !wantsRouter && !wantsPool ? tunedLines(framework, details) : []),
     'After a connection error, reconnect. A commit that ended in such an error may',
     'have happened: check before you repeat it (docs/application.md).',
     ...setting.notes,

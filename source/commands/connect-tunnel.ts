@@ -2,7 +2,7 @@ import {once} from 'node:events';
 import {assess} from '../cluster/assess.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {routedSnippet} from '../connect/application-snippet.ts';
+import {routedSnippet, withPasswordApart} from '../connect/application-snippet.ts';
 import {anyUser, type ConnectionDetails, routerUrl} from '../connect/connection-details.ts';
 import type {Framework} from '../connect/frameworks.ts';
 import {loopbackNotes} from '../connect/open-rule-notes.ts';
@@ -46,11 +46,16 @@ export async function startTunnel(
   const {port, close} = tunnel.value;
   // SSH has proved which host it is. No certificate names this address, and loopback may need no password, which rules out channel binding.
   const sslMode = handover.sslMode.startsWith('verify') ? 'require' : handover.sslMode;
-  const login = {...handover, sslMode, bindsChannel: false};
+  const whole = {...handover, sslMode, bindsChannel: false};
+  // The tunnel does not end, so no script can wait for its output.
+  const {details: login, lines: passwordLines} = framework
+    ? withPasswordApart(framework, whole)
+    : {details: whole, lines: []};
   const {database, user = anyUser, password} = login;
   say(
     `Host 127.0.0.1, port ${port}, database ${database}, user ${user}${password ? '. The URL has the password:' : ''}`,
     '',
+    ...passwordLines,
   );
   const lines = framework
     ? routedSnippet(framework, login, {port}).lines

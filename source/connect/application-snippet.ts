@@ -1,3 +1,4 @@
+import {singleQuoteWord} from '../text/quoting.ts';
 import {dockerHost} from './application-router.ts';
 import {anyUser, type ConnectionDetails} from './connection-details.ts';
 import {type Framework, type FrameworkLogin, frameworks, passwordVariable} from './frameworks.ts';
@@ -99,4 +100,17 @@ export function committedSnippet(
     ...(notes?.(login) ?? []),
   ];
   return {...routedSnippet({...framework, routed: setting}, handover, local), after};
+}
+
+/** What a person gets for a program that takes its setting as an argument: details without the password, and the lines that give it another way. */
+export function withPasswordApart(
+  {ownPasswordVariable: variable}: Framework,
+  details: ConnectionDetails,
+): {details: ConnectionDetails; lines: readonly string[]} {
+  if (variable === undefined) return {details, lines: []};
+  const setting = `export ${variable}=${singleQuoteWord(details.password ?? 'PASSWORD')}`;
+  return {
+    details: {...details, password: ''},
+    lines: ['Type this first. In the URL, ps would show the password:', setting, ''],
+  };
 }

@@ -25,6 +25,8 @@ export type Framework = {
   needsCertificate?: true;
   /** The name of the driver in the list of a pool's URLs. */
   poolLabel?: string;
+  /** The variable from which the program takes its password. People give it the setting as an argument, which every account sees in ps. */
+  ownPasswordVariable?: string;
   /** The same for a file that people commit. It takes the password from `passwordVariable`. */
   committed?: {
     setting: (login: FrameworkLogin) => string;
@@ -335,6 +337,7 @@ export const frameworks: readonly Framework[] = [
     otherNames: ['libpq', 'c'],
     instruction: 'Give this to psql, or another program on libpq',
     ...libpq,
+    ownPasswordVariable: 'PGPASSWORD',
     poolLabel: 'libpq',
   },
   {

@@ -2,7 +2,13 @@ import {readFileSync} from 'node:fs';
 import pg from 'pg';
 import {assert, expect, test} from 'vitest';
 import {parse} from 'yaml';
-import {committedSnippet, directSnippet, routedSnippet, tunedLines} from '../../source/connect/application-snippet.ts';
+import {
+  committedSnippet,
+  directSnippet,
+  routedSnippet,
+  tunedLines,
+  withPasswordApart,
+} from '../../source/connect/application-snippet.ts';
 import {type ConnectionDetails, connectionDetailsOf} from '../../source/connect/connection-details.ts';
 import {frameworkNamed, frameworks} from '../../source/connect/frameworks.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
@@ -121,4 +127,16 @@ test.each([
     expect(lines.join()).not.toMatch(/binding/i);
   }
   expect(routed(name)).not.toContain(setting);
+});
+
+test('a person gets the password of psql as a variable, and in no URL that ps would show', () => {
+  const psql = frameworkNamed('psql') ?? assert.fail();
+  const {details, lines} = withPasswordApart(psql, handover);
+  expect(lines).toContain("export PGPASSWORD='a@b&c/d%e'");
+  const urls = [
+    routedSnippet(psql, details, {port: 5100}).lines,
+    directSnippet(psql, details)?.lines,
+    tunedLines(psql, details),
+  ];
+  expect(urls.map(each => each?.at(-1))).toEqual(Array(3).fill(expect.stringMatching(/^postgresql:\/\/shop@/)));
 });
