@@ -12,6 +12,8 @@ export type FormationLock =
 
 /** The first key of pgaf's advisory locks: an arbitrary number that no other program uses. The second key stands for the formation. */
 const lockClass = 7_061_996;
+/** Ends the sessions that hold such a lock. A console that is alive takes its lock again. */
+export const endLocksStatement = `select pg_terminate_backend(pid) from pg_locks where classid = ${lockClass}`;
 const statementTimeoutMs = 2000;
 const namePrefix = 'pgaf ';
 const beforeWork = ': ';

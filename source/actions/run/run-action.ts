@@ -1,5 +1,6 @@
 import {clusterClock} from '../../cluster/cluster-clock.ts';
 import {sendsNothing} from '../../cluster/readings/containers/router-reading.ts';
+import {endLocksStatement} from '../../monitor/formation-lock.ts';
 import {noLock} from '../../monitor/hold-lock.ts';
 import {good} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
@@ -89,7 +90,8 @@ export async function runAction(
   const moves = followStates(before);
   change({phase: 'running', transitions: moves([], before)});
   const lock = action.changesNothing === true || action.concernsOnlyAlerts === true ? noLock : await adapters.lock();
-  if (lock.kind === 'taken' && !run.forced) return refuse(`another console is acting on this formation: ${lock.by}`);
+  if (lock.kind === 'taken' && !confirmed.forced)
+    return refuse(`another console is acting on this formation: ${lock.by}${run.forced ? `. ${endingTheLock}` : ''}`);
   const release = () => (lock.kind === 'taken' ? undefined : lock.release());
   const waiters = new Set<() => void>();
   const callWaiters = () => {
@@ -231,6 +233,8 @@ export async function runAction(
   const noted = record(ended);
   return noted.ok ? ended : end(unrecorded(outcomeOf(ended)));
 }
+
+const endingTheLock = `--force only confirms the loss here. If that console is gone, end its lock: pgaf psql monitor --write -- -c '${endLocksStatement}'`;
 
 function isPreparing({steps}: ActionRun): boolean {
   return steps.some(({state, prepares}) => state === 'running' && prepares === true);

@@ -119,7 +119,9 @@ export const bootstrapOptions = {
   keepPassword: toggle('with --restore or --rotate-passwords: the application keeps its password'),
   teardown: text('CLUSTER', 'delete that cluster with its data, passwords and files'),
   yes,
-  force: toggle('accept a loss that the plan names; run even though another console acts, or the audit log fails'),
+  force: toggle(
+    'accept a loss that the plan names, or else override the lock of another console; run without the audit log if it fails',
+  ),
   json,
 };
 

@@ -188,6 +188,26 @@ describe('a confirmed action', () => {
   });
 
   it.each([
+    ['does not override the lock with the --force that confirms a loss', true, 0],
+    ['overrides the lock with a --force that confirms no loss', false, 1],
+  ] as const)('%s', async (_, isLoss, commands) => {
+    const cluster = steeredSwitchover();
+    const {situation, adapters} = cluster;
+    cluster.takeLock('ann@bastion, for 12 s');
+    const loss = {id: 'x', result: 'fail', title: 'nothing is lost', evidence: 'a table', isLoss: true} as const;
+    const action = {...switchover, preflight: () => (isLoss ? [loss] : [])};
+    const leave = new AbortController();
+    const ended = runAction(openAction(action, situation(), true), action.identity(situation()), adapters, {
+      leave: leave.signal,
+    });
+    await settled();
+    leave.abort();
+    const {outcome} = await ended;
+    expect(cluster.executed).toHaveLength(commands);
+    if (isLoss) expect(outcome?.message).toMatch(/ann@bastion.*only confirms the loss.*pg_terminate_backend/);
+  });
+
+  it.each([
     ['a step is begun when it is forced past its check', undefined, 1],
     ['a step is not begun past a check that is absolute, not even forced', true, 0],
   ] as const)('%s', async (_, absolute, commands) => {
