@@ -68,8 +68,8 @@ test('a certificate that others check is urgent in its last week', () => {
 
 test('the self-signed certificate that clients have a copy of is one warning in its last month', () => {
   const certificate = {expiresAt: now + 20 * day, isSelfSigned: true};
-  const expiring = (gateRevision: number) => {
-    const hosts = [1, 2, 3].map(id => host(id, {nodeDisk: sample({...disk, certificate, gateRevision})}));
+  const expiring = (revision: number) => {
+    const hosts = [1, 2, 3].map(id => host(id, {nodeDisk: sample({...disk, certificate, gateRevision: revision})}));
     return assess(cluster({hosts}), now).findings.filter(
       ({code, severity}) => code === 'certificate-expires' && severity === 'warning',
     );
