@@ -8,6 +8,7 @@ import {hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '..
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
+import {lockOutSentences} from '../survey/removed-access.ts';
 import type {ServerSurvey} from '../survey/server.ts';
 import {parameterLines} from '../survey/validate-parameters.ts';
 import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
@@ -78,8 +79,10 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
   if (sameLines(before, lines) && !closes && !isOpen)
     return {exists: [`${what} has its ${lines.length} lines`], steps: []};
   const written = writeHba(cluster, container, closes ? loopbackChange(cluster) : '');
+  const {networks = []} = found.surveys.find(({host}) => host === container.host) ?? {};
   const losses = [
     ...before.filter(line => !lines.includes(line) && !wideHealthCheck.test(line)).map(line => `remove \`${line}\``),
+    ...lockOutSentences(before, lines, networks),
     ...(isOpen || before.some(line => wideHealthCheck.test(line))
       ? ["let the monitor's health check reach only the database postgres, without a password"]
       : []),

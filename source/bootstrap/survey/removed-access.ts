@@ -1,8 +1,9 @@
-import {isInNetwork, isLoopback} from '../../cluster/setup/network.ts';
+import {isInNetwork, isLoopback, networkText, parseNetwork} from '../../cluster/setup/network.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import type {DesiredCluster, RemovedRule} from '../files/desired-cluster.ts';
 import {accessIn, describedAccess, linesIn} from '../files/pg-hba.ts';
 import type {HostSurvey} from './host/facts.ts';
+import {addressOf, isLocal} from './same-network.ts';
 import type {ServerSurvey} from './server.ts';
 
 /** The applications' lines of pg_hba.conf that the configuration no longer has, each with the connected clients that no other line of pgaf admits. */
@@ -34,6 +35,36 @@ export function removedRules(cluster: DesiredCluster, surveys: readonly HostSurv
     });
 }
 
+/**
+ * The addresses that a node no longer admits for an application when its `before` lines become `after`. No reading shows a job that connects only
+ * now and then, so a person has to look for it there. `networks` are those of the node's VM, for which `samenet` stands.
+ */
+export function lockOutSentences(
+  before: readonly string[],
+  after: readonly string[],
+  networks: readonly string[],
+): readonly string[] {
+  const [earlier = [], later = []] = [before, after].map(lines => lines.flatMap(line => accessIn(line) ?? []));
+  const own = networks
+    .filter(each => !isLocal(each))
+    .flatMap(each => parseNetwork(each) ?? [])
+    .map(networkText);
+  const spelledOut = (from: string) => (from === 'samenet' ? own : [from]);
+  return asDatabases(earlier).flatMap(({name, user, from}) => {
+    const left = later.filter(each => each.name === name && each.user === user).flatMap(each => spelledOut(each.from));
+    const lost = [...new Set(from.flatMap(spelledOut))].filter(
+      each => !left.some(other => [each, 'all'].includes(other) || isInNetwork(other, each)),
+    );
+    if (lost.length === 0) return [];
+    const isInLost = (address: string) => lost.some(each => each === 'all' || isInNetwork(each, address));
+    const spared = [
+      ...new Set(left.filter(isInLost)),
+      ...(left.includes('samehost') && networks.map(addressOf).some(isInLost) ? ['the VM itself'] : []),
+    ];
+    return `lock ${user} out of ${name} from ${lost.join(', ')}${spared.length === 0 ? '' : `, except ${spared.join(', ')}`}. A job that connects from there later fails: add its address to \`from\` first`;
+  });
+}
+
 /** The survey of each node. Undefined for one whose PostgreSQL does not answer. */
 export function nodeServers(
   {nodes}: DesiredCluster,
@@ -43,7 +74,7 @@ export function nodeServers(
 }
 
 /** Groups rules by their database and user. */
-export function asDatabases(rules: readonly RemovedRule[]): readonly ApplicationDatabase[] {
+export function asDatabases(rules: readonly Omit<RemovedRule, 'clients'>[]): readonly ApplicationDatabase[] {
   return [...Map.groupBy(rules, ({name, user}) => `${name} ${user}`).values()].flatMap(same =>
     same.slice(0, 1).map(({name, user}) => ({name, user, from: [...new Set(same.map(({from}) => from))]})),
   );

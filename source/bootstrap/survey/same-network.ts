@@ -44,6 +44,6 @@ export function addressOf(network: string): string {
   return network.split('/')[0] ?? '';
 }
 
-function isLocal(network: string): boolean {
+export function isLocal(network: string): boolean {
   return isLoopback(addressOf(network)) || isLinkLocal(addressOf(network));
 }

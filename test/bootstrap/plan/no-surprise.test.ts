@@ -165,6 +165,12 @@ describe('a plan', () => {
       expect(accessFaults(everything, connected)).toEqual([]);
     });
 
+    test('names the addresses that lose their access, although no client is connected from there', () => {
+      expect(textOf(everything, surveys).replaceAll(/\s+/g, ' ')).toContain(
+        'On pg_node1, pg_node2, pg_node3: lock billing out of billing from 203.0.113.0/24, except the VM itself. A job that connects from there later fails: add its address to `from` first.',
+      );
+    });
+
     test('is refused while the application is connected from that subnet', () => {
       const connected = withClient(surveys, {database: 'billing', user: 'billing', address: '203.0.113.77'});
       expect(accessFaults(everything, connected)).toEqual([expect.stringContaining('from 203.0.113.77')]);
