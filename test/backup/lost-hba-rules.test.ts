@@ -43,3 +43,10 @@ ${fileOf(orders, ['host shop reports 10.0.6.7/32 md5'])}host all +staff all ldap
 test('a restore says so if it cannot compare the rules', async () => {
   expect(await sentences(undefined, fileOf(orders))).toEqual([expect.stringContaining('could not read which rules')]);
 });
+
+test('a restore names a reject that it has kept', async () => {
+  const rule = 'host all all 10.0.0.66/32 reject';
+  expect(await sentences(`${rule}\n`, `${rule} # kept from the backup\n${fileOf(orders)}`)).toEqual([
+    expect.stringContaining(`\`${rule}\` stays in force`),
+  ]);
+});

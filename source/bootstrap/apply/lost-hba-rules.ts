@@ -1,7 +1,7 @@
 import {routerRole} from '../../cluster/readings/containers/router-reading.ts';
 import {type ContainerOnHost, runInContainer} from '../../docker/container-command.ts';
 import {typedWord} from '../../text/quoting.ts';
-import {isInBlock, isRouterLine} from '../files/pg-hba.ts';
+import {isInBlock, isKeptReject, isRouterLine} from '../files/pg-hba.ts';
 import {restoredHbaFile} from '../plan/restore-script.ts';
 
 /** The fields of a line, without its comment. Blanks and `#` between quotes belong to their field. */
@@ -33,7 +33,7 @@ function lostRules(backup: string, present: string): readonly (readonly string[]
     });
 }
 
-/** Compares the pg_hba.conf of a restored node with that of its backup. Returns a sentence for each rule that is no longer in force. */
+/** Compares the pg_hba.conf of a restored node with that of its backup. Returns a sentence for each rule that is no longer in force, and each that was kept. */
 export async function lostRuleSentences(
   {host, ...node}: Omit<ContainerOnHost, 'host'> & {host: ContainerOnHost['host'] | undefined},
   signal: AbortSignal,
@@ -48,11 +48,19 @@ export async function lostRuleSentences(
     return [
       `pgaf could not read which rules of the backup are no longer in force: compare ${restoredHbaFile} with pg_hba.conf in PGDATA of ${typedWord(node.container)}`,
     ];
-  return lostRules(backup, present).map(fields => {
+  const kept = present
+    .split('\n')
+    .filter(isKeptReject)
+    .map(
+      line =>
+        `the backup's pg_hba.conf rule \`${fieldsOf(line).join(' ')}\` stays in force, until you delete it on every node`,
+    );
+  const lost = lostRules(backup, present).map(fields => {
     const rule = fields.map(field => field.replace(/^("?(?:ldapbindpasswd|radiussecrets)=).*/, '$1***')).join(' ');
     const fix = fields.includes('reject')
-      ? 'Clients that it refused may get in now: narrow `from`, or add it to `bootstrap.hba`'
+      ? 'Clients that it refused may get in now: narrow `from` or the rules of `bootstrap.hba`'
       : 'If a client needs it, add it to `bootstrap.hba`';
     return `the backup's pg_hba.conf rule \`${rule}\` is no longer in force. ${fix}, and type \`pgaf apply\``;
   });
+  return [...kept, ...lost];
 }

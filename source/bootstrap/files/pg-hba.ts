@@ -112,18 +112,37 @@ export function loopbackChange({settings}: DesiredCluster): string {
   return `s,${trustedLoopback.replaceAll(/[()|+]/g, '\\$&')},\\1${settings.authentication},`;
 }
 
-/** The lines between pgaf's markers in a pg_hba.conf. Empty if the markers are damaged (see `markMistake`). */
+const keptMark = ' # kept from the backup';
+
+export function isKeptReject(line: string): boolean {
+  return line.endsWith(keptMark);
+}
+
+/**
+ * Reads a backup's pg_hba.conf, and prints the `reject` rules that precede every rule that admits a client from the network. A later one may be meant
+ * only for those whom no rule has admitted. A rule of an unusual form is left out, because PostgreSQL would not start with an invalid one.
+ */
+export const keptRejectsCommand = String.raw`awk '{ sub(/#.*/, ""); $1 = $1 }
+$1 !~ /^host/ || $3 ~ /^"?(pgautofailover_|${routerRole})/ || $4 ~ /^(127\.0\.0\.1|::1)/ { next }
+$NF != "reject" { printf "%s", kept; exit }
+/^host(ssl)? [^ @]+ [^ @]+ (all|[0-9a-fA-F.:]+\/[0-9]+) reject$/ { kept = kept $0 "${keptMark}\n" }'`;
+
+/** The lines that pgaf generates in a pg_hba.conf. Empty if the markers are damaged (see `markMistake`). */
 export function linesIn(hba: string): readonly string[] {
+  return betweenMarks(hba).filter(line => !isKeptReject(line));
+}
+
+function betweenMarks(hba: string): readonly string[] {
   if (markMistake(hba) !== undefined) return [];
   const lines = hba.split('\n');
   return lines.slice(lines.indexOf(begin) + 1, Math.max(0, lines.indexOf(end))).map(line => line.trim());
 }
 
-/** Says of a line number whether that line is between pgaf's markers in a pg_hba.conf. */
+/** Says of a line number whether pgaf generates that line of a pg_hba.conf. */
 export function isInBlock(hba: string): (line: number) => boolean {
   const first = hba.split('\n').indexOf(begin) + 2;
-  const count = linesIn(hba).length;
-  return line => line >= first && line < first + count;
+  const isGenerated = betweenMarks(hba).map(line => !isKeptReject(line));
+  return line => isGenerated[line - first] === true;
 }
 
 /**
@@ -236,8 +255,11 @@ export const writeHbaScript = [
   'receive "$hba.block" "$4" 077',
   // Copy the file first, so that the new one has the same mode and owner.
   'rm -f "$hba.new"; cp -p "$hba" "$hba.new"; cp -p "$hba" "$hba.before"',
-  `{ cat "$hba.block"; sed -e '/^${begin}$/,/^${end}$/d' -e "$5" "$hba"; } >"$hba.new"`,
-  'rm "$hba.block"',
+  // A backup's rejects follow the lines for replication, so that they lock out no server of this cluster.
+  `sed -n '/^host.*${keptMark}$/p' "$hba" >"$hba.kept"`,
+  `last=$(awk '$2 == "all,replication" && $3 == "pgautofailover_replicator" { last = NR } END { print last ? last : 1 }' "$hba.block")`,
+  `{ sed "\${last}r $hba.kept" "$hba.block"; sed -e '/^${begin}$/,/^${end}$/d' -e '/${keptMark}$/d' -e "$5" "$hba"; } >"$hba.new"`,
+  'rm "$hba.block" "$hba.kept"',
   'sync "$hba.new" "$hba.before"; mv "$hba.new" "$hba"',
   "mistakes=$(psql 'select line_number, error from pg_hba_file_rules where error is not null') || mistakes='it could not be checked'",
   'if [ -n "$mistakes" ]; then mv "$hba.before" "$hba"; echo "pg_hba.conf was left as it is: $mistakes" >&2; exit 1; fi',

@@ -4,6 +4,7 @@ import {unpackFunction} from '../../backup/unpack-function.ts';
 import {noteParameter} from '../../cluster/readings/notes/cluster-note.ts';
 import {silenceParameter} from '../../cluster/readings/notes/silence.ts';
 import {programText} from '../../programs/program-text.ts';
+import {keptRejectsCommand} from '../files/pg-hba.ts';
 
 /** A file beside PGDATA that names the backup from which the data was restored. */
 export const restoredFromFile = 'restored-from';
@@ -76,6 +77,7 @@ sed -i -E '/^(${foreignSettings}) *=/d' postgresql.auto.conf
 [ ! -f postgresql-auto-failover-standby.conf ] || : >postgresql-auto-failover-standby.conf
 mv pg_hba.conf ${restoredHbaFile}
 printf '%s\\n' ${firstHbaLines.map(line => `'${line}'`).join(' ')} >pg_hba.conf
+${keptRejectsCommand} <${restoredHbaFile} >>pg_hba.conf
 rm -f standby.signal backup_manifest
 [ "$(postgres -D "$new" -C archive_mode)" = off ] || echo "archive_mode = 'off'" >>postgresql.auto.conf
 : >recovery.signal

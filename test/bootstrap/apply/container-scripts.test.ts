@@ -14,7 +14,14 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test} from 'vitest';
 import {certificateFactsScript, parseCertificateFacts} from '../../../source/bootstrap/files/certificates.ts';
-import {hbaBlock, linesIn, markMistake, onlyEncrypted, writeHbaScript} from '../../../source/bootstrap/files/pg-hba.ts';
+import {
+  hbaBlock,
+  keptRejectsCommand,
+  linesIn,
+  markMistake,
+  onlyEncrypted,
+  writeHbaScript,
+} from '../../../source/bootstrap/files/pg-hba.ts';
 import {parseVolumeFacts, volumeFactsScript} from '../../../source/bootstrap/survey/host/facts.ts';
 import {parsePeers, peersScript} from '../../../source/bootstrap/survey/host/peers.ts';
 import {notedFile, setParametersScript} from '../../../source/bootstrap/survey/noted-parameters.ts';
@@ -224,6 +231,37 @@ describe('writing pg_hba.conf', () => {
     expect(linesIn(readFileSync(hba(), 'utf8'))).toEqual(['host all all 10.1.0.0/16 md5']);
     write([]);
     expect(readFileSync(hba(), 'utf8')).toBe(before);
+  });
+
+  test("keeps a backup's reject before the application's rules, and behind those of the cluster", () => {
+    const replication = 'hostssl all,replication pgautofailover_replicator 10.0.0.11/32 scram-sha-256';
+    const application = 'hostssl "shop" "shop" 10.0.0.0/24 scram-sha-256';
+    const restored = (backup: readonly string[]) => {
+      const kept = execFileSync('sh', ['-c', keptRejectsCommand], {input: backup.join('\n'), encoding: 'utf8'});
+      writeFileSync(hba(), `local all all trust\n${kept}`);
+      write([replication]);
+      write([replication, application]);
+      return readFileSync(hba(), 'utf8').split('\n');
+    };
+    const first = restored([
+      'host all all 127.0.0.1/32 trust',
+      'host  all\tall 10.0.0.66/32 reject # the old laptop',
+      'host all all 10.0.0.67 reject',
+      'host all pgautofailover_monitor 10.0.0.13/32 reject',
+      ...[replication, application],
+      'host all all 0.0.0.0/0 reject',
+      'host all all 10.1.0.0/16 md5',
+    ]);
+    expect(first.filter(line => line.startsWith('host'))).toEqual([
+      replication,
+      'host all all 10.0.0.66/32 reject # kept from the backup',
+      application,
+    ]);
+    expect(linesIn(first.join('\n'))).toEqual([replication, application]);
+    expect(restored(first)).toEqual(first);
+    expect(restored(['host all all 127.0.0.1/32 trust', 'host all all 0.0.0.0/0 reject']).join()).not.toContain(
+      'reject',
+    );
   });
 
   test('reverts lines that PostgreSQL rejects', () => {
