@@ -28,3 +28,6 @@ export function thisWriter(): BackupWriter {
 
 /** The name of a file that keeps a backup from being deleted while a process tries or restores it. */
 export const inUsePattern = /^in-use-[0-9a-f]+\.json$/;
+
+/** The file with this suffix beside a watcher's folder of backups has the time at which a timer last had the newest one. */
+export const fetchedSuffix = '.fetched';

@@ -147,6 +147,24 @@ test('an old image is one quiet alert', () => {
   expect(messagesIn(threeDaysAfter(seconds))).toMatchObject([{urgency: 'quiet', title: 'old'}]);
 });
 
+test('a timer that stops is one quiet alert, and another one if it has worked in between', () => {
+  const watched = (snapshot: Snapshot, now: number, hours: number) => {
+    const backup = {at: now, stamp: '', local: {}, fetchedAt: now - hours * 3_600_000};
+    const watching = {value: {ageSeconds: 0, backup}, at: now, source: 'the test'};
+    return {...snapshot, newestBackup: now, hosts: snapshot.hosts.map(host => ({...host, watching}))};
+  };
+  const [healthy = expect.unreachable()] = powerCut;
+  let memory = emptyMemory;
+  const titles = [120, 120, 120, 1, 120, 120].flatMap((hours, index) => {
+    const {now} = healthy;
+    const snapshot = watched(healthy.snapshot, now, hours);
+    const decision = decide(memory, {snapshot, assessment: assess(snapshot, now), now}, now + index * 7_200_000);
+    memory = decision.memory;
+    return decision.drafts.filter(({thread}) => thread === 'chore-no-outside-copy').map(({title}) => title);
+  });
+  expect(titles).toEqual(Array(2).fill('no timer has fetched a backup from the VMs for 5 d'));
+});
+
 test('the alert that writes work again names the routers that are gone', () => {
   const better = messagesIn(powerCut, {seen: withRouters()}).find(({kind}) => kind === 'better');
   expect(better?.text).toMatch(/^An application cannot write through a router that is gone: vm1:5000\.$/m);

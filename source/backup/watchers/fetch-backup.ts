@@ -1,9 +1,10 @@
 import {mkdir, statfs} from 'node:fs/promises';
 import {groupCopies} from '../../cluster/readings/backups/backup-list.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {watcherBackups} from '../../docker/watcher/watcher-volume.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {size} from '../../text/size.ts';
-import {thisWriter} from '../backups-folder.ts';
+import {fetchedSuffix, thisWriter} from '../backups-folder.ts';
 import {storedBytesOf} from '../description.ts';
 import {backupsOf, entryOf, isChecked, isEmpty, isUsable, listBackups} from '../list-backups.ts';
 import {processRuns, removeLeftovers} from '../partial-backup.ts';
@@ -24,6 +25,8 @@ type Fetching = {
   folder: string;
   hostOf: HostLookup;
   signal: AbortSignal;
+  /** A person has typed the command, so the copy proves no timer. */
+  isTyped: boolean;
   now(): number;
   say(line: string): void;
 };
@@ -57,8 +60,10 @@ export async function fetchNewest(offered: readonly StoredBackup[], fetching: Fe
   if (newest === undefined) return good('the VMs have no verified backup yet');
   const {name, description, trial} = newest;
   // The copy may have been renamed to keep it.
-  if (here.some(each => each.description.startedAt === description.startedAt))
+  if (here.some(each => each.description.startedAt === description.startedAt)) {
+    await reportFetch(copies, fetching);
     return good(`this machine has the newest backup already: ${name}`);
+  }
 
   const needed = storedBytesOf(description) + reserveBytes;
   const last = here.find(each => each.description.fetchedAt !== undefined);
@@ -72,13 +77,26 @@ export async function fetchNewest(offered: readonly StoredBackup[], fetching: Fe
   let copied: Outcome<string> = bad('cancelled', 'it was interrupted');
   for (const copy of copies) {
     if (copied.ok || fetching.signal.aborted) break;
-    const fetchedAt = new Date(now()).toISOString();
-    copied = await copyBackup({...copy, description: {...copy.description, fetchedAt}}, folder, fetching);
+    const mark = fetching.isTyped ? {} : {fetchedAt: new Date(now()).toISOString()};
+    copied = await copyBackup({...copy, description: {...copy.description, ...mark}}, folder, fetching);
   }
   if (!copied.ok) return copied;
   if (trial !== undefined) recordTestRestore({folder: copied.value}, trial);
   for (const line of await deleteOld(folder, name, cluster.backup?.keep ?? usualKeep, machine)) say(line);
+  await reportFetch(copies, fetching);
   return good(`fetched ${copied.value}`);
+}
+
+/** Notes the time on the watchers, by their clocks. They send an alert when that grows old. */
+async function reportFetch(copies: readonly StoredBackup[], {isTyped, hostOf, signal, say}: Fetching): Promise<void> {
+  if (isTyped) return;
+  for (const {host, prefix} of copies.flatMap(({watcher}) => watcher ?? [])) {
+    const ran = await hostOf(host)?.run([...prefix, 'touch', `${watcherBackups}${fetchedSuffix}`], {
+      deadlineMs: 30_000,
+      signal,
+    });
+    if (ran?.ok !== true || ran.value.exitCode !== 0) say(`warning: the watcher on ${host} could not note this copy`);
+  }
 }
 
 async function freeBytes(folder: string): Promise<number> {

@@ -1,4 +1,4 @@
-import type {Action, Check, Plan, Progress, Situation, Step} from '../../actions/action.ts';
+import type {Action, Check, FunctionStep, Plan, Progress, Situation, Step} from '../../actions/action.ts';
 import {isNotReadOnly} from '../../actions/checks/availability.ts';
 import {check, warning} from '../../actions/checks/check.ts';
 import {containersIdentity} from '../../actions/checks/identity.ts';
@@ -29,6 +29,7 @@ export function teardown(
   cluster: DesiredCluster,
   remains: readonly ClusterRemains[],
   copies: SurvivingCopies = {},
+  removeTimer?: FunctionStep['work'],
 ): Action {
   return bootstrapAction(
     {
@@ -41,7 +42,7 @@ export function teardown(
     {
       available: isNotReadOnly,
       preflight: situation => [...checksOf(situation, remains), hasCopy(cluster, copies)],
-      plan: situation => plan(situation, cluster, remains, copies),
+      plan: situation => plan(situation, cluster, remains, copies, removeTimer),
       verify(_before, _now, steps) {
         const progress = byExitStatus(steps);
         return progress.state === 'done'
@@ -137,6 +138,7 @@ function plan(
   cluster: DesiredCluster,
   remains: readonly ClusterRemains[],
   {backup, archive}: SurvivingCopies,
+  removeTimer: FunctionStep['work'] | undefined,
 ): Plan {
   const {name, monitor} = cluster;
   const ofWatchers = remains.flatMap(({host, watcher}) =>
@@ -148,6 +150,9 @@ function plan(
       `deletes every container of ${name}, its volumes with all data, its passwords and its files, permanently`,
       backupLine(backup, now),
       ...(archive === undefined ? [] : [archiveLine(archive, now)]),
+      ...(removeTimer === undefined
+        ? []
+        : ['removes the timer of the daily copy here; after a restore, type `pgaf backup fetch` again']),
     ],
     steps: [
       ...monitorLast
@@ -157,6 +162,11 @@ function plan(
       ...(ofWatchers.length === 0
         ? []
         : [{kind: 'wait', host: monitor.host, until: lockWasSeen} satisfies Step, ...ofWatchers]),
+      ...(removeTimer === undefined
+        ? []
+        : [
+            {kind: 'function', host: '', title: 'remove the timer of the daily copy', work: removeTimer} satisfies Step,
+          ]),
     ],
     confirmation: 'teardown',
     usualSeconds: 10,

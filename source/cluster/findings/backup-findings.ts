@@ -8,7 +8,7 @@ import {advice, type Fix, pgafCommand} from '../fixes/fix.ts';
 import {archivingPrimary} from '../readings/backups/archiving-primary.ts';
 import {oldBackupSeconds} from '../readings/backups/backup-readings.ts';
 import {dataSince} from '../readings/backups/data-since.ts';
-import {outsideCopy} from '../readings/backups/outside-copy.ts';
+import {lastFetchedAt, outsideCopy} from '../readings/backups/outside-copy.ts';
 import {undoWindow} from '../readings/backups/undo-window.ts';
 import {knownBackups, workingWatchers} from '../readings/containers/watcher-reading.ts';
 import {latest, problemOf} from '../sample.ts';
@@ -31,9 +31,13 @@ export function backupFindings(evidence: Evidence): readonly RuleFinding[] {
 
 /** A cluster that is younger may be an experiment, and its owner has just declined a bucket. */
 const settledSeconds = 7 * 86_400;
+/** A laptop may be off for a long weekend. */
+const pausedSeconds = 4 * 86_400;
 
 function onlyOnVms({snapshot, now}: Evidence): readonly RuleFinding[] {
-  const isSettled = now - (dataSince(snapshot) ?? now) > settledSeconds * 1000;
+  const fetchedAt = lastFetchedAt(snapshot);
+  const seconds = (now - (fetchedAt ?? dataSince(snapshot) ?? now)) / 1000;
+  const isSettled = seconds > (fetchedAt === undefined ? settledSeconds : pausedSeconds);
   const isOnVms = workingWatchers(snapshot.hosts).some(({backup}) => backup !== undefined);
   const hasArchive = snapshot.hosts.some(
     ({nodeSetup}) => (latest(nodeSetup)?.value.server?.parameters.archive_mode?.now ?? 'off') !== 'off',
@@ -44,7 +48,10 @@ function onlyOnVms({snapshot, now}: Evidence): readonly RuleFinding[] {
       code: 'no-outside-copy',
       severity: 'info',
       node: null,
-      title: 'the scheduled backups are only on the VMs of the cluster',
+      title:
+        fetchedAt === undefined
+          ? 'the scheduled backups are only on the VMs of the cluster'
+          : `no timer has fetched a backup from the VMs for ${duration(seconds)}`,
       evidence: ['losing the VMs, or the account at their provider, loses the data and these backups'],
       remedy: 'Let this machine fetch them, or keep them in a bucket. :explain no-outside-copy shows how',
     },
@@ -216,7 +223,7 @@ export const backupCodes = [
     symptoms: ['nextFailure'],
     name: 'the scheduled backups are only on the VMs of the cluster',
     meaning:
-      'The cluster is more than a week old. Its watchers keep the backups, it archives nothing, and no copy has arrived on this machine automatically for two days.',
+      'The watchers keep the backups, and the cluster archives nothing. No timer has fetched a backup for four days, or none ever has and the cluster is more than a week old.',
     effect: 'Writes work. If all VMs are lost, only a backup that you have copied elsewhere is left.',
     whatToDo: [
       'Create a bucket at another provider, write it under `backup.archive` in the configuration, and type: `pgaf apply --rolling`',

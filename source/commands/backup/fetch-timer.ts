@@ -1,11 +1,13 @@
+import {readFileSync, rmSync} from 'node:fs';
 import {dirname, isAbsolute, join} from 'node:path';
 import {personalConfiguration} from '../../config/find-configuration.ts';
 import {replaceFileDurably, stateFolder} from '../../config/state-files.ts';
-import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {enableLingering, scopeOptions} from '../../serve/start-unit.ts';
+import {unitWord} from '../../serve/systemd-unit.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 import {lastingValue, type ServiceMachine, usualVariables} from '../serve/install-service.ts';
-import {agentText, type ScheduledJob, serviceText, timerText} from './timer-files.ts';
+import {agentText, element, type ScheduledJob, serviceText, timerText} from './timer-files.ts';
 
 /** What a scheduler needs: its files, and the commands that start it. Those of `first` may fail. */
 type Installation = {
@@ -52,10 +54,12 @@ export async function installFetchTimer(
         remedy: 'add your key to the ssh-agent (`ssh-add`), or use a key without a passphrase',
       },
     );
-  const job = {name: `pgaf-fetch-${name.replaceAll(/[^\w-]/g, '_')}`, argv, variables: {...variables, ...agents.own}};
   const {launchdDomain, systemUnits} = machine;
-  const {files, first, commands, log, stop} =
-    launchdDomain === undefined ? ofSystemd(job, machine) : ofLaunchd(job, machine, launchdDomain);
+  const {files, first, commands, log, stop} = installationOf(
+    name,
+    {argv, variables: {...variables, ...agents.own}},
+    machine,
+  );
   for (const [path, text] of files) {
     const why = replaceFileDurably(path, text, 0o644);
     if (why !== undefined) return bad('command-failed', `${path} cannot be written: ${why}`);
@@ -75,6 +79,40 @@ export async function installFetchTimer(
       `  remove it:  ${pastedCommand(stop)} && ${pastedCommand(['rm', ...files.map(([path]) => path)])}`,
     ].join('\n'),
   );
+}
+
+/** The function that removes the timer of a cluster. Undefined if this machine has none for this configuration file. */
+export function fetchTimerRemoval(
+  {name, file}: {name: string; file: string},
+  machine: ServiceMachine,
+): (() => Promise<Outcome<undefined>>) | undefined {
+  const {files, stop} = installationOf(name, {argv: [], variables: {}}, machine);
+  const paths = files.map(([path]) => path);
+  const word = machine.launchdDomain === undefined ? ` ${unitWord(file)} ` : element('string', file);
+  if (!paths.slice(0, 1).some(path => textOf(path).includes(word))) return undefined;
+  return async () => {
+    // This fails for a timer that is stopped already.
+    await machine.run(stop);
+    try {
+      for (const path of paths) rmSync(path, {force: true});
+      return good(undefined);
+    } catch (error) {
+      return bad('command-failed', `the timer cannot be removed: ${errorText(error)}`);
+    }
+  };
+}
+
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+function installationOf(cluster: string, command: Omit<ScheduledJob, 'name'>, machine: ServiceMachine): Installation {
+  const job = {...command, name: `pgaf-fetch-${cluster.replaceAll(/[^\w-]/g, '_')}`};
+  return machine.launchdDomain === undefined ? ofSystemd(job, machine) : ofLaunchd(job, machine, machine.launchdDomain);
 }
 
 type Variables = Readonly<Record<string, string>>;

@@ -40,6 +40,12 @@ async function fetchIfDue(cluster: ClusterConfiguration, isDryRun: boolean, io: 
     if (!hasAnswer) return bad('not-connected', silent.join('; '));
     for (const line of silent) say(`warning: ${line}`, io);
     if (isDryRun) return good('the VMs answer');
-    return fetchNewest(backups, {...place, hostOf, signal: io.signal, say: line => say(line, io)});
+    return fetchNewest(backups, {
+      ...place,
+      hostOf,
+      isTyped: io.columns !== undefined,
+      signal: io.signal,
+      say: line => say(line, io),
+    });
   });
 }

@@ -56,6 +56,6 @@ export function agentText({name, argv, variables}: ScheduledJob, log: string): s
 `;
 }
 
-function element(tag: string, text: string): string {
+export function element(tag: string, text: string): string {
   return `<${tag}>${text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')}</${tag}>`;
 }

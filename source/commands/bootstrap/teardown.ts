@@ -15,9 +15,11 @@ import {actionStatus} from '../act/act.ts';
 import {actionDocument} from '../act/action-document.ts';
 import {outcomeLine, shownPlanLines} from '../act/action-text.ts';
 import {type ActRecord, followAction} from '../act/follow-action.ts';
+import {fetchTimerRemoval} from '../backup/fetch-timer.ts';
 import {unreachableStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
+import {thisMachine} from '../serve/install-service.ts';
 
 type TeardownOptions = {
   plan: boolean;
@@ -107,7 +109,11 @@ export async function proposeTeardown(
 ): Promise<{action: Action; remains: readonly ClusterRemains[]}> {
   const {cluster, configuration, collector} = work;
   const remains = await remainsOf(work);
-  return {remains, action: teardown(cluster, remains, await readCopies(cluster, configuration, collector, signal))};
+  const copies = await readCopies(cluster, configuration, collector, signal);
+  const {name, source} = configuration;
+  const removeTimer =
+    source && fetchTimerRemoval({name, file: source.file}, thisMachine(new URL('cli.js', import.meta.url)));
+  return {remains, action: teardown(cluster, remains, copies, removeTimer)};
 }
 
 function remainsOf({

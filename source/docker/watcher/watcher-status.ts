@@ -84,7 +84,9 @@ const statusSchema = z.object({
     })
     .optional(),
   formerLead: z.object({until: z.number(), urgencies: z.record(z.string(), z.string())}).optional(),
-  backup: z.object({at: z.number(), stamp: z.string(), local: localSchema}).optional(),
+  backup: z
+    .object({at: z.number(), stamp: z.string(), local: localSchema, fetchedAt: z.number().optional()})
+    .optional(),
   backupWork: z.enum(['takes', 'copies']).optional(),
   room: z.object({kind: z.enum(['deleted', 'emergency', 'no-undo']), at: z.number(), backups: z.number()}).optional(),
 });

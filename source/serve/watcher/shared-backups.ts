@@ -1,5 +1,6 @@
+import {stat} from 'node:fs/promises';
 import {join} from 'node:path';
-import {thisWriter} from '../../backup/backups-folder.ts';
+import {fetchedSuffix, thisWriter} from '../../backup/backups-folder.ts';
 import {storedBytesOf} from '../../backup/description.ts';
 import {listBackups} from '../../backup/list-backups.ts';
 import {processRuns, removeLeftovers} from '../../backup/partial-backup.ts';
@@ -44,7 +45,12 @@ export function shareBackups(
 
   async function lookHere(): Promise<void> {
     const [known, {backups}] = await Promise.all([newestKnown(cluster), listBackups(folder)]);
-    newest = known?.at === undefined ? undefined : {at: known.at, local: known.local, stamp: stampOf(backups[0])};
+    const fetchedAt = await stat(`${folder}${fetchedSuffix}`).then(
+      ({mtimeMs}) => mtimeMs,
+      () => undefined,
+    );
+    newest =
+      known?.at === undefined ? undefined : {at: known.at, local: known.local, stamp: stampOf(backups[0]), fetchedAt};
   }
 
   async function copyFrom({host, prefix}: PeerWatcher, signal: AbortSignal): Promise<Outcome<unknown>> {

@@ -7,6 +7,7 @@ import {backupName} from '../../../source/backup/backups-folder.ts';
 import {entryOf, listBackups} from '../../../source/backup/list-backups.ts';
 import {fetchNewest, isFetchDue} from '../../../source/backup/watchers/fetch-backup.ts';
 import {description, failedTestRestore} from '../description.ts';
+import {mockHost} from '../mock-host.ts';
 
 const nightOf = (day: number) => new Date(Date.UTC(2026, 0, day, 2, 30));
 const nameOf = (day: number) => backupName(nightOf(day));
@@ -36,11 +37,11 @@ function machines() {
     signal: new AbortController().signal,
     say: () => undefined,
   });
-  async function fetch(day: number) {
+  async function fetch(day: number, isTyped = false) {
     const lists = await Promise.all(['vm1', 'vm2'].map(vm => listBackups(join(root, vm))));
     return fetchNewest(
       lists.flatMap(({backups}) => backups),
-      at(day, 1),
+      {...at(day, 1), isTyped},
     );
   }
   return {folder, store, fetch, at};
@@ -82,4 +83,21 @@ test('a copy learns that its backup has failed a later test restore', async () =
   store('vm1', 1, {hasFailed: true});
   await fetch(2);
   expect((await listBackups(folder)).backups).toMatchObject([{trial: {result: 'failed'}}]);
+});
+
+test('a copy that a person has fetched does not count as one that renews itself', async () => {
+  const {folder, store, fetch} = machines();
+  store('vm1', 1);
+  await fetch(1, true);
+  expect((await listBackups(folder)).backups.map(each => entryOf(each).isFetched)).toEqual([undefined]);
+});
+
+test('the timer tells the watchers that this machine has their newest backup, and a person does not', async () => {
+  const {folder, store, fetch, at} = machines();
+  store('vm1', 1);
+  await fetch(1);
+  const {connection, commands} = mockHost('vm1', () => ({stdout: ''}));
+  const offered = (await listBackups(folder)).backups.map(each => ({...each, watcher: {host: 'vm1', prefix: ['in']}}));
+  for (const isTyped of [true, false]) await fetchNewest(offered, {...at(2, 1), hostOf: () => connection, isTyped});
+  expect(commands).toEqual(['in touch /var/lib/postgres/backups.fetched']);
 });

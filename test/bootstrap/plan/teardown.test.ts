@@ -26,6 +26,13 @@ function commands(remains: readonly ClusterRemains[]): readonly string[] {
 }
 
 describe('a teardown', () => {
+  test('says that it removes the timer of the daily copy, and does that last', () => {
+    const work = async () => good(undefined);
+    const {meaning, steps} = teardown(orders, [whole('vm1', ['pg_node1'])], {}, work).plan(situationOf(cluster()));
+    expect(meaning.at(-1)).toContain('removes the timer');
+    expect(steps.at(-1)).toMatchObject({kind: 'function', work});
+  });
+
   test('removes the containers, volumes and files of each host, the monitor’s host last', () => {
     const all = commands([whole('vm3', ['pg_monitor', 'pg_node3']), whole('vm1', ['pg_node1'])]);
     expect(all.map(line => line.replace(/sh -c .* remove/, 'remove'))).toEqual([

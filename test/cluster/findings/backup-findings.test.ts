@@ -101,3 +101,14 @@ test.each([
   const findings = foundWith(all.map(hasChecksums => ({hasChecksums})));
   expect(findings.find(({code}) => code === 'no-checksums')?.severity).toBe(severity);
 });
+
+test.each([
+  [1, []],
+  [5, ['no timer has fetched a backup from the VMs for 5 d']],
+])('the watchers know that the timer of another machine has last fetched %i days ago', (days, titles) => {
+  const watching = sample({ageSeconds: 0, backup: {at: now, stamp: '', local: {}, fetchedAt: now - days * day}});
+  const snapshot = cluster({});
+  const hosts = snapshot.hosts.map(host => ({...host, watching}));
+  const {findings} = assess({...snapshot, hosts, newestBackup: now}, now);
+  expect(findings.filter(({code}) => code === 'no-outside-copy').map(({title}) => title)).toEqual(titles);
+});

@@ -2,8 +2,10 @@ import {mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {installFetchTimer} from '../../../source/commands/backup/fetch-timer.ts';
+import {fetchTimerRemoval, installFetchTimer} from '../../../source/commands/backup/fetch-timer.ts';
 import type {ServiceMachine} from '../../../source/commands/serve/install-service.ts';
+
+const orders = {name: 'orders', file: '/home/ann/R&D 100%/pgaf.yaml'};
 
 /** Installs the timer on a machine whose programs print `outputs`, by a part of their command. The dry run fails if it prints something. */
 async function install(more: Partial<ServiceMachine>, outputs: Readonly<Record<string, string>> = {}) {
@@ -11,19 +13,17 @@ async function install(more: Partial<ServiceMachine>, outputs: Readonly<Record<s
   onTestFinished(() => rmSync(home, {recursive: true}));
   const ran: string[] = [];
   const variables = {PATH: '/bin', XDG_STATE_HOME: join(home, 'state'), SSH_AUTH_SOCK: '/run/agent', TOKEN: 'secret'};
-  const outcome = await installFetchTimer(
-    {name: 'orders', file: '/home/ann/R&D 100%/pgaf.yaml'},
-    {
-      ...{hasSystemd: true, user: 'ann', home, systemUnits: undefined, program: ['/bin/pgaf'], variables},
-      async run(argv) {
-        ran.push(argv.join(' '));
-        const [, output = ''] = Object.entries(outputs).find(([part]) => argv.includes(part)) ?? [];
-        return {isOk: output === '' || !argv.includes('--dry-run'), output};
-      },
-      ...more,
+  const machine: ServiceMachine = {
+    ...{hasSystemd: true, user: 'ann', home, systemUnits: undefined, program: ['/bin/pgaf'], variables},
+    async run(argv) {
+      ran.push(argv.join(' '));
+      const [, output = ''] = Object.entries(outputs).find(([part]) => argv.includes(part)) ?? [];
+      return {isOk: output === '' || !argv.includes('--dry-run'), output};
     },
-  );
-  return {outcome, ran, home, read: (file: string) => readFileSync(join(home, file), 'utf8')};
+    ...more,
+  };
+  const outcome = await installFetchTimer(orders, machine);
+  return {outcome, machine, ran, home, read: (file: string) => readFileSync(join(home, file), 'utf8')};
 }
 
 const unit = '.config/systemd/user/pgaf-fetch-orders';
@@ -60,4 +60,15 @@ test.each([
   const {outcome, home} = await install(more, outputs);
   expect(outcome).toMatchObject({ok: false, problem: {message: expect.stringMatching(message)}});
   expect(readdirSync(home)).toEqual([]);
+});
+
+test.each([
+  ['systemd', {}, '.config/systemd/user', 'systemctl --user disable --now pgaf-fetch-orders.timer'],
+  ['launchd', {launchdDomain: 'gui/501'}, 'Library/LaunchAgents', 'launchctl bootout gui/501/pgaf-fetch-orders'],
+])('a teardown removes the timer of %s, but not that of another configuration', async (_, more, folder, stop) => {
+  const {machine, ran, home} = await install(more);
+  expect(fetchTimerRemoval({...orders, file: '/home/ann/staging.yaml'}, machine)).toBeUndefined();
+  expect(await fetchTimerRemoval(orders, machine)?.()).toMatchObject({ok: true});
+  expect([ran.at(-1), readdirSync(join(home, folder))]).toEqual([stop, []]);
+  expect(fetchTimerRemoval(orders, machine)).toBeUndefined();
 });

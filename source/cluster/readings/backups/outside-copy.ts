@@ -1,4 +1,5 @@
 import type {Snapshot} from '../../snapshot.ts';
+import {backupsOfWatchers} from '../containers/watcher-reading.ts';
 import {isRestorable, thisMachine} from './backup-list.ts';
 import type {BackupEntry} from './backup-readings.ts';
 
@@ -21,4 +22,10 @@ export function outsideCopy(
     (isFetched === true || (isScheduled === true && isOnlyHere)) && systemIdentifier === list[0]?.systemIdentifier;
   const isRenewed = copies.some(each => cameAlone(each) && now - each.takenAt < renewedMs);
   return copies[0] && {takenAt: copies[0].takenAt, isRenewed};
+}
+
+/** When the timer of any machine last had the newest backup, by the word of the watchers. Undefined if none ever had. */
+export function lastFetchedAt({hosts}: Pick<Snapshot, 'hosts'>): number | undefined {
+  const times = backupsOfWatchers(hosts).flatMap(({fetchedAt}) => fetchedAt ?? []);
+  return times.length === 0 ? undefined : Math.max(...times);
 }

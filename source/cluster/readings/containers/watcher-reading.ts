@@ -14,8 +14,8 @@ export type WatcherStatus = {
   lead?: LeaderStatus | undefined;
   /** Present after it has given the lead to another watcher. */
   formerLead?: FormerLeaderStatus | undefined;
-  /** Its newest usable backup. `stamp` changes with a newer one, and with a test restore. */
-  backup?: {at: number; stamp: string; local: LocalBackups} | undefined;
+  /** Its newest usable backup. `stamp` changes with a newer one, and with a test restore. `fetchedAt`: when a timer outside the VMs last had the newest one. */
+  backup?: {at: number; stamp: string; local: LocalBackups; fetchedAt?: number | undefined} | undefined;
   /** It `takes` or tests a backup, or it `copies` one, or is about to. */
   backupWork?: 'takes' | 'copies' | undefined;
   /** Present after its disk was too small for its backups. */
