@@ -30,7 +30,7 @@ type ImportSetting = {
   request: Request;
   at: number;
   workplace: OpenedWorkplace;
-  collector: Collector;
+  collector: Pick<Collector, 'host'>;
   situation(): Situation;
 };
 
@@ -138,16 +138,10 @@ function formatPlace({name, owns}: RoleRights): string {
     : `gets the privileges of ${name === 'public' ? 'PUBLIC' : `the role ${name}`}`;
 }
 
-const mostLosses = 5;
-
 function checksOf(prepared: PreparedImport, {assessment}: Situation, host: string, keptAs: string): readonly Check[] {
   const {target, rehearsal, isWritten, source} = prepared;
   const primary = assessment.nodes.find(({writable}) => writable === true);
   const {losses} = rehearsal;
-  const shown = [
-    ...losses.slice(0, mostLosses),
-    ...(losses.length > mostLosses ? [`${losses.length - mostLosses} more`] : []),
-  ];
   const lacksExtension = losses.some(each => each.startsWith('CREATE EXTENSION'));
   const loss = (...words: Parameters<typeof check>): Check => ({...check(...words), isLoss: true});
   return [
@@ -163,7 +157,7 @@ function checksOf(prepared: PreparedImport, {assessment}: Situation, host: strin
       remedy: `choose another with --database. With --force, it stays as ${keptAs}`,
     }),
     loss('kept', losses.length === 0, 'everything can be kept', 'the schema was rehearsed', {
-      fault: `this cannot be kept: ${shown.join('; ')}`,
+      fault: `this cannot be kept: ${losses.join('; ')}`,
       ...(lacksExtension && {remedy: 'add its package to `bootstrap.extensions`, and run `pgaf apply --rolling`'}),
     }),
     ...(source.server === undefined

@@ -3,8 +3,12 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import pg from 'pg';
 import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest';
+import {openAction, refusalReason} from '../../source/actions/run/action-run.ts';
+import {importWith} from '../../source/commands/import/extensions-first.ts';
 import {policiesStatement} from '../../source/postgres/setup/setup-queries.ts';
+import {forcedRefusal, situationAt} from '../actions/run/stepwise.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
+import {snapshot} from '../snapshots/snapshot.ts';
 import {type LocalServer, localServer, localWorkplace} from './local-import.ts';
 import {oldRoles, oldShop, questions} from './old-shop.ts';
 
@@ -206,6 +210,42 @@ ALTER TABLE notes ENABLE ROW LEVEL SECURITY;`),
       expect(state()).toBe(before);
     },
   );
+
+  test('the check names each loss, and after adding extensions --force accepts none', async () => {
+    const {prepare, action} = workplace();
+    const tables = Array.from({length: 9}, (_, index) => `CREATE TABLE places${index} (at geography);`);
+    const proposed = action(await prepare(script(`CREATE TABLE notes (); ${tables.join('\n')}`)));
+    expect(forcedRefusal(proposed, snapshot())).toBeUndefined();
+    expect.soft(refusalReason(openAction(proposed, situationAt()))?.match(/places\d/g)).toHaveLength(9);
+    const outcome = await importWith(proposed, async part => {
+      const message = refusalReason({...openAction(part, situationAt()), acceptsLosses: true});
+      return message === undefined ? {kind: 'done', message: ''} : {kind: 'refused', message};
+    });
+    expect(outcome).toMatchObject({kind: 'refused', message: expect.stringContaining('this cannot be kept')});
+  });
+
+  test('a source that is written to during the rehearsal is refused, and --force copies a snapshot', async () => {
+    const from = database('written', 'create table notes (id int)');
+    const {prepare, copy, action} = workplace();
+    const write = () => old().sql('written', 'insert into notes values (1); select pg_stat_force_next_flush()');
+    const prepared = await prepare(from, {}, line => line.startsWith('rehearsing') && write());
+    expect(refusalReason(openAction(action(prepared), situationAt()))).toContain('the source is being written to');
+    expect(forcedRefusal(action(prepared), snapshot())).toBeUndefined();
+    expect(await copy(prepared, stage => stage === 'indexes' && write())).toMatchObject({rows: 1});
+  });
+
+  test('too little disk space refuses an import despite --force, and stops a copy', async () => {
+    const before = state();
+    const {prepare, copy, action} = workplace();
+    const prepared = await prepare(old().login('shop'));
+    const huge = action({...prepared, rehearsal: {...prepared.rehearsal, bytes: 1024 ** 4}});
+    expect(forcedRefusal(huge, snapshot())).toMatch(/vm1 has .* free, and the import writes up to/);
+    // The size is read once a second.
+    const slow = (stage: string) => stage === 'rows' && old().sql('shop', 'select pg_sleep(1)');
+    const full = (bytes: number) => (bytes > 0 ? 'the disk is full' : undefined);
+    await expect(copy(prepared, slow, full)).rejects.toThrow('the disk is full');
+    expect(state()).toBe(before);
+  });
 
   test('a write to the source during the copy fails the import', async () => {
     const before = state();

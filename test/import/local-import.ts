@@ -3,12 +3,14 @@ import {chmodSync, existsSync, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {text} from 'node:stream/consumers';
-import {copyDatabase} from '../../source/import/copy-database.ts';
+import {type CopyRequest, copyDatabase} from '../../source/import/copy-database.ts';
+import {importAction} from '../../source/import/import-action.ts';
 import {type ImportRequest, type PreparedImport, prepareImport} from '../../source/import/prepare-import.ts';
 import {findDump} from '../../source/import/source/open-dump.ts';
 import {clientOf, type ImportWorkplace} from '../../source/import/workplace.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import {psqlProgram, valueOrThrow, withPsql} from '../../source/undo/psql.ts';
+import {situationAt} from '../actions/run/stepwise.ts';
 import {type PairServer, startPrimary} from '../connect/postgres-pair.ts';
 
 // PostgreSQL refuses to run as root.
@@ -77,8 +79,12 @@ export function localWorkplace(target: LocalServer, newer = target.programs, sta
     for (const {pid, exitCode} of running) if (pid !== undefined && exitCode === null) process.kill(-pid, 'SIGKILL');
   }
 
-  async function prepare(from: ImportRequest['from'] | string, request: Partial<ImportRequest> = {}) {
-    const tools = {note: () => undefined, transferred: () => undefined, signal: new AbortController().signal};
+  async function prepare(
+    from: ImportRequest['from'] | string,
+    request: Partial<ImportRequest> = {},
+    note: (line: string) => void = () => undefined,
+  ) {
+    const tools = {note, transferred: () => undefined, signal: new AbortController().signal};
     const found = typeof from === 'string' ? valueOrThrow(await findDump(from)) : from;
     const database = {name: 'orders', user: 'orders'};
     const whole = {from: found, database, role: undefined, canAdd: () => false, ...request};
@@ -87,10 +93,25 @@ export function localWorkplace(target: LocalServer, newer = target.programs, sta
     return prepared;
   }
 
-  const copy = (prepared: PreparedImport, begins: (stage: string) => void = () => undefined) =>
+  const copy = (
+    prepared: PreparedImport,
+    begins: (stage: string) => void = () => undefined,
+    grown: CopyRequest['grown'] = () => undefined,
+  ) =>
     withPsql(clientOf(workplace, workplace.primary, 'postgres')(psqlProgram), control =>
-      copyDatabase(control, {...prepared, workplace, keptAs: 'former', begins, grown: () => undefined}),
+      copyDatabase(control, {...prepared, workplace, keptAs: 'former', begins, grown}),
     );
+
+  /** The action for its checks and its plan. It has no connection, so its step fails. */
+  const action = (prepared: PreparedImport) =>
+    importAction(prepared, {
+      from: 'the source',
+      request: {},
+      at: 0,
+      workplace: {...workplace, stop: interrupt, close: async () => interrupt(), causeOf: async problem => problem},
+      collector: {host: () => undefined},
+      situation: situationAt,
+    });
 
   function close(): void {
     interrupt();
@@ -101,5 +122,5 @@ export function localWorkplace(target: LocalServer, newer = target.programs, sta
       });
     rmSync(folder, {recursive: true, force: true});
   }
-  return {prepare, copy, commands, interrupt, close};
+  return {prepare, copy, action, commands, interrupt, close};
 }

@@ -1,4 +1,4 @@
-import type {Action, ActionOutcome, Request, StepTools} from '../../actions/action.ts';
+import type {Action, ActionOutcome, Check, Request, StepTools} from '../../actions/action.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {editConfiguration} from '../../config/edit-configuration.ts';
 import {findConfiguration} from '../../config/find-configuration.ts';
@@ -52,7 +52,7 @@ export async function withExtensionsFirst(
       const meaning = [
         `The source needs ${fewNames(missing)}. Add that to bootstrap.extensions in ${file.value}.`,
         ...plan.meaning,
-        `Then rehearse the import of ${request.value}, and run it if its checks pass.`,
+        `Then rehearse the import of ${request.value}, and run it only if it loses nothing.`,
       ];
       return {...plan, meaning};
     },
@@ -77,7 +77,13 @@ export async function withExtensionsFirst(
   return good(action);
 }
 
-async function importWith(rest: Action, perform: (part: Action) => Promise<ActionOutcome>): Promise<ActionOutcome> {
+/** The user has confirmed the plan before the rehearsal, so that confirmation accepts none of its losses. */
+export async function importWith(
+  rest: Action,
+  perform: (part: Action) => Promise<ActionOutcome>,
+): Promise<ActionOutcome> {
   if (rest.conduct !== undefined) return {kind: 'refused', message: 'the primary still lacks an extension'};
-  return perform(rest).finally(rest.release);
+  const unconfirmed = ({isLoss, ...check}: Check): Check =>
+    isLoss ? {...check, remedy: 'repeat the import, which now shows every loss before it asks'} : check;
+  return perform({...rest, preflight: now => rest.preflight(now).map(unconfirmed)}).finally(rest.release);
 }

@@ -3,7 +3,6 @@ import {databaseScript} from '../../bootstrap/files/application.ts';
 import {importStagingName} from '../../cluster/planned-work.ts';
 import {programText} from '../../programs/program-text.ts';
 import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
-import {fewNames} from '../../text/words.ts';
 import {type UndoSession, valueOrThrow} from '../../undo/psql.ts';
 import {shownName} from '../../undo/rows/table-facts.ts';
 import {inDatabase} from '../../undo/undo-context.ts';
@@ -87,7 +86,7 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
     const lostTables = leftOut.filter(({schema}) => schema !== 'cron').map(shownName);
     const losses = [
       ...refused.map(formatRefused),
-      ...(lostTables.length === 0 ? [] : [`the rows of ${fewNames(lostTables)}`]),
+      ...(lostTables.length === 0 ? [] : [`the rows of ${lostTables.join(', ')}`]),
       ...ofRole,
       ...demoted.filter(name => roles.names.has(name)).map(name => `the membership of ${name} in a superuser`),
       ...settings.losses,
@@ -169,11 +168,11 @@ async function lossesOfRole(psql: UndoSession, role: RoleRights, {source, target
   return [
     ...(isRenamed && byName.length > 0
       ? [
-          `the policies of ${fewNames(byName)} (they ask for the user's name, which is ${target.user} instead of ${role.name})`,
+          `the policies of ${byName.join(', ')} (they ask for the user's name, which is ${target.user} instead of ${role.name})`,
         ]
       : []),
     ...(source.server === undefined && given === undefined && role.name === dumpOwner && bypassed.length > 0
-      ? [`the row security of ${fewNames(bypassed)} (the dump has no owners and grants, and an owner sees every row)`]
+      ? [`the row security of ${bypassed.join(', ')} (the dump has no owners and grants, and an owner sees every row)`]
       : []),
     ...global.map(name => `the membership of ${role.name} in ${name} (it would apply to every database)`),
   ];
