@@ -1,5 +1,5 @@
 import {counted} from '../text/words.ts';
-import {bulkRows, type CommittedTransaction, isOfLargeObjects} from './loss.ts';
+import {bulkRows, type CommittedTransaction, isOfLargeObjects, lossOf} from './loss.ts';
 import {hasId, type LossPart, partText} from './parts.ts';
 import type {UndoTarget} from './undo-target.ts';
 import {isRoundBatch, sizeOf, statementsOf, stepOf} from './wal/commit-kinds.ts';
@@ -24,9 +24,24 @@ export function doubtsOf({parts, selection}: Pick<UndoTarget, 'parts' | 'selecti
   const isDoubtful = (part: LossPart) =>
     !leftOut.some(id => hasId(part, id)) &&
     part.commits.some(each => !chosen.has(each) && (isBatch(each) || (part.alike === 0 && unlinks(each))));
-  const isMixed = chosen.values().some(({isInSurge}) => isInSurge) && !added.some(id => hasId(line, id));
+  const isVouchedFor = added.some(id => hasId(line, id));
+  const isMixed = chosen.values().some(({isInSurge}) => isInSurge) && !isVouchedFor;
+  const rowsOf = (commits: readonly CommittedTransaction[]) => commits.reduce((sum, each) => sum + sizeOf(each), 0);
+  const unlinked = rowsOf([...batches.values()].flat().filter(unlinks));
+  /** The WAL of a script's small last batch equals that of the application's commit. Only as many unlinked objects as rows prove it. */
+  function isGuessedBatch(commit: CommittedTransaction): boolean {
+    const earlier = batches.get(stepOf(commit));
+    return earlier !== undefined && sizeOf(commit) < bulkRows && rowsOf([...earlier, commit]) !== unlinked;
+  }
+  const guessed = line.commits
+    .filter(each => !isVouchedFor && chosen.has(each) && isGuessedBatch(each))
+    .flatMap(each => lossOf(line.database, [each]) ?? []);
   return [
     ...parts.filter(isDoubtful).map(part => `${part.transaction} ${partText(part)} may belong to the accident`),
+    ...guessed.map(
+      each =>
+        `${each.transaction} ${partText(each)} counts as the script's last batch, but may be the application's: check those rows`,
+    ),
     ...(isMixed
       ? ['the application did the same at that time, so the entry may have commits of both, or lack some']
       : []),

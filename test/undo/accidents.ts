@@ -97,10 +97,14 @@ export function undoesAccidents(lab: () => Lab): void {
         4,
       ),
     );
-    await undo([
-      {kind: 'DELETE', name: 'files', rows: 305},
-      {kind: 'DELETE', name: 'large objects', rows: 305},
-    ]);
+    await undo(
+      [
+        {kind: 'DELETE', name: 'files', rows: 305},
+        {kind: 'DELETE', name: 'large objects', rows: 305},
+      ],
+      '--with',
+      `${(await newest()).id}`,
+    );
     expect(await checksum(files)).toBe(before);
   });
 

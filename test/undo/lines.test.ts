@@ -83,12 +83,20 @@ test.each<[string, Step[], string[]]>([
 );
 
 const batches = (...sizes: number[]) => inOrder(...sizes.map(rows => deleted('users', rows)));
+const guessed = "counts as the script's last batch";
 const usualDeletes = every(5000, 30, -200_000, deleted('users'));
 
 test.each<[string, Step[], string, string[]]>([
-  ['a last batch of five rows', batches(100, 100, 100, 5), 'DELETE 305 users (4 commits)', []],
-  ['a last batch of one row', batches(100, 100, 1), 'DELETE 201 users (3 commits)', []],
-  ['one batch and a rest', batches(100, 5), 'DELETE 105 users (2 commits)', []],
+  ['a last batch of five rows', batches(100, 100, 100, 5), 'DELETE 305 users (4 commits)', [`5 users ${guessed}`]],
+  ['a last batch of one row', batches(100, 100, 1), 'DELETE 201 users (3 commits)', [`1 users ${guessed}`]],
+  ['one batch and a rest', batches(100, 5), 'DELETE 105 users (2 commits)', [`5 users ${guessed}`]],
+  ['a last batch of twelve rows', batches(100, 100, 12), 'DELETE 212 users (3 commits)', []],
+  [
+    'a row like one that the application deleted an hour before',
+    [[-3_600_000, deleted('users')], ...batches(100, 100, 1)],
+    'DELETE 200 users (2 commits)',
+    ['DELETE 1 users may belong'],
+  ],
   ['one statement and a row of the application', batches(97, 1), 'DELETE 97 users', []],
   ['a row after the last batch', batches(100, 100, 70, 1), 'DELETE 270 users (3 commits)', ['DELETE 1 users']],
   ['a small batch among large ones', batches(100, 3, 100), 'DELETE 200 users (2 commits)', ['DELETE 3 users']],
@@ -129,6 +137,15 @@ test.each<[string, Step[], string, string[]]>([
     entry,
     doubts.map(each => expect.stringContaining(each)),
   ]);
+});
+
+test.each([
+  ['--with', {added: [102], leftOut: []}],
+  ['--without', {added: [], leftOut: [102]}],
+])('%s ends the doubt about a small last batch', (_, choice) => {
+  const listed = listOf(batches(100, 100, 5));
+  const line = listed.losses[0] ?? expect.unreachable();
+  expect(doubtsOf(valueOrThrow(targetOfLine(listed, {line, ...choice})))).toEqual([]);
 });
 
 test('a script is found in a steady stream of the same commits, and the stream alone has no fast line', async () => {

@@ -170,6 +170,27 @@ describe.skipIf(programs === undefined)('undo beside an application that writes'
     expect(await contents()).toBe(before);
   });
 
+  test('a row that the application deletes right after a script is named, and the undo is not done', async () => {
+    const {listed, compare} = await happens(
+      `create table notes as select generate_series(1, 300) as id`,
+      'delete from notes where id <= 100; delete from notes where id <= 200; delete from notes where id = 250;',
+    );
+    expect(await (await compare(chosen(listed, 'DELETE'))).undo()).toMatchObject({
+      isComplete: false,
+      doubts: [expect.stringMatching(/DELETE 1 notes .* may be the application's/)],
+    });
+  });
+
+  test('a commit that only appends pages to a large object is listed and reverted, and an upload is not listed', async () => {
+    const backup = await server.begin("select lo_from_bytea(900001, convert_to(repeat('x', 2048), 'UTF8'))");
+    const before = await live('select md5(lo_get(900001))');
+    await backup.sql("select lo_put(900001, 2048, 'more'); select lo_from_bytea(900002, 'upload');");
+    const {listed, compare} = await backup.list();
+    expect(listed.losses.map(partText)).toEqual(['UPDATE 1 large objects']);
+    expect(await (await compare(chosen(listed, 'UPDATE'))).undo()).toMatchObject({isComplete: true});
+    expect(await live("select md5(lo_get(900001)), lo_get(900002) = 'upload'")).toBe(`${before}|t`);
+  });
+
   test('rows whose large objects were unlinked earlier are not done until those are back, also after VACUUM FULL has moved the catalogs', async () => {
     const backup = await server.begin(documents(12));
     const before = await contents();

@@ -79,7 +79,7 @@ export function changesOf(
   ]);
 }
 
-/** Unlinked objects count as objects, whatever their size, and as a cascade of the commit's own DELETE. Filling a new object also updates its pages. */
+/** Unlinked objects count as objects, whatever their size, and as a cascade of the commit's own DELETE. Filling a new object also inserts and updates pages. */
 function largeObjectChanges(
   catalogs: CatalogTracker,
   counts: readonly RowWriteCount[],
@@ -91,8 +91,8 @@ function largeObjectChanges(
       ?.rows ?? 0;
   const unlinked = count('DELETE', metadata);
   const cut = unlinked === 0 ? Math.min(1, count('DELETE', pages)) : 0;
-  const overwritten =
-    count('INSERT', metadata) > 0 ? 0 : Math.max(count('UPDATE', metadata), count('UPDATE', pages), cut);
+  const updated = Math.max(count('UPDATE', metadata), count('UPDATE', pages), cut);
+  const overwritten = count('INSERT', metadata) > 0 ? 0 : updated || count('INSERT', pages);
   const objects = {oid: metadata, name: 'large objects', refersTo: written.map(({oid}) => oid)};
   const all: readonly ObjectChange[] = [
     {...objects, kind: 'DELETE', rows: unlinked},

@@ -1,5 +1,14 @@
 import {bulkRows} from '../loss.ts';
-import {type CommitSeries, isRoundBatch, pause, type SeenCommit, sizeOf, statementsOf, stepOf} from './commit-kinds.ts';
+import {
+  type CommitSeries,
+  isRoundBatch,
+  kindOf,
+  pause,
+  type SeenCommit,
+  sizeOf,
+  statementsOf,
+  stepOf,
+} from './commit-kinds.ts';
 
 /**
  * The last batch of a script has what is left, so it is of another kind than the rest, and may look like the work of the application. This keeps the first
@@ -32,6 +41,10 @@ export function withLastBatches(
   after: (batch: SeenCommit) => readonly SeenCommit[],
 ): {runs: readonly CommitSeries[]; doubtful: readonly SeenCommit[]} {
   const alone = new Set(runs.flatMap(({total, first}) => (total === 1 ? first : [])));
+  const followers = new Set(runs.flatMap(({last}) => after(last)));
+  const applicationKinds = new Set(
+    runs.flatMap(({first}) => (sizeOf(first) < bulkRows && !followers.has(first) ? kindOf(first) : [])),
+  );
   const [joined, doubtful] = [new Set<SeenCommit>(), new Set<SeenCommit>()];
   const longer = runs
     .toSorted((one, other) => other.total - one.total)
@@ -49,7 +62,14 @@ export function withLastBatches(
       const hasEnded = total > 1 && earlier.every(each => sizeOf(each) > sizeOf(last));
       // One round number is weak evidence, and a reverted UPDATE would overwrite what the application wrote.
       const isProven = total > 1 || statementsOf(first).every(({kind}) => kind === 'DELETE');
-      if (tail === undefined || !isQuiet || hasEnded || !isProven || !alone.delete(tail)) {
+      if (
+        tail === undefined ||
+        !isQuiet ||
+        hasEnded ||
+        !isProven ||
+        applicationKinds.has(kindOf(tail)) ||
+        !alone.delete(tail)
+      ) {
         for (const each of onTime) doubtful.add(each);
         return run;
       }

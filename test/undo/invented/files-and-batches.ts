@@ -86,8 +86,7 @@ export async function playLargeObjects(seed: number, server: ReplayedServer): Pr
     'live',
     listed.losses.flatMap(({commits}) => commits.filter(isOwn)),
   );
-  // The list takes a commit that creates objects, or only appends to them, for an upload.
-  if (line === undefined) return void expect(events.join('\n')).toContain('behind the end');
+  if (line === undefined) return expect.unreachable(`no mistake is listed\n${events.join('\n')}`);
   const told = await (await compare(valueOrThrow(targetOfLine(listed, wholeLine(line))))).undo();
   const story = [...events, JSON.stringify(told)].join('\n');
   const result = await contentsOf(server, 'live');
@@ -131,7 +130,10 @@ export async function playBatches(seed: number, server: ReplayedServer): Promise
   ).undo();
   const story = `${steps.flat().join('\n')}\n${JSON.stringify(told)}`;
   const [wanted, result] = await Promise.all([contentsOf(server, 'oracle'), contentsOf(server, 'live')]);
-  if (!isBusy && (rows > 2 * size || !statement.startsWith('update'))) expect(told.isComplete, story).toBe(true);
+  if (!isBusy && (rows > 2 * size || !statement.startsWith('update'))) {
+    expect(result, story).toEqual(wanted);
+    expect(told.doubts, story).toEqual(rows % size < 10 ? [expect.stringContaining('last batch')] : []);
+  }
   if (told.isComplete) expect(result, `done with a difference\n${story}`).toEqual(wanted);
   expect(result, `a later commit is lost\n${story}`).toEqual(
     expect.arrayContaining(wanted.filter(each => each.includes(' new '))),
