@@ -26,6 +26,7 @@ import {lastRehearsal} from './rehearsal/stored-rehearsal.ts';
 import {runRollback} from './rollback.ts';
 import {nodeContainers, upgradePart} from './upgrade-context.ts';
 import {
+  awayFromMonitorCheck,
   backedUpCheck,
   demand,
   describedChecks,
@@ -74,6 +75,7 @@ export async function startUpgrade(
     await backedUpCheck(site, facts),
     ...describedChecks(site),
     additions.value,
+    awayFromMonitorCheck(cluster, record.first),
     ...obstaclesIn(facts).map(
       (obstacle, index): Check => ({
         id: `obstacle-${index}`,

@@ -1,5 +1,5 @@
 import type {Check, Situation} from '../actions/action.ts';
-import {checkSentence} from '../actions/checks/check.ts';
+import {check, checkSentence} from '../actions/checks/check.ts';
 import {isHealthyStandby, primaryOf} from '../actions/checks/cluster-facts.ts';
 import {noTransitionInProgress, primaryIsStable, withMonitor} from '../actions/checks/guards.ts';
 import {otherFormations} from '../actions/members/member-locations.ts';
@@ -9,6 +9,7 @@ import {everyBackup} from '../backup/tasks/every-backup.ts';
 import {readTestRestore, type TestRestore} from '../backup/test-restore.ts';
 import type {HostInspection} from '../bootstrap/apply/inspect-hosts.ts';
 import {leftToEncrypt} from '../bootstrap/changes/encryption-change.ts';
+import {betterPrimary} from '../bootstrap/changes/primary-off-monitor-host.ts';
 import {keptWalBytes, walToCome} from '../bootstrap/checks/wal-sizes.ts';
 import {builtImageNamed} from '../bootstrap/files/built-image.ts';
 import type {DesiredCluster, DesiredNode} from '../bootstrap/files/desired-cluster.ts';
@@ -113,6 +114,18 @@ export function healthChecks(situation: Situation, {nodes}: DesiredCluster, firs
       ),
     ];
   }).map(each => ({...each, absolute: true}));
+}
+
+/** A lost VM with both would accept writes when it boots, beside the cluster that the upgrade has created without it. */
+export function awayFromMonitorCheck(cluster: DesiredCluster, first: string): Check {
+  const better = betterPrimary(
+    cluster,
+    cluster.nodes.find(({container}) => container === first),
+  );
+  return check('away-from-monitor', better === undefined, 'the primary has the best place for an upgrade', '', {
+    fault: `the primary is on the monitor's VM: losing ${cluster.monitor.host} during the upgrade could end in split-brain`,
+    remedy: `first type \`pgaf switchover --to ${better?.container}\``,
+  });
 }
 
 export function rehearsedCheck(

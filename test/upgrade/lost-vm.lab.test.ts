@@ -126,7 +126,7 @@ test(
     await untilSettled();
     await on.done('apply', '--rolling', '--yes');
     await makePrimary('pg_node3');
-    await on.killAt('read the settings of the nodes', '--to', '17');
+    await on.killAt('read the settings of the nodes', '--to', '17', '--force');
     await on.writer.untilItWrites();
     await on.lab.fault('poweroff', 'vm3');
     const refused = await on.pgaf('upgrade', '--yes');

@@ -4,8 +4,10 @@ import {type UpgradeNote, upgradePhases} from '../../source/cluster/readings/not
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {newestOf, parseNodeData} from '../../source/upgrade/newest-data.ts';
 import {formatPause} from '../../source/upgrade/rehearsal/pause.ts';
+import {awayFromMonitorCheck} from '../../source/upgrade/upgrade-guards.ts';
 import {requestOf} from '../actions/request-of.ts';
 import {cluster, situationOf, withoutMonitor} from '../actions/situation.ts';
+import {orders} from '../bootstrap/fixtures.ts';
 import {at, container} from '../snapshots/snapshot.ts';
 
 const sample = <Value>(value: Value) => ({value, at, source: 'test'});
@@ -88,4 +90,14 @@ test.each([
 
 test('the time without writes is a range that holds what a busy machine needs', () => {
   expect(formatPause(10)).toBe('10 s to 35 s');
+});
+
+test("an upgrade refuses a primary on the monitor's VM, unless no other node may take over", () => {
+  expect(awayFromMonitorCheck(orders, 'pg_node1').result).toBe('pass');
+  expect(awayFromMonitorCheck(orders, 'pg_node3')).toMatchObject({
+    result: 'fail',
+    remedy: 'first type `pgaf switchover --to pg_node1`',
+  });
+  const nodes = orders.nodes.map(node => (node.container === 'pg_node3' ? node : {...node, candidatePriority: 0}));
+  expect(awayFromMonitorCheck({...orders, nodes}, 'pg_node3').result).toBe('pass');
 });

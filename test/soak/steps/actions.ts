@@ -124,7 +124,8 @@ export const actions: Readonly<Record<SoakActionKind, (cluster: SoakCluster) => 
     await Promise.all(cluster.lab.hosts().map(({name}) => loadNewImage(cluster.lab, name)));
     await cluster.done('upgrade', '--to', '17', '--rehearse');
     await cluster.done('backup');
-    const argv = ['upgrade', '--to', '17', '--yes'];
+    // The faults may have left the primary on the monitor's VM.
+    const argv = ['upgrade', '--to', '17', '--yes', '--force'];
     return {
       argv: () => argv,
       hasHappened: () => onAllNodes(cluster, "select version() like 'PostgreSQL 17%'"),
