@@ -18,6 +18,10 @@ select jsonb_build_object('reset', ${ago('reset')},
    where modification > (pg_stat_file('PG_VERSION', true)).change))
   from (select max(stats_reset) as reset from pg_stat_database) r`;
 
+/** Whether the statistics or the note show damage, as `damageOf` judges them. */
+export const isDamagedQuery = `select damage -> 'failures' <> 'null' or (damage #>> '{noted,ago}')::float + 1 < coalesce((damage ->> 'reset')::float, 'infinity')
+  from (${damageQuery}) reading (damage)`;
+
 /** Parses the answer to `damageQuery`. */
 export function parseDamage(answer: unknown): DamageReading | undefined {
   const row = record(answer);

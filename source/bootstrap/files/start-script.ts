@@ -8,6 +8,7 @@ import {keptDays, listedCommits} from '../../cluster/readings/notes/kept-commits
 import {restartNotes} from '../../docker/pg-autoctl/keeper-process.ts';
 import {repairRecordName, wrapperFolderName} from '../../docker/pg-autoctl/start-script-facts.ts';
 import {guardedVersions, guardRevision} from '../../monitor/election-guard.ts';
+import {isDamagedQuery} from '../../postgres/damage-reading.ts';
 import {programText} from '../../programs/program-text.ts';
 import {literal} from '../../text/quoting.ts';
 import {mountedPasswordFile} from './password-file.ts';
@@ -29,6 +30,7 @@ export const startScriptValues = {
   KEPT_DAYS: keptDays,
   OVERWRITE_REFUSED: 9,
   LISTED_COMMITS: listedCommits,
+  IS_DAMAGED_QUERY: isDamagedQuery,
   PRIORITY_SHIFT: priorityShift,
 };
 

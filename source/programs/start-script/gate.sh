@@ -54,6 +54,7 @@ if [ $# -gt 0 ]; then
     trim_logs
     repair_in_health_check
     fence_in_health_check
+    report_damage
     share_certificate 2>/dev/null
     ;;
   is-ready) is_ready ;;

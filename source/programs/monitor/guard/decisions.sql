@@ -48,12 +48,13 @@ create or replace function pgaf.obstacle(formation text, number integer, chosen 
   order by rule <> 3, rule, id limit 1 $$;
 
 -- Invariant 3. The monitor compares positions of different timelines, and pg_autoctl fetches from the node with the highest one.
+-- A damaged node gives way to a sound one that is up.
 create or replace function pgaf.winner(formation text, number integer, chosen bigint) returns table (id bigint, goal text) language sql stable as $$
   with members as (select * from pgaf.members(formation, number)), voters as (select * from members where has_voted and not may_be_forked)
   select id, case when lsn = best then 'prepare_promotion' else 'fast_forward' end
     from voters, (select max(lsn) as best from voters) most
    where priority > 0 and (lsn = best or not exists (select from members where may_be_forked and reported = 'report_lsn' and lsn >= best))
-   order by id = chosen desc, health desc, lsn desc, id limit 1 $$;
+   order by pgaf.is_damaged(chosen) and (pgaf.is_damaged(id) or health <> 1 or not is_reporting), id = chosen desc, health desc, lsn desc, id limit 1 $$;
 
 -- The goal state that a node gets in place of the one that the monitor wants, or null if it keeps its own.
 create or replace function pgaf.review(formation text, number integer, me bigint, reported_state text, was text, wanted text) returns text language plpgsql as $$
@@ -88,7 +89,8 @@ begin
     if not found then return wanted; end if;
   end if;
   if found_id <> me then
-    perform pgaf.assign(found_id, found_goal, 'the monitor has compared WAL of different timelines');
+    perform pgaf.assign(found_id, found_goal,
+      case when pgaf.is_damaged(me) then 'the monitor has chosen a damaged node' else 'the monitor has compared WAL of different timelines' end);
     return null;
   elsif found_goal <> wanted then
     perform pgaf.record(me, 'corrects: %s gets the goal state ' || found_goal || ', because the monitor has compared WAL of different timelines', found_goal);

@@ -11,6 +11,14 @@ create sequence if not exists pgaf.refusal minvalue 0;
 --   rejoining    it may have followed the last primary since
 create table if not exists pgaf.standing (nodeid bigint primary key, standing text not null);
 
+-- A standby repeats this report in every health check while its files are damaged.
+create table if not exists pgaf.damage (nodeid bigint primary key, reported_at timestamptz not null);
+grant usage on schema pgaf to autoctl_node;
+grant select, insert, update on pgaf.damage to autoctl_node;
+
+create or replace function pgaf.is_damaged(id bigint) returns boolean language sql stable
+  as $$ select exists (select from pgaf.damage where nodeid = id and reported_at > now() - interval '2 min') $$;
+
 create or replace function pgaf.takes_writes(state text) returns boolean language sql immutable
   as $$ select state in ('single', 'wait_primary', 'primary', 'join_primary', 'apply_settings') $$;
 

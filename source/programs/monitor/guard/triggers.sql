@@ -55,6 +55,9 @@ begin
        from pgaf.members(new.formationid, new.groupid) where standing = 'synchronous' and id <> new.nodeid and own is distinct from 'replaced';
   end if;
 
+  -- A person has chosen the target of a switchover. The monitor lowers its priority again just before it promotes it.
+  if old.candidatepriority > 100 then delete from pgaf.damage where nodeid = new.nodeid; end if;
+
   if new.goalstate = old.goalstate then return new; end if;
   if pg_trigger_depth() = 1 and current_setting('pgaf.guard_is_overruled', true) is distinct from 'on' then
     granted := pgaf.review(new.formationid, new.groupid, new.nodeid, old.reportedstate::text, old.goalstate::text, granted);

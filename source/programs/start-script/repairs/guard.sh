@@ -13,3 +13,15 @@ install_guard() {
 SQL
   report 'the monitor has its election guard'
 }
+
+# The guard lets a damaged standby win only if no sound one can.
+report_damage() {
+  [ -e "$PGDATA/standby.signal" ] && postgres_is_ready || return 0
+  ask_own_node 2>/dev/null <<'SQL' | grep -qx t || return 0
+${IS_DAMAGED_QUERY}
+SQL
+  ask_about_me 2>/dev/null <<'SQL'
+insert into pgaf.damage select nodeid, now() from pgautofailover.node where formationid = :'formation' and nodename = :'me'
+    on conflict (nodeid) do update set reported_at = now()
+SQL
+}
