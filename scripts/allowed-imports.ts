@@ -33,7 +33,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   init: [...hosts, 'exec', 'bootstrap', 'watch', 'terminal'],
   undo: [...operations, 'backup', 'watch'],
   upgrade: [...operations, 'backup', 'bootstrap', 'watch'],
-  import: [...operations, 'bootstrap', 'undo', 'watch'],
+  import: [...operations, 'bootstrap', 'watch', 'backup/primary-step.ts', 'backup/serving-nodes.ts'],
   serve: [...hosts, 'audit', 'backup', 'recording', 'watch'],
   console: [...features, 'terminal/key-decoder.ts', 'terminal/lent-terminal.ts'],
   terminal: drawing,

@@ -1,10 +1,10 @@
 import {setTimeout as delay} from 'node:timers/promises';
 import {importStagingName} from '../cluster/planned-work.ts';
+import {giveUp, psqlProgram, type SqlSession, valueOrThrow, withPsql} from '../exec/psql-session.ts';
+import {shownName} from '../postgres/table-names.ts';
 import {programText} from '../programs/program-text.ts';
 import {checkedPipe} from '../text/checked-pipe.ts';
 import {counted, fewNames} from '../text/words.ts';
-import {giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../undo/psql.ts';
-import {shownName} from '../undo/rows/table-facts.ts';
 import {exchangeNames, type FinishedExchange, finishExchange, type NameExchange} from './exchange-names.ts';
 import {inRehearsal, rehearsalPlace} from './rehearsal/run-script.ts';
 import {askedOf, type Expectation, type OpenedSource, type RowStream} from './source/opened-source.ts';
@@ -26,7 +26,7 @@ export type CopyResult = FinishedExchange & {rows: number; tables: number};
  * Builds the new database under another name, compares it with the source, and only then exchanges the names. `control` is a session in another
  * database of the primary.
  */
-export async function copyDatabase(control: UndoSession, request: CopyRequest): Promise<CopyResult> {
+export async function copyDatabase(control: SqlSession, request: CopyRequest): Promise<CopyResult> {
   const {workplace, source, rehearsal} = request;
   await control.run(`drop database if exists ${importStagingName} with (force)`);
   const cleanUp = shell(programText('import/clean-up.sh'), importStagingName, ...rehearsal.roles.created);
@@ -51,7 +51,7 @@ export async function copyDatabase(control: UndoSession, request: CopyRequest): 
 }
 
 /** Reports the size of the new database while `work` runs. */
-async function watched<Value>(control: UndoSession, {grown}: CopyRequest, work: () => Promise<Value>): Promise<Value> {
+async function watched<Value>(control: SqlSession, {grown}: CopyRequest, work: () => Promise<Value>): Promise<Value> {
   const ended = new AbortController();
   async function watch(): Promise<void> {
     while (await delay(1000, true, {signal: ended.signal}).catch(() => false)) {

@@ -1,7 +1,7 @@
 import {setTimeout as delay} from 'node:timers/promises';
 import {importStagingName} from '../cluster/planned-work.ts';
+import {orProblem, psqlProgram, type SqlSession, withPsql} from '../exec/psql-session.ts';
 import {identifier, literal} from '../text/quoting.ts';
-import {orProblem, psqlProgram, type UndoSession, withPsql} from '../undo/psql.ts';
 import type {ImportTarget} from './import-target.ts';
 import type {RehearsedImport} from './rehearsal/rehearse.ts';
 import {readContents} from './tables.ts';
@@ -31,7 +31,7 @@ function until(condition: string, seconds: number): string {
 const restartingScheduler = `begin; alter table cron.job rename to hidden; commit;
   ${until(`not exists (${scheduler})`, 3)}; alter table cron.hidden rename to job`;
 
-function inDatabase<Value>({workplace}: NameExchange, name: string, work: (psql: UndoSession) => Promise<Value>) {
+function inDatabase<Value>({workplace}: NameExchange, name: string, work: (psql: SqlSession) => Promise<Value>) {
   return withPsql(clientOf(workplace, workplace.primary, name)(psqlProgram), work);
 }
 
@@ -39,7 +39,7 @@ const ending = (database: string) =>
   `select pg_terminate_backend(pid) from pg_stat_activity where datname = ${literal(database)}`;
 
 /** Gives the copy its name in one transaction. A rename keeps new sessions out, and waits five seconds for the present ones. */
-export async function exchangeNames(control: UndoSession, exchange: NameExchange): Promise<void> {
+export async function exchangeNames(control: SqlSession, exchange: NameExchange): Promise<void> {
   const {target, rehearsal, keptAs} = exchange;
   await inDatabase(exchange, 'postgres', async other => {
     async function rename(from: string, to: string, before: () => Promise<unknown> = async () => undefined) {
@@ -62,7 +62,7 @@ export async function exchangeNames(control: UndoSession, exchange: NameExchange
 /** `fault` is what has failed after the new database got its name. */
 export type FinishedExchange = {isOldKept: boolean; fault: string | undefined};
 
-export async function finishExchange(control: UndoSession, exchange: NameExchange): Promise<FinishedExchange> {
+export async function finishExchange(control: SqlSession, exchange: NameExchange): Promise<FinishedExchange> {
   const {target, rehearsal, keptAs} = exchange;
   const [faults, contents] = await Promise.all([
     inDatabase(exchange, target.name, async psql => {

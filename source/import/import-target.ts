@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import {giveUp, psqlProgram, withPsql} from '../exec/psql-session.ts';
 import {programText} from '../programs/program-text.ts';
 import {literal} from '../text/quoting.ts';
-import {giveUp, psqlProgram, withPsql} from '../undo/psql.ts';
 import {answerSettings} from './source/opened-source.ts';
 import {readContents} from './tables.ts';
 import {clientOf, type ImportWorkplace} from './workplace.ts';

@@ -1,14 +1,15 @@
 import {randomBytes} from 'node:crypto';
 import type {StepTools} from '../actions/action.ts';
+import {nodeContainerOf, nodesOf} from '../backup/serving-nodes.ts';
 import {ensureImage} from '../bootstrap/apply/ensure-image.ts';
 import {builtImages} from '../bootstrap/files/built-image.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {dockerExec, dockerRun} from '../docker/container-command.ts';
 import {startIdleContainer} from '../exec/idle-container.ts';
+import {startProgram} from '../exec/in-database.ts';
 import {connectedArgv, type NodeContainer} from '../exec/node-session.ts';
 import {programOf} from '../exec/program.ts';
 import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
-import {nodeContainerOf, nodesOf, startProgram} from '../undo/undo-context.ts';
 import type {Collector} from '../watch/collector.ts';
 import {connectedTo, type ImportWorkplace} from './workplace.ts';
 
@@ -60,7 +61,7 @@ export async function openWorkplace(request: WorkplaceRequest, tools: StepTools)
     temporary: argv => dockerExec(docker, container, ['env', `--chdir=${directory}`, ...argv], {interactive: true}),
     primary: argv => connectedArgv(primary, argv),
     standbys() {
-      const work = {...tools, cluster, collector, folder: ''};
+      const work = {cluster, collector};
       const nodes = nodesOf(work);
       const all = nodes.ok ? [nodes.value.from, ...nodes.value.others] : [];
       return all

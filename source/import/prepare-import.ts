@@ -1,6 +1,6 @@
 import type {StepTools} from '../actions/action.ts';
 import {librariesIn} from '../bootstrap/files/extensions.ts';
-import {giveUp} from '../undo/psql.ts';
+import {giveUp} from '../exec/psql-session.ts';
 import {type ImportTarget, readTarget, type TargetDatabase} from './import-target.ts';
 import {type RehearsedImport, rehearse} from './rehearsal/rehearse.ts';
 import {scanScript} from './rehearsal/run-script.ts';

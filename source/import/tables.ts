@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import type {SqlSession} from '../exec/psql-session.ts';
+import {nameOf} from '../postgres/table-names.ts';
 import {programText} from '../programs/program-text.ts';
 import {identifier} from '../text/quoting.ts';
-import type {UndoSession} from '../undo/psql.ts';
-import {nameOf} from '../undo/rows/table-facts.ts';
 
 const table = z.object({
   schema: z.string(),
@@ -20,12 +20,12 @@ export type DumpedTable = z.infer<typeof table>;
 
 export type TableName = Pick<DumpedTable, 'schema' | 'ownName'>;
 
-export function readDumpedTables(psql: UndoSession): Promise<readonly DumpedTable[]> {
+export function readDumpedTables(psql: SqlSession): Promise<readonly DumpedTable[]> {
   return psql.json(z.array(table), programText('import/tables.sql'));
 }
 
 /** The names of what a database has besides its extensions. */
-export function readContents(psql: UndoSession): Promise<readonly string[]> {
+export function readContents(psql: SqlSession): Promise<readonly string[]> {
   return psql.json(z.array(z.string()), programText('import/contents.sql'));
 }
 

@@ -1,11 +1,11 @@
 import type {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
+import {inDatabase} from '../exec/in-database.ts';
 import {type ContainerProcess, readLines} from '../exec/program.ts';
+import {type DatabaseClient, valueOrThrow} from '../exec/psql-session.ts';
 import type {Outcome} from '../outcome/outcome.ts';
 import {checkedPipe} from '../text/checked-pipe.ts';
 import {quoteWord} from '../text/quoting.ts';
-import {type DatabaseClient, valueOrThrow} from '../undo/psql.ts';
-import {inDatabase} from '../undo/undo-context.ts';
 
 type Argv = readonly string[];
 

@@ -2,6 +2,7 @@ import {archiveOf, type NodeArchive} from '../backup/archive/node-archive.ts';
 import {readStanzas, type Stanza} from '../backup/archive/stanza.ts';
 import {type BackupListing, isEmpty} from '../backup/list-backups.ts';
 import {majorOf} from '../backup/previous-major-version.ts';
+import {nodeContainerOf, nodesOf} from '../backup/serving-nodes.ts';
 import type {StoredBackup} from '../backup/stored-backup.ts';
 import {everyBackup} from '../backup/tasks/every-backup.ts';
 import type {ServingNode} from '../exec/node-session.ts';
@@ -9,7 +10,7 @@ import {bad, good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
 import {utcText} from '../text/utc-text.ts';
 import {type BackupWithWal, backupsWithWal, type NodeWal, parseNodeWal, walQuery} from './available-wal.ts';
-import {ask, nodeContainerOf, nodesOf, type UndoContext} from './undo-context.ts';
+import {ask, type UndoContext} from './undo-context.ts';
 
 /** The archive of the cluster, as a node sees it. */
 export type ArchiveSource = {archive: NodeArchive; stanza: Stanza; wal: NodeWal};

@@ -1,8 +1,10 @@
 import {join} from 'node:path';
 import {dataBytes, filesOfFormat} from '../backup/description.ts';
+import {nodeContainerOf} from '../backup/serving-nodes.ts';
 import {formatLsn, type Lsn, parseLsn} from '../cluster/lsn.ts';
 import {importStagingName} from '../cluster/planned-work.ts';
 import {walFileName} from '../cluster/wal-files.ts';
+import {startProgram} from '../exec/in-database.ts';
 import {interrupted, readLines} from '../exec/program.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {counted} from '../text/words.ts';
@@ -16,7 +18,7 @@ import {
   undoWindowOf,
 } from './find-sources.ts';
 import type {LossList} from './loss.ts';
-import {ask, nodeContainerOf, startProgram, type UndoContext} from './undo-context.ts';
+import {ask, type UndoContext} from './undo-context.ts';
 import {readBackupCatalogs} from './wal/backup-catalogs.ts';
 import {type CatalogName, catalogOids} from './wal/catalog-rows.ts';
 import {CatalogTracker} from './wal/catalogs.ts';

@@ -1,7 +1,7 @@
+import {shownName} from '../postgres/table-names.ts';
 import {aligned, counted, fewNames} from '../text/words.ts';
 import {type LossPart, partText} from './parts.ts';
 import type {TableDifference} from './rows/difference.ts';
-import {shownName} from './rows/table-facts.ts';
 import type {UndoTarget} from './undo-target.ts';
 
 const mostShown = {chosen: 6, others: 4};

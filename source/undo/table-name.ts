@@ -1,6 +1,6 @@
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
+import {shownName} from '../postgres/table-names.ts';
 import {fewNames} from '../text/words.ts';
-import {shownName} from './rows/table-facts.ts';
 import {partsOf, unquoted} from './schema/table-text.ts';
 
 type QualifiedName = {schema: string; ownName: string};

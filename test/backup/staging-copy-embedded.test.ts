@@ -10,7 +10,7 @@ import {
   disabledFile,
   restoreScript,
 } from '../../source/bootstrap/plan/restore-script.ts';
-import {valueOrThrow} from '../../source/undo/psql.ts';
+import {valueOrThrow} from '../../source/exec/psql-session.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 import {localArchive} from './local-archive.ts';
 

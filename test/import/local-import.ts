@@ -3,13 +3,13 @@ import {chmodSync, existsSync, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {text} from 'node:stream/consumers';
+import {psqlProgram, valueOrThrow, withPsql} from '../../source/exec/psql-session.ts';
 import {type CopyRequest, copyDatabase} from '../../source/import/copy-database.ts';
 import {importAction} from '../../source/import/import-action.ts';
 import {type ImportRequest, type PreparedImport, prepareImport} from '../../source/import/prepare-import.ts';
 import {findDump} from '../../source/import/source/open-dump.ts';
 import {clientOf, type ImportWorkplace} from '../../source/import/workplace.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
-import {psqlProgram, valueOrThrow, withPsql} from '../../source/undo/psql.ts';
 import {situationAt} from '../actions/run/stepwise.ts';
 import {type PairServer, startPrimary} from '../connect/postgres-pair.ts';
 

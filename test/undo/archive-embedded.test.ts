@@ -4,8 +4,8 @@ import {recoverScript} from '../../source/backup/archive/archive-copy.ts';
 import {targetLines} from '../../source/backup/archive/recovery.ts';
 import {readStanzas} from '../../source/backup/archive/stanza.ts';
 import {parseLsn} from '../../source/cluster/lsn.ts';
+import {valueOrThrow} from '../../source/exec/psql-session.ts';
 import {copiesScript} from '../../source/undo/copy/copy-servers.ts';
-import {valueOrThrow} from '../../source/undo/psql.ts';
 import {localArchive} from '../backup/local-archive.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
-import {orProblem, outputOf, psqlProgram, withPsql} from '../../source/undo/psql.ts';
+import {orProblem, outputOf, psqlProgram, withPsql} from '../../source/exec/psql-session.ts';
 import {createTables, findGapsInNewTables, newTablesOf} from '../../source/undo/revert/new-tables.ts';
 import {leftoverFile, previewLines, resultLines} from '../../source/undo/revert/revert-text.ts';
 import {createDatabase} from '../../source/undo/revert/whole-database.ts';

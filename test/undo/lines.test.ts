@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {lsnAt} from '../../source/cluster/lsn.ts';
+import {valueOrThrow} from '../../source/exec/psql-session.ts';
 import {doubtsOf} from '../../source/undo/doubts.ts';
 import {destroys, type LossList, type ObjectChange} from '../../source/undo/loss.ts';
 import {partText, wholeLine} from '../../source/undo/parts.ts';
-import {valueOrThrow} from '../../source/undo/psql.ts';
 import {targetOfLine, targetOfTime, targetSince} from '../../source/undo/undo-target.ts';
 import {linesOf} from '../../source/undo/wal/bursts.ts';
 import {collectSeries} from '../../source/undo/wal/commit-series.ts';

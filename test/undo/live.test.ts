@@ -1,8 +1,8 @@
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
+import {valueOrThrow} from '../../source/exec/psql-session.ts';
 import {type LossList, lossCells} from '../../source/undo/loss.ts';
 import {neighbourLines} from '../../source/undo/part-text.ts';
 import {partsOf, partText, toggled, wholeLine} from '../../source/undo/parts.ts';
-import {valueOrThrow} from '../../source/undo/psql.ts';
 import {wrongGuess} from '../../source/undo/revert/choices.ts';
 import {isAsBefore, previewLines, resultLines} from '../../source/undo/revert/revert-text.ts';
 import {targetOfLine, targetOfTime, targetSince} from '../../source/undo/undo-target.ts';

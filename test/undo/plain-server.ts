@@ -2,14 +2,14 @@ import {spawn} from 'node:child_process';
 import {dirname} from 'node:path';
 import {text} from 'node:stream/consumers';
 import pg from 'pg';
+import {inDatabase} from '../../source/exec/in-database.ts';
+import {type DatabaseClient, psqlProgram, withPsql} from '../../source/exec/psql-session.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
-import {type DatabaseClient, psqlProgram, withPsql} from '../../source/undo/psql.ts';
 import {type Accident, findAccident} from '../../source/undo/revert/accident.ts';
 import {previewOf} from '../../source/undo/revert/preview.ts';
 import {isComplete, revertAccident} from '../../source/undo/revert/revert.ts';
 import type {AccidentCommits} from '../../source/undo/rows/difference.ts';
 import type {LockTimeouts} from '../../source/undo/schema/change-schema.ts';
-import {inDatabase} from '../../source/undo/undo-context.ts';
 import {startPrimary} from '../connect/postgres-pair.ts';
 
 export type PlainServer = Awaited<ReturnType<typeof plainServer>>;

@@ -1,7 +1,7 @@
 import {assert, expect, test} from 'vitest';
 import {lsnAt} from '../../source/cluster/lsn.ts';
+import {valueOrThrow} from '../../source/exec/psql-session.ts';
 import {type LossList, lossOf, type ObjectChange} from '../../source/undo/loss.ts';
-import {valueOrThrow} from '../../source/undo/psql.ts';
 import {targetOfLine} from '../../source/undo/undo-target.ts';
 
 test.each<[string, number, Pick<ObjectChange, 'kind' | 'rows'>, number[], true | undefined]>([

@@ -1,8 +1,8 @@
 import {describe, expect, onTestFinished, test} from 'vitest';
 import {failsOnlyForLosses} from '../../source/actions/checks/check.ts';
+import {valueOrThrow} from '../../source/exec/psql-session.ts';
 import {good} from '../../source/outcome/outcome.ts';
 import type {HostConnection} from '../../source/ssh/host-connection.ts';
-import {valueOrThrow} from '../../source/undo/psql.ts';
 import {monitorAdditionsCheck} from '../../source/upgrade/monitor-additions.ts';
 import {localArchive} from '../backup/local-archive.ts';
 import {mockHost} from '../backup/mock-host.ts';

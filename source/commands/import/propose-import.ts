@@ -1,17 +1,17 @@
 import {homedir} from 'node:os';
 import type {Action} from '../../actions/action.ts';
+import {primaryContainer} from '../../backup/serving-nodes.ts';
 import {builtImageNamed} from '../../bootstrap/files/built-image.ts';
 import {databasesOf} from '../../bootstrap/files/desired-cluster.ts';
 import {hasKnownPackage} from '../../bootstrap/files/extensions.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
+import {orProblem} from '../../exec/psql-session.ts';
 import {importAction} from '../../import/import-action.ts';
 import {formatSource, parseImportSource} from '../../import/import-source.ts';
 import {openWorkplace} from '../../import/open-workplace.ts';
 import {type ImportRequest, prepareImport} from '../../import/prepare-import.ts';
 import {findDump} from '../../import/source/open-dump.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
-import {orProblem} from '../../undo/psql.ts';
-import {primaryContainer} from '../../undo/undo-context.ts';
 import {wrongUsage} from '../command-line/options.ts';
 import type {ChangeProgram} from '../console/prepare-change.ts';
 import {withExtensionsFirst} from './extensions-first.ts';
@@ -52,7 +52,7 @@ export async function proposeImport(
   const configured = databasesOf(cluster.bootstrap);
   const name = words.database ?? configured[0]?.name;
   if (name === undefined) return wrongUsage('the configuration names no database', 'give one with --database NAME');
-  const primary = await primaryContainer({...preparing, folder: ''});
+  const primary = await primaryContainer(preparing);
   if (!primary.ok) return primary;
   const {from, shown} = source;
   const [network, bytes = 0] = 'url' in from ? (['host'] as const) : (['none', from.bytes] as const);

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {identifier, literal} from '../../text/quoting.ts';
-import type {UndoSession} from '../../undo/psql.ts';
 
 const job = z.object({
   jobid: z.number(),
@@ -18,7 +18,7 @@ export type CronJob = z.infer<typeof job>;
  * pg_cron can be created only in the database that has its final name. This takes it out of the rehearsal, and returns its jobs. `lost` are the objects
  * that depend on it.
  */
-export async function takeCronJobs(psql: UndoSession): Promise<{jobs: readonly CronJob[]; lost: readonly string[]}> {
+export async function takeCronJobs(psql: SqlSession): Promise<{jobs: readonly CronJob[]; lost: readonly string[]}> {
   const jobs = await psql.json(z.array(job), "select coalesce(json_agg(job order by jobid), '[]') from cron.job");
   const [plain] = await psql.attempt(['drop extension pg_cron']);
   await psql.run('drop extension if exists pg_cron cascade', 'drop schema if exists cron cascade');

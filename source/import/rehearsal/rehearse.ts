@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import {databaseScript} from '../../bootstrap/files/application.ts';
 import {importStagingName} from '../../cluster/planned-work.ts';
+import {inDatabase} from '../../exec/in-database.ts';
+import {type SqlSession, valueOrThrow} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {programText} from '../../programs/program-text.ts';
 import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
-import {type UndoSession, valueOrThrow} from '../../undo/psql.ts';
-import {shownName} from '../../undo/rows/table-facts.ts';
-import {inDatabase} from '../../undo/undo-context.ts';
 import type {ImportTarget} from '../import-target.ts';
 import {type OpenedSource, type SourceServer, sortingQuery} from '../source/opened-source.ts';
 import {type DumpedTable, readDumpedTables, type TableName, without} from '../tables.ts';
@@ -143,7 +143,7 @@ export async function rehearse(workplace: ImportWorkplace, request: RehearsalReq
  * The cluster gets no superuser. One role takes the objects of all, and `preferred` if it is one. Returns the other roles that were members of a
  * superuser, and no longer are.
  */
-async function mergeSuperusers(psql: UndoSession, preferred: string): Promise<readonly string[]> {
+async function mergeSuperusers(psql: SqlSession, preferred: string): Promise<readonly string[]> {
   const memberships =
     'from pg_auth_members join pg_roles g on g.oid = roleid and g.rolsuper join pg_roles m on m.oid = member';
   const members = await psql.run(`select distinct m.rolname ${memberships} where not m.rolsuper`);
@@ -156,7 +156,7 @@ async function mergeSuperusers(psql: UndoSession, preferred: string): Promise<re
 }
 
 /** The ways in which the application's user cannot take the place of its role. */
-async function lossesOfRole(psql: UndoSession, role: RoleRights, {source, target, role: given}: RehearsalRequest) {
+async function lossesOfRole(psql: SqlSession, role: RoleRights, {source, target, role: given}: RehearsalRequest) {
   const byName = await psql.run(
     "select distinct tablename from pg_policies where concat(qual, with_check) ~* 'current_user|current_role|session_user'",
   );
@@ -179,12 +179,7 @@ async function lossesOfRole(psql: UndoSession, role: RoleRights, {source, target
 }
 
 /** Stores the settings of the source's server and of the application's role in the database. */
-async function keepSettings(
-  psql: UndoSession,
-  role: RoleRights,
-  {names}: RolePlan,
-  {source, target}: RehearsalRequest,
-) {
+async function keepSettings(psql: SqlSession, role: RoleRights, {names}: RolePlan, {source, target}: RehearsalRequest) {
   const own = await psql.json(
     z.array(z.string()),
     `select to_json(array(select unnest(setconfig) from pg_db_role_setting where setdatabase = ${here} and setrole = 0))`,
@@ -217,7 +212,7 @@ async function keepSettings(
 
 /** Gives the roles their names in the cluster, so that the rehearsal's dump has those. */
 async function giveRoles(
-  psql: UndoSession,
+  psql: SqlSession,
   all: readonly RoleRights[],
   {names}: RolePlan,
   {user, superuser}: ImportTarget,
@@ -244,7 +239,7 @@ async function giveRoles(
 }
 
 /** A locale's name does not prove its order: Alpine's C library sorts by code point under any name. */
-async function keepSorting(psql: UndoSession, server: SourceServer | undefined): Promise<readonly string[]> {
+async function keepSorting(psql: SqlSession, server: SourceServer | undefined): Promise<readonly string[]> {
   const [usual, byCodePoint] = await psql.runAll([sortingQuery(), sortingQuery('collate "C"')]);
   if (server === undefined || server.sorting === usual) return [];
   if (server.sorting !== byCodePoint) return ['the order of text (the source has another C library)'];
@@ -253,7 +248,7 @@ async function keepSorting(psql: UndoSession, server: SourceServer | undefined):
 }
 
 /** Two subscribers would share one slot of the publisher. */
-async function dropSubscriptions(psql: UndoSession): Promise<readonly string[]> {
+async function dropSubscriptions(psql: SqlSession): Promise<readonly string[]> {
   const names = await psql.run(`select quote_ident(subname) from pg_subscription where subdbid = ${here}`);
   await psql.runAll(
     names.flatMap(name => [`alter subscription ${name} set (slot_name = none)`, `drop subscription ${name}`]),

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import {librariesIn} from '../../bootstrap/files/extensions.ts';
+import {giveUp, psqlProgram, type SqlSession, withPsql} from '../../exec/psql-session.ts';
 import {programText} from '../../programs/program-text.ts';
 import {checkedPipe} from '../../text/checked-pipe.ts';
 import {identifier, literal} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
-import {giveUp, psqlProgram, type UndoSession, withPsql} from '../../undo/psql.ts';
 import type {ImportTarget} from '../import-target.ts';
 import {type SourceServer, scriptFile} from '../source/opened-source.ts';
 import {readContents} from '../tables.ts';
@@ -24,7 +24,7 @@ export function rehearsalPlace({temporary}: ImportWorkplace): ProgramPlace {
 export function inRehearsal<Value>(
   workplace: ImportWorkplace,
   database: string,
-  work: (psql: UndoSession) => Promise<Value>,
+  work: (psql: SqlSession) => Promise<Value>,
 ): Promise<Value> {
   return withPsql(clientOf(workplace, rehearsalPlace(workplace), database)(psqlProgram), async psql => {
     // No event trigger of the dump fires.

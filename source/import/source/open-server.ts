@@ -1,10 +1,10 @@
 import * as z from 'zod';
+import {neutralSettings} from '../../exec/in-database.ts';
+import {giveUp, psqlProgram, type SqlSession, valueOrThrow, withPsql} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {programText} from '../../programs/program-text.ts';
 import {literal} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
-import {giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../../undo/psql.ts';
-import {shownName} from '../../undo/rows/table-facts.ts';
-import {neutralSettings} from '../../undo/undo-context.ts';
 import {sourceRole} from '../rehearsal/roles.ts';
 import {
   checksumQuery,
@@ -65,7 +65,7 @@ export async function openServer(
   );
   const input = `${password}\n`;
   const client = (place: ProgramPlace, argv: readonly string[]) => place(shell(withPassword, ...argv));
-  async function inSession<Value>(work: (psql: UndoSession) => Promise<Value>): Promise<Value> {
+  async function inSession<Value>(work: (psql: SqlSession) => Promise<Value>): Promise<Value> {
     const started = await workplace.start(client(workplace.temporary, [...psqlProgram, '--no-password', url]));
     if (started.ok) started.value.stdin.write(input);
     return withPsql(Promise.resolve(started), async psql => {
@@ -125,7 +125,7 @@ export async function openServer(
   return {rows, server: {...facts, sorting, isWritten}};
 }
 
-async function expectations(psql: UndoSession, planned: readonly DumpedTable[], copied: readonly DumpedTable[]) {
+async function expectations(psql: SqlSession, planned: readonly DumpedTable[], copied: readonly DumpedTable[]) {
   const present = await readDumpedTables(psql);
   const shapes = new Set(planned.map(each => checksumQuery(each)));
   const changed = present.filter(each => !shapes.has(checksumQuery(each))).map(shownName);

@@ -1,5 +1,5 @@
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {literal} from '../../text/quoting.ts';
-import type {UndoSession} from '../../undo/psql.ts';
 import type {SourceRole} from '../rehearsal/roles.ts';
 import type {DumpedTable, TableName} from '../tables.ts';
 import type {ProgramPlace} from '../workplace.ts';
@@ -75,6 +75,6 @@ export function sortingQuery(collation = ''): string {
   return `select string_agg(word, '|' order by word ${collation}) from unnest(${words}) as word`;
 }
 
-export function askedOf(psql: UndoSession, name: string, query: string): Expectation {
+export function askedOf(psql: SqlSession, name: string, query: string): Expectation {
   return {name, query, answer: async () => (await psql.run(query))[0]};
 }

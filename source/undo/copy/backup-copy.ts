@@ -1,14 +1,16 @@
 import {targetLines} from '../../backup/archive/recovery.ts';
 import {majorOf, previousVersionDataFolder, previousVersionImageFor} from '../../backup/previous-major-version.ts';
+import {nodeContainerOf} from '../../backup/serving-nodes.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
 import {parseLsn} from '../../cluster/lsn.ts';
 import {segmentName} from '../../cluster/wal-files.ts';
+import {startProgram} from '../../exec/in-database.ts';
 import {readLines} from '../../exec/program.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {utcText} from '../../text/utc-text.ts';
 import type {NodeWal} from '../available-wal.ts';
 import {endOf} from '../find-sources.ts';
-import {nodeContainerOf, startProgram, type UndoContext} from '../undo-context.ts';
+import type {UndoContext} from '../undo-context.ts';
 
 /**
  * What a copy consists of: a backup, and WAL files in a `folder` that the node of `wal` has below its PGDATA. `target` are the lines that end the replay.

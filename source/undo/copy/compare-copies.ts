@@ -1,8 +1,8 @@
 import {targetLines} from '../../backup/archive/recovery.ts';
+import {type DatabaseClient, psqlProgram, valueOrThrow, withPsql} from '../../exec/psql-session.ts';
 import {presentTimeline} from '../available-wal.ts';
 import {doubtsOf} from '../doubts.ts';
 import {followOthers} from '../others/follow-others.ts';
-import {type DatabaseClient, psqlProgram, valueOrThrow, withPsql} from '../psql.ts';
 import {type Accident, findAccident} from '../revert/accident.ts';
 import {readNames} from '../schema/renames.ts';
 import type {UndoTarget} from '../undo-target.ts';

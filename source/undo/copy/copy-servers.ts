@@ -1,8 +1,8 @@
 import {closeServerLines, copyVariables, startServerLines} from '../../backup/check/closed-server.ts';
+import type {DatabaseClient} from '../../exec/psql-session.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {programText} from '../../programs/program-text.ts';
 import type {ContinuousWal} from '../available-wal.ts';
-import type {DatabaseClient} from '../psql.ts';
 
 /** The data and the port of the copy from after an accident. */
 export const laterCopy = {folder: '/tmp/later', port: 5433};

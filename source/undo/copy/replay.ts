@@ -5,6 +5,7 @@ import {thisWriter} from '../../backup/backups-folder.ts';
 import {dataBytes, databaseBytesOf} from '../../backup/description.ts';
 import {markInUse} from '../../backup/in-use.ts';
 import {sendBackup} from '../../backup/send-backup.ts';
+import {nodeContainerOf} from '../../backup/serving-nodes.ts';
 import {unpackFunction} from '../../backup/unpack-function.ts';
 import {nearTo} from '../../backup/watchers/pipe-backup.ts';
 import {markOnWatcher} from '../../backup/watchers/watcher-backups.ts';
@@ -27,7 +28,7 @@ import {
 import type {ArchiveSource, UndoSources} from '../find-sources.ts';
 import {backupWithoutWalAt, formerBackupAt} from '../find-sources.ts';
 import type {CommitWindow} from '../others/interleaved-commits.ts';
-import {nodeContainerOf, type UndoContext} from '../undo-context.ts';
+import type {UndoContext} from '../undo-context.ts';
 import {type BackupCopy, formerCopy, lastSegment} from './backup-copy.ts';
 import {copiesScript} from './copy-servers.ts';
 

@@ -1,11 +1,12 @@
 import {formatLsn} from '../../cluster/lsn.ts';
 import {walFileName} from '../../cluster/wal-files.ts';
+import {endPrepared, giveUp, psqlProgram, type SqlSession, valueOrThrow, withPsql} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {programText} from '../../programs/program-text.ts';
 import {literal} from '../../text/quoting.ts';
 import type {CopyServers} from '../copy/copy-servers.ts';
 import {largeObjectCatalogs} from '../loss.ts';
-import {endPrepared, giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../psql.ts';
-import {readTables, shownName} from '../rows/table-facts.ts';
+import {readTables} from '../rows/table-facts.ts';
 import {readSchema, type Schema} from '../schema/objects.ts';
 import {type ObjectNames, readNames} from '../schema/renames.ts';
 import {
@@ -83,7 +84,7 @@ export function followOthers(
 
 async function findTurns(
   {run, folder, wal, segments}: CopyServers,
-  earlier: UndoSession,
+  earlier: SqlSession,
   whole: CommitWindow,
 ): Promise<InterleavedHistory> {
   const database = Number(await earlier.run('select oid from pg_database where datname = current_database()'));

@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {programText} from '../../programs/program-text.ts';
 import {literal} from '../../text/quoting.ts';
-import type {UndoSession} from '../psql.ts';
 import {rowsOf, slice, type TableFacts, textsOf} from '../rows/table-facts.ts';
 
 /** The fields of a `Difference`. */
@@ -11,7 +11,7 @@ type Shape = {before: TableFacts; after: TableFacts | undefined; rows: string; c
 >;
 
 /** Reads the rows of the other transactions into a session on the earlier copy. A column that the copy has gets its name there. */
-export async function loadOthers(psql: UndoSession, folder: string): Promise<void> {
+export async function loadOthers(psql: SqlSession, folder: string): Promise<void> {
   await psql.run(
     'create temporary table seen (turn numeric, is_after boolean, root oid, name text[], numbers int[], names text[], texts text[])',
     `copy pg_temp.seen from ${literal(`${folder}/others`)}`,
@@ -29,13 +29,13 @@ function othersIn(before: TableFacts, after: TableFacts | undefined): string {
   return `(select * from pg_temp.others where root = ${before.oid}${before.oid === after?.oid ? '' : ` or ${isNamed}`}) as others`;
 }
 
-export async function hasOthers(psql: UndoSession, {before, after}: Shape): Promise<boolean> {
+export async function hasOthers(psql: SqlSession, {before, after}: Shape): Promise<boolean> {
   return (await psql.run(`select exists (select from ${othersIn(before, after)})`))[0] === 't';
 }
 
 /** Whether others have given a new column another value than `unused`. A column that neither copy has may be an earlier name of it. */
 export async function isWrittenByOthers(
-  psql: UndoSession,
+  psql: SqlSession,
   before: TableFacts,
   after: TableFacts,
   column: string,
@@ -52,7 +52,7 @@ export async function isWrittenByOthers(
  * Takes the work of the others out of the difference of a table. The accident has met each row as the earlier copy has it, or as a turn of the others has
  * left it. It has made the row what their next turn finds, or what the later copy has.
  */
-export async function keepOwnRows(psql: UndoSession, shape: Shape): Promise<void> {
+export async function keepOwnRows(psql: SqlSession, shape: Shape): Promise<void> {
   const {before, after, rows, columns, key, common} = shape;
   const places = key.length > 0 ? key : common;
   const names = before.columns.map(({name}) => name);
@@ -95,7 +95,7 @@ function markingMoved({rows, key}: Shape, place: number): string {
     where was is not null and became is not null and was[${place}] is distinct from became[${place}] and array[became[${place}]] in (${theirs})`;
 }
 
-async function defaultsOf(psql: UndoSession, {oid}: TableFacts): Promise<ReadonlyMap<string, string>> {
+async function defaultsOf(psql: SqlSession, {oid}: TableFacts): Promise<ReadonlyMap<string, string>> {
   const query = `select coalesce(json_agg(array[attname::text, format('(%s)::%s::text', pg_get_expr(adbin, adrelid), format_type(atttypid, atttypmod))]), '[]')
     from pg_attrdef join pg_attribute on attrelid = adrelid and attnum = adnum where adrelid = ${oid} and attgenerated = ''`;
   return new Map(await psql.json(z.array(z.tuple([z.string(), z.string()])), query));

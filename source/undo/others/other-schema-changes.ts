@@ -1,4 +1,4 @@
-import {giveUp} from '../psql.ts';
+import {giveUp} from '../../exec/psql-session.ts';
 import type {Schema} from '../schema/objects.ts';
 import type {OtherTransactions, SchemaState} from './follow-others.ts';
 

@@ -1,21 +1,22 @@
 import * as z from 'zod';
-import {isOfLargeObjects} from '../loss.ts';
-import type {OtherTransactions} from '../others/follow-others.ts';
-import {loadOthers} from '../others/other-rows.ts';
-import {changedByOthers, withOthers} from '../others/other-schema-changes.ts';
 import {
   type DatabaseClient,
   endPrepared,
   giveUp,
   psqlProgram,
-  type UndoSession,
+  type SqlSession,
   valueOrThrow,
   withPsql,
-} from '../psql.ts';
+} from '../../exec/psql-session.ts';
+import {nameOf, shownName} from '../../postgres/table-names.ts';
+import {isOfLargeObjects} from '../loss.ts';
+import type {OtherTransactions} from '../others/follow-others.ts';
+import {loadOthers} from '../others/other-rows.ts';
+import {changedByOthers, withOthers} from '../others/other-schema-changes.ts';
 import {type AccidentCommits, findDifferences, type TableDifference} from '../rows/difference.ts';
 import {readObjectComments} from '../rows/large-objects.ts';
 import type {CountedTable} from '../rows/missing.ts';
-import {nameOf, readTables, shownName, type TableFacts, type TablesByName} from '../rows/table-facts.ts';
+import {readTables, type TableFacts, type TablesByName} from '../rows/table-facts.ts';
 import {readSchema, type Schema} from '../schema/objects.ts';
 import {giveNames, type ObjectNames, type ObjectRename, readNames, renamesIn} from '../schema/renames.ts';
 import {belongingTo} from '../schema/schema-plan.ts';
@@ -64,11 +65,11 @@ export type Accident = {
   doubts: readonly string[];
 };
 
-function readRoles(psql: UndoSession): Promise<Record<string, string>> {
+function readRoles(psql: SqlSession): Promise<Record<string, string>> {
   return psql.json(z.record(z.string(), z.string()), 'select json_object_agg(oid, rolname) from pg_roles');
 }
 
-async function stateOf(psql: UndoSession, database: DatabaseClient) {
+async function stateOf(psql: SqlSession, database: DatabaseClient) {
   await endPrepared(psql);
   await psql.run("set work_mem = '32MB'; set jit = off");
   const [schema, tables, sequences, names, roles, comments] = await Promise.all([
@@ -89,7 +90,7 @@ export function findAccident(
   note: (line: string) => void,
 ): Promise<Accident> {
   const {before, after} = past;
-  const compare = async (first: UndoSession, second: UndoSession | undefined): Promise<Accident> => {
+  const compare = async (first: SqlSession, second: SqlSession | undefined): Promise<Accident> => {
     note('reading the schemas');
     const read = () => Promise.all([stateOf(first, before), after && second && stateOf(second, after.database)]);
     const [old, later] = await read();

@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {identifier} from '../../text/quoting.ts';
 import type {OtherTransactions} from '../others/follow-others.ts';
 import {isWrittenByOthers} from '../others/other-rows.ts';
-import type {UndoSession} from '../psql.ts';
 import {columnOf, fingerprintQuery, type TableFacts, type TablesByName} from '../rows/table-facts.ts';
 import type {Schema, SchemaObject} from '../schema/objects.ts';
 import {unquoted} from '../schema/table-text.ts';
@@ -16,7 +16,7 @@ export type AddedObject = {
   fingerprint: string;
 };
 
-type State = {psql: UndoSession; schema: Schema; tables: TablesByName};
+type State = {psql: SqlSession; schema: Schema; tables: TablesByName};
 
 /** Such a default is the same in every row that nobody has given a value. */
 const constant = /^(?:-?[\d.]+|true|false|'[^']*'::[\w ."]+(?:\[\])?)$/;

@@ -1,13 +1,13 @@
 import {join} from 'node:path';
 import type {StepTools} from '../../actions/action.ts';
 import {replaceFileDurably, stateFolder} from '../../config/state-files.ts';
+import {type DatabaseClient, orProblem, type SqlSession, withPsql} from '../../exec/psql-session.ts';
 import {type Outcome, problemLine} from '../../outcome/outcome.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {plainIdentifier} from '../../text/quoting.ts';
 import {fewNames} from '../../text/words.ts';
 import {neighbourLines, unrelatedRowLines} from '../part-text.ts';
-import {type DatabaseClient, orProblem, type UndoSession, withPsql} from '../psql.ts';
 import {withSuffix} from '../rows/side-tables.ts';
-import {shownName} from '../rows/table-facts.ts';
 import {defaultLockTimeouts} from '../schema/change-schema.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
 import type {UndoContext} from '../undo-context.ts';
@@ -89,7 +89,7 @@ export function orderFor(
   const inSession =
     (
       fix: string,
-      use: (psql: UndoSession, tools: StepTools) => Promise<{isComplete: boolean; message: string}>,
+      use: (psql: SqlSession, tools: StepTools) => Promise<{isComplete: boolean; message: string}>,
     ): UndoRequest['work'] =>
     async (tools, start) => {
       const ended = await orProblem(() => withPsql(start(work.collector.host), psql => use(psql, tools)));

@@ -1,5 +1,5 @@
+import type {DatabaseClient, SqlSession} from '../../exec/psql-session.ts';
 import {literal} from '../../text/quoting.ts';
-import type {DatabaseClient, UndoSession} from '../psql.ts';
 import {savingDropped, sideTable} from '../rows/side-tables.ts';
 import {fingerprintQuery, readTables, type TableFacts, type TablesByName} from '../rows/table-facts.ts';
 import {guard} from '../schema/change-methods.ts';
@@ -28,7 +28,7 @@ export function statesOf({schemas: {before, after}}: Accident, now: Schema): Sch
 /** Reads the primary, and changes nothing. `sideSchema` gets the values of what is dropped. */
 export async function readCurrentSchema(
   accident: Accident,
-  psql: UndoSession,
+  psql: SqlSession,
   primary: DatabaseClient,
   sideSchema: string,
 ): Promise<CurrentSchema> {

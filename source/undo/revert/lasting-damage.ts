@@ -1,13 +1,14 @@
+import type {DatabaseClient, SqlSession} from '../../exec/psql-session.ts';
+import {nameOf, shownName} from '../../postgres/table-names.ts';
 import {plainIdentifier} from '../../text/quoting.ts';
 import {counted} from '../../text/words.ts';
 import {isOfLargeObjects} from '../loss.ts';
-import type {DatabaseClient, UndoSession} from '../psql.ts';
 import {isWrittenSince} from '../rows/conflicts.ts';
 import {findBrokenReferences} from '../rows/large-objects.ts';
 import {missingRows} from '../rows/missing.ts';
 import {sideTable} from '../rows/side-tables.ts';
 import {columnAt, hasKey, nameAt, type StagedDifference} from '../rows/staged.ts';
-import {columnOf, nameOf, rowsOf, shownName, type TablesByName} from '../rows/table-facts.ts';
+import {columnOf, rowsOf, type TablesByName} from '../rows/table-facts.ts';
 import {unquoted} from '../schema/table-text.ts';
 import type {Accident} from './accident.ts';
 import type {CurrentSchema} from './current-schema.ts';
@@ -17,7 +18,7 @@ export type Leftover = {label: string; reason: string; statements: string};
 
 /** Counts the rows that were written without a trigger, or into a narrower type. It has to run before the undo writes any. */
 export async function findAffectedWrites(
-  psql: UndoSession,
+  psql: SqlSession,
   {transactions, differences}: Accident,
   {plan, states, tables}: CurrentSchema,
 ): Promise<readonly Leftover[]> {
@@ -49,7 +50,7 @@ export async function findAffectedWrites(
  * This has to run before the undo writes any row.
  */
 export async function findRewrittenRows(
-  psql: UndoSession,
+  psql: SqlSession,
   {transactions}: Accident,
   table: StagedDifference,
   sideSchema: string,
@@ -103,7 +104,7 @@ export async function findMissingChildren(
 
 /** What the primary lacks after an undo, and no copy can give back. */
 export async function findLastingDamage(
-  psql: UndoSession,
+  psql: SqlSession,
   {droppedRoles}: Accident,
   staged: readonly StagedDifference[],
   tables: TablesByName,

@@ -1,9 +1,17 @@
+import {
+  type DatabaseClient,
+  giveUp,
+  psqlProgram,
+  type SqlSession,
+  valueOrThrow,
+  withPsql,
+} from '../../exec/psql-session.ts';
+import {nameOf, shownName} from '../../postgres/table-names.ts';
 import {identifier, literal} from '../../text/quoting.ts';
 import {isOfLargeObjects} from '../loss.ts';
-import {type DatabaseClient, giveUp, psqlProgram, type UndoSession, valueOrThrow, withPsql} from '../psql.ts';
 import {findBrokenReferences} from '../rows/large-objects.ts';
 import {withSuffix} from '../rows/side-tables.ts';
-import {fingerprintQuery, nameOf, readTables, rowsOf, shownName, type TableFacts} from '../rows/table-facts.ts';
+import {fingerprintQuery, readTables, rowsOf, type TableFacts} from '../rows/table-facts.ts';
 import type {Accident} from './accident.ts';
 import {sessionOnPrimary} from './current-schema.ts';
 import {countedRows} from './revert-text.ts';
@@ -22,7 +30,7 @@ export function newTablesOf({tables, tablesInCopy, table, differences}: Accident
 
 /** What the new tables lack, one sentence for each. Large objects have no new name, so they stay as they are. */
 export async function findGapsInNewTables(
-  psql: UndoSession,
+  psql: SqlSession,
   {differences}: Accident,
   tables: readonly NewTable[],
 ): Promise<readonly string[]> {
@@ -41,7 +49,7 @@ export async function findGapsInNewTables(
 
 /** Creates the tables in one transaction, with their primary key and their owner. A column whose type is gone becomes text. Returns a sentence for each. */
 export function createTables(
-  psql: UndoSession,
+  psql: SqlSession,
   copy: DatabaseClient,
   tables: readonly NewTable[],
   sent: (bytes: number) => void,

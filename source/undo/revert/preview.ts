@@ -1,9 +1,9 @@
-import {type DatabaseClient, psqlProgram, withPsql} from '../psql.ts';
+import {type DatabaseClient, psqlProgram, withPsql} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {markConflicts, referencesOf} from '../rows/conflicts.ts';
 import {missingRows} from '../rows/missing.ts';
 import {countRows, countRowsInCopy, type RowCounts} from '../rows/row-counts.ts';
 import {decidingStatement, type FutureSchema, stagedOf, stageRows} from '../rows/staged.ts';
-import {shownName} from '../rows/table-facts.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
 import {renameLabel} from '../schema/renames.ts';
 import type {SchemaChange, SchemaPlan} from '../schema/schema-plan.ts';

@@ -1,6 +1,6 @@
+import {giveUp, type SqlSession} from '../../exec/psql-session.ts';
 import {identifier} from '../../text/quoting.ts';
 import {isOfLargeObjects} from '../loss.ts';
-import {giveUp, type UndoSession} from '../psql.ts';
 import {type ForeignKeyReference, lockingParents, markConflicts, structuralPlaces} from '../rows/conflicts.ts';
 import type {AccidentCommits} from '../rows/difference.ts';
 import {recordingRoles} from '../rows/large-objects.ts';
@@ -57,7 +57,7 @@ function lockingRows({table, condition}: RowSelection): readonly string[] {
  * refers to. If PostgreSQL refuses some rows, they become conflicts, and the transaction begins again. Returns the objects that could not be created.
  */
 export async function revertRelatedRows(
-  psql: UndoSession,
+  psql: SqlSession,
   order: RowRevertRequest,
 ): Promise<ReadonlyMap<SchemaChange, SchemaChangeFailure>> {
   const {tables, references, creations} = order;
@@ -105,7 +105,7 @@ export async function revertRelatedRows(
 
 /** Changes back the other values, a few rows at a time. `done` gets the number of each batch's rows. */
 export async function revertValues(
-  psql: UndoSession,
+  psql: SqlSession,
   {tables, references, sideSchema}: RowRevertRequest,
   done: (rows: number) => void,
 ): Promise<void> {
@@ -120,7 +120,7 @@ export async function revertValues(
   }
 }
 
-async function returnBatch(psql: UndoSession, batch: RowSelection, sideSchema: string): Promise<void> {
+async function returnBatch(psql: SqlSession, batch: RowSelection, sideSchema: string): Promise<void> {
   for (let tried = 0; tried < mostTries; tried++) {
     await psql.run('begin', ...savingReplaced(sideSchema, batch));
     const {isBlocked, refusals} = await writeRows(psql, [batch]);

@@ -1,11 +1,12 @@
+import type {DatabaseClient, SqlSession} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {literal} from '../../text/quoting.ts';
-import type {DatabaseClient, UndoSession} from '../psql.ts';
 import {referencesOf} from '../rows/conflicts.ts';
 import {missingRows} from '../rows/missing.ts';
 import {countRows, type RowCounts, rowsInConflict} from '../rows/row-counts.ts';
 import {savingConflicts, sideTable} from '../rows/side-tables.ts';
 import {followTypes, type StagedDifference, stagedOf, stageRows} from '../rows/staged.ts';
-import {readTables, shownName, type TablesByName} from '../rows/table-facts.ts';
+import {readTables, type TablesByName} from '../rows/table-facts.ts';
 import {tryFunction} from '../rows/write-rows.ts';
 import {methodOf} from '../schema/change-methods.ts';
 import {changeSchema, type LockTimeouts, type SchemaChangeFailure} from '../schema/change-schema.ts';
@@ -61,7 +62,7 @@ export function isComplete(result: RevertResult): boolean {
 }
 
 /** Changes back what the accident has changed, and nobody has changed since. It compares again first, so a second run completes an interrupted one. */
-export async function revertAccident(psql: UndoSession, order: RevertRequest): Promise<RevertResult> {
+export async function revertAccident(psql: SqlSession, order: RevertRequest): Promise<RevertResult> {
   const {accident, primary, sideSchema, patience, note} = order;
   await psql.run(sessionOnPrimary, tryFunction);
   await stageRows(psql, accident.copy, accident.differences, order.sent);
@@ -135,7 +136,7 @@ export async function revertAccident(psql: UndoSession, order: RevertRequest): P
 
 /** The statements of a leftover have the present names, so the old ones come back only if there is none. */
 async function returnNames(
-  psql: UndoSession,
+  psql: SqlSession,
   {accident: {renames}, patience}: RevertRequest,
   returned: RevertResult,
 ): Promise<RevertResult> {
@@ -178,7 +179,7 @@ function analyzing({objects: [{kind, table}]}: SchemaChange): readonly string[] 
 
 /** Reads the schema again, and names each object of the accident that is not as before. */
 async function compareAgain(
-  psql: UndoSession,
+  psql: SqlSession,
   {accident, primary}: RevertRequest,
   {states, plan}: CurrentSchema,
   failures: ReadonlyMap<SchemaChange, SchemaChangeFailure>,

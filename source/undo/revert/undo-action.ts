@@ -3,8 +3,8 @@ import {mayChange} from '../../actions/checks/availability.ts';
 import {check} from '../../actions/checks/check.ts';
 import {diskSpaceCheck} from '../../actions/checks/disk-space.ts';
 import {byExitStatus} from '../../actions/run/by-exit-status.ts';
+import {primaryStep, type StartCommand} from '../../backup/primary-step.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
-import {primaryStep, type StartCommand} from './primary-step.ts';
 
 /** One way to bring data back. */
 export type UndoRequest = {

@@ -1,17 +1,18 @@
-import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
-import {counted, fewNames} from '../../text/words.ts';
-import {isOfLargeObjects} from '../loss.ts';
 import {
   type DatabaseClient,
   endPrepared,
   giveUp,
   psqlProgram,
-  type UndoSession,
+  type SqlSession,
   valueOrThrow,
   withPsql,
-} from '../psql.ts';
+} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
+import {identifier, literal, plainIdentifier} from '../../text/quoting.ts';
+import {counted, fewNames} from '../../text/words.ts';
+import {isOfLargeObjects} from '../loss.ts';
 import {objectsFingerprintQuery} from '../rows/large-objects.ts';
-import {fingerprintQuery, readTables, shownName} from '../rows/table-facts.ts';
+import {fingerprintQuery, readTables} from '../rows/table-facts.ts';
 import {readSchema, sideSchemaPrefix} from '../schema/objects.ts';
 import {countedRows, creationResult} from './revert-text.ts';
 
@@ -29,7 +30,7 @@ export type DatabaseRestoreRequest = {
 
 /** Creates a database as it was, with its settings and grants, and compares it with the copy. `psql` is in another database of the primary. */
 export async function createDatabase(
-  psql: UndoSession,
+  psql: SqlSession,
   order: DatabaseRestoreRequest,
 ): Promise<ReturnType<typeof creationResult>> {
   const {copy, primary, old, name, takesOldName, note, sent} = order;
@@ -96,7 +97,7 @@ export async function createDatabase(
 }
 
 /** pg_cron refuses to be created in a database of another name. So the copy keeps only its jobs, in a table whose name this returns. */
-async function setCronAside(past: UndoSession, name: string): Promise<string | undefined> {
+async function setCronAside(past: SqlSession, name: string): Promise<string | undefined> {
   if ((await past.run("select count(*) from pg_extension where extname = 'pg_cron'"))[0] === '0') return undefined;
   const table = `pgaf_cron.${plainIdentifier(name)}`;
   await past.run(

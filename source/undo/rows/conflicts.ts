@@ -1,19 +1,11 @@
+import type {SqlSession} from '../../exec/psql-session.ts';
+import {nameOf, shownName} from '../../postgres/table-names.ts';
 import {identifier, literal} from '../../text/quoting.ts';
 import {bulkRows, isOfLargeObjects, largeObjectCatalogs} from '../loss.ts';
-import type {UndoSession} from '../psql.ts';
 import {type AccidentCommits, isWrittenBy} from './difference.ts';
 import {isOfChangedObject} from './large-objects.ts';
 import {deletedSince, hasValue, type StagedDifference, steadyType, valueAt} from './staged.ts';
-import {
-  columnOf,
-  nameOf,
-  rowsOf,
-  shownName,
-  slice,
-  type TableFacts,
-  type TablesByName,
-  textsOf,
-} from './table-facts.ts';
+import {columnOf, rowsOf, slice, type TableFacts, type TablesByName, textsOf} from './table-facts.ts';
 
 /*
  * The rows go back with triggers off, so PostgreSQL checks no foreign key and no deferrable unique key. These rules do that, and more: a row also stays
@@ -220,7 +212,7 @@ function uniqueRules(table: StagedDifference): readonly string[] {
 
 /** Marks the rows that cannot go back, until no rule finds a further one. */
 export async function markConflicts(
-  psql: UndoSession,
+  psql: SqlSession,
   tables: readonly StagedDifference[],
   references: readonly ForeignKeyReference[],
   transactions: AccidentCommits['transactions'],

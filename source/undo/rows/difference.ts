@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {identifier, literal} from '../../text/quoting.ts';
 import {isOfLargeObjects} from '../loss.ts';
 import {hasOthers, keepOwnRows} from '../others/other-rows.ts';
-import type {UndoSession} from '../psql.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
 import {returningObjectsQuery} from './large-objects.ts';
 import {columnOf, rowsOf, slice, type TableFacts, type TablesByName, textsOf} from './table-facts.ts';
@@ -20,10 +20,10 @@ export type AccidentCommits = {
 
 /** The copies from before and after an accident. Their servers share `folder`. Without `after`, pgaf knows only what was there before. */
 export type BeforeAndAfterCopies = {
-  before: {psql: UndoSession; tables: TablesByName};
+  before: {psql: SqlSession; tables: TablesByName};
   /** With `touched`, others may have committed between the copies, and only these tables concern the accident. */
   after:
-    | {psql: UndoSession; tables: TablesByName; span: AccidentCommits; touched: ReadonlySet<number> | undefined}
+    | {psql: SqlSession; tables: TablesByName; span: AccidentCommits; touched: ReadonlySet<number> | undefined}
     | undefined;
   folder: string;
 };
@@ -207,7 +207,7 @@ const differs = (place: number) => `was[${place}] is distinct from became[${plac
 const isPair = 'was is not null and became is not null';
 
 async function placesWhere(
-  psql: UndoSession,
+  psql: SqlSession,
   places: readonly number[],
   condition: (place: number) => string,
 ): Promise<readonly number[]> {
@@ -220,7 +220,7 @@ async function placesWhere(
 
 /** Marks the rows whose identity is in doubt. */
 async function markDoubts(
-  psql: UndoSession,
+  psql: SqlSession,
   {before, after = before, rows, common, key}: Shape,
   span: AccidentCommits,
 ): Promise<void> {
@@ -248,7 +248,7 @@ async function markDoubts(
   );
 }
 
-async function describe(psql: UndoSession, shape: Shape, stored: readonly number[]): Promise<TableDifference> {
+async function describe(psql: SqlSession, shape: Shape, stored: readonly number[]): Promise<TableDifference> {
   const {rows, common, after} = shape;
   const lost = stored.filter(place => !common.includes(place));
   const changed =

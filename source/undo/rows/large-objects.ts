@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {identifier, literal} from '../../text/quoting.ts';
 import {isOfLargeObjects, largeObjectCatalogs} from '../loss.ts';
-import type {UndoSession} from '../psql.ts';
-import {rowsOf, shownName, type TableFacts, textsOf} from './table-facts.ts';
+import {rowsOf, type TableFacts, textsOf} from './table-facts.ts';
 
 /*
  * Large objects are rows of two catalogs, which undo compares and writes like tables: (oid, lomowner, lomacl) and (loid, pageno, data). ALTER LARGE OBJECT
@@ -62,7 +63,7 @@ export function recordingRoles({oid}: TableFacts, work: string): readonly string
 }
 
 /** A statement for each comment on a large object. It does nothing if the object is gone, or has a comment. */
-export function readObjectComments(psql: UndoSession): Promise<readonly string[]> {
+export function readObjectComments(psql: SqlSession): Promise<readonly string[]> {
   const statement = `insert into pg_description select oid, ${pages}, 0, %2$L from pg_largeobject_metadata
     where oid = %1$s::oid and not exists (select from pg_description where objoid = oid and classoid = ${pages})`;
   return psql.json(
@@ -76,7 +77,7 @@ export type BrokenReferences = {column: string; rows: number; query: string};
 
 /** `among` returns a query for the values of a column that count, as texts. */
 export async function findBrokenReferences(
-  psql: UndoSession,
+  psql: SqlSession,
   table: TableFacts,
   among?: (column: string) => string,
 ): Promise<readonly BrokenReferences[]> {

@@ -1,4 +1,4 @@
-import {type DatabaseClient, psqlProgram, valueOrThrow, withPsql} from '../psql.ts';
+import {type DatabaseClient, psqlProgram, valueOrThrow, withPsql} from '../../exec/psql-session.ts';
 import {columnOf, rowsOf, type TableFacts, type TablesByName, textsOf} from './table-facts.ts';
 
 /** A table in the earlier copy, and the same with the names that the primary has. */

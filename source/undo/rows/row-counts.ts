@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
+import {shownName} from '../../postgres/table-names.ts';
 import {counted} from '../../text/words.ts';
-import type {UndoSession} from '../psql.ts';
 import type {TableDifference} from './difference.ts';
 import {deletedSince, nameAt, type StagedDifference} from './staged.ts';
-import {shownName} from './table-facts.ts';
 
 /** The numbers of rows of one table. `conflicts` is undefined if the rows were not compared with the present ones. */
 export type RowCounts = {
@@ -29,7 +29,7 @@ const groupsSchema = z.array(z.object({act: z.string().nullable(), conflict: z.s
 
 const [examplesOfEach, longestValue, mostValues] = [2, 24, 3];
 
-export async function countRows(psql: UndoSession, table: StagedDifference): Promise<RowCounts> {
+export async function countRows(psql: SqlSession, table: StagedDifference): Promise<RowCounts> {
   const groups = await psql.json(
     groupsSchema,
     `select coalesce(json_agg(counted), '[]') from (select act, conflict, count(*) as rows from ${table.work} group by 1, 2) as counted`,
@@ -56,7 +56,7 @@ export async function countRows(psql: UndoSession, table: StagedDifference): Pro
 
 /** A few rows for each condition: those with the lowest keys among the first thousand. */
 async function examplesOf(
-  psql: UndoSession,
+  psql: SqlSession,
   table: StagedDifference,
   conditions: readonly string[],
 ): Promise<readonly string[]> {

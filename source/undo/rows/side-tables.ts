@@ -1,8 +1,9 @@
 import {createHash} from 'node:crypto';
+import {isImplied, nameOf} from '../../postgres/table-names.ts';
 import {identifier, literal} from '../../text/quoting.ts';
 import {isOfLargeObjects} from '../loss.ts';
 import type {StagedDifference} from './staged.ts';
-import {type ColumnFacts, isImplied, nameOf, rowsOf, type TableFacts} from './table-facts.ts';
+import {type ColumnFacts, rowsOf, type TableFacts} from './table-facts.ts';
 import type {RowSelection} from './write-rows.ts';
 
 /*

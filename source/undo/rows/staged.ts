@@ -1,5 +1,5 @@
+import {type DatabaseClient, type SqlSession, valueOrThrow} from '../../exec/psql-session.ts';
 import {identifier, literal} from '../../text/quoting.ts';
-import {type DatabaseClient, type UndoSession, valueOrThrow} from '../psql.ts';
 import {differenceColumns, type TableDifference} from './difference.ts';
 import {findingOwners} from './large-objects.ts';
 import {columnOf, rowsOf, slice, type TableFacts, type TablesByName, textsOf} from './table-facts.ts';
@@ -33,7 +33,7 @@ export type FutureSchema = {
 
 /** Sends the rows of each difference to a temporary table. */
 export async function stageRows(
-  psql: UndoSession,
+  psql: SqlSession,
   copy: DatabaseClient,
   differences: readonly TableDifference[],
   sent: (bytes: number) => void,
@@ -107,7 +107,7 @@ export function hasKey(table: StagedDifference, array: string): string {
 }
 
 /** A value that the accident has written reads differently once its column has its old type again. */
-export async function followTypes(psql: UndoSession, table: StagedDifference): Promise<void> {
+export async function followTypes(psql: SqlSession, table: StagedDifference): Promise<void> {
   for (const place of table.common) {
     const [written, present] = [table.after, table.now].map(facts => columnOf(facts, nameAt(table, place))?.type);
     if (written === undefined || present === undefined || written === present) continue;

@@ -1,7 +1,8 @@
 import * as z from 'zod';
-import {identifier, plainIdentifier} from '../../text/quoting.ts';
+import type {SqlSession} from '../../exec/psql-session.ts';
+import {nameOf} from '../../postgres/table-names.ts';
+import {identifier} from '../../text/quoting.ts';
 import {largeObjectCatalogs} from '../loss.ts';
-import type {UndoSession} from '../psql.ts';
 import {sideSchemaPrefix} from '../schema/objects.ts';
 
 const names = z.array(z.string());
@@ -90,27 +91,13 @@ const objectOfPage: TableFacts['references'] = [
 ];
 
 /** The tables of the application, and the two catalogs of the large objects. */
-export async function readTables(psql: UndoSession): Promise<TablesByName> {
+export async function readTables(psql: SqlSession): Promise<TablesByName> {
   const all = (await psql.json(z.array(table), factsQuery)).map(facts =>
     facts.oid === largeObjectCatalogs.pages ? {...facts, references: objectOfPage} : facts,
   );
   return new Map(
     all.map(facts => [nameOf(facts.schema, facts.ownName), {...facts, name: nameOf(facts.schema, facts.ownName)}]),
   );
-}
-
-export function nameOf(schema: string, name: string): string {
-  return `${identifier(schema)}.${identifier(name)}`;
-}
-
-/** Whether people leave this schema out of a name. */
-export function isImplied(schema: string): boolean {
-  return schema === 'public' || schema === 'pg_catalog';
-}
-
-/** The name as people write it. */
-export function shownName({schema, ownName}: Pick<TableFacts, 'schema' | 'ownName'>): string {
-  return (isImplied(schema) ? [ownName] : [schema, ownName]).map(plainIdentifier).join('.');
 }
 
 /** What a statement reads or changes. A plain table leaves out the tables that inherit from it. */

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {bulkRows} from '../loss.ts';
-import type {UndoSession} from '../psql.ts';
 
 /** The rows of a run in which values stay as they are, and the columns that the run as a whole has not changed. */
 export type UnrelatedRows = {rows: number; columns: readonly string[]};
@@ -16,7 +16,7 @@ const isPair = 'was is not null and became is not null and conflict is null';
  * values out of the difference that few rows share. A row that also lacks one of the script's changes was not the script's at all.
  */
 export async function keepUnrelatedRows(
-  psql: UndoSession,
+  psql: SqlSession,
   {rows, columns, common}: Shape,
 ): Promise<UnrelatedRows | undefined> {
   const count = (conditions: readonly string[]) =>

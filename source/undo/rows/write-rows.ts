@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import type {PsqlAnswer, SqlSession} from '../../exec/psql-session.ts';
 import {parseJson} from '../../text/json.ts';
 import {identifier, literal} from '../../text/quoting.ts';
-import type {PsqlAnswer, UndoSession} from '../psql.ts';
 import {isRetryable} from '../schema/change-schema.ts';
 import {columnAt, hasKey, nameAt, type StagedDifference, valueAt} from './staged.ts';
 import {rowsOf, slice, textsOf} from './table-facts.ts';
@@ -112,7 +112,7 @@ function comparingQuery({table, condition, range: [first, last]}: RowSelection):
 }
 
 /** Writes rows in an open transaction, and compares the tables with what they should have. The caller commits only if nothing was refused. */
-export async function writeRows(psql: UndoSession, all: readonly RowSelection[]): Promise<RowWriteResult> {
+export async function writeRows(psql: SqlSession, all: readonly RowSelection[]): Promise<RowWriteResult> {
   const selections = all.filter(({table}) => table.writable.length > 0);
   const firing = selections.flatMap(({table}) => table.now?.alwaysFiring ?? []);
   const steps = selections.flatMap(selection => {
@@ -152,7 +152,7 @@ export async function writeRows(psql: UndoSession, all: readonly RowSelection[])
 
 /** The rows of a selection that have something to do, each with the same reason. */
 export function rowsIn(
-  psql: UndoSession,
+  psql: SqlSession,
   {table, condition, range}: RowSelection,
   reason: string,
 ): Promise<RejectedRows['rows']> {

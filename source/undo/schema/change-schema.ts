@@ -1,4 +1,4 @@
-import type {UndoSession} from '../psql.ts';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import type {SchemaChangeMethod} from './change-methods.ts';
 
 /** How long an undo may make a writer wait: in the queue behind its request for a lock, and while it holds that lock. */
@@ -18,7 +18,7 @@ const mostRounds = 8;
 
 /** Makes each change in a transaction of its own. It tries again while others succeed, because one may need another, or while a lock is in the way. */
 export async function changeSchema<Change extends {ways: readonly SchemaChangeMethod[]}>(
-  psql: UndoSession,
+  psql: SqlSession,
   changes: readonly Change[],
   patience: LockTimeouts,
 ): Promise<ReadonlyMap<Change, SchemaChangeFailure>> {
@@ -40,7 +40,7 @@ export async function changeSchema<Change extends {ways: readonly SchemaChangeMe
 
 /** A way that has begun and left its first change in place is not followed by another. */
 async function applyFirstAlternative(
-  psql: UndoSession,
+  psql: SqlSession,
   ways: readonly SchemaChangeMethod[],
   patience: LockTimeouts,
 ): Promise<{failure?: SchemaChangeFailure; isBegun: boolean}> {
@@ -66,7 +66,7 @@ async function applyFirstAlternative(
 }
 
 async function runStatements(
-  psql: UndoSession,
+  psql: SqlSession,
   statements: SchemaChangeMethod['statements'],
   {lockMs, statementMs}: LockTimeouts,
 ) {

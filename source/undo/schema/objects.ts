@@ -1,5 +1,5 @@
+import {type DatabaseClient, outputOf, valueOrThrow} from '../../exec/psql-session.ts';
 import {identifier, plainIdentifier} from '../../text/quoting.ts';
-import {type DatabaseClient, outputOf, valueOrThrow} from '../psql.ts';
 import {type DumpEntry, parseDump} from './dump.ts';
 import {type ColumnText, parseTableText, partsOf, statementsIn, unquoted} from './table-text.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {literal, plainIdentifier} from '../../text/quoting.ts';
-import type {UndoSession} from '../psql.ts';
 
 /*
  * Undo pairs tables and columns by their names. So while they are compared, what was renamed has the same name in both copies as on the primary. It gets its
@@ -17,7 +17,7 @@ export type ObjectNames = ReadonlyMap<string, NamedObject>;
 /** `name` is the one from before the accident. */
 export type ObjectRename = NamedObject & {key: string; later: string; present: string};
 
-export async function readNames(psql: UndoSession): Promise<ObjectNames> {
+export async function readNames(psql: SqlSession): Promise<ObjectNames> {
   const all = await psql.json(
     z.array(named),
     `select coalesce(json_agg(named), '[]') from (select c.oid::bigint, number as column, name, c.oid::regclass as relation from pg_class c,
@@ -47,7 +47,7 @@ export function renaming({oid, column}: NamedObject, name: string): string {
 
 /** Returns those that have the name now. One may need a name that another frees. */
 export async function giveNames(
-  psql: UndoSession,
+  psql: SqlSession,
   renames: readonly ObjectRename[],
   which: 'name' | 'present',
 ): Promise<readonly ObjectRename[]> {

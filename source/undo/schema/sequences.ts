@@ -1,12 +1,12 @@
 import * as z from 'zod';
+import type {SqlSession} from '../../exec/psql-session.ts';
 import {identifier, literal} from '../../text/quoting.ts';
-import type {UndoSession} from '../psql.ts';
 import {keyOf} from './objects.ts';
 
 /** The last value of each sequence by its name, with the sign of its increment. A sequence that has given no value is absent. */
 export type SequenceValues = ReadonlyMap<string, {key: string; value: bigint; sign: bigint}>;
 
-export async function readSequences(psql: UndoSession): Promise<SequenceValues> {
+export async function readSequences(psql: SqlSession): Promise<SequenceValues> {
   const rows = await psql.json(
     z.array(z.tuple([z.string(), z.string(), z.string(), z.number()])),
     `select coalesce(json_agg(json_build_array(schemaname, sequencename, last_value::text, sign(increment_by))), '[]')

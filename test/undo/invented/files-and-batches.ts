@@ -1,7 +1,7 @@
 import {expect} from 'vitest';
+import {valueOrThrow} from '../../../source/exec/psql-session.ts';
 import {type CommittedTransaction, lossOf} from '../../../source/undo/loss.ts';
 import {wholeLine} from '../../../source/undo/parts.ts';
-import {valueOrThrow} from '../../../source/undo/psql.ts';
 import {targetOfLine} from '../../../source/undo/undo-target.ts';
 import {type Dice, diceOf} from '../../dice.ts';
 import type {ReplayedServer} from '../replayed-server.ts';

@@ -1,14 +1,14 @@
-import type {Situation, Step, StepTools} from '../../actions/action.ts';
-import {locateServer} from '../../actions/checks/cluster-facts.ts';
-import {containerGuard} from '../../actions/checks/container-guard.ts';
-import {ownerIn} from '../../actions/commands.ts';
-import {chooseSource} from '../../backup/choose-source.ts';
-import {dockerOn} from '../../docker/container-command.ts';
-import {connectedArgv, openMarked} from '../../exec/node-session.ts';
-import {type ContainerProcess, programOf} from '../../exec/program.ts';
-import {bad, good, type Outcome} from '../../outcome/outcome.ts';
-import type {HostConnection} from '../../ssh/host-connection.ts';
-import {inDatabase, newMark} from '../undo-context.ts';
+import type {Situation, Step, StepTools} from '../actions/action.ts';
+import {locateServer} from '../actions/checks/cluster-facts.ts';
+import {containerGuard} from '../actions/checks/container-guard.ts';
+import {ownerIn} from '../actions/commands.ts';
+import {dockerOn} from '../docker/container-command.ts';
+import {inDatabase, newMark} from '../exec/in-database.ts';
+import {connectedArgv, openMarked} from '../exec/node-session.ts';
+import {type ContainerProcess, programOf} from '../exec/program.ts';
+import {bad, good, type Outcome} from '../outcome/outcome.ts';
+import type {HostConnection} from '../ssh/host-connection.ts';
+import {chooseSource} from './choose-source.ts';
 
 /** Starts the command of a step, on a connection of the caller. */
 export type StartCommand = (

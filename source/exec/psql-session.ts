@@ -2,10 +2,10 @@ import {randomBytes} from 'node:crypto';
 import {once} from 'node:events';
 import {buffer} from 'node:stream/consumers';
 import type * as z from 'zod';
-import {type ContainerProcess, readLines} from '../exec/program.ts';
 import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
 import {parseJson} from '../text/json.ts';
 import {literal} from '../text/quoting.ts';
+import {type ContainerProcess, readLines} from './program.ts';
 
 /** Starts a client program that is connected to one database as a superuser. */
 export type DatabaseClient = (argv: readonly string[]) => Promise<Outcome<ContainerProcess>>;
@@ -14,7 +14,7 @@ export type DatabaseClient = (argv: readonly string[]) => Promise<Outcome<Contai
 export type PsqlAnswer = {rows: readonly string[]; error?: {state: string; message: string}};
 
 /** A session of psql. A text that fails changes nothing, and leaves an open transaction usable. */
-export type UndoSession = {
+export type SqlSession = {
   /** Runs each text, also after one has failed. */
   attempt(texts: readonly string[]): Promise<readonly PsqlAnswer[]>;
   /** Returns the rows of the last text, and gives up if any has failed. */
@@ -28,7 +28,7 @@ export type UndoSession = {
   close(): Promise<unknown>;
 };
 
-/** An undo takes dozens of statements, and nothing can follow one that must not fail. `orProblem` turns this into a value again. */
+/** An undo or an import takes dozens of statements, and nothing can follow one that must not fail. `orProblem` turns this into a value again. */
 class GivenUp extends Error {
   readonly problem: Problem;
 
@@ -67,7 +67,7 @@ export async function outputOf(database: DatabaseClient, argv: readonly string[]
 /** Runs work with a session, and ends the session afterwards. That rolls an open transaction back. */
 export async function withPsql<Value>(
   started: Promise<Outcome<ContainerProcess>>,
-  work: (psql: UndoSession) => Promise<Value>,
+  work: (psql: SqlSession) => Promise<Value>,
 ): Promise<Value> {
   const psql = psqlOn(valueOrThrow(await started));
   try {
@@ -80,12 +80,12 @@ export async function withPsql<Value>(
 export const psqlProgram = ['psql', '-XAtq'];
 
 /** A prepared transaction of the past still holds its locks. */
-export async function endPrepared(psql: UndoSession): Promise<void> {
+export async function endPrepared(psql: SqlSession): Promise<void> {
   const query = "select format('rollback prepared %L', gid) from pg_prepared_xacts where database = current_database()";
   await psql.runAll(await psql.run(query));
 }
 
-function psqlOn(program: ContainerProcess): UndoSession {
+function psqlOn(program: ContainerProcess): SqlSession {
   const mark = `pgaf_${randomBytes(8).toString('hex')}`;
   const waiting: ((answer: PsqlAnswer) => void)[] = [];
   let [rows, lines]: [string[], string[]] = [[], []];
@@ -115,7 +115,7 @@ function psqlOn(program: ContainerProcess): UndoSession {
   }
 
   // As a value, a text from a dump can have no command of psql in it.
-  const attempt: UndoSession['attempt'] = texts =>
+  const attempt: SqlSession['attempt'] = texts =>
     Promise.race([Promise.all(texts.map(text => answerTo(`select ${literal(text)} \\gexec`))), early]);
 
   async function required(texts: readonly string[]): Promise<readonly PsqlAnswer[]> {
@@ -123,7 +123,7 @@ function psqlOn(program: ContainerProcess): UndoSession {
     const failed = answers.find(({error}) => error !== undefined)?.error;
     return failed === undefined ? answers : giveUp(failed.message);
   }
-  const run: UndoSession['run'] = async (...texts) => (await required(texts)).at(-1)?.rows ?? [];
+  const run: SqlSession['run'] = async (...texts) => (await required(texts)).at(-1)?.rows ?? [];
 
   return {
     attempt,
