@@ -29,9 +29,11 @@ export class DelayedCall {
 export async function withinMs<T>(answer: Promise<T>, milliseconds: number): Promise<T | undefined> {
   const limit = Promise.withResolvers<undefined>();
   const timer = setTimeout(() => limit.resolve(undefined), milliseconds);
-  const first = await Promise.race([answer, limit.promise]);
-  clearTimeout(timer);
-  return first;
+  try {
+    return await Promise.race([answer, limit.promise]);
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** Resolves with the result of a promise, or with undefined if the signal aborts first. */

@@ -15,7 +15,7 @@ import {fileInput, streamInput} from '../../logs/saved/saved-log.ts';
 import {logLevels} from '../../logs/severity.ts';
 import {dockerLogInput, postgresLogInput} from '../../logs/sources/container-inputs.ts';
 import {bad, good, type Problem} from '../../outcome/outcome.ts';
-import {untilAborted} from '../../scheduling/timer.ts';
+import {untilAborted, withinMs} from '../../scheduling/timer.ts';
 import {firstLink, type HostConnection} from '../../ssh/host-connection.ts';
 import {openHost} from '../../ssh/keep-connected.ts';
 import {isLightByEnvironment} from '../../terminal/background.ts';
@@ -91,11 +91,12 @@ export async function logs(
     all.push(dockerLogInput(options), ...(container === host.router?.container ? [] : [postgresLogInput(options)]));
   }
   try {
-    const links = [...hosts.values()].map(({connection}) => firstLink(connection));
-    const patience = untilAborted(Promise.race(links), io.signal).then(() => io.sleep(laterAnswerMs));
+    const linkOf = ({connection}: {connection: HostConnection}) => untilAborted(firstLink(connection), io.signal);
+    const anyLink = Promise.race([...hosts.values()].map(linkOf));
     await Promise.all(
-      [...hosts.values()].map(async (host, index) => {
-        await Promise.race([links[index], patience]);
+      [...hosts.values()].map(async host => {
+        await anyLink;
+        await withinMs(linkOf(host), laterAnswerMs);
         host.offsetMs = await clockOffset(host.connection, clock.now);
       }),
     );
