@@ -1,9 +1,8 @@
 import {createHash} from 'node:crypto';
 import {mkdir, readdir, readFile, rename, rm, writeFile} from 'node:fs/promises';
-import {createRequire} from 'node:module';
-import {basename} from 'node:path';
+import {isBuiltin} from 'node:module';
 import {fileURLToPath} from 'node:url';
-import {build, transform} from 'esbuild';
+import {type BuildOptions, build, type Plugin, transform} from 'esbuild';
 import {completionScripts} from '../source/commands/completion/completion-scripts.ts';
 import {manPage} from '../source/commands/help/man-page.ts';
 import {builtFrom} from './built-from.ts';
@@ -11,17 +10,15 @@ import {licenceNotices} from './licence-notices.ts';
 import {programFiles} from './program-files.ts';
 
 /**
- * Bundles pgaf into dist, where it needs nothing but Node. cli.js checks the version of Node and starts the program. simulator.js is the thread
- * of `pgaf demo`.
+ * Bundles pgaf into dist, where it needs nothing but Node. cli.js checks the version of Node, and loader.js starts program.js with its compiled code.
+ * simulator.js is the thread of `pgaf demo`.
  */
 const root = fileURLToPath(new URL('..', import.meta.url));
 const {version, engines, pinnedNode} = JSON.parse(await readFile(`${root}package.json`, 'utf8'));
 
 const dist = `${root}dist`;
-const {outputFiles, metafile} = await build({
+const common = {
   absWorkingDir: root,
-  entryPoints: {program: 'cli.tsx', simulator: 'source/simulator/embedded/thread.ts'},
-  outdir: dist,
   write: false,
   metafile: true,
   bundle: true,
@@ -40,28 +37,54 @@ const {outputFiles, metafile} = await build({
     'process.env.NODE_ENV': '"production"',
     PGAF_PROGRAMS: JSON.stringify(programFiles(root)),
     'process.env.DEV': '"false"',
+    // Yoga, the layout engine of Ink, has its WebAssembly in a data URL. Without `fetch` it decodes that itself, and Node need not load its HTTP client.
+    fetch: 'undefined',
   },
   // ssh2 and pg work without their native accelerators, and Ink without its tools for developers.
   external: ['cpu-features', 'pg-native', '*/devtools.js'],
-  // The bundle would hoist the imports of its ES module, and that of node:http delays every start by 50 ms.
-  alias: {nodemailer: createRequire(import.meta.url).resolve('nodemailer')},
   loader: {'.node': 'empty'},
-  banner: {
-    // CommonJS libraries need `require`. This one loads Node's own modules, and nothing from a folder around dist.
-    js: [
-      'const require = name => {',
-      '  const found = process.getBuiltinModule(name);',
-      "  if (found === undefined) throw Object.assign(new Error('no module ' + name), {code: 'MODULE_NOT_FOUND'});",
-      '  return found;',
-      '};',
-      'const {filename: __filename, dirname: __dirname} = import.meta;',
-    ].join('\n'),
+} satisfies BuildOptions;
+
+/** CommonJS libraries need `require`. This one loads Node's own modules, and nothing from a folder around dist. */
+const requireBuiltin = `const require = name => {
+  const found = process.getBuiltinModule(name);
+  if (found === undefined) throw Object.assign(new Error('no module ' + name), {code: 'MODULE_NOT_FOUND'});
+  return found;
+};`;
+
+/** Turns each import of one of Node's modules into a `require`, because a function cannot have imports. The module is then loaded only when it is needed. */
+const requiredBuiltins: Plugin = {
+  name: 'required builtins',
+  setup({onResolve, onLoad}) {
+    onResolve({filter: /^[a-z]/}, ({path, kind}) =>
+      isBuiltin(path) && kind !== 'require-call' ? {path, namespace: 'builtin'} : undefined,
+    );
+    onLoad({filter: /./, namespace: 'builtin'}, ({path}) => ({contents: `module.exports = require('${path}');`}));
   },
-});
-const [program, simulator] = ['program.js', 'simulator.js'].map(name =>
-  outputFiles.find(({path}) => basename(path) === name),
-);
-if (program === undefined || simulator === undefined) throw new Error('esbuild has left out an entry');
+};
+
+const bundles = await Promise.all([
+  // The program is one function, which the loader calls. V8 can save the compiled code of a script that has run, but not that of a module.
+  build({
+    ...common,
+    entryPoints: ['cli.tsx'],
+    define: {...common.define, 'import.meta': 'PGAF_META'},
+    plugins: [requiredBuiltins],
+    banner: {
+      js: `(async (PGAF_META, PGAF_KEEP_CODE) => {\n'use strict';\n${requireBuiltin}\nconst {filename: __filename, dirname: __dirname} = PGAF_META;`,
+    },
+    footer: {js: '})'},
+  }),
+  build({
+    ...common,
+    entryPoints: ['source/simulator/embedded/thread.ts'],
+    banner: {js: `${requireBuiltin}\nconst {filename: __filename, dirname: __dirname} = import.meta;`},
+  }),
+  build({...common, entryPoints: ['source/loader.ts']}),
+]);
+const [program, simulator, loader] = bundles.map(({outputFiles}) => outputFiles[0]);
+if (program === undefined || simulator === undefined || loader === undefined)
+  throw new Error('esbuild has left out an entry');
 const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'utf8'), {
   loader: 'ts',
   platform: 'node',
@@ -70,7 +93,7 @@ const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'ut
   define: {
     PGAF_OLDEST_NODE: engines.node.replace(/^>=/, ''),
     PGAF_PINNED_NODE: JSON.stringify(pinnedNode['linux-x64'].version),
-    PGAF_PROGRAM: '"./program.js"',
+    PGAF_LOADER: '"./loader.js"',
   },
   banner: '#!/usr/bin/env node',
 });
@@ -79,6 +102,7 @@ const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'ut
 const checksum = createHash('sha256')
   .update(program.contents)
   .update(simulator.contents)
+  .update(loader.contents)
   .update(launcher.code)
   .digest('hex');
 const commit = builtFrom(root);
@@ -88,7 +112,11 @@ const shownVersion = `${version} (${commit === undefined ? '' : `commit ${commit
 const files = {
   'program.js': `const PGAF_VERSION = ${JSON.stringify(shownVersion)};\n${program.text}`,
   'simulator.js': simulator.contents,
-  'THIRD-PARTY-NOTICES.txt': licenceNotices(root, Object.keys(metafile.inputs)),
+  'loader.js': loader.contents,
+  'THIRD-PARTY-NOTICES.txt': licenceNotices(
+    root,
+    bundles.flatMap(({metafile}) => Object.keys(metafile.inputs)),
+  ),
   'share/pgaf.1': manPage(version),
   'share/pgaf.bash': `${completionScripts.bash}\n`,
   'share/_pgaf': `${completionScripts.zsh}\n`,

@@ -4,23 +4,15 @@
  */
 declare const PGAF_OLDEST_NODE: number;
 declare const PGAF_PINNED_NODE: string;
-declare const PGAF_PROGRAM: string;
+declare const PGAF_LOADER: string;
 
 const found = process.versions.node;
 
 if (Number.parseInt(found, 10) >= PGAF_OLDEST_NODE || found === PGAF_PINNED_NODE) {
-  keepCompiledCode();
-  void import(PGAF_PROGRAM);
+  void import(PGAF_LOADER);
 } else {
   process.stderr.write(
     `pgaf needs Node ${PGAF_OLDEST_NODE} or newer and this is ${found}: install a newer one from https://nodejs.org, or use the pgaf archive for Linux, which brings its own.\n`,
   );
   process.exitCode = 78;
-}
-
-/** Turns on Node's compile cache in the user's cache folder. Node's default is the temporary folder, which other users share. */
-function keepCompiledCode(): void {
-  const given = process.env.XDG_CACHE_HOME ?? '';
-  const cache = given.startsWith('/') ? given : `${process.getBuiltinModule('node:os').homedir()}/.cache`;
-  process.getBuiltinModule('node:module').enableCompileCache(`${cache}/pgaf/compiled`);
 }

@@ -9,6 +9,7 @@ import {commandOfTeam, commandsCalled, fixedWords, overridableWords} from './com
 import {type CommandName, commands} from './command-line/command-table.ts';
 import {configurationStatus, problemStatus, usageStatus} from './command-line/exit-status.ts';
 import {simulatedNodes, wrongUsage} from './command-line/options.ts';
+import {keepCompiledCode} from './io/keep-compiled-code.ts';
 import {processIo, verbatimIo} from './io/process-io.ts';
 import {print, reportProblem} from './io/report-problem.ts';
 import type {ContainerNameUse} from './target/resolve-container-names.ts';
@@ -83,9 +84,10 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
   status: flags =>
     flags.all
       ? statusOfAll(flags)
-      : withCluster(flags, 'watch', async cluster =>
-          (await import('./status/status.ts')).status(cluster, flags, processIo()),
-        ),
+      : withCluster(flags, 'watch', async cluster => {
+          keepCompiledCode('status');
+          return (await import('./status/status.ts')).status(cluster, flags, processIo());
+        }),
   triage: flags =>
     withIncident({...flags, at: undefined}, '1h', async (cluster, period) =>
       (await import('./triage/triage.ts')).triage(cluster, {...flags, ...period}, processIo()),

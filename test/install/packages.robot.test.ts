@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -70,6 +71,26 @@ describe('the built program', () => {
         status: 78,
         stderr: expect.stringMatching(`^pgaf needs Node 26 or newer,? and this is ${found}[^]+https://nodejs.org`),
       });
+  });
+
+  test('keeps its compiled code, and replaces a damaged cache', () => {
+    const folder = temporaryFolder();
+    const start = (cache: string) =>
+      execFileSync(consoleProgram.node, [consoleProgram.bundle, '--version'], {env: {XDG_CACHE_HOME: cache}});
+    const shown = start(folder);
+    const [name = '', ...others] = readdirSync(join(folder, 'pgaf/compiled'));
+    expect(others).toEqual([]);
+    const file = join(folder, 'pgaf/compiled', name);
+    const {ino} = statSync(file);
+    start(folder);
+    expect(statSync(file).ino).toBe(ino);
+
+    const damaged = readFileSync(file).fill(0xff, 1000);
+    writeFileSync(file, damaged);
+    expect(start(folder)).toEqual(shown);
+    expect(readFileSync(file).equals(damaged)).toBe(false);
+    // No folder can be created below a file.
+    expect(start(file)).toEqual(shown);
   });
 
   test("starts with the user's Node, and with its own when that is gone", async () => {

@@ -10,6 +10,7 @@ import {recordingFolder} from '../../recording/recording-files.ts';
 import {auditWriter} from '../audit/audit-writer.ts';
 import type {CommandFlags} from '../command-line/arguments.ts';
 import {configPromptCommand} from '../config/config-command.ts';
+import {keepCompiledCode} from '../io/keep-compiled-code.ts';
 import {withNamesOfNow} from '../target/load-cluster.ts';
 import {kindsWithKeys} from './cluster-kinds.ts';
 import {type ConsoleOptions, consoleCommand} from './console.ts';
@@ -22,6 +23,7 @@ import {currentAlerting} from './current-alerting.ts';
 export async function consoleOfFile(flags: CommandFlags): Promise<Outcome<number>> {
   const opened = await openClusters(flags);
   if (!opened.ok) return opened;
+  keepCompiledCode('console');
   const {file, clusters, console: settings} = opened.value;
   if (flags.cluster === undefined && clusters.length > 1) {
     const wrong = clusters.map(({configuration}) => optionsOf(configuration, flags, settings)).find(({ok}) => !ok);
