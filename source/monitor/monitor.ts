@@ -128,6 +128,8 @@ export function watchMonitor(
     let newEvents = 0;
     let holder: LockHolder | undefined;
     let isAnnounced = false;
+    /** Whether a notification has started the present read. */
+    let isNotified = false;
     session.client.on('notification', message => {
       isAnnounced ||= message.channel === 'pgaf';
       if (message.channel === 'log' && message.payload !== undefined)
@@ -173,9 +175,11 @@ export function watchMonitor(
         }
         const tookMs = clock.now() - startedAt;
         const rang = await untilNextRead(tookMs);
-        const rest = shortestGapMs({workMs, events: newEvents}) - (clock.now() - startedAt);
+        // A poll often waits behind the frame of the full second, so it seems slow. The first notification after it is read without a rest.
+        const rest = shortestGapMs({workMs: isNotified ? workMs : 0, events: newEvents}) - (clock.now() - startedAt);
+        isNotified = rang;
         newEvents = 0;
-        if (rang && lostCause === undefined && rest > 0) await pause(rest);
+        if (rang && !closed && lostCause === undefined && rest > 0) await pause(rest);
       }
     } catch (error) {
       // Prefer the cause from the connection's error event, which comes just before or after the query's own, vaguer error.
@@ -212,8 +216,10 @@ export function watchMonitor(
     return good({reading, events: cursor.take(events, full, clock.now()), full});
   };
 
-  /** Adds the reason to "nothing listens", if Docker says that the container is stopped or missing. */
+  /** Adds the reason to "not connected" if the host's connection has failed since, and to "nothing listens" if the container is stopped or missing. */
   const explained = async (problem: Problem): Promise<Problem> => {
+    const lost = problem.kind === 'not-connected' ? problemOf(host.link()) : undefined;
+    if (lost !== undefined) return problem.answers === undefined ? lost : {...lost, answers: problem.answers};
     if (problem.kind !== 'monitor-refused') return problem;
     const runs = await containerRuns(host, options.docker, options.container);
     if (runs.ok && !runs.value) {

@@ -1,10 +1,11 @@
 import {readFileSync} from 'node:fs';
 import {inspect} from 'node:util';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
-import {current, problemOf} from '../../source/cluster/sample.ts';
+import {current, failed, problemOf} from '../../source/cluster/sample.ts';
 import {hasOwnReports} from '../../source/monitor/connection/own-reports.ts';
 import {type MonitorUpdate, type MonitorWatch, watchMonitor} from '../../source/monitor/monitor.ts';
 import {parseReading} from '../../source/monitor/reading.ts';
+import {bad} from '../../source/outcome/outcome.ts';
 import {type FakeDocker, fakeDocker} from '../docker/fake-docker.ts';
 import {type LocalHost, openLocalHost} from '../docker/local-host.ts';
 import {type FakeMonitor, SqlError, startFakeMonitor} from './fake-monitor.ts';
@@ -104,6 +105,31 @@ describe('the reading of the monitor', () => {
     expect(messages()).toContain('reason 49');
     expect(messages()).toContain('WARNING: will block writes');
     expect(server.readings).toBeLessThanOrEqual(4);
+  });
+
+  test('follows a notification at once, however slow the poll before it was', async () => {
+    const hour = 3_600_000;
+    let now = Date.now();
+    server.reading = () => {
+      now += hour;
+      return {...recorded, events: []};
+    };
+    start({clock: {now: () => now, random: () => 0}}, 2 * hour);
+    await vi.waitFor(() => expect(updates).toHaveLength(1), soon);
+    server.notify('state', '{"type": "state"}');
+    await vi.waitFor(() => expect(updates).toHaveLength(2), soon);
+  });
+
+  test('that gave up just before the connection to its host failed reports that failure', async () => {
+    const {problem: lost} = bad('timeout', 'no answer from vm3 within 3 s');
+    let link: ReturnType<LocalHost['link']>;
+    const forward = async () => {
+      link = failed(undefined, lost, Date.now(), 'ssh vm3');
+      return bad('not-connected', 'the connection to vm3 is not up yet');
+    };
+    start({host: {...host, link: () => link, forward}});
+    await vi.waitFor(() => expect(updates).not.toEqual([]), soon);
+    expect(problemOf(updates[0]?.reading)).toEqual(lost);
   });
 
   test('brings each event once, page by page', async () => {
