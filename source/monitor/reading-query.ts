@@ -1,3 +1,6 @@
+/** The session in which a primary renews its lease has this application_name, followed by the name of the node. */
+export const leaseSessionPrefix = 'pgaf lease ';
+
 const isGuard = `t.tgrelid = 'pgautofailover.node'::regclass and t.tgname = 'pgaf_guard'`;
 
 /** The revision of the election guard, which is the comment of its trigger. It is -1 without the trigger, and 0 without such a comment. */
@@ -33,6 +36,8 @@ select json_build_object(
                     from pg_catalog.pg_class c where c.oid = 'pgautofailover.event'::regclass),
   'guard_revision', ${guardRevisionQuery},
   'guard_enabled', exists (select from pg_catalog.pg_trigger t where ${isGuard} and t.tgenabled in ('O', 'A')),
+  'lease', exists (select from pg_catalog.pg_stat_get_activity(null) a join pgautofailover.node n on a.application_name = '${leaseSessionPrefix}' || n.nodename
+                    where n.formationid = $1::text and n.reportedstate = 'primary'),
   'connections', (select count(*) from pg_catalog.pg_stat_get_activity(null) a where a.datid is not null and a.usesysid is not null),
   'most_connections', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
   'last_event', (select max(e.eventid) from pgautofailover.event e),

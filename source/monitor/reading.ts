@@ -54,7 +54,7 @@ export function parseReading(json: unknown, formation: string): Outcome<ParsedRe
         nodes.filter(node => node.group === 0),
         numberSyncStandbys,
       ),
-      settings: parseSettings(record(row.settings)),
+      settings: {...parseSettings(record(row.settings)), ...(row.lease === true ? {isAskedForLease: true} : {})},
       nodes,
       ...parseSurroundings(row),
       ...parseGuard(row, version),

@@ -5,7 +5,7 @@ import {chapter} from './cast/chapter.ts';
 import {theConsole} from './cast/person.ts';
 import {power} from './cast/servers.ts';
 
-chapter("the primary's VM loses power, and a standby takes over in about 20 s", async ({primary, standby}) => {
+chapter("the primary's VM loses power, and a standby takes over in about 10 s", async ({primary, standby}) => {
   const since = Date.now();
   await power('off', primary);
   await theConsole().waitFor(/^.* NO WRITES/);

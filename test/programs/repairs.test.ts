@@ -424,7 +424,7 @@ describe('a standby in an election', () => {
 test('the manual lists every repair', () => {
   const page = readFileSync(new URL('../../docs/automatic-repairs.md', import.meta.url), 'utf8');
   expect(new Set(page.match(/(?<=^\| `)[a-z-]+/gm))).toEqual(
-    new Set(startScript.match(/(?<=^ +(?:run_)?repair )[a-z-]+/gm)),
+    new Set(startScript.match(/(?<=^ +(?:(?:run_)?repair |code=))[a-z-]+/gm)),
   );
 });
 
@@ -436,7 +436,7 @@ test('no part of the script replaces a function of another part', () => {
 test('a changed start script has a new revision, or running clusters would not get it', () => {
   const commands = startScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([8, '10baaba153b6']);
+  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([9, 'b526dc7acffb']);
 });
 
 test.each([

@@ -54,15 +54,15 @@ test('the wrappers keep output and exit status, and call only a start script tha
 test.each([
   ['2.0 and 2.1', 'status -D /data', 'promote -D /data --no-wait'],
   ['2.2', '-D /data status', '-D /data --no-wait promote'],
-])('the pg_ctl wrapper recognizes the status call of pg_autoctl %s, and no other', (_, status, promote) => {
+])('the pg_ctl wrapper tells the promotion and the status call of pg_autoctl %s apart', async (_, status, promote) => {
   const {home, wrappers, shell, start, read} = container();
   start();
   const call = (words: string) =>
     shell(`: node active; ${wrappers}/pg_ctl ${words}; true`, {PGAF_START_SCRIPT: `${home}/gate.sh`});
   call(promote);
-  expect(read('calls')).toBe('');
+  await expect.poll(() => read('calls')).toMatch(/^after-promote \d+\n$/);
   call(status);
-  expect(read('calls')).toBe('after-status\n');
+  expect(read('calls')).toMatch(/^after-promote \d+\nafter-status\n$/);
 });
 
 test('the postgres wrapper replaces the link of an older script, and calls the start script before a start without standby.signal', () => {

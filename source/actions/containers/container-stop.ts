@@ -1,4 +1,4 @@
-import {formatFailoverTime, monitorTimeouts, outageSeconds} from '../../cluster/analysis/failover/timeouts.ts';
+import {expectedOutageSeconds, formatFailoverTime} from '../../cluster/analysis/failover/timeouts.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {formatSwitchoverTime} from '../../cluster/writes/usual-switchover.ts';
 import {typedWord} from '../../text/quoting.ts';
@@ -85,7 +85,7 @@ function plan(situation: Situation, {node: name}: Request): Plan {
   const isLast = !isPrimary && wasPrimary(situation, name);
   const what = formatLocation(locateServer(situation, name), name);
   const settings = settingsOf(situation);
-  const outage = outageSeconds(monitorTimeouts(settings));
+  const outage = expectedOutageSeconds(settings);
   return {
     meaning: isMonitor(situation, name)
       ? [`${what} stops; writes continue`, 'there is no failover until it is started again']

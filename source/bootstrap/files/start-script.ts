@@ -7,7 +7,8 @@ import {noteParameter} from '../../cluster/readings/notes/cluster-note.ts';
 import {keptDays, listedCommits} from '../../cluster/readings/notes/kept-commits.ts';
 import {restartNotes} from '../../docker/pg-autoctl/keeper-process.ts';
 import {repairRecordName, wrapperFolderName} from '../../docker/pg-autoctl/start-script-facts.ts';
-import {guardedVersions, guardRevision} from '../../monitor/election-guard.ts';
+import {guardedVersions, guardValues} from '../../monitor/election-guard.ts';
+import {leaseSessionPrefix} from '../../monitor/reading-query.ts';
 import {isDamagedQuery} from '../../postgres/damage-reading.ts';
 import {programText} from '../../programs/program-text.ts';
 import {literal} from '../../text/quoting.ts';
@@ -16,8 +17,9 @@ import {mountedPasswordFile} from './password-file.ts';
 /** What the files of the start script share with the rest of pgaf. */
 export const startScriptValues = {
   REVISION: startScriptRevision,
-  GUARD_REVISION: guardRevision,
+  ...guardValues,
   GUARDED_VERSIONS: guardedVersions.map(literal).join(', '),
+  LEASE_SESSION: leaseSessionPrefix,
   PASSWORD_FILE: mountedPasswordFile,
   REPAIR_RECORD: repairRecordName,
   MEMBERS_RECORD: '.pgaf-members',

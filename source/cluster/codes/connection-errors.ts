@@ -11,7 +11,7 @@ export type ConnectionError = {
   whatToDo: readonly string[];
 };
 
-const retry = 'Reconnect and retry for a few minutes: a failover stops writes for about 20 s';
+const retry = 'Reconnect and retry for a few minutes: a failover stops writes for about 10 s';
 const triage = 'If it lasts, see what is wrong: `pgaf triage`';
 const wasFailover = 'See whether the primary has changed at that time: `pgaf triage --since 1h`';
 const compare = 'Compare the settings of the application with those of the cluster: `pgaf connect`';

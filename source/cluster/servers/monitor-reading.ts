@@ -37,6 +37,8 @@ export type MonitorSettings = {
   startupGracePeriod: number;
   enableSyncWalLogThreshold: number;
   promoteWalLogThreshold: number;
+  /** The primary keeps a session for its lease, which outlives a power cut. */
+  isAskedForLease?: true;
 };
 
 /** The defaults of pg_auto_failover 2.0 to 2.2 (pg_auto_failover.c). */

@@ -1,4 +1,5 @@
 import {demoteTimeout, secondsOfWaiting} from '../analysis/failover/countdown.ts';
+import {demoteWaitSeconds} from '../analysis/failover/timeouts.ts';
 import {type Group, type GroupNode, isReporting} from '../analysis/group.ts';
 import {hasStopped} from '../analysis/replication/writable.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
@@ -41,7 +42,7 @@ const promotionSeconds = 2;
 
 /** Seconds until writes are expected to resume without help. Undefined if the time is not known, or if writes will not resume. */
 export function secondsUntilWrites({group, silence, change, election, blocked}: GroupSituation): number | undefined {
-  const fence = group.settings.primaryDemoteTimeout / 1000;
+  const fence = demoteWaitSeconds(group.settings);
   if (silence?.countdown !== undefined) return silence.countdown.secondsLeft + promotionSeconds + fence;
   if (blocked !== undefined) return secondsOfWaiting(group);
   const fencing = demoteTimeout(group);

@@ -10,6 +10,10 @@ set local client_min_messages = warning;
 
 -- include ./guard/decisions.sql
 
+-- include ./guard/lease.sql
+
+-- include ./guard/wake.sql
+
 -- include ./guard/triggers.sql
 
 -- include ./guard/dead-ends.sql
@@ -28,6 +32,7 @@ create or replace function pgaf.overrule(formation text, number integer) returns
 do $$ begin
   if exists (select from pg_trigger where tgrelid = 'pgautofailover.node'::regclass and tgname = 'pgaf_guard' and tgenabled <> 'D') then return; end if;
   delete from pgaf.standing;
+  delete from pgaf.lease;
   insert into pgaf.standing
   select distinct on (formationid, groupid) nodeid,
          case when reportedstate in ('primary', 'draining', 'prepare_maintenance') and goalstate in ('primary', 'draining', 'prepare_maintenance')

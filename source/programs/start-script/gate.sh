@@ -20,8 +20,11 @@ state_file="$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.state"
 made_here="$HOME/pgdata-is-being-made"
 
 # Where a node finds the monitor its own configuration says once there is one: it follows when the monitor moves.
-registration=$(sed -n 's/^monitor *= *//p' "$configuration" 2>/dev/null)
-case "$registration" in *@*) PGAF_MONITOR=${registration##*@} ;; esac
+find_monitor() {
+  registration=$(sed -n 's/^monitor *= *//p' "$configuration" 2>/dev/null)
+  case "$registration" in *@*) PGAF_MONITOR=${registration##*@} ;; esac
+}
+find_monitor
 
 log_line() { echo "$(date '+%H:%M:%S') gate: $*"; }
 say() { log_line "$@"; }
@@ -37,6 +40,8 @@ kept() { pg_autoctl show file --state --contents --json 2>/dev/null | sed -n "s/
 . ./repairs.sh
 
 . ./fencing.sh
+
+. ./lease.sh
 
 . ./certificate.sh
 
@@ -61,6 +66,8 @@ if [ $# -gt 0 ]; then
   before-postgres) repair_before_postgres ;;
   upstream) bound_upstream ;;
   after-status) repair_after_status ;;
+  after-promote) wake_after_promotion "$2" ;;
+  companion) accompany ;;
   before-overwrite) repair_before_overwrite "$@" ;;
   esac
   exit
@@ -104,6 +111,9 @@ if [ "$PGAF_ROLE" = node ]; then export PG_AUTOCTL_MONITOR="postgresql://autoctl
 
 # Nothing runs in a container that has just started. What a power cut left of Postgres would name a process that is another one now.
 rm -f "$PGDATA/postmaster.pid" "/var/run/postgresql/.s.PGSQL.$PGAF_PORT" "/var/run/postgresql/.s.PGSQL.$PGAF_PORT.lock"
+
+# The lease of a primary, and the notifications of a monitor. They end with the container, so only its process 1 starts them.
+[ "${PGAF_REPAIRS:-on}" = off ] || [ $$ != 1 ] || sh "$0" companion </dev/null >/dev/null 2>&1 &
 
 # Asks until a command succeeds; fails after the patience.
 wait_for() {

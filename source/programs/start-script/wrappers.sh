@@ -6,6 +6,7 @@ wrappers="$HOME/${WRAPPER_FOLDER}"
 pg_ctl_wrapper() {
   cat <<END
 #!/bin/sh
+case "\${PGAF_START_SCRIPT:+ \$* }" in *' promote '*) sh "\$PGAF_START_SCRIPT" after-promote \$PPID </dev/null >/dev/null 2>&1 & ;; esac
 { [ "\${1:-}" = status ] || [ "\${3:-}" = status ]; } && [ -n "\${PGAF_START_SCRIPT:-}" ] && grep -qs 'node.active' /proc/\$PPID/cmdline || exec $1 "\$@"
 $1 "\$@"
 status=\$?

@@ -1,7 +1,8 @@
-import {failoverPresets} from '../../cluster/analysis/failover/timeouts.ts';
+import {failoverPresets, leaseSeconds} from '../../cluster/analysis/failover/timeouts.ts';
 import {createEngine} from '../engine/engine.ts';
 import type {DockerEvent} from '../engine/simulation-event.ts';
 import {createDatabase} from '../monitor-functions/database.ts';
+import type {MonitorRow} from '../monitor-functions/tables.ts';
 import {logAnnouncements} from './announcements.ts';
 import {wakeKeeper} from './keeper/keeper.ts';
 import {createSupervisor} from './keeper/supervisor.ts';
@@ -126,10 +127,19 @@ function createSimulation(options: WorldOptions): Simulation {
   const {wal_sender_timeout, network_partition_timeout, health_check_max_retries, ...times} =
     failoverPresets[options.failover ?? 'standard'];
   const inMs = Object.fromEntries(Object.entries(times).map(([name, seconds]) => [name, seconds * 1000]));
-  const database = createDatabase(engine, {...inMs, health_check_max_retries, ...options.settings}, row => {
-    const group = simulation.groups.find(each => each.formation === row.formationid && each.number === row.groupid);
-    for (const node of group?.nodes ?? []) wakeKeeper(simulation, node);
-  });
+  const nodesBeside = (row: MonitorRow) =>
+    simulation.groups.find(each => each.formation === row.formationid && each.number === row.groupid)?.nodes ?? [];
+  const database = createDatabase(
+    engine,
+    {...inMs, health_check_max_retries, ...options.settings},
+    row => {
+      for (const node of nodesBeside(row)) wakeKeeper(simulation, node);
+    },
+    row =>
+      options.failover === 'quick' &&
+      engine.now() - row.reporttime > (leaseSeconds.shortest + leaseSeconds.margin) * 1000 &&
+      nodesBeside(row).every(({name, postgres}) => name !== row.nodename || !postgres.running),
+  );
   const simulation: Simulation = {
     engine,
     hosts,

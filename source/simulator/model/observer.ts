@@ -303,6 +303,7 @@ function readMonitor(world: World): MonitorReading {
       startupGracePeriod: setting('startup_grace_period'),
       enableSyncWalLogThreshold: setting('enable_sync_wal_log_threshold'),
       promoteWalLogThreshold: setting('promote_wal_log_threshold'),
+      isAskedForLease: true,
     },
     nodes,
     electionGuard: 'current',

@@ -30,6 +30,8 @@ export type MonitorDatabase = {
   startedAt: number;
   now(): number;
   setting(name: string): number;
+  /** Whether the lease of a primary proves that it has stopped. */
+  hasEndedLease(row: MonitorRow): boolean;
   formation(id: string): FormationRow | undefined;
   node(id: number): MonitorRow | undefined;
   /** The nodes of a group that are not being dropped, by id (AutoFailoverNodeGroup). */
@@ -56,6 +58,7 @@ export function createDatabase(
   engine: Engine,
   settings: Readonly<Record<string, number>>,
   changed: (row: MonitorRow) => void,
+  hasEndedLease: (row: MonitorRow) => boolean,
 ): MonitorDatabase {
   const groups = new Map<string, MonitorRow[]>();
   const byId = new Map<number, MonitorRow>();
@@ -70,6 +73,7 @@ export function createDatabase(
     lastNodeId: 0,
     startedAt: engine.now(),
     now: engine.now,
+    hasEndedLease,
     setting: name => database.settings[name] ?? 0,
     formation: id => database.formations.find(row => row.formationid === id),
     node: id => byId.get(id),

@@ -192,7 +192,8 @@ function proceedTakeover(database: MonitorDatabase, active: MonitorRow, primary:
   }
   const expired =
     primary.goalstate === 'demote_timeout' &&
-    database.now() - primary.statechangetime >= database.setting('primary_demote_timeout');
+    (database.now() - primary.statechangetime >= database.setting('primary_demote_timeout') ||
+      database.hasEndedLease(primary));
   if (isCurrent(primary, 'demote_timeout') || expired) {
     const message = `${both} demoted after the demote timeout expired.`;
     return assignBoth(database, active, 'wait_primary', primary, 'demoted', message);

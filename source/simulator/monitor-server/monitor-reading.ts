@@ -31,6 +31,7 @@ export function monitorReading(world: World, formation: string, afterEvent: numb
     event_table: {rows: lastEvent, bytes: Math.ceil(lastEvent / 30) * 8192},
     guard_revision: guardRevision,
     guard_enabled: true,
+    lease: true,
     connections: 1,
     most_connections: 97,
     last_event: lastEvent === 0 ? null : lastEvent,

@@ -50,6 +50,8 @@ function describeGuard({verb, words, awaitsNode}: GuardEvent, event: ClusterEven
     }
     case 'is overruled':
       return bad(`the election guard is overruled: commits that only ${event.nodeName} has may be lost`);
+    case 'ends the wait':
+      return plain(`the lease of ${event.nodeName} has ended, so the new primary need not wait for it`);
     // Every ordinary election has this event.
     case 'confirms':
       return undefined;

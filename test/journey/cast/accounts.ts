@@ -5,7 +5,7 @@ import {attempt, minutes, phone, printed, theConsole} from './person.ts';
 
 // Compares what pgaf says of an outage with the application's log.
 
-/** The limit for the "about 20 s" of docs/guarantees.md, while four machines share the CPUs. */
+/** The limit for the "about 10 s" of docs/guarantees.md, while four machines share the CPUs. */
 export const failoverSeconds = 30;
 const toleranceSeconds = 5;
 /** After an error the application sleeps for this long, also if it could already write. */

@@ -51,6 +51,23 @@ export const failoverPresets = {
 
 export type FailoverPreset = keyof typeof failoverPresets;
 
+/** A primary tries to give back a lease that is `overdue` old. The monitor waits for the `margin` after its end. */
+export const leaseSeconds = {overdue: 4, shortest: 7, margin: 1};
+
+/** Whether the monitor grants leases with these timeouts (pgaf.renew_lease). */
+export function grantsLease(timeouts: MonitorTimeouts): boolean {
+  return timeouts.primary_demote_timeout <= timeouts.node_considered_unhealthy_timeout;
+}
+
+/** The seconds that a promoted standby is expected to wait for a lost primary. A lease ends during the election. */
+export function demoteWaitSeconds(settings: MonitorSettings): number {
+  return hasLease(settings) ? 0 : settings.primaryDemoteTimeout / 1000;
+}
+
+function hasLease(settings: MonitorSettings): boolean {
+  return settings.isAskedForLease === true && grantsLease(monitorTimeouts(settings));
+}
+
 /** pg_autoctl gives up a new connection after this time. A lookup at one name server that does not answer takes two tries of 5 s instead. */
 const connectSeconds = 2;
 const lookupSeconds = 10;
@@ -113,10 +130,15 @@ export function timeoutsRepair(timeouts: FailoverTimeouts): {name: keyof Failove
 const electionSeconds = 3;
 
 /** The usual time without writes after the primary is lost, rounded up to 5 s. The monitor waits for both the silence and a failed health check. */
-export function outageSeconds(timeouts: MonitorTimeouts): number {
+export function outageSeconds(timeouts: MonitorTimeouts, isLeased = grantsLease(timeouts)): number {
   const checks = timeouts.health_check_period + timeouts.health_check_max_retries * timeouts.health_check_retry_delay;
   const noticed = Math.max(timeouts.node_considered_unhealthy_timeout, checks);
-  return Math.ceil((noticed + electionSeconds + timeouts.primary_demote_timeout) / 5) * 5;
+  return Math.ceil((noticed + electionSeconds + (isLeased ? 0 : timeouts.primary_demote_timeout)) / 5) * 5;
+}
+
+/** The same for a running cluster, whose primary may have no lease. */
+export function expectedOutageSeconds(settings: MonitorSettings): number {
+  return outageSeconds(monitorTimeouts(settings), hasLease(settings));
 }
 
 /** The time without writes after the primary is lost, for a text that fits every cluster. */
@@ -124,7 +146,7 @@ export const anyFailoverTimeText = `about ${outageSeconds(standard)} s (${outage
 
 /** Formats the usual time without writes after the primary is lost: `about 55 s`. */
 export function formatFailoverTime(settings: MonitorSettings): string {
-  return `about ${duration(outageSeconds(monitorTimeouts(settings)))}`;
+  return `about ${duration(expectedOutageSeconds(settings))}`;
 }
 
 /** Formats how long a restart of the monitor prevents failovers: `10 to 30 s`. This covers the restart and the start-up grace period. */

@@ -1,6 +1,6 @@
 import type {ClusterEvent} from '../../servers/monitor-reading.ts';
 
-const verbs = ['refuses', 'corrects', 'confirms', 'is overruled'] as const;
+const verbs = ['refuses', 'corrects', 'confirms', 'is overruled', 'ends the wait'] as const;
 
 /** An event that programs/monitor/guard.sql has written. Its row has the states of the node that it is about, and is no report of that node. */
 export type GuardEvent = {

@@ -177,7 +177,7 @@ export const monitorDownCodes = [
     symptoms: ['monitorDown'],
     name: 'the primary may stop without monitor and standby',
     meaning:
-      'A primary that has reached neither the monitor nor a standby for network_partition_timeout (20 s by default, 2 s with `failover: quick`) may stop PostgreSQL, to prevent a split-brain. pg_autoctl 2.0 does so only if the node has seen a standby while the monitor was away, now or at an earlier time. If the monitor shares its machine with a standby, the primary loses both of them with that machine. If it shares its machine with the primary, no failover follows the loss of that machine.',
+      'A primary that has reached neither the monitor nor a standby for network_partition_timeout (20 s by default, 2 s with `failover: quick`) may stop PostgreSQL, to prevent a split-brain. pg_autoctl 2.0 does so only if the node has seen a standby while the monitor was away, now or at an earlier time. With `failover: quick`, a primary that loses all of them together stops after 7 s, when its lease ends. If the monitor shares its machine with a standby, the primary loses both of them with that machine. If it shares its machine with the primary, no failover follows the loss of that machine.',
     effect:
       'If PostgreSQL stops, nobody can write until the monitor is back. If it continues, commits wait for a standby. No acknowledged commit is lost.',
     whatToDo: [

@@ -9,7 +9,7 @@ export const startScriptPath = '/pgaf/gate.sh';
  * The revision of the start script. It is a number and not a hash, so that an older pgaf does not call a newer script outdated. A script without
  * one has the revision 0.
  */
-export const startScriptRevision = 8;
+export const startScriptRevision = 9;
 
 /** Whether the revision that was read in a container is older than that of this pgaf. */
 export function isOutdatedStartScript(revision: number | undefined): boolean {

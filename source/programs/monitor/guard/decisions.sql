@@ -114,6 +114,8 @@ begin
     perform pgaf.record(me, 'confirms: %s has every commit that waited for a standby');
   end if;
 
+  if wanted not in ('draining', 'demote_timeout') then delete from pgaf.lease where nodeid = me; end if;
+
   if wanted in ('stop_replication', 'wait_primary', 'single') then
     if last_primary.id is distinct from me then
       delete from pgaf.standing where nodeid = last_primary.id;

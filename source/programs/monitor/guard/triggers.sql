@@ -21,6 +21,11 @@ begin
 
   if new.reporttime <> old.reporttime then
     perform set_config('pgaf.guard_keeps_report', case when new.reporttime - old.reporttime >= interval '1 s' then 'on' else 'off' end, true);
+    -- Two reports of the same moment can wait for each other, because the monitor locks the group only after the row.
+    perform set_config('deadlock_timeout', '50ms', true);
+    -- A winner gets further WAL by its fetch and its promotion.
+    perform pgaf.follow_lease(new.formationid, new.groupid, new.nodeid, new.reportedstate::text,
+                              new.reportedlsn > old.reportedlsn and new.reportedstate not in ('fast_forward', 'stop_replication'));
     select standing into own from pgaf.standing where nodeid = new.nodeid;
     -- pg_autoctl reaches the state primary only after a synchronous standby has all its WAL.
     if own in ('alone', 'reduced', 'overruled') and new.reportedstate = 'primary' and new.goalstate = 'primary'

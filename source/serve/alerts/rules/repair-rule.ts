@@ -26,6 +26,7 @@ const routine: readonly string[] = [
   'lost-wal',
   'lost-slot',
   'guard',
+  'expired-lease',
 ];
 
 /** A repair that repeats causes one alert in this time. */
