@@ -1,9 +1,10 @@
 import {acceptsWrites, synchronousStandbysOf} from './model/postgres.ts';
 import {contains, type ModelRecord} from './model/wal.ts';
 import {type ClusterModel, type Node, rowOf} from './model/world.ts';
+import {overlapFinder} from './overlap.ts';
 
 export type Violation =
-  'two primaries' | 'lost commit' | 'forked standby' | 'no writes' | 'false assurance' | 'left behind';
+  'two primaries' | 'lost commit' | 'forked standby' | 'no writes' | 'false assurance' | 'left behind' | 'overlap';
 
 /** Knows which node has which commit. It reads only the model's WAL and the monitor's rows, and uses no code of pgaf. */
 export type Oracle = {
@@ -22,6 +23,7 @@ export type Oracle = {
 export function newOracle(world: () => ClusterModel): Oracle {
   const acknowledged: ModelRecord[] = [];
   let last: ModelRecord | undefined;
+  const findOverlap = overlapFinder();
   const oracle: Oracle = {
     violations: new Map(),
     lastAcknowledgedAt: 0,
@@ -47,6 +49,8 @@ export function newOracle(world: () => ClusterModel): Oracle {
       oracle.lastAcknowledgedAt = world().now;
     },
     observe(now) {
+      const overlap = findOverlap(now);
+      if (overlap !== undefined) oracle.report('overlap', overlap);
       const writers = now.nodes.filter(node => canAcknowledge(now, node) && isPromised(now, node));
       const [writer] = writers;
       if (writer === undefined) return;

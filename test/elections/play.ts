@@ -1,8 +1,9 @@
 import {dice} from './dice.ts';
 import {runHealthCheck} from './model/health-check.ts';
 import {runKeeper} from './model/keeper.ts';
+import {runWaker} from './model/lease.ts';
 import {acceptsWrites, advance, newPostgres, write} from './model/postgres.ts';
-import {runRepairs} from './model/start-script.ts';
+import {runRepairs, startLease} from './model/start-script.ts';
 import {contains, firstRecord} from './model/wal.ts';
 import {
   type ClusterModel,
@@ -44,7 +45,9 @@ export async function play(
     acknowledge: oracle.acknowledge,
   };
   for (const node of world.nodes) node.keeper = {work: runKeeper(world, node), wakeAt: world.now + world.random()};
+  for (const node of world.nodes) startLease(world, node);
   const works = [runServers(world, oracle), runRepairs(world), ...world.nodes.map(node => runHealthCheck(world, node))];
+  if (protections.holdsLease) works.push(runWaker(world));
   const processes = new Set(works.map((work): Process => ({work, wakeAt: world.now})));
   const script: Process = {work: runScript(world, schedule, oracle, processes), wakeAt: world.now + 2};
   processes.add(script);
@@ -66,9 +69,18 @@ function healthyCluster({seed, preset, priorities}: Schedule, real: MonitorExten
       isLost: false,
       postgres: newPostgres(wal),
       keeper: undefined,
+      lease: undefined,
       isListening: false,
       stored: {role, assigned: role, monitorAt: startAt, standbyAt: 0},
-      faults: {startSeconds: usualStartSeconds, isSlow: false, holdsReplay: false, isPaused: false},
+      faults: {
+        startSeconds: usualStartSeconds,
+        isSlow: false,
+        holdsReplay: false,
+        isPaused: false,
+        isFrozen: false,
+        hasDeadLease: false,
+        tickDelay: 0.01,
+      },
     };
   });
   const [primary, ...standbys] = nodes;
@@ -112,8 +124,11 @@ async function run(world: ClusterModel, processes: Set<Process>, script: Process
   while (processes.has(script)) {
     let next = script;
     for (const process of processes) if (process.wakeAt < next.wakeAt) next = process;
-    for (const {keeper, faults} of world.nodes)
+    for (const {keeper, lease, faults} of world.nodes) {
+      if (faults.isFrozen) continue;
       if (keeper && !faults.isPaused && keeper.wakeAt < next.wakeAt) next = keeper;
+      if (lease && !faults.hasDeadLease && lease.wakeAt < next.wakeAt) next = lease;
+    }
     world.now = Math.max(world.now, next.wakeAt);
     let step = next.work.next();
     for (; step.value instanceof Promise; step = next.work.next()) await step.value;
@@ -126,6 +141,7 @@ async function run(world: ClusterModel, processes: Set<Process>, script: Process
 function* runServers(world: ClusterModel, oracle: Oracle): Work {
   for (let turn = 0; ; turn += 1) {
     for (const node of world.nodes) {
+      if (node.faults.isFrozen) continue;
       if (turn % 4 === 0 && acceptsWrites(node) && node.postgres.waitingCommits.length < 3) write(node, 'commit');
       advance(world, node, 0.125);
     }

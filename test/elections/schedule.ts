@@ -59,7 +59,14 @@ const disturbances: readonly FaultName[] = [
   ...(['slow link', 'held replay', 'slow start', 'very slow start', 'import', 'stopped monitor'] as const),
 ];
 
-export function scheduleOf(seed: number): Schedule {
+/** These take the primary's links away one after the other, and disturb its lease. */
+const leaseFaults: readonly FaultName[] = [
+  ...(['cut both ways', 'cut both ways', 'cut both ways', 'cut from', 'isolation', 'isolation', 'slow link'] as const),
+  ...(['paused VM', 'starved lease', 'dead lease', 'stopped monitor', 'late report', 'lost reply', 'crash'] as const),
+];
+
+/** With a lease, every second schedule begins with faults of the lease. */
+export function scheduleOf(seed: number, hasLease: boolean): Schedule {
   const {between, pick} = dice(seed);
   const chosen = pick(priorities);
   const preset = between(0, 3) === 0 ? 'standard' : 'quick';
@@ -89,7 +96,16 @@ export function scheduleOf(seed: number): Schedule {
   ];
   const steps = [...round(), ...times(1, round).flat()];
   const loss = between(0, 5) === 0 ? [{...disturbance(), kind: 'loss for good' as const}] : [];
-  return {seed, preset, priorities: chosen, steps: [...steps, ...loss]};
+  const leaseStep = (): TimedStep => {
+    const kind = pick(leaseFaults);
+    const isLink = kind === 'slow link' || (kind === 'cut from' && between(0, 1) === 0);
+    return {
+      ...step(kind, isLink ? anyNode() : 1, 0, between(0, 50) / 10),
+      seconds: pick([between(1, 90) / 10, 30, 30]),
+    };
+  };
+  const first = hasLease && seed % 2 === 0 ? [leaseStep(), leaseStep(), ...times(4, leaseStep)] : [];
+  return {seed, preset, priorities: chosen, steps: [...first, ...steps, ...loss]};
 }
 
 /** Removes and simplifies steps for as long as the schedule fails. */

@@ -5,7 +5,7 @@ import type {Violation} from './oracle.ts';
 import {type PlayedSchedule, play} from './play.ts';
 import {type Schedule, scheduleOf, shrink} from './schedule.ts';
 
-export const protectionNames = ['guard', 'waitsForReplay', 'retriesFetch', 'keepsStandbySignal'] as const;
+export const protectionNames = ['guard', 'waitsForReplay', 'retriesFetch', 'keepsStandbySignal', 'holdsLease'] as const;
 
 export type Search = {
   /** Plays several schedules at a time, which keeps the server busy. */
@@ -28,18 +28,23 @@ export async function startSearch(version: Version, without: readonly string[] =
     waitsForReplay: has('waitsForReplay'),
     retriesFetch: has('retriesFetch'),
     keepsStandbySignal: has('keepsStandbySignal'),
+    holdsLease: has('holdsLease'),
   };
   const playOne = (schedule: Schedule) => play(schedule, real, protections);
   return {
     async playAll(all, judge) {
       const seeds = Iterator.from(all);
       const playNext = async () => {
-        for (const seed of seeds) await judge(seed, await playOne(scheduleOf(seed)));
+        for (const seed of seeds) await judge(seed, await playOne(scheduleOf(seed, protections.holdsLease)));
       };
       await Promise.all(Array.from({length: 24}, playNext));
     },
     shrunk: async (seed, violation) =>
-      playOne(await shrink(scheduleOf(seed), async each => (await playOne(each)).violations.has(violation))),
+      playOne(
+        await shrink(scheduleOf(seed, protections.holdsLease), async each =>
+          (await playOne(each)).violations.has(violation),
+        ),
+      ),
     counts: real.counts,
     close: server.close,
   };

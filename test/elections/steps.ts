@@ -119,6 +119,21 @@ const faults = {
   'lost report': during('loses', 'report', 'loses its next report'),
   'lost reply': during('loses', 'reply', 'loses the reply to its next report'),
   'late report': during('isPaused', true, 'has a pg_autoctl that stands still'),
+  'paused VM': (world, node) => {
+    const ends = [during('isFrozen', true, 'stands still')(world, node, 0), separate(world, [node.id])];
+    return () => {
+      for (const end of ends) end?.();
+    };
+  },
+  'starved lease': during('tickDelay', 3, 'runs its lease up to 3 s late'),
+  'dead lease': during('hasDeadLease', true, 'has no lease process'),
+  'cut both ways': (world, {id}, other) =>
+    id === other
+      ? undefined
+      : cut(world, `between n${id} and ${nameOf(other)}`, [
+          [id, other],
+          [other, id],
+        ]),
   'slow link': during('isSlow', true, 'receives no new WAL'),
   'held replay': during('holdsReplay', true, 'replays no WAL'),
   'slow start': during('startSeconds', 3, 'needs 3 s to start PostgreSQL'),

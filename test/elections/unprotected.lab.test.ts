@@ -9,7 +9,7 @@ async function expectToFind(
   expected: readonly string[],
   judge: (played: PlayedSchedule) => readonly string[],
 ) {
-  const search = await startSearch('2.0', [without]);
+  const search = await startSearch('2.0', [without, 'holdsLease']);
   onTestFinished(search.close);
   const found = new Map<string, number>();
   function* seeds() {

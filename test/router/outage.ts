@@ -8,14 +8,14 @@ import {expect} from 'vitest';
 import {watchAcknowledgements} from '../lab/clients/acknowledgements.ts';
 import {primaryOf} from '../lab/clients/witness.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
-import type {Lab} from '../lab/lab.ts';
+import type {Lab, LabServer} from '../lab/lab.ts';
 import {waitUntil} from '../lab/wait.ts';
 import type {RoutedLab} from './routed-lab.ts';
 
 export type RouterFault = 'switchover' | 'poweroff' | 'partition';
 
-/** The longest time between two acknowledged writes of each client, in seconds, and how many writes a read-only node refused. */
-export type MeasuredOutage = {seconds: Record<string, number>; readOnly: number};
+/** The longest time between two acknowledged writes of each client, in seconds, and how many writes a read-only node refused. `margin`: the seconds from the old primary's last answer to the first commit of the new one. */
+export type MeasuredOutage = {seconds: Record<string, number>; readOnly: number; margin?: number};
 
 const insert = (id: string) =>
   `insert into rows values ('${id}') returning left(pg_walfile_name(pg_current_wal_lsn()), 8) as timeline`;
@@ -49,6 +49,13 @@ function poolClient(login: RoutedLab['login'], host: string) {
   return {write: async (id: string) => String((await pool.query(insert(id))).rows[0].timeline), end: () => pool.end()};
 }
 
+/** Resolves with the time, by `performance.now()`, of the last answer that a client in the container of a node got before that stopped. */
+async function lastAnswerOf(lab: Lab, {host, container}: LabServer): Promise<number> {
+  const ask = String.raw`printf '%s\n' 'select extract(epoch from clock_timestamp()) * 1000 \watch 0.1' | psql -XAtq -d postgres`;
+  const {stdout} = await lab.dockerExec(host, container, ['sh', '-c', ask], {timeout: 300_000});
+  return Number(stdout.trim().split('\n').at(-1)) - performance.timeOrigin;
+}
+
 /** Makes the primary fail under four clients, and checks that no acknowledged row is lost and that no two nodes acknowledge. */
 export async function playOutage(lab: Lab, routed: RoutedLab, fault: RouterFault): Promise<MeasuredOutage> {
   // The monitor would fail together with a primary on vm3.
@@ -77,6 +84,7 @@ export async function playOutage(lab: Lab, routed: RoutedLab, fault: RouterFault
       );
     }
   });
+  const lastAnswer = fault === 'partition' ? lastAnswerOf(lab, old) : undefined;
   const acknowledgements = watchAcknowledgements(lab);
   /** The nodes that acknowledged commits, in order, with one entry for each change of node. */
   const turns = () =>
@@ -108,9 +116,13 @@ export async function playOutage(lab: Lab, routed: RoutedLab, fault: RouterFault
   expect(clients.flatMap(({written}) => written.filter(({id}) => !kept.has(id)))).toEqual([]);
   expect(turns()).toEqual([old.name, expect.not.stringMatching(old.name)]);
   expect((readOnly.at(-1) ?? 0) - (readOnly[0] ?? 0)).toBeLessThan(2000);
+  const firstOfNew = acknowledgements.all.find(({node}) => node !== old.name)?.at ?? Number.NaN;
+  const margin = lastAnswer && (firstOfNew - (await lastAnswer)) / 1000;
+  if (margin !== undefined) expect(margin, 'the old primary has stopped first').toBeGreaterThan(0);
   const longestGap = (times: number[]) => Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 1000;
   return {
     seconds: Object.fromEntries(clients.map(({name, written}) => [name, longestGap(written.map(({at}) => at))])),
     readOnly: readOnly.length,
+    ...(margin !== undefined && {margin}),
   };
 }

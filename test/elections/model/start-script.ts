@@ -1,6 +1,7 @@
 import {startScriptValues} from '../../../source/bootstrap/files/start-script.ts';
 import {programText} from '../../../source/programs/program-text.ts';
 import {runKeeper} from './keeper.ts';
+import {runLease} from './lease.ts';
 import {shutDown} from './postgres.ts';
 import {start, stop} from './transitions.ts';
 import {
@@ -27,10 +28,16 @@ const [missedRewind, disregardLag, restorePriority] = ['missed-rewind', 'disrega
 /** Starts the container of a node. */
 export function startContainer(world: ClusterModel, node: Node): void {
   node.keeper = {work: runContainer(world, node), wakeAt: world.now + 1 + world.random()};
+  startLease(world, node);
+}
+
+export function startLease(world: ClusterModel, node: Node): void {
+  if (world.protections.holdsLease) node.lease = {work: runLease(world, node), wakeAt: world.now + world.random()};
 }
 
 export function stopContainer(node: Node): void {
   node.keeper = undefined;
+  node.lease = undefined;
   node.isListening = false;
   node.postgres.wanted = 'nothing';
 }

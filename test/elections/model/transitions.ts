@@ -190,7 +190,7 @@ function* promote(keeper: Keeper): Work<boolean> {
     Object.assign(own, {state: 'primary', hasStandbySignal: false, streamsFrom: undefined});
     write(node, 'promotion');
     world.say(`n${node.id} is promoted to timeline ${own.received.timeline}`);
-    yield 1;
+    yield world.protections.holdsLease ? 0.1 : 1;
   }
   yield* removeStandbyFiles(keeper);
   return yield* commitAlone(keeper);

@@ -14,7 +14,12 @@ export const presets = {
 };
 
 /** What pgaf adds to the nodes. The guard is a property of the monitor's server. */
-export type Protections = {waitsForReplay: boolean; retriesFetch: boolean; keepsStandbySignal: boolean};
+export type Protections = {
+  waitsForReplay: boolean;
+  retriesFetch: boolean;
+  keepsStandbySignal: boolean;
+  holdsLease: boolean;
+};
 
 export type Postgres = {
   state: 'stopped' | 'starting' | 'standby' | 'primary';
@@ -50,8 +55,18 @@ export type Node = {
   /** The state file of pg_autoctl. */
   stored: {role: ReplicationState; assigned: ReplicationState; monitorAt: number; standbyAt: number};
   keeper: Process | undefined;
+  lease: Process | undefined;
   isListening: boolean;
-  faults: {startSeconds: number; isSlow: boolean; holdsReplay: boolean; isPaused: boolean; loses?: 'report' | 'reply'};
+  faults: {
+    startSeconds: number;
+    isSlow: boolean;
+    holdsReplay: boolean;
+    isPaused: boolean;
+    isFrozen: boolean;
+    hasDeadLease: boolean;
+    tickDelay: number;
+    loses?: 'report' | 'reply';
+  };
 };
 
 export type ClusterModel = {

@@ -1,9 +1,11 @@
+import {leaseSeconds} from '../../../source/cluster/analysis/failover/timeouts.ts';
 import type {MonitorServer} from './server.ts';
 import {serverTimeout} from './server.ts';
 import type {MonitorEvent, MonitorTables, Report, Row, Timing} from './table.ts';
 
 type Ages = Pick<Row, 'reportAt' | 'walAt' | 'checkAt' | 'changeAt'>;
-type ChangedRow = Omit<Row, keyof Ages | 'health'> & Record<'hasReported' | 'hasReportedWal' | 'hasChanged', boolean>;
+type ChangedRow = Omit<Row, keyof Ages | 'health' | 'lease'> &
+  Record<'hasReported' | 'hasReportedWal' | 'hasChanged' | 'hasLease', boolean>;
 
 export type CallAnswer = {answer: Record<string, unknown>[] | null; error: string | null};
 type PlayedCall = CallAnswer & {syncStandbys: number; rows: ChangedRow[]; events: Omit<MonitorEvent, 'at'>[]};
@@ -39,7 +41,9 @@ export function realMonitor({query}: MonitorServer): MonitorExtension {
   async function play(state: object, statement: string): Promise<PlayedCall> {
     counts.distinct += 1;
     if (counts.distinct % 300 === 0)
-      await query({text: 'vacuum pgautofailover.event, pgautofailover.node, pgautofailover.formation, pgaf.standing'});
+      await query({
+        text: 'vacuum pgautofailover.event, pgautofailover.node, pgautofailover.formation, pgaf.standing, pgaf.lease',
+      });
     const result = await query({name: 'play', text: 'select play_call($1, $2) as played', values: [state, statement]});
     return result?.rows[0].played ?? crashed;
   }
@@ -53,7 +57,11 @@ export function realMonitor({query}: MonitorServer): MonitorExtension {
       ? unscaled
       : scale(
           all.map(({lsn}) => lsn),
-          isOrdered(table.rows, report),
+          isOrdered(
+            table.rows,
+            report,
+            table.rows.some(row => (leaseOf(row, timing.now) ?? 'held') !== 'held'),
+          ),
         );
     const timelines = isExact
       ? unscaled
@@ -64,6 +72,7 @@ export function realMonitor({query}: MonitorServer): MonitorExtension {
     const rows = table.rows.map((row, index) => ({
       ...row,
       sync: '',
+      lease: leaseOf(row, timing.now),
       lsn: lsns.down(row.lsn, index),
       timeline: timelines.down(row.timeline, index),
       ...(isExact ? trueAges(row, timing.now) : reducedAges(row, timing, report)),
@@ -78,7 +87,7 @@ export function realMonitor({query}: MonitorServer): MonitorExtension {
           );
     let key = `${statement} ${table.syncStandbys}`;
     for (const row of rows)
-      key += `|${row.id} ${row.goal} ${row.reported} ${row.running} ${row.timeline} ${row.lsn} ${row.health} ${row.priority} ${row.quorum} ${row.standing} ${row.reportAt} ${row.walAt} ${row.checkAt} ${row.changeAt}`;
+      key += `|${row.id} ${row.goal} ${row.reported} ${row.running} ${row.timeline} ${row.lsn} ${row.health} ${row.priority} ${row.quorum} ${row.standing} ${row.lease} ${row.reportAt} ${row.walAt} ${row.checkAt} ${row.changeAt}`;
     let played = known.get(key);
     while (played === undefined) {
       const events = isExact ? table.events.map((event, number) => ({...event, number})) : [];
@@ -113,6 +122,7 @@ function store(table: MonitorTables, played: PlayedCall, now: number, lsns: Scal
     row.priority = changed.priority;
     row.quorum = changed.quorum;
     row.standing = changed.standing;
+    if (row.lease?.heldSince !== undefined && !changed.hasLease) row.lease = undefined;
     row.lsn = lsns.up(changed.lsn);
     row.timeline = timelines.up(changed.timeline);
     if (changed.hasReported) row.reportAt = now;
@@ -141,7 +151,7 @@ const unscaled: Scale = {down: value => value, up: value => value};
  * Whose position is compared with close ones; the report comes after the rows. The monitor does that for its standbys when no vote is missing, and
  * the guard for two reports of one node.
  */
-function isOrdered(rows: readonly Row[], report: Report | undefined): (index: number) => boolean {
+function isOrdered(rows: readonly Row[], report: Report | undefined, isOverdue: boolean): (index: number) => boolean {
   const stateOf = (row: Row) => (row.id === report?.id ? report : row).reported;
   const hasVotes = rows.some(row => stateOf(row) === 'report_lsn');
   const lacksVote = rows.some(row => row.quorum && row.goal === 'report_lsn' && stateOf(row) !== 'report_lsn');
@@ -151,7 +161,7 @@ function isOrdered(rows: readonly Row[], report: Report | undefined): (index: nu
     report?.reported === 'report_lsn' && rows.some(({id, reported}) => id === report.id && reported === 'report_lsn');
   return index => {
     const row = rows[index] ?? report;
-    if (row?.id === report?.id && repeatsVote) return true;
+    if (row?.id === report?.id && (repeatsVote || isOverdue)) return true;
     const isReplaced = index < rows.length && row?.id === report?.id && report?.lsn !== 0;
     return (
       mayChoose &&
@@ -176,6 +186,12 @@ function scale(values: readonly number[], keepsOrder: (index: number) => boolean
     );
   });
   return {down: (_, index) => scaled[index] ?? 0, up: value => values[scaled.indexOf(value)] ?? 0};
+}
+
+/** The guard ignores a lease without proof. */
+function leaseOf({lease}: Row, now: number): 'held' | 'overdue' | 'ended' | undefined {
+  if (lease?.heldSince === undefined) return undefined;
+  return now > lease.endsAt ? 'ended' : now - lease.heldSince > leaseSeconds.overdue ? 'overdue' : 'held';
 }
 
 function trueAges({reportAt, walAt, checkAt, changeAt}: Row, now: number): Ages {

@@ -1,6 +1,7 @@
 -- Fills the monitor's tables, runs one statement, and returns its answer with what the tables then have. Times are ages in seconds.
 create schema if not exists pgaf;
 create table if not exists pgaf.standing (nodeid bigint primary key, standing text not null);
+create table if not exists pgaf.lease (nodeid bigint primary key, held_since timestamptz, ends_at timestamptz);
 create sequence if not exists pgaf.refusal minvalue 0;
 
 alter table pgautofailover.node drop constraint same_system_identifier_within_group;
@@ -33,6 +34,10 @@ begin
   update pgautofailover.formation set number_sync_standbys = (state ->> 'syncStandbys')::integer;
   delete from pgaf.standing;
   insert into pgaf.standing select * from jsonb_to_recordset(state -> 'rows') given (id bigint, standing text) where standing is not null;
+  delete from pgaf.lease;
+  insert into pgaf.lease (nodeid, held_since, ends_at)
+  select id, now() - (lease <> 'held')::integer * interval '1 h', now() + case lease when 'ended' then -1 else 1 end * interval '1 min'
+    from jsonb_to_recordset(state -> 'rows') given (id bigint, lease text) where lease is not null;
   delete from pgautofailover.event;
   insert into pgautofailover.event (eventid, formationid, nodeid, groupid, nodename, nodehost, nodeport, reportedstate, goalstate, reportedtli, reportedlsn)
   select number - 1000000, 'default', id, 0, 'n' || id, 'n' || id, 5432, reported, goal, timeline, '0/0'::pg_lsn + lsn
@@ -52,8 +57,9 @@ begin
     'syncStandbys', (select number_sync_standbys from pgautofailover.formation),
     'rows', (select jsonb_agg(jsonb_build_object('id', nodeid, 'goal', goalstate, 'reported', reportedstate, 'running', reportedpgisrunning,
                  'sync', reportedrepstate, 'timeline', reportedtli, 'lsn', reportedlsn - '0/0', 'priority', candidatepriority, 'quorum', replicationquorum,
-                 'standing', standing, 'hasReported', reporttime = now(), 'hasReportedWal', walreporttime = now(), 'hasChanged', statechangetime = now())
-               order by nodeid) from pgautofailover.node left join pgaf.standing using (nodeid)),
+                 'standing', standing, 'hasLease', held_since is not null,
+                 'hasReported', reporttime = now(), 'hasReportedWal', walreporttime = now(), 'hasChanged', statechangetime = now())
+               order by nodeid) from pgautofailover.node left join pgaf.standing using (nodeid) left join pgaf.lease using (nodeid)),
     'events', (select coalesce(jsonb_agg(jsonb_build_object('id', nodeid, 'goal', goalstate, 'reported', reportedstate, 'timeline', reportedtli,
                  'lsn', reportedlsn - '0/0', 'priority', candidatepriority, 'quorum', replicationquorum, 'description', description)
                order by eventid), '[]') from pgautofailover.event where eventid > 0));

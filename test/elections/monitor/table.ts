@@ -13,6 +13,8 @@ export type Row = {
   priority: number;
   quorum: boolean;
   standing: string | null;
+  /** Its row of pgaf.lease. */
+  lease?: {renewedAt: number; heldSince: number | undefined; endsAt: number} | undefined;
   reportAt: number;
   walAt: number;
   checkAt: number;
