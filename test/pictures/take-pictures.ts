@@ -107,7 +107,7 @@ async function play(robot: Robot, take: Take): Promise<void> {
   take('log', 'A switchover in the logs of all containers');
 }
 
-/** A failover of the demo takes about 20 s. */
+/** A failover of the demo takes about 10 s. */
 const longestFilm = 300;
 
 /** Films the failover, a screen for each second of the console's clock. The film plays twice as fast. */

@@ -44,7 +44,7 @@ describe('with `failover` in the file', () => {
     const {order, text, steps} = plan('quick', surveysWith(standard), defaultMonitorSettings);
     expect(order).toEqual(['pg_node1', 'pg_node2', 'pg_node3', 'pg_monitor']);
     expect(text).toBe(
-      'Set the failover timeouts of pg_node1, pg_node2, pg_node3, pg_monitor to quick (was standard). Nothing restarts. A primary that is silent for 7 s is then replaced, and writes are back about 20 s after it was lost.',
+      'Set the failover timeouts of pg_node1, pg_node2, pg_node3, pg_monitor to quick (was standard). Nothing restarts. A primary that is silent for 7 s is then replaced, and writes are back about 10 s after it was lost.',
     );
     expect(steps[3]).toHaveProperty(
       'argv',

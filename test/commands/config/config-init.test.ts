@@ -88,7 +88,7 @@ describe('a cluster that does not exist yet', () => {
       '  3  Hosts        vm1, vm2, vm3',
       '  4  Monitor      on vm3, beside a node: no failover without that VM',
       '  5  Commits      no acknowledged write is lost with one VM',
-      '  6  Failover     quick: 20 s without writes; not for VMs that pause for 7 s',
+      '  6  Failover     quick: 10 s without writes; not for VMs that pause for 7 s',
       '  7  Database     orders, with the user orders',
       '  8  Application  connects from the network of the VMs',
       '  9  Routers      on each VM: port 5000 for writes, 5001 for reads',
