@@ -16,14 +16,9 @@ export function isSettled(snapshot: Snapshot): boolean {
   const hosts = snapshot.hosts.every(host => {
     if (host.link === undefined) return false;
     if (current(host.link) === undefined) return true;
-    // The setup has the longest deadline, and a Docker that has let the disk time out will not deliver it either.
-    const isDockerDown =
-      problemOf(host.containers)?.kind === 'docker-down' && problemOf(host.monitorDisk) !== undefined;
     const hasDiskAndSetup =
       (host.node === undefined || (host.nodeDisk !== undefined && host.nodeSetup !== undefined)) &&
-      (host.monitor === undefined ||
-        isDockerDown ||
-        (host.monitorDisk !== undefined && host.monitorSetup !== undefined));
+      (host.monitor === undefined || (host.monitorDisk !== undefined && host.monitorSetup !== undefined));
     const hasRouting =
       containerOfRouter(host)?.state !== 'running' ||
       [host.routing, host.routerRefusals, host.routerTraffic].every(each => each !== undefined);

@@ -2,7 +2,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {assess} from '../cluster/assess.ts';
 import {awaitsObjectInspection} from '../cluster/causes/named-object.ts';
 import {current, problemOf} from '../cluster/sample.ts';
-import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
+import type {Snapshot} from '../cluster/snapshot.ts';
 import {withinMs} from '../scheduling/timer.ts';
 import type {Collector} from './collector.ts';
 
@@ -16,8 +16,6 @@ const measuringMs = 6000;
 const decisionMs = 200;
 /** A node that has timed out gets this much more time, because its machine may only be overloaded. */
 const lateMs = 4000;
-/** A machine whose CPUs are less busy than this is not overloaded. */
-const calmPart = 0.5;
 
 /**
  * Waits until the snapshot is good enough for a command that reports once. One reading has no rates, and on a busy machine its parts are seconds apart.
@@ -27,7 +25,7 @@ const calmPart = 0.5;
 export async function takeSingleSnapshot(
   collector: Pick<
     Collector,
-    'snapshot' | 'settled' | 'identified' | 'lookAgain' | 'measureLoad' | 'measureRates' | 'tryPorts' | 'readMachines'
+    'snapshot' | 'settled' | 'identified' | 'lookAgain' | 'measureLoad' | 'measureRates' | 'tryPorts'
   >,
   deadlineMs: number,
   now: () => number,
@@ -44,7 +42,6 @@ export async function takeSingleSnapshot(
     await withinMs(rates, leftMs());
   if (leftMs() > measuringMs) await withinMs(collector.measureLoad?.() ?? Promise.resolve(), leftMs() - 2 * apartMs);
   const snapshot = collector.snapshot();
-  if (snapshot.hosts.some(hasLateNode)) void collector.readMachines?.();
   const {level, isCreated} = assess(snapshot, now()).verdict;
   const isReached = snapshot.hosts.some(({link}) => current(link) !== undefined);
   if (
@@ -53,11 +50,11 @@ export async function takeSingleSnapshot(
     isReached &&
     leftMs() > 2 * apartMs
   )
-    await withinMs(collector.lookAgain?.(pauseMs(snapshot, now())) ?? Promise.resolve(), leftMs());
+    await withinMs(collector.lookAgain?.(apartMs) ?? Promise.resolve(), leftMs());
   if (rates !== undefined) await withinMs(rates, leftMs());
   if (ports !== undefined && leftMs() > 2 * apartMs) await withinMs(ports, leftMs() - 2 * apartMs);
   const patientUntil = performance.now() + Math.min(lateMs, leftMs());
-  while (collector.snapshot().hosts.some(mayAnswerLate) && performance.now() < patientUntil) await sleep(decisionMs);
+  while (hasLateNode(collector.snapshot()) && performance.now() < patientUntil) await sleep(decisionMs);
   const isUndecided = () => hasAged(collector.snapshot(), now());
   if (isUndecided() && leftMs() > apartMs) {
     const hasEnded = withinMs(collector.lookAgain?.(0) ?? Promise.resolve(), leftMs()).then(() => true);
@@ -77,19 +74,7 @@ function hasAged(snapshot: Snapshot, now: number): boolean {
   return haveAnswered && assess(snapshot, now).verdict.level === 'unknown';
 }
 
-/** The pause before the second look. It counts from the last answer of a node, which is seconds old if the first look has waited for a dead host. */
-function pauseMs({hosts}: Snapshot, now: number): number {
-  const answering = hosts.filter(host => current(host.link) !== undefined && !hasLateNode(host));
-  const answeredAt = Math.max(...answering.flatMap(({postgres}) => postgres?.at ?? []));
-  return Math.min(apartMs, Math.max(0, answeredAt + apartMs - now));
-}
-
-/** Whether the node of a host that answers has only timed out. */
-function hasLateNode({link, postgres}: HostSnapshot): boolean {
-  return current(link) !== undefined && problemOf(postgres)?.kind === 'timeout';
-}
-
-/** Whether a node has timed out on a machine that is busy, or whose load is unknown. */
-function mayAnswerLate(host: HostSnapshot): boolean {
-  return hasLateNode(host) && (current(host.machine)?.busyPart ?? 1) >= calmPart;
+/** Whether a node has only timed out, on a host that answers. */
+function hasLateNode({hosts}: Snapshot): boolean {
+  return hosts.some(({link, postgres}) => current(link) !== undefined && problemOf(postgres)?.kind === 'timeout');
 }

@@ -1,9 +1,8 @@
 import {expect, onTestFinished, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
-import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
-import {isSettled} from '../../source/watch/settled.ts';
+import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {takeSingleSnapshot} from '../../source/watch/single-snapshot.ts';
-import {cluster, deadHost, failedSample, host, hostWithStoppedNode, now, sample} from '../cluster/example-cluster.ts';
+import {cluster, deadHost, host, hostWithStoppedNode, now} from '../cluster/example-cluster.ts';
 import {
   at,
   host as healthyHost,
@@ -46,58 +45,6 @@ test('a standby that does not hear its primary is read a second time, for the ro
 
 test('there is no second reading without time for it, or without a host that answers', async () => {
   expect([await secondLooks(unwell, 1), await secondLooks(cluster({hosts: [1, 2, 3].map(deadHost)}))]).toEqual([0, 0]);
-});
-
-test('the pause before the second look counts from the last answer of a node', async () => {
-  const hosts = [host(1), deadHost(2), host(3)];
-  const answeredAt = Math.max(...[1, 3].map(id => host(id).postgres?.at ?? 0));
-  const pauses: number[] = [];
-  const collector = {
-    snapshot: () => cluster({hosts}),
-    settled: () => Promise.resolve(),
-    identified: () => Promise.resolve(),
-    lookAgain: async (pauseMs: number) => void pauses.push(pauseMs),
-  };
-  for (const ageMs of [0, 400, 2000]) await takeSingleSnapshot(collector, 15_000, () => answeredAt + ageMs);
-  expect(pauses).toEqual([1100, 700, 0]);
-});
-
-test.each([
-  ['is awaited on a busy machine', 0.9, true],
-  ['is awaited on a machine whose load is unknown', undefined, true],
-  ['is not awaited on a calm machine', 0.1, false],
-])('a node that has timed out %s', async (_, busyPart, isAwaited) => {
-  const withFirst = (more: Partial<HostSnapshot>) => cluster({hosts: [host(1, more), host(2), host(3)]});
-  const postgres = failedSample<never>('timeout', 'pg_node1 does not answer');
-  const load = {ticks: {total: 2, busy: 1}, memory: {totalBytes: 2, availableBytes: 1}};
-  const answered = withFirst({});
-  let seen = withFirst({postgres});
-  const collector = {
-    snapshot: () => seen,
-    settled: () => Promise.resolve(),
-    identified: () => Promise.resolve(),
-    async readMachines() {
-      if (busyPart !== undefined) seen = withFirst({postgres, machine: sample({...load, busyPart})});
-    },
-    async lookAgain() {
-      const answer = setImmediate(() => {
-        seen = answered;
-      });
-      onTestFinished(() => clearImmediate(answer));
-    },
-  };
-  await takeSingleSnapshot(collector, 15_000, () => now);
-  expect(seen === answered).toBe(isAwaited);
-});
-
-test("a look does not wait for the monitor's setup when Docker is down and the disk has timed out", () => {
-  const settlesWith = (more: Partial<HostSnapshot>) => {
-    const monitor = {container: 'pg_monitor', port: 6000};
-    return isSettled(cluster({hosts: [host(3, {node: undefined, monitor, monitorSetup: undefined, ...more})]}));
-  };
-  const containers = failedSample<never>('docker-down', 'Docker on vm3 does not answer');
-  const monitorDisk = failedSample<never>('timeout', 'df does not answer');
-  expect([{containers, monitorDisk}, {containers}, {monitorDisk}].map(settlesWith)).toEqual([true, false, false]);
 });
 
 test('answers that have aged during a slow look are read again, until one decides the verdict', async () => {
