@@ -24,22 +24,22 @@ const filename = `${dirname}/program.js`;
 const folder = cacheFolder();
 // The tag differs with V8's version and options.
 const file = `${folder}/code-${cachedDataVersionTag()}-${process.getuid?.() ?? 0}`;
-const {script, sourceChecksum, saved} = compile();
+const {bundle, sourceChecksum, saved} = compile();
 const unsaved = new Set<string>();
 
 keepCode('any');
 process.on('exit', writeCache);
 setTimeout(writeCache, startMs).unref();
-await script.runInThisContext()({url: new URL('program.js', import.meta.url).href, filename, dirname}, keepCode);
+await bundle.runInThisContext()({url: new URL('program.js', import.meta.url).href, filename, dirname}, keepCode);
 
 /** Compiles the bundle. `saved` are the purposes whose code came from the cache. */
-function compile(): {script: Script; sourceChecksum: number; saved: readonly string[]} {
+function compile(): {bundle: Script; sourceChecksum: number; saved: readonly string[]} {
   const source = readFileSync(filename);
   const checksum = crc32(source);
   const cache = readCache(checksum);
   const compiled = new vm.Script(source.toString(), {filename, cachedData: cache?.data});
   const isUsed = cache !== undefined && compiled.cachedDataRejected === false;
-  return {script: compiled, sourceChecksum: checksum, saved: isUsed ? cache.purposes : []};
+  return {bundle: compiled, sourceChecksum: checksum, saved: isUsed ? cache.purposes : []};
 }
 
 function keepCode(purpose: string): void {
@@ -74,7 +74,7 @@ function writeCache(): void {
   try {
     mkdirSync(folder, {recursive: true, mode: 0o700});
     try {
-      const whole = Buffer.concat([Buffer.alloc(checksumBytes), Buffer.from(line), script.createCachedData()]);
+      const whole = Buffer.concat([Buffer.alloc(checksumBytes), Buffer.from(line), bundle.createCachedData()]);
       whole.writeUInt32BE(crc32(whole.subarray(checksumBytes), sourceChecksum));
       writeFileSync(unfinished, whole, {mode: 0o600});
       renameSync(unfinished, file);
