@@ -237,13 +237,24 @@ ALTER TABLE notes ENABLE ROW LEVEL SECURITY;`),
   test('too little disk space refuses an import despite --force, and stops a copy', async () => {
     const before = state();
     const {prepare, copy, action} = workplace();
-    const prepared = await prepare(old().login('shop'));
+    const from = database('locked', "create table notes as select 'old' as note");
+    const prepared = await prepare(from);
     const huge = action({...prepared, rehearsal: {...prepared.rehearsal, bytes: 1024 ** 4}});
     expect(forcedRefusal(huge, snapshot())).toMatch(/vm1 has .* free, and the import writes up to/);
-    // The size is read once a second.
-    const slow = (stage: string) => stage === 'rows' && old().sql('shop', 'select pg_sleep(1)');
-    const full = (bytes: number) => (bytes > 0 ? 'the disk is full' : undefined);
-    await expect(copy(prepared, slow, full)).rejects.toThrow('the disk is full');
+    // The lock holds the rows back until the size has been read.
+    const holder = new pg.Client({
+      connectionString: from.url.replace('@', `:${encodeURIComponent(from.password)}@`),
+      ssl: {rejectUnauthorized: false},
+    });
+    await holder.connect();
+    onTestFinished(() => holder.end());
+    await holder.query('begin; lock table notes');
+    const full = (bytes: number) => {
+      if (bytes === 0) return undefined;
+      void holder.query('rollback');
+      return 'the disk is full';
+    };
+    await expect(copy(prepared, undefined, full)).rejects.toThrow('the disk is full');
     expect(state()).toBe(before);
   });
 

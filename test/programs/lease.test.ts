@@ -47,6 +47,7 @@ function stopsOf({
       : "\${question:=$t}"
       if ${monitor}; then echo "$question ${grant}" >"$lease_files.answer"; question=; fi
     }
+    # This only advances the simulated clock.
     sleep() {
       case $1 in 0.1) t=$((t + 10)) ;; 0.5) t=$((t + 50)) ;; *) t=$((t + 100)) ;; esac
       t=$((t + (${pause})))

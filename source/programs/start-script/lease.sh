@@ -65,13 +65,13 @@ has_reported_since_overdue() { [ "$(state_number 48)" -gt $(($(date +%s) - (now 
 
 reaches_standby() { read -r reached <"$lease_files.reached" && [ $((now - reached)) -lt 450 ]; }
 
-# The controller of pg_autoctl would start PostgreSQL again, so it is told to keep it stopped. pg_autoctl changes that when its monitor says `primary`.
+# Byte 4 of pg_autoctl.pg keeps pg_autoctl from restarting PostgreSQL. pg_autoctl resets it when the monitor confirms the goal state `primary`.
 stop_isolated_primary() {
   postgres_is_ready && read -r postmaster <"$PGDATA/postmaster.pid" && kill -INT "$postmaster"
   has_served=$?
   printf '\001' | dd of="/tmp/pg_autoctl$PGDATA/pg_autoctl.pg" bs=1 seek=4 conv=notrunc
   code=expired-lease
-  [ $has_served != 0 ] || report "this primary has reached neither its monitor nor a standby for $((length / 100)) s: PostgreSQL stops"
+  [ $has_served != 0 ] || report "the monitor has not renewed the lease of this primary for $((length / 100)) s, and no standby answers: PostgreSQL stops"
 }
 
 # Fails when the lease is over. After a pause of this VM, the search gets a second. The state 3 is `primary`, the only one that pg_autoctl stops too.
