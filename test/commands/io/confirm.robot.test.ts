@@ -5,7 +5,6 @@ import {expect, test} from 'vitest';
 import {closeRobotsAfterEach} from '../../robot/driver/close-robots.ts';
 import {consoleEnvironment, consoleProgram} from '../../robot/driver/console-program.ts';
 import {openRobot, type Robot} from '../../robot/driver/robot.ts';
-import {until} from '../../ssh/until.ts';
 import {clusterWithFile} from '../cluster-with-file.ts';
 
 // Tests the confirmation on the terminal when an action runs as a command.
@@ -80,6 +79,7 @@ test('if the terminal hangs up during an action, the audit log has what is known
     [consoleProgram.bundle, 'switchover', '--yes', '--config', cluster.config],
     {env: {...consoleEnvironment(cluster.folder), PATH: process.env.PATH ?? ''}, cwd: cluster.folder},
   );
+  const ended = new Promise(resolve => terminal.onExit(resolve));
   let screen = '';
   await new Promise<void>(resolve => {
     terminal.onData(text => {
@@ -91,8 +91,7 @@ test('if the terminal hangs up during an action, the audit log has what is known
   if ('destroy' in terminal && typeof terminal.destroy === 'function') terminal.destroy();
   // SIGHUP may arrive more than once.
   terminal.kill('SIGHUP');
-  const file = join(cluster.folder, 'state/pgaf/audit-demo.jsonl');
-  const lines = () => readFileSync(file, 'utf8').trimEnd().split('\n');
-  await until(() => lines().length === 2);
-  expect(lines().map(line => JSON.parse(line).outcome)).toEqual([null, 'unknown']);
+  await ended;
+  const lines = readFileSync(join(cluster.folder, 'state/pgaf/audit-demo.jsonl'), 'utf8').trimEnd().split('\n');
+  expect(lines.map(line => JSON.parse(line).outcome)).toEqual([null, 'unknown']);
 });
