@@ -1,6 +1,6 @@
 import {execFile} from 'node:child_process';
 import {X509Certificate} from 'node:crypto';
-import {readFileSync, rmSync, symlinkSync} from 'node:fs';
+import {chmodSync, readFileSync, rmSync, symlinkSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {rotation} from '../../source/bootstrap/changes/rotation.ts';
@@ -73,6 +73,33 @@ withPostgres.each(Object.keys(ways))("%s gives no password to a stranger at a no
     expect([...new Set(seen.passwords)], authentication).toEqual(passwords);
   }
 });
+
+withPostgres(
+  'pg_autoctl has no password for a member that has been silent for a minute, until it reports',
+  async () => {
+    const {port, seen} = await startImpostor();
+    const {root, write, read, monitorSays, check} = stagedContainer();
+    write('.pgpass', `*:*:*:autoctl_node:other\n*:*:*:${login.user}:${login.password}\n`);
+    chmodSync(join(root, '.pgpass'), 0o600);
+    const probe = async (isSilent: string) => {
+      monitorSays({number_sync_standbys: `echo 'pg_node1|127.0.0.1|${port}|primary|primary|1|f|${isSilent}'`});
+      check();
+      const env = {PGPASSFILE: join(root, '.pgpass-of-keeper')};
+      const {connections} = seen;
+      await new Promise(resolve =>
+        execFile(`${programs}/psql`, ['-Xw', `${upstream(port)} replication=1`], {env}, resolve),
+      );
+      expect(seen.connections).toBeGreaterThan(connections);
+      return seen.passwords;
+    };
+    expect(await probe('t')).toEqual([]);
+    expect(read('.pgpass-of-keeper')).toContain('autoctl_node:other');
+    expect(read('.pgaf-members')).toBe(`pg_node1|127.0.0.1|${port}|primary|primary|1|f\n`);
+    expect(await probe('f')).toEqual([login.password]);
+    write('.pgpass', 'changed');
+    expect(read('.pgpass-of-keeper')).toBe('changed');
+  },
+);
 
 withPostgres("a node gives no password to a stranger at the monitor's address", async () => {
   const {port, seen} = await startImpostor();

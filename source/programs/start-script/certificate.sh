@@ -30,6 +30,23 @@ bound_upstream() {
   case $upstream in *password=*) ;; *sslmode=require*) echo "$upstream channel_binding=require" ;; esac
 }
 
+# pg_autoctl's own logins to its source cannot require channel binding, because PGCHANNELBINDING would break its login to the local socket.
+# So it has a password file of its own, without a password for these addresses. An empty list makes the file a link to ~/.pgpass.
+keeper_passwords="$HOME/.pgpass-of-keeper"
+
+withhold_password() (
+  [ -f "$HOME/.pgpass" ] || exit
+  umask 077
+  if [ -z "$1" ]; then
+    [ ! -L "$keeper_passwords" ] || exit 0
+    ln -s .pgpass "$keeper_passwords.$$"
+  else
+    echo "$1" | sed 's/:/\\:/g; s/$/:*:*:pgautofailover_replicator:/' | cat - "$HOME/.pgpass" >"$keeper_passwords.$$"
+  fi && mv "$keeper_passwords.$$" "$keeper_passwords" && exit
+  rm -f "$keeper_passwords.$$"
+  exit 1
+)
+
 is_self_signed() {
   issuer=$(openssl x509 -in "$1" -noout -issuer_hash) && [ "$issuer" = "$(openssl x509 -in "$1" -noout -subject_hash)" ]
 }

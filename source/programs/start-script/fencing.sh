@@ -7,11 +7,14 @@ fenced="$HOME/fenced"
 record_members() {
   rows=$(
     ask_about_me 2>/dev/null <<'SQL'
-select nodename, nodehost, nodeport, reportedstate, goalstate, number_sync_standbys, reporttime > now() - interval '5 s'
+select nodename, nodehost, nodeport, reportedstate, goalstate, number_sync_standbys, reporttime > now() - interval '5 s',
+       reporttime < now() - interval '1 min'
   from pgautofailover.node join pgautofailover.formation using (formationid)
  where (formationid, groupid) = (select formationid, groupid from pgautofailover.node where formationid = :'formation' and nodename = :'me')
 SQL
-  ) && [ -n "$rows" ] && echo "$rows" >"$members.new" && mv "$members.new" "$members"
+  ) && [ -n "$rows" ] || return
+  withhold_password "$(echo "$rows" | awk -F '|' '$8 == "t" {print $2}')" 2>/dev/null
+  echo "$rows" | cut -d '|' -f -7 >"$members.new" && mv "$members.new" "$members"
 }
 
 no_other_node_reports() { awk -F '|' -v "me=$PGAF_NAME" '$1 != me && $7 == "t" {exit 1}' "$members"; }

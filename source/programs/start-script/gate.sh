@@ -13,6 +13,7 @@
 # Every 10 s the health check runs it with the argument trim-logs, a name that existing containers have stored. It then starts nothing, but deletes old
 # logs and runs the automatic repairs. More repairs run when pg_autoctl calls a program of PostgreSQL.
 set -u
+unset PGPASSFILE
 
 configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"
 unfinished="$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.init"
@@ -267,9 +268,16 @@ do_without_the_monitor() {
   is_disabled || say 'the monitor: there'
 }
 
+# The wrappers keep the keeper's password file from PostgreSQL, which verifies its source.
+become_keeper() {
+  record_members || withhold_password '' 2>/dev/null
+  if [ -e "$keeper_passwords" ] && [ "$pg_ctl" != "$real_pg_ctl" ]; then export PGPASSFILE="$keeper_passwords"; fi
+  exec pg_autoctl "$@"
+}
+
 go_on_without_a_monitor() {
   say 'no monitor for now: continuing as before'
-  exec pg_autoctl run
+  become_keeper run
 }
 
 start_without_the_primary() {
@@ -318,7 +326,7 @@ if is_disabled; then go_on_without_a_monitor; fi
 if is_made && { ! monitor_answers || is_registered; }; then
   repair_before_start
   wait_for 'the primary' primary_serves || start_without_the_primary
-  exec pg_autoctl run
+  become_keeper run
 fi
 # pg_autoctl cannot give initdb an option, but it accepts a PGDATA that is there. The other nodes copy the checksums from the first one.
 if [ ! -e "$PGDATA" ] && [ ! -f "$configuration" ] && is_without_nodes; then
@@ -338,6 +346,6 @@ SQL
   fi
 fi
 database=$(formation_database)
-exec pg_autoctl create postgres $PGAF_SSL $PGAF_HBA --hostname "$PGAF_HOSTNAME" --pgport "$PGAF_PORT" --pgctl "$pg_ctl" \
+become_keeper create postgres $PGAF_SSL $PGAF_HBA --hostname "$PGAF_HOSTNAME" --pgport "$PGAF_PORT" --pgctl "$pg_ctl" \
   --name "$PGAF_NAME" --formation "$PGAF_FORMATION" --dbname "${database:-${PGAF_DATABASE:-postgres}}" \
   --candidate-priority "$PGAF_PRIORITY" --replication-quorum "$PGAF_QUORUM" --run
