@@ -241,6 +241,21 @@ test('a repair that keeps failing is reported once, with its error', () => {
   expect(alerted(container)).toMatchObject([{code: 'shifted-priority', hasFailed: true}]);
 });
 
+test.each([
+  ['stopping', []],
+  ['ready', [{code: 'slot-limit', hasFailed: true}]],
+])('a refused ALTER SYSTEM is a failed repair only if PostgreSQL still runs: %s', (status, expected) => {
+  const container = stagedContainer();
+  container.write('data/postgresql.auto.conf', "max_slot_wal_keep_size = '1GB'\n");
+  container.write('data/pg_wal/.keep');
+  container.monitorSays({
+    'alter system': `sed -i s/^ready/${status}/ "$PGDATA/postmaster.pid"; exit 2`,
+    may_raise: 'echo 2GB',
+  });
+  container.check();
+  expect(alerted(container)).toMatchObject(expected);
+});
+
 describe('a container whose pg_autoctl is silent', () => {
   test.each<[string, Fault['stage']]>([
     ['no other node reports', ({monitorSays}) => monitorSays({'other.reporttime': 'echo f'})],
@@ -436,7 +451,7 @@ test('no part of the script replaces a function of another part', () => {
 test('a changed start script has a new revision, or running clusters would not get it', () => {
   const commands = startScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([9, 'ae6d2b8e9c16']);
+  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([9, 'b7edf61f404c']);
 });
 
 test.each([

@@ -23,10 +23,11 @@ SQL
 }
 
 # The note comes first, and has the value in effect too, so that an interruption cannot make a raised value look configured.
+# A server that has stopped since the test, as in a switchover, is no failure.
 set_slot_limit() {
   note=$configured
   for value in "$written" "$wanted"; do [ "$value" = "$configured" ] || note=$note,$value; done
-  ask_own_node -v "note=$note" -v "wanted=$wanted" >/dev/null <<'SQL' || return
+  ask_own_node -v "note=$note" -v "wanted=$wanted" >/dev/null <<'SQL' || { ! postgres_is_ready; return; }
 set ${SLOT_LIMIT_NOTE} = :'note';
 alter system set ${SLOT_LIMIT_NOTE} = :'note';
 alter system set max_slot_wal_keep_size = :'wanted';
