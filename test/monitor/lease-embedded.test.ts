@@ -1,4 +1,4 @@
-import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest';
+import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest';
 import {monitorPrograms, type RealMonitor, startMonitor} from './real-monitor.ts';
 
 describe.skipIf(monitorPrograms === undefined)('the lease of a primary on the real extension', () => {
@@ -106,15 +106,29 @@ describe.skipIf(monitorPrograms === undefined)('the lease of a primary on the re
     expect(await renew()).toBe(answer);
   });
 
-  test('wake_nodes notifies after a decision, and not at rest', async () => {
+  test('wake_nodes notifies a keeper that listens after a decision, and nobody at rest', async () => {
     const payloads: unknown[] = [];
     monitor.client.on('notification', ({payload}) => payloads.push(JSON.parse(payload ?? '')));
     await sql('listen state');
-    await sql('call pgaf.wake_nodes()');
-    expect(payloads).toEqual([]);
+    const [keeper, holder] = [await monitor.server.client(), await monitor.server.client()];
+    onTestFinished(async () => void (await Promise.all([keeper.end(), holder.end()])));
     const decide =
       "update pgautofailover.node set goalstate = 'report_lsn', statechangetime = now(), reporttime = now() where nodeid = 2";
-    await sql(`do $$ begin set local session_replication_role = replica; ${decide}; call pgaf.wake_nodes(); end $$`);
+    // The keeper begins to listen within the transaction, so the time of this test does not count.
+    const wake = async (statement: string, listens: boolean) => {
+      const isWaiting = "select exists (select from pg_locks where locktype = 'advisory' and not granted) as is_so";
+      await holder.query('select pg_advisory_lock(1)');
+      const call = sql(`do $$ begin set local session_replication_role = replica; ${statement};
+        perform pg_advisory_xact_lock(1); call pgaf.wake_nodes(); end $$`);
+      await expect.poll(async () => (await holder.query(isWaiting)).rows[0].is_so).toBe(true);
+      await keeper.query(listens ? 'LISTEN "state"' : 'select 1');
+      await holder.query('select pg_advisory_unlock(1)');
+      await call;
+    };
+    await wake('null', true);
+    await wake(decide, false);
+    expect(payloads).toEqual([]);
+    await wake(decide, true);
     await sql('unlisten state');
     expect(payloads).toMatchObject([{type: 'state', name: 'n2', goalState: 'report_lsn', health: 'good'}]);
   });

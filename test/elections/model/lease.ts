@@ -95,15 +95,20 @@ export function* runWaker(world: ClusterModel): Work {
   for (;;) {
     const {now, preset, monitor} = world;
     const {rows} = monitor.table;
-    const isPending = rows.some(row => row.goal !== row.reported && now - row.reportAt < 2);
-    const ages = rows
+    const pending = rows.filter(row => row.goal !== row.reported);
+    const isAsleep = world.nodes.some(
+      node =>
+        node.isListening &&
+        pending.some(row => row === rowOf(world, node) && row.reportAt <= row.changeAt && now - row.reportAt < 2),
+    );
+    const timeouts = rows
       .flatMap(row => [
-        ...(isPending ? [row.changeAt] : []),
         ...(row.goal === 'primary' && row.health === 0 ? [row.reportAt + preset.unhealthy] : []),
         ...(row.goal === 'demote_timeout' && row.lease !== undefined ? [row.lease.endsAt] : []),
       ])
       .map(at => now - at);
-    if (ages.some(age => age >= 0 && age <= 0.25)) notify(world);
-    yield ages.some(age => age >= -1 && age <= 2) ? 0.09 : 0.5;
+    if (isAsleep || timeouts.some(age => age >= 0 && age <= 0.15)) notify(world);
+    const ages = [...timeouts, ...pending.map(row => now - row.changeAt)];
+    yield ages.some(age => age >= -1 && age <= 3) ? 0.06 : 0.5;
   }
 }
