@@ -71,10 +71,14 @@ resolve() {
 }
 
 # pg_autoctl restarts every node when it changes the primary. So a session that begins while clients wait asks more often, for 10 s.
+# The server times those questions, because a process for each pause would slow the failover.
 questions() {
   echo "prepare question as $question;"
-  left=100
-  while [ $((left -= 1)) -gt 0 ] && { [ -s "$state/change" ] || ! knows_primary; }; do echo 'execute question;'; sleep 0.1; done
+  left=20
+  while [ $((left -= 1)) -gt 0 ] && { [ -s "$state/change" ] || ! knows_primary; }; do
+    for _ in 1 2 3 4 5; do echo 'execute question; select from pg_sleep(0.1);'; done
+    sleep 0.5
+  done
   printf '%s\n' 'execute question \watch 0.5'
 }
 
