@@ -37,10 +37,15 @@ const soonMs = 10_000;
 /** The longest pause between failed readings. The pause grows, because on a hanging disk each reading leaves processes in the container. */
 const hangingMs = 300_000;
 
+/** An election restarts every node, and a reading would take CPU time from it. */
+const restartMs = 3000;
+
 /** Periodic readings of the disk that holds a container's PGDATA. */
 export type DiskWatch = {
   close(): void;
   refresh(): void;
+  /** Call this when PostgreSQL has stopped or is back. The disk is then read a few seconds later. */
+  seeRestart(): void;
   /** Receives the free space that the psql session has reported. A large change triggers a disk reading at once. */
   see(space: FreeSpace): void;
   /** Receives each change of the host, to learn of pgaf's own copies. */
@@ -84,6 +89,7 @@ export function watchDisk(
   return {
     close: poller.close,
     refresh: poller.refresh,
+    seeRestart: () => poller.readWithin(restartMs),
     seeHost(more, before) {
       present = dataCopyOn({...before, ...more});
       if (sinceLast !== 'temporary') sinceLast = present ?? sinceLast;

@@ -18,7 +18,7 @@ export type SetupWatch = {
   readAgain(): Promise<void>;
   /** Takes the server's hash of its setup, and reads the setup at once if the hash has changed. */
   see(stamp: string): void;
-  /** Call this when PostgreSQL has stopped. The setup is then read soon, unless PostgreSQL is back by then. */
+  /** Call this when PostgreSQL has stopped. The setup is then read a few seconds later. */
   seeStop(): void;
 };
 
@@ -26,7 +26,7 @@ export type SetupWatch = {
 const idleMs = 300_000;
 /** The time until the next reading while the setup has a fault, because its repair may not change the hash of the files. */
 const soonMs = 30_000;
-/** How long to wait after PostgreSQL has stopped before reading the setup. A normal restart takes less time. */
+/** The pause after a stop of PostgreSQL. An election restarts every node, and a reading would take CPU time from it. */
 const stoppedMs = 4000;
 /** After reading many databases, pgaf pauses this many times as long as the reading took. That costs about 0.2 % of a core. */
 const restPerVisit = 500;
@@ -50,6 +50,7 @@ export function watchSetup(
   let last: SetupReading | undefined;
   let visitMs = 0;
   let isVisitAsked = false;
+  let stoppedAt = Number.NEGATIVE_INFINITY;
 
   const read = async (stdin: string, signal: AbortSignal): Promise<Outcome<SetupReading>> => {
     const {host, docker, container} = options;
@@ -117,12 +118,17 @@ export function watchSetup(
       isVisitAsked = last?.server !== undefined && visitMs <= quickVisitMs;
       return poller.readAgain();
     },
-    seeStop: () => poller.readWithin(stoppedMs),
+    seeStop() {
+      stoppedAt = clock.now();
+      poller.readWithin(stoppedMs);
+    },
     see(next) {
       // The first hash arrives together with the first reading. It needs a new reading only if that one found no running server.
       const isNew = stamp === undefined ? poller.latest() !== undefined && last?.server === undefined : next !== stamp;
       stamp = next;
-      if (isNew) void poller.readAgain();
+      if (!isNew) return;
+      if (clock.now() - stoppedAt < stoppedMs) poller.readWithin(stoppedMs);
+      else void poller.readAgain();
     },
   };
 }

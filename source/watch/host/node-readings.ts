@@ -153,7 +153,8 @@ export const nodeDisk = ofNode(afterPsql, (node, {report}) => {
       const isBack = isDown(before) && current(more.postgres) !== undefined;
       // A disk that has become read-only may be why it is down, and a limit why a session cannot start.
       const hasStopped = isDown(more) && current(before.postgres) !== undefined;
-      if (isBack || hasStopped || current(more.newSession)?.failures === 1) disk.refresh();
+      if (isBack || hasStopped) disk.seeRestart();
+      if (current(more.newSession)?.failures === 1) disk.refresh();
     },
     hear(hint) {
       if (hint.kind === 'space') disk.see(hint.space);
