@@ -47,16 +47,21 @@ export function startWriter(way: string, driver: 'node' | 'psql', url: string): 
   };
 }
 
-/** Starts the router that `pgaf connect node` generates, and a writer for that setting and for the multi-host URL. */
-export async function startApplication(): Promise<void> {
+/** Starts the router that `pgaf connect node` generates, and a writer with that setting. */
+export async function startRoutedWriter(): Promise<void> {
   const routed = await printed('connect node');
-  const direct = await printed('connect psql');
   // The laptop reaches no mirror. The lab has built this image from the same Dockerfile.
   await loadRouterImage(lab, ['laptop']);
   await output("cd orders-router && echo 'FROM pgaf-router:13' >Dockerfile && DOCKER_BUILDKIT=0 docker compose up -d");
   startWriter('router', 'node', routed);
-  startWriter('multi-host URL', 'psql', direct);
-  await Promise.all([nextCommit(), nextCommit('multi-host URL')]);
+  await nextCommit();
+}
+
+/** The same, and a second writer with the multi-host URL. */
+export async function startApplication(): Promise<void> {
+  await startRoutedWriter();
+  startWriter('multi-host URL', 'psql', await printed('connect psql'));
+  await nextCommit('multi-host URL');
 }
 
 /** Waits for a row that is sent from now on. */
