@@ -41,7 +41,7 @@ withhold_password() (
     [ ! -L "$keeper_passwords" ] || exit 0
     ln -s .pgpass "$keeper_passwords.$$"
   else
-    echo "$1" | sed 's/:/\\:/g; s/$/:*:*:pgautofailover_replicator:/' | cat - "$HOME/.pgpass" >"$keeper_passwords.$$"
+    echo "$1" | sed 's/:/\\:/g; s/$/:*:*:pgautofailover_replicator:/' >"$keeper_passwords.$$" && cat "$HOME/.pgpass" >>"$keeper_passwords.$$"
   fi && mv "$keeper_passwords.$$" "$keeper_passwords" && exit
   rm -f "$keeper_passwords.$$"
   exit 1
