@@ -101,6 +101,20 @@ withPostgres(
   },
 );
 
+test('pg_autoctl accepts only SCRAM over TLS, and PostgreSQL does not inherit that rule', async () => {
+  const show = 'echo "[$PGREQUIREAUTH $PGSSLMODE]"';
+  const script = (ssl: string) => `PGAF_SSL=${ssl}; guard_keeper_logins; ${show}; "$wrappers/postgres"`;
+  for (const [authentication, ssl, rule] of [
+    ['scram-sha-256', '--ssl-self-signed', 'none,scram-sha-256 require'],
+    ['scram-sha-256', '--no-ssl', ' '],
+    ['md5', '--ssl-self-signed', ' '],
+  ] as const) {
+    const {run, program} = standby(authentication);
+    program('postgres', show);
+    expect(await run(script(ssl))).toBe(`[${rule}]\n[ ]\n`);
+  }
+});
+
 withPostgres("a node gives no password to a stranger at the monitor's address", async () => {
   const {port, seen} = await startImpostor();
   const address = monitorAddress({

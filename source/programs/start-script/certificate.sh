@@ -47,6 +47,12 @@ withhold_password() (
   exit 1
 )
 
+# From libpq 16 on, a login can refuse every method but SCRAM. Over TLS, the real server then refuses a relay that has dropped the channel binding.
+guard_keeper_logins() {
+  if [ -e "$keeper_passwords" ]; then export PGPASSFILE="$keeper_passwords"; fi
+  if [ "${PGAF_AUTHENTICATION:-} ${PGAF_SSL:-}" = 'scram-sha-256 --ssl-self-signed' ]; then export PGREQUIREAUTH=none,scram-sha-256 PGSSLMODE=require; fi
+}
+
 is_self_signed() {
   issuer=$(openssl x509 -in "$1" -noout -issuer_hash) && [ "$issuer" = "$(openssl x509 -in "$1" -noout -subject_hash)" ]
 }

@@ -13,7 +13,7 @@
 # Every 10 s the health check runs it with the argument trim-logs, a name that existing containers have stored. It then starts nothing, but deletes old
 # logs and runs the automatic repairs. More repairs run when pg_autoctl calls a program of PostgreSQL.
 set -u
-unset PGPASSFILE
+unset PGPASSFILE PGREQUIREAUTH PGSSLMODE
 
 configuration="$HOME/.config/pg_autoctl$PGDATA/pg_autoctl.cfg"
 unfinished="$HOME/.local/share/pg_autoctl$PGDATA/pg_autoctl.init"
@@ -94,7 +94,7 @@ if [ "${PGAF_SSL:-}" = --ssl-self-signed ]; then choose_certificates 2>/dev/null
 
 # Passwords are kept in ~/.pgpass, where every connection finds them: never on a command line, in the environment of pg_autoctl, or in a URI that
 # would be logged. They come from a file of the host, and in older containers from the environment. A ~/.pgpass that is there is newer:
-# `pgaf bootstrap --rotate-passwords` writes it while the container runs.
+# `pgaf change-passwords` writes it while the container runs.
 keep_passwords() (
   umask 077
   if [ -n "${PGAF_MONITOR_PASSWORD:-}" ]; then
@@ -268,10 +268,10 @@ do_without_the_monitor() {
   is_disabled || say 'the monitor: there'
 }
 
-# The wrappers keep the keeper's password file from PostgreSQL, which verifies its source.
+# The wrappers keep these variables from PostgreSQL, which verifies its source.
 become_keeper() {
   record_members || withhold_password '' 2>/dev/null
-  if [ -e "$keeper_passwords" ] && [ "$pg_ctl" != "$real_pg_ctl" ]; then export PGPASSFILE="$keeper_passwords"; fi
+  if [ "$pg_ctl" != "$real_pg_ctl" ]; then guard_keeper_logins; fi
   exec pg_autoctl "$@"
 }
 
@@ -319,7 +319,7 @@ if is_disabled; then go_on_without_a_monitor; fi
 wait_while_fenced
 wait_for 'the monitor' monitor_answers || do_without_the_monitor
 if is_made && is_without_nodes; then
-  say 'this monitor is new and has no nodes: pgaf bootstrap --rebuild-monitor registers them'
+  say 'this monitor is new and has no nodes: pgaf rebuild-monitor registers them'
   do_without_the_monitor
 fi
 if is_disabled; then go_on_without_a_monitor; fi

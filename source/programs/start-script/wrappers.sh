@@ -18,7 +18,7 @@ END
 postgres_wrapper() {
   cat <<END
 #!/bin/sh
-unset PGPASSFILE
+unset PGPASSFILE PGREQUIREAUTH PGSSLMODE
 [ -z "\${PGAF_START_SCRIPT:-}" ] || [ "\${1:-}" != -D ] || [ -e "\$2/standby.signal" ] || sh "\$PGAF_START_SCRIPT" before-postgres </dev/null >/dev/null 2>&1
 upstream=
 [ -z "\${PGAF_START_SCRIPT:-}" ] || [ "\${1:-}" != -D ] || [ ! -e "\$2/standby.signal" ] || upstream=\$(sh "\$PGAF_START_SCRIPT" upstream </dev/null 2>/dev/null)
