@@ -12,7 +12,7 @@ export default async function setup(project: TestProject): Promise<(() => Promis
   const lab = await raiseLab({
     name,
     shape: process.env.PGAF_JOURNEY === 'systemd' ? 'systemd' : 'ubuntu',
-    ...(process.env.PGAF_JOURNEY === 'newest' && {suite: 'trixie', newestDocker: true}),
+    ...(process.env.PGAF_JOURNEY === 'newest' && {suite: 'trixie'}),
     owner: process.pid,
     say: line => console.error(`lab ${name}: ${line}`),
   });

@@ -106,7 +106,6 @@ type RaiseOptions = {
   fast?: boolean;
   shape?: ShapeName | undefined;
   suite?: SuiteName | undefined;
-  newestDocker?: boolean;
   bare?: boolean;
   machines?: number;
   owner?: number;
@@ -213,15 +212,7 @@ const usualMachines: Readonly<Record<ShapeName, number>> = {
 };
 
 async function planFor(
-  {
-    name,
-    fast = false,
-    shape,
-    suite,
-    newestDocker = false,
-    bare = false,
-    machines = usualMachines[shape ?? 'three'],
-  }: RaiseOptions,
+  {name, fast = false, shape, suite, bare = false, machines = usualMachines[shape ?? 'three']}: RaiseOptions,
   say: (line: string) => void,
 ): Promise<LabPlan> {
   if (machines !== usualMachines[shape ?? 'three'] && !bare)
@@ -245,6 +236,8 @@ async function planFor(
   await removeRemains(name);
   claim(name);
   const chosen = suite ?? 'bookworm';
+  // Of the newer roots, only that with the newest Docker can serve the mirror that such VMs need.
+  const newestDocker = shape === 'ubuntu' && chosen !== 'bookworm';
   const image = await prepareImage(chosen, say);
   const root = await (shape === 'systemd'
     ? prepareSystemdRoot(say)
