@@ -5,6 +5,7 @@ import {fileURLToPath} from 'node:url';
 import {type BuildOptions, build, type Plugin, transform} from 'esbuild';
 import {completionScripts} from '../source/commands/completion/completion-scripts.ts';
 import {manPage} from '../source/commands/help/man-page.ts';
+import {explainingPart} from '../source/explanations/findings-page.ts';
 import {builtFrom} from './built-from.ts';
 import {licenceNotices} from './licence-notices.ts';
 import {programFiles} from './program-files.ts';
@@ -36,6 +37,7 @@ const common = {
   define: {
     'process.env.NODE_ENV': '"production"',
     PGAF_PROGRAMS: JSON.stringify(programFiles(root)),
+    PGAF_EXPLANATIONS: JSON.stringify(explainingPart(await readFile(`${root}docs/findings.md`, 'utf8'))),
     'process.env.DEV': '"false"',
     // Yoga, the layout engine of Ink, has its WebAssembly in a data URL. Without `fetch` it decodes that itself, and Node need not load its HTTP client.
     fetch: 'undefined',

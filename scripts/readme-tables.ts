@@ -8,6 +8,7 @@ import {bindings} from '../source/console/keys/bindings.ts';
 import {bindingName} from '../source/console/keys/key-map.ts';
 import {screenLabel} from '../source/console/screen.ts';
 import {configurationKeys} from './configuration-keys.ts';
+import {delaysTable, measuredTable, messagesTable} from './findings-tables.ts';
 
 /** The pages with generated tables. `npm run generate` writes the tables; a test fails when they are not current. */
 export const pages: readonly {name: string; tables: Readonly<Record<string, () => readonly string[]>>}[] = [
@@ -15,6 +16,7 @@ export const pages: readonly {name: string; tables: Readonly<Record<string, () =
   {name: 'docs/console.md', tables: {keys: keysTable}},
   {name: 'docs/actions.md', tables: {actions: actionsTable}},
   {name: 'docs/configuration.md', tables: {keys: configurationKeys}},
+  {name: 'docs/findings.md', tables: {messages: messagesTable, delays: delaysTable, measured: measuredTable}},
 ];
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -82,9 +84,11 @@ function where(binding: Binding): string {
   return binding.screens.includes('cluster') ? 'cluster' : binding.screens.map(screenLabel).join(', ');
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+export function writeTables(): void {
   for (const page of pages) {
     const file = `${root}${page.name}`;
     writeFileSync(file, withTables(readFileSync(file, 'utf8'), page));
   }
 }
+
+if (import.meta.main) writeTables();

@@ -25,7 +25,7 @@ const scripts = {
   },
   format: () => run(node, ['node_modules/@biomejs/biome/bin/biome', 'check', '--write', '.']),
   generate: () => {
-    for (const name of ['write-config-schema', 'readme-tables', 'findings-page']) run(node, [`scripts/${name}.ts`]);
+    for (const name of ['write-config-schema', 'readme-tables']) run(node, [`scripts/${name}.ts`]);
   },
   test: (...argv) => {
     scripts.build();

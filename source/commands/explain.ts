@@ -1,6 +1,6 @@
-import {codeNamed} from '../cluster/codes/codes.ts';
-import {codeListLines} from '../cluster/codes/explanation.ts';
 import {explanationPage} from '../console/prompt/explain-command.ts';
+import {codeNamed} from '../explanations/explained-codes.ts';
+import {codeListLines} from '../explanations/explanation.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import {paragraph} from '../terminal/paragraph.ts';
 import {asTypedInShell} from './io/shell-words.ts';

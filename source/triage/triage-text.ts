@@ -1,5 +1,4 @@
 import type {Assessment, Verdict} from '../cluster/assessment.ts';
-import {codeNamed} from '../cluster/codes/codes.ts';
 import type {TriageFact} from '../cluster/facts/fact.ts';
 import {clusterFacts} from '../cluster/facts/facts.ts';
 import {isAllUsual, workFigures} from '../cluster/facts/figures.ts';
@@ -7,6 +6,7 @@ import {formatFactor} from '../cluster/load/load-text.ts';
 import type {Snapshot} from '../cluster/snapshot.ts';
 import {findingLines} from '../cluster/verdict/finding-text.ts';
 import {formatDowntime} from '../cluster/writes/outage.ts';
+import {codeNamed} from '../explanations/explained-codes.ts';
 import {duration, exactDuration} from '../text/duration.ts';
 import {aligned, counted} from '../text/words.ts';
 import {connectivityLines} from './connectivity.ts';

@@ -3,7 +3,7 @@ import {afterAll, describe, expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {assess} from '../../source/cluster/assess.ts';
-import {findingCodes} from '../../source/cluster/codes/codes.ts';
+import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
 import {formatFixStep} from '../../source/cluster/fixes/fix.ts';
 import {fixOffer} from '../../source/triage/fix-action.ts';
 import {possibleActions} from '../../source/triage/possible-actions.ts';
@@ -76,7 +76,7 @@ test('every code that the source gives to a finding is in the list', () => {
   const folder = new URL('../../source/cluster/', import.meta.url);
   const source = readdirSync(folder, {recursive: true, encoding: 'utf8'})
     .filter(file => /(findings|reasons|flaws)\.ts$/.test(file) && file !== 'findings/findings.ts')
-    .map(file => readFileSync(new URL(file, folder), 'utf8').replace(/^export const \w+Codes = \[$.*/ms, ''))
+    .map(file => readFileSync(new URL(file, folder), 'utf8'))
     .join('\n');
   const written = new Set([...source.matchAll(/'(R\d\d)'/g)].map(([, code]) => code));
   expect([...written].filter(code => !findingCodes.some(known => known === code))).toEqual([]);

@@ -1,6 +1,6 @@
 import {spawnSync} from 'node:child_process';
 import {expect, onTestFinished, test} from 'vitest';
-import {setupCodes} from '../../source/cluster/findings/setup/setup-findings.ts';
+import {codeNamed} from '../../source/explanations/explained-codes.ts';
 import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
 import {temporaryFolder} from '../robot/driver/console-program.ts';
 
@@ -15,7 +15,7 @@ test.skipIf(programs === undefined)(
     const env = {...login, HOME: temporaryFolder(), PATH: `${programs}:${process.env.PATH}`};
     const type = (line: string) => spawnSync('sh', ['-c', line], {env, encoding: 'utf8'});
     const sql = (database: string, statement: string) => type(`psql -XAtc "${statement}" ${database}`).stdout.trim();
-    const steps = setupCodes.find(({code}) => code === 'sql-ascii')?.whatToDo.join('\n') ?? '';
+    const steps = codeNamed('sql-ascii')?.whatToDo.join('\n') ?? '';
     const [create = '', copy = ''] = [...steps.matchAll(/`(.*?)`/g)].map(([, line]) => line?.replace('OWNER', 'admin'));
     type('createdb --template template0 --encoding SQL_ASCII --locale C OLD');
     sql(

@@ -1,12 +1,12 @@
 import {expect, test} from 'vitest';
-import {explainedCodes} from '../../source/cluster/codes/codes.ts';
-import {driverErrors, serverRefusals} from '../../source/cluster/codes/connection-errors.ts';
 import {statementErrors} from '../../source/cluster/codes/statement-errors.ts';
+import {driverErrors, serverRefusals} from '../../source/explanations/connection-errors.ts';
+import {explainedCodes} from '../../source/explanations/explained-codes.ts';
 import {sqlFlawsIn} from './unsafe-sql.ts';
 
 test('the SQL of every explanation has a lock_timeout, can be repeated, and quotes its names', () => {
   const steps = [
-    ...[...explainedCodes, ...driverErrors, ...serverRefusals].flatMap(({whatToDo}) => whatToDo),
+    ...[...explainedCodes(), ...driverErrors, ...serverRefusals].flatMap(({whatToDo}) => whatToDo),
     ...statementErrors.map(({advice}) => advice),
   ];
   expect(steps.flatMap(sqlFlawsIn)).toEqual([]);

@@ -1,6 +1,7 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {parseAst} from 'vitest/node';
+import {explainingPart} from '../../source/explanations/findings-page.ts';
 
 /** The source folders whose messages must follow the word list. */
 const folders = readdirSync(new URL('../../source', import.meta.url), {withFileTypes: true})
@@ -83,6 +84,11 @@ test.each(folders)('the messages in %s are plain English', folder => {
     ),
   );
   expect(complaints).toEqual([]);
+});
+
+test('the explanations of docs/findings.md are plain English', () => {
+  const lines = explainingPart(readFileSync(new URL('../../docs/findings.md', import.meta.url), 'utf8')).split('\n');
+  expect(lines.filter(line => replacements.some(([found]) => found.test(line.replace(/^- /, ''))))).toEqual([]);
 });
 
 test('the check of the wording reads strings and templates, but no comments', () => {

@@ -1,5 +1,4 @@
 import {guardDefect} from '../../cluster/analysis/monitor/guard-state.ts';
-import {removeGuardStatement} from '../../cluster/findings/monitor/guard-findings.ts';
 import {installGuardArgv, installGuardStatements} from '../../monitor/install-guard.ts';
 import type {ActionKind, Availability, Plan, Situation} from '../action.ts';
 import {allOf, available, hostIsReachable, mayChange, monitorAnswers, unavailable} from '../checks/availability.ts';
@@ -63,7 +62,7 @@ function plan(situation: Situation): Plan {
     meaning: [
       "creates the schema pgaf in the monitor's database, and triggers on pgautofailover.node and pgautofailover.event; nothing restarts",
       'a failover then waits while a lost node may have the only copy of a commit; `pgaf finish-election` overrules that',
-      `to remove it, run in that database: ${removeGuardStatement}`,
+      'to remove it, run in that database: drop schema pgaf cascade',
     ],
     steps:
       step === undefined

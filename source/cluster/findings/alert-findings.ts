@@ -1,7 +1,6 @@
 import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {isProduction} from '../environment.ts';
 import {advice, formatFix, pgafCommand} from '../fixes/fix.ts';
 import {workingWatchers} from '../readings/containers/watcher-reading.ts';
@@ -47,40 +46,4 @@ function missingReceiver({snapshot, nodes}: Evidence): readonly RuleFinding[] {
       remedy: advice`Add \`notify\` to the configuration, then ${hasWatchers(snapshot) ? 'type `pgaf apply`' : advice`start monitoring: ${pgafCommand('serve', '--install')}`}`,
     },
   ];
-}
-
-export const alertCodes = [
-  {
-    code: 'no-alerts',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'nobody gets an alert when this cluster fails',
-    meaning:
-      'The cluster is in production, and the configuration has neither `notify` nor `onChange`. pg_auto_failover alerts nobody about a failover.',
-    effect: 'Writes work. A lost node can stay unnoticed until the next failure stops the writes.',
-    whatToDo: [
-      'Add `notify` to the configuration, and test it: `pgaf serve --test`',
-      'Start monitoring: `watch: true` under `bootstrap:`, then `pgaf apply`. Or on another machine: `pgaf serve --install`',
-      'If something else watches the cluster, write `notify: []`',
-    ],
-  },
-  {
-    code: 'receiver-fails',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'alerts do not reach a receiver',
-    meaning:
-      '`pgaf serve` on this machine cannot use a receiver under `notify`. Its URL, key or program is wrong, it has failed for a minute, or it has refused an urgent alert or two alerts in a row.',
-    effect: 'The cluster is not affected. Whoever reads only this receiver does not hear of an incident.',
-    whatToDo: [
-      'Correct the receiver, and test it on the machine that sends the alerts: `pgaf serve --test`',
-      'Then restart monitoring: `pgaf serve --install`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    alert: typeof alertCodes;
-  }
 }

@@ -3,7 +3,6 @@ import {size} from '../../text/size.ts';
 import {counted} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {advice, type Fix, pgafCommand} from '../fixes/fix.ts';
 import {archivingPrimary} from '../readings/backups/archiving-primary.ts';
 import {oldBackupSeconds} from '../readings/backups/backup-readings.ts';
@@ -164,89 +163,4 @@ function missingBackup({snapshot, now}: Evidence): readonly RuleFinding[] {
 
 function noBackup(title: string, evidence: readonly string[], fix: Fix): RuleFinding {
   return {code: 'no-backup', severity: 'info', node: null, title, evidence, remedy: fix};
-}
-
-export const backupCodes = [
-  {
-    code: 'no-backup',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'this machine has no backup of the cluster',
-    meaning:
-      'pgaf looks for backups that `pgaf backup` stored here, and asks pgBackRest if `archive_command` calls it. A backup does not count if it has failed its test restore, is older than a week, or is the empty one of a bootstrap. Standbys do not replace a backup: they copy a `DROP TABLE` within milliseconds.',
-    effect: 'Writes work. Nobody can restore a table that was deleted by mistake.',
-    whatToDo: [
-      'Take one: `pgaf backup`',
-      'To have one every night, write `backup.schedule` in the configuration, and keep `pgaf serve` running',
-      'If another machine or another program takes the backups, look there',
-    ],
-  },
-  {
-    code: 'no-base-backup',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'WAL is archived, but the archive has no backup',
-    meaning:
-      'pgBackRest has no backup of this cluster. A restore begins with a backup, and replays the archived WAL on it.',
-    effect: 'Writes work. Nothing can be restored from the archive.',
-    whatToDo: ['Take a full backup on the primary, with the command that the finding shows', 'Repeat it every week'],
-  },
-  {
-    code: 'archive-hole',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'a WAL file is missing in the archive',
-    meaning:
-      'The primary counts a WAL file as archived, and the archive does not have it. Somebody has deleted it, archiving was off for a while, or a primary has failed before it archived the file. pgaf looks every 10 minutes.',
-    effect: 'Writes work. A restore ends before that file, and lacks all later commits.',
-    whatToDo: [
-      'Take a backup: `pgaf archive backup`. Point-in-time recovery works again from then on',
-      'If the archive is one of pgaf, give the nodes its current script: `pgaf apply`',
-    ],
-  },
-  {
-    code: 'backup-failed-trial',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'a backup has failed its test restore',
-    meaning:
-      'A file of the backup is damaged, PostgreSQL did not start on a copy of it, or pg_amcheck has found damage in it. No newer backup has passed a test restore since.',
-    effect: 'Writes work. pgaf does not count this backup, and a restore of `latest` takes an older one.',
-    whatToDo: [
-      'Take another one, and test it: `pgaf backup`, then `pgaf backup try`',
-      'If a file has changed since the backup was taken, check the disk that holds the backups',
-    ],
-  },
-  {
-    code: 'no-outside-copy',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'the scheduled backups are only on the VMs of the cluster',
-    meaning:
-      'The watchers keep the backups, and the cluster archives nothing. No timer has fetched a backup for four days, or none ever has and the cluster is more than a week old.',
-    effect: 'Writes work. If all VMs are lost, only a backup that you have copied elsewhere is left.',
-    whatToDo: [
-      'Create a bucket at another provider, write it under `backup.archive` in the configuration, and type: `pgaf apply --rolling`',
-      'Or let this machine fetch the newest one daily: `pgaf backup fetch`',
-    ],
-  },
-  {
-    code: 'undo-ends',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'the WAL since the newest backup is nearly gone, or gone',
-    meaning:
-      '`pgaf undo` starts from a backup, and replays the WAL that the nodes keep (`wal_keep_size`). The cluster has written more than three quarters of that since its newest backup.',
-    effect: 'Writes work. Once that WAL is gone, undo can only restore a table as a backup has it, under a new name.',
-    whatToDo: [
-      'Take a backup: `pgaf backup`',
-      'With `backup.schedule` in the configuration, `pgaf serve` takes one now, at most once an hour',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    backup: typeof backupCodes;
-  }
 }

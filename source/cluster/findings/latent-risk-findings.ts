@@ -2,8 +2,6 @@ import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
-import {formatPsqlExample} from '../fixes/psql-command.ts';
 import {sharesCertificate} from '../readings/containers/start-script-revision.ts';
 import {latest} from '../sample.ts';
 import type {DiskReading, HostSnapshot} from '../snapshot.ts';
@@ -160,37 +158,4 @@ function certificate(evidence: Evidence, input: RiskInput): readonly RuleFinding
           : renewCertificate(sharing),
     },
   ];
-}
-
-export const latentRiskCodes = [
-  {
-    code: 'R53',
-    topic: 'monitor',
-    symptoms: ['diskFills'],
-    name: 'the event table of the monitor is large',
-    meaning: 'The monitor records every change of a state, and deletes none of them. After years this fills its disk.',
-    effect:
-      'Writes and data are not affected. If the disk of the monitor is full, nobody takes over from a lost primary.',
-    whatToDo: [
-      `Delete old events, on the monitor's host: ${formatPsqlExample('MONITOR psql -d pg_auto_failover', "delete from pgautofailover.event where eventtime < now() - interval '90 days'")}`,
-    ],
-    avoid: ['Do not delete rows of other tables of the monitor'],
-  },
-  {
-    code: 'R16',
-    topic: 'nodes',
-    symptoms: ['nextRestart'],
-    name: 'the configuration of pg_autoctl is not on a volume',
-    meaning:
-      'pg_autoctl keeps its configuration and its state in the home directory of its user. If the volume covers only PGDATA, a new container knows neither the monitor nor its own node.',
-    effect: 'Writes work. A new container of this node would not find the cluster. Its data would still be there.',
-    whatToDo: ['If it has happened to a standby: `:reclone NODE`'],
-    avoid: ['Do not create the container again before the volume covers the whole home directory'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    standing: typeof latentRiskCodes;
-  }
 }

@@ -5,7 +5,6 @@ import {type GroupNode, isReporting} from '../analysis/group.ts';
 import {outagesInForce} from '../analysis/hosts/planned-outage.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {readLogFix} from '../fixes/exec-command.ts';
 import {advice} from '../fixes/fix.ts';
 import {clusterNoteOf} from '../readings/notes/cluster-note.ts';
@@ -148,39 +147,4 @@ function wasCutOff(node: GroupNode, events: readonly ClusterEvent[], time: numbe
       remedy: `Look for the cause in the network of ${node.host?.name ?? 'its host'}: it may happen again. A paused container or a slow stop of PostgreSQL looks the same`,
     },
   ];
-}
-
-export const recentTroubleCodes = [
-  {
-    code: 'unsteady',
-    topic: 'nodes',
-    symptoms: ['connectionsBroke'],
-    name: 'a node comes and goes',
-    meaning:
-      'The node has stopped or was away several times within minutes. It works now, and may be away again when it is needed. The finding stays until the node has been steady for a while. Absences during a planned outage, or after a switchover or a maintenance, do not count. Where somebody may have stopped the container on purpose, the verdict stays healthy.',
-    effect: 'Writes continue as long as another standby acknowledges them.',
-    whatToDo: [
-      'If somebody stopped it on purpose: do nothing',
-      'Otherwise find out why it stops: press `l` on its row, or `docker logs --tail 100 CONTAINER`',
-    ],
-    avoid: ['Do not start a switchover until it is steady'],
-  },
-  {
-    code: 'was-cut-off',
-    topic: 'nodes',
-    symptoms: ['connectionsBroke'],
-    name: 'a node was isolated, and is back',
-    meaning:
-      'The monitor did not reach the node for a while, although its container ran. If it was the primary, the monitor has replaced it. The finding is shown for 10 minutes.',
-    effect: 'It is over. If the node was the primary, nobody could write until another one was promoted.',
-    whatToDo: [
-      'Look for the cause in the network between the hosts: it may happen again. A paused container or a slow stop of PostgreSQL looks the same',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    past: typeof recentTroubleCodes;
-  }
 }

@@ -4,7 +4,6 @@ import {isReadyStandby} from '../analysis/failover/fault-tolerance.ts';
 import {areSameStandbys} from '../analysis/replication/standby-names.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {readLogFix} from '../fixes/exec-command.ts';
 import {advice, fixAction} from '../fixes/fix.ts';
 
@@ -109,43 +108,4 @@ function quorumStandbys<N extends {row: {replicationQuorum: boolean; assignedSta
   nodes: readonly N[],
 ): readonly N[] {
   return nodes.filter(node => node.row?.replicationQuorum === true && node.row.assignedState !== 'dropped');
-}
-
-export const settingsCodes = [
-  {
-    code: 'no-candidate',
-    topic: 'elections',
-    symptoms: ['noTakeover'],
-    name: 'no standby may be promoted',
-    meaning: 'Every standby has candidate priority 0. If the primary is lost, nobody takes over.',
-    effect: 'Writes work. If the primary is lost, nobody can write until somebody sets a priority.',
-    whatToDo: ['Allow one to be promoted: `:set NODE priority 50`'],
-  },
-  {
-    code: 'R49',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'number_sync_standbys does not fit the standbys',
-    meaning:
-      'It says how many standbys acknowledge each commit. If it is too high, commits wait and elections fail. If it is 0, commits can be lost in a failover.',
-    effect:
-      'If it is too high, commits wait when a standby is lost. If it is 0, a failover can lose the newest commits.',
-    whatToDo: ['With three healthy nodes: `:set sync-standbys 1`'],
-  },
-  {
-    code: 'R50',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'a candidate priority is left over from an election',
-    meaning:
-      'The monitor raises or lowers priorities by 101 during a switchover. A node that fails in these seconds keeps such a value.',
-    effect: 'Writes work. No failover chooses a node below 0, and the next one prefers a node above 100.',
-    whatToDo: ['Set it to what it was before, for example from -51: `:set NODE priority 50`'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    settings: typeof settingsCodes;
-  }
 }

@@ -2,7 +2,6 @@ import type {Evidence} from '../analysis/evidence.ts';
 import {nodeClientsOf} from '../application/node-clients.ts';
 import type {Finding, RuleFinding, Verdict} from '../assessment.ts';
 import {errorsOf} from '../causes/node-errors.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {advice, pgafCommand} from '../fixes/fix.ts';
 
 /** Adds a finding with a fix to a verdict that is not healthy, if no rule has found a cause. */
@@ -48,37 +47,4 @@ function newestErrors(evidence: Evidence, name: string | null): readonly string[
   const ofRunning = (nodeClientsOf(evidence, node).clients.errors ?? []).map(({text}) => text);
   const lines = errorsOf(evidence, node)?.lines.toReversed() ?? ofRunning;
   return lines.slice(0, 3).map(line => `log of ${node.name}: ${line}`);
-}
-
-export const unexplainedCodes = [
-  {
-    code: 'wait',
-    topic: 'settings',
-    symptoms: ['changeHangs'],
-    name: 'nothing needs you yet',
-    meaning: 'A change is under way and runs as usual, or pgaf still waits for answers.',
-    effect: 'The first line says whether writes work.',
-    whatToDo: [
-      'Wait. If the change takes too long or a host does not answer, another finding takes the place of this one',
-    ],
-  },
-  {
-    code: 'no-cause',
-    topic: 'settings',
-    symptoms: ['other'],
-    name: 'the cluster is not healthy, and pgaf knows no cause',
-    meaning:
-      'Most causes are named only after some seconds, because they often pass. The finding repeats what pgaf sees.',
-    effect: 'The first line says whether writes work.',
-    whatToDo: [
-      'If it stays, see what has happened, and what is safe to do: `pgaf triage --details`',
-      'Read the logs: press `l`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    unexplained: typeof unexplainedCodes;
-  }
 }

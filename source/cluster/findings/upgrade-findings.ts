@@ -3,7 +3,6 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import {formatUpgrade, hostsLeftBehind, runningUpgrade, upgradeFix} from '../analysis/upgrade.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 
 /** Reports an upgrade that has not ended, or else the hosts that have missed its end. */
 export function upgradeFindings(
@@ -39,27 +38,4 @@ export function upgradeFindings(
       remedy: 'Type `pgaf upgrade`: it brings that host in, and writes continue',
     },
   ];
-}
-
-export const upgradeCodes = [
-  {
-    code: 'upgrade-under-way',
-    topic: 'settings',
-    symptoms: ['containerStopped'],
-    name: 'an upgrade has not ended',
-    meaning:
-      'The hosts have the note of a `pgaf upgrade` that runs now, was interrupted, or has ended without one of them. It stops and removes containers on purpose.',
-    effect: 'The first line says whether writes work. Until the upgrade has ended, pgaf refuses other actions.',
-    whatToDo: [
-      'If `pgaf upgrade` runs somewhere, wait for its end',
-      'Otherwise type `pgaf upgrade`, on any machine with the configuration. It also continues without a lost VM',
-    ],
-    avoid: ['Do not start or create containers manually. The first node that registers would become the primary'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    upgrade: typeof upgradeCodes;
-  }
 }

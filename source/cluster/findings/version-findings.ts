@@ -1,7 +1,6 @@
 import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {endOfSupport} from '../end-of-support.ts';
 import {advice, pgafCommand} from '../fixes/fix.ts';
 import {isCreatedByPgaf, isOutdatedStartScript, lacksReplayWait} from '../readings/containers/start-script-revision.ts';
@@ -99,56 +98,4 @@ function lastMonths(all: readonly NodeSoftware[], now: number): readonly RuleFin
       remedy: advice`Plan the move to a newer major version: ${pgafCommand('explain', 'support-ends')}`,
     },
   ];
-}
-
-export const versionCodes = [
-  {
-    code: 'versions-differ',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'the nodes run different minor versions of PostgreSQL',
-    meaning: 'An update runs now or was interrupted, or one host has another image.',
-    effect: 'Writes and replication work. After a failover, the primary may lack fixes that the old one had.',
-    whatToDo: ['Give all nodes the same image: `pgaf update`'],
-  },
-  {
-    code: 'old-image',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'the image is older than four months',
-    meaning:
-      'PostgreSQL has new fixes every three months, and so have the libraries that it uses. A container never gets them while it runs.',
-    effect: 'Writes work. Known faults, also those of security, stay open.',
-    whatToDo: ['Build or pull the image afresh, and recreate one container after the other: `pgaf update`'],
-  },
-  {
-    code: 'old-start-script',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'a container has an outdated start script',
-    meaning:
-      'The start script also runs the automatic repairs. A running container keeps the script with which it has started.',
-    effect:
-      'Writes work. With the script of pgaf 0.4 or older, a failover can lose acknowledged commits (see unreplayed-wal). That of pgaf 0.2 also restarts healthy standbys when the monitor stalls for a minute, and writes then stop.',
-    whatToDo: ['Recreate one container after the other: `pgaf apply --rolling`. `pgaf update` does that too'],
-  },
-  {
-    code: 'support-ends',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'the major version of PostgreSQL is in its last six months, or past them',
-    meaning: 'A major version gets fixes for five years.',
-    effect: 'Writes work. After that date, new faults stay open, also those of security.',
-    whatToDo: [
-      'List the blockers, and change nothing: `pgaf upgrade --to 17 --rehearse`',
-      'If pgaf has created the cluster: `pgaf upgrade --to 17`',
-    ],
-    avoid: ['Do not change the image of this cluster to another major version: it cannot read the data'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    version: typeof versionCodes;
-  }
 }

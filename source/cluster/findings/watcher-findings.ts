@@ -1,7 +1,6 @@
 import {fewNames} from '../../text/words.ts';
 import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {advice, fixCommand, inspectionCommand} from '../fixes/fix.ts';
 import {hungSeconds, workingWatchers} from '../readings/containers/watcher-reading.ts';
 import {current} from '../sample.ts';
@@ -57,22 +56,4 @@ function missingFinding(hosts: readonly string[]): RuleFinding {
     evidence: ['the configuration has `watch: true`'],
     remedy: 'Type `pgaf apply`',
   };
-}
-
-export const watcherCodes = [
-  {
-    code: 'watcher-down',
-    topic: 'settings',
-    symptoms: ['nextFailure'],
-    name: 'a watcher is down',
-    meaning: 'The container of a watcher on a VM is stopped, missing or hangs. Another watcher takes over its work.',
-    effect: 'Writes work. Without any watcher, nobody gets an alert, and no backup is taken.',
-    whatToDo: ['Start it on its host: `docker start CONTAINER`', 'Create one that is missing: `pgaf apply`'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    watcher: typeof watcherCodes;
-  }
 }

@@ -3,7 +3,6 @@ import type {Evidence} from '../analysis/evidence.ts';
 import {hasNoPrimaryYet, type MissingPart, missingParts} from '../analysis/hosts/missing-parts.ts';
 import type {GroupSituation} from '../analysis/situation.ts';
 import type {RuleFinding} from '../assessment.ts';
-import type {ExplainedCode} from '../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction} from '../fixes/fix.ts';
 import {formatWorkNote, unfinishedWork, type WorkNote} from '../readings/notes/work-note.ts';
 import {current} from '../sample.ts';
@@ -62,27 +61,4 @@ function continuation({verb, operand, options, at, phase}: WorkNote): Fix {
   const move = isRest ? fixAction('apply') : fixAction(verb, operand, {options, ...(at !== undefined && {at})});
   // If it had just ended, the application would get yet another password.
   return advice`Continue it: ${verb === 'change-passwords' && !isRest ? asConditional(move) : move}`;
-}
-
-export const workCodes = [
-  {
-    code: 'unfinished-work',
-    topic: 'settings',
-    symptoms: ['containerStopped'],
-    name: 'a bootstrap, restore or change is unfinished',
-    meaning:
-      'The hosts have the note of a command that has not ended, such as `pgaf bootstrap`, `pgaf restore`, `pgaf add-node` or `pgaf apply --rolling`. Its terminal was closed, or it failed halfway.',
-    effect: 'The first line says whether writes work. The finding lists what is missing.',
-    whatToDo: [
-      'Continue it with `pgaf repair`, or repeat the command. Both show the remaining steps first',
-      'To give up a change, undo your edit of the configuration. `pgaf apply` then ends the finding',
-    ],
-    avoid: ['Do not create the missing containers manually: they would lack their passwords and access rules'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../codes/finding-code.ts' {
-  interface FindingCodes {
-    work: typeof workCodes;
-  }
 }

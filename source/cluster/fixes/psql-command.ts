@@ -32,16 +32,6 @@ export function monitorPsqlCommand({hosts}: Snapshot, statement: string, use: Fi
   return {...fixCommand(host?.name, line), use};
 }
 
-/** A psql command for an explanation, with placeholders. `options` follow `docker exec`, as `CONTAINER psql -d postgres`. */
-export function formatPsqlExample(options: string, ...statements: readonly string[]): string {
-  return `\`docker exec ${options} ${[lockTimeout, ...statements].map(each => `-c "${each}"`).join(' ')}\``;
-}
-
-/** Statements for an explanation, to be typed in an open psql. */
-export function formatSqlExample(...statements: readonly string[]): string {
-  return `\`${[lockTimeout, ...statements].join('; ')}\``;
-}
-
 function commandLine(
   server: Parameters<typeof execCommand>[0],
   port: readonly string[],

@@ -1,10 +1,10 @@
 import {open} from 'node:fs/promises';
 import {homedir} from 'node:os';
 import type {NodeAssessment} from '../../cluster/assessment.ts';
-import {codeNamed} from '../../cluster/codes/codes.ts';
 import type {HostConfiguration} from '../../config/configuration.ts';
 import {enteredTime} from '../../config/entered-time.ts';
 import {containerNames} from '../../exec/find-container.ts';
+import {codeNamed} from '../../explanations/explained-codes.ts';
 import {bad, errorText, good} from '../../outcome/outcome.ts';
 import {machineZone, utc} from '../../text/zone.ts';
 import type {PromptAnswer, PromptCommand} from '../prompt/prompt.ts';

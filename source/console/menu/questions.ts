@@ -1,7 +1,7 @@
-import {explainedCodes} from '../../cluster/codes/codes.ts';
 import {formatPlaces, isRestorable} from '../../cluster/readings/backups/backup-list.ts';
 import {latest} from '../../cluster/sample.ts';
 import {frameworks} from '../../connect/frameworks.ts';
+import {explainedCodes} from '../../explanations/explained-codes.ts';
 import {duration} from '../../text/duration.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {size} from '../../text/size.ts';
@@ -30,7 +30,7 @@ export function questionFor(placeholder: string, {snapshot, assessment, now}: Qu
       return {title: 'What is the application written with?', choices: frameworks.map(({name}) => [name])};
     case 'CODE': {
       const shown = new Set<string>(assessment.findings.map(({code}) => code));
-      const codes = explainedCodes.toSorted(
+      const codes = explainedCodes().toSorted(
         (one, other) => Number(shown.has(other.code)) - Number(shown.has(one.code)),
       );
       return {title: 'Which code? Or paste an error message', choices: codes.map(({code, name}) => [code, name])};

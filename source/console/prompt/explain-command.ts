@@ -1,7 +1,7 @@
-import {codeNamed, explainedCodes} from '../../cluster/codes/codes.ts';
-import {type ErrorExplanation, explainError} from '../../cluster/codes/error-texts.ts';
-import {codeListLines, explanationLines} from '../../cluster/codes/explanation.ts';
 import {closestWord} from '../../config/parsing/closest-word.ts';
+import {type ErrorExplanation, explainError} from '../../explanations/error-texts.ts';
+import {codeNamed, explainedCodes} from '../../explanations/explained-codes.ts';
+import {codeListLines, explanationLines} from '../../explanations/explanation.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {PromptCommand} from './prompt.ts';
 
@@ -10,7 +10,7 @@ export const explainCommand: PromptCommand = {
   name: 'explain',
   parameters: '[CODE|TEXT...]',
   help: 'explain a code such as R05, or an error message',
-  complete: before => (before.length === 0 ? explainedCodes.map(({code}) => code) : []),
+  complete: before => (before.length === 0 ? explainedCodes().map(({code}) => code) : []),
   run(words) {
     if (words.length === 0) return good({page: {title: 'Codes', lines: codeListLines()}});
     const page = explanationPage(words.join(' '), ':explain');
@@ -49,7 +49,7 @@ function titleOf(explanation: ErrorExplanation): string {
 
 /** Suggestions for an unknown code: the codes that contain the typed word, or else the closest spelling. */
 function nearCodes(typed: string): readonly string[] {
-  const codes = explainedCodes.map(({code}) => code);
+  const codes = explainedCodes().map(({code}) => code);
   const having = codes.filter(code => code.toLowerCase().includes(typed.toLowerCase()));
   const closest = closestWord(typed, codes);
   return having.length > 0 ? having.slice(0, 10) : closest === undefined ? [] : [closest];

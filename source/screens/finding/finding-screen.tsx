@@ -1,10 +1,10 @@
 import type {ReactNode} from 'react';
 import {situationOf} from '../../actions/context.ts';
 import {clusterClock} from '../../cluster/cluster-clock.ts';
-import {codeNamed} from '../../cluster/codes/codes.ts';
-import {explanationLines} from '../../cluster/codes/explanation.ts';
 import {shownFinding} from '../../console/incident/chosen-finding.ts';
 import type {ScreenByName} from '../../console/screen.ts';
+import {codeNamed} from '../../explanations/explained-codes.ts';
+import {explanationLines} from '../../explanations/explanation.ts';
 import {duration} from '../../text/duration.ts';
 import {fixOffer, refusalOf} from '../../triage/fix-action.ts';
 import {Label, Line} from '../../widgets/label.tsx';

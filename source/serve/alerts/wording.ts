@@ -1,8 +1,8 @@
 import type {AssessedSnapshot} from '../../cluster/assess.ts';
 import type {Finding} from '../../cluster/assessment.ts';
-import {codeNamed} from '../../cluster/codes/codes.ts';
 import {current} from '../../cluster/sample.ts';
 import {boundOf, formatDowntime, type Outage, secondsOfOutages, type TimeBound} from '../../cluster/writes/outage.ts';
+import {codeNamed} from '../../explanations/explained-codes.ts';
 import {duration} from '../../text/duration.ts';
 import {fewNames, sentence} from '../../text/words.ts';
 import {lockScreenTitle} from './alert.ts';

@@ -3,7 +3,7 @@ import {expect, test} from 'vitest';
 import {gatherEvidence} from '../../../source/cluster/analysis/evidence.ts';
 import {situationsOf} from '../../../source/cluster/analysis/situation.ts';
 import type {WeighedFinding} from '../../../source/cluster/assessment.ts';
-import {findingCodes} from '../../../source/cluster/codes/codes.ts';
+import {findingCodes} from '../../../source/cluster/codes/finding-code.ts';
 import type {FindingKind} from '../../../source/cluster/codes/finding-kind.ts';
 import type {CauseRowName} from '../../../source/cluster/findings/cause-table.ts';
 import {causeTable} from '../../../source/cluster/findings/cause-table.ts';

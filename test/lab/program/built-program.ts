@@ -20,6 +20,7 @@ export async function builtProgram(say: (line: string) => void): Promise<string>
 function newest(): number {
   const source = join(repositoryDirectory, 'source');
   const files = readdirSync(source, {recursive: true, encoding: 'utf8'}).map(file => join(source, file));
+  files.push(join(repositoryDirectory, 'docs/findings.md'));
   const others = ['cli.tsx', 'scripts/build.ts', 'package-lock.json'].map(file => join(repositoryDirectory, file));
   return Math.max(...[...files, ...others].map(file => statSync(file).mtimeMs));
 }

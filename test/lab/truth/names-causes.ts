@@ -1,5 +1,5 @@
 import {afterAll, afterEach, beforeAll, expect, it} from 'vitest';
-import {writeFindingsPage} from '../../../scripts/findings-page.ts';
+import {writeTables} from '../../../scripts/readme-tables.ts';
 import {expectToSettle} from '../expect-to-settle.ts';
 import type {Lab} from '../lab.ts';
 import {builtProgram} from '../program/built-program.ts';
@@ -18,7 +18,7 @@ export function namesCauses(lab: () => Lab, troubles: readonly Trouble[]): void 
   });
 
   afterEach(() => expectToSettle(lab()));
-  afterAll(() => writeFindingsPage());
+  afterAll(() => writeTables());
 
   it.each(troubles)(
     'names the cause first, and is right about writes, when $name',

@@ -1,4 +1,4 @@
-import {writeFindingsPage} from '../../../scripts/findings-page.ts';
+import {writeTables} from '../../../scripts/readme-tables.ts';
 import {openLab} from '../lab.ts';
 import {builtProgram} from '../program/built-program.ts';
 import {measure, type VerdictMeasurement} from './measure.ts';
@@ -28,6 +28,6 @@ export async function runTruth(name: string, words: readonly string[], say: (lin
     }
   }
   await lab.restore();
-  writeFindingsPage();
+  writeTables();
   console.log(resultTable(measured));
 }

@@ -5,7 +5,6 @@ import {type NodeClients, overlaps} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RoleRunner} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {readLogFix} from '../../fixes/exec-command.ts';
 import {advice} from '../../fixes/fix.ts';
 import {readAge} from '../../verdict/node-facts.ts';
@@ -98,40 +97,4 @@ export function probeFindings(
       remedy: advice`Read its log: ${readLogFix(node)}. If commits only take long, look at the disk of its machine`,
     },
   ];
-}
-
-export const attemptCodes = [
-  {
-    code: 'application-fails',
-    topic: 'application',
-    symptoms: ['noLogin'],
-    name: 'a login with the address of the application fails',
-    meaning:
-      'With the key `application` in the configuration, pgaf logs in from this machine as the application does. That has failed, or the session may not write, although the primary accepts writes.',
-    effect:
-      'The application probably cannot write. If it has sessions and only the login from this machine fails, the verdict stays as it is.',
-    whatToDo: [
-      'Correct what the error in the finding names',
-      'Compare the address with that of the cluster: `pgaf connect`',
-    ],
-  },
-  {
-    code: 'probe-fails',
-    topic: 'application',
-    symptoms: ['commitsHang'],
-    name: 'commits of the probe do not get through',
-    meaning:
-      'The probe commits on the primary twice a second. Its commits fail or take more than 3 s, and no other finding says why.',
-    effect: 'Commits of the application fail or wait in the same way.',
-    whatToDo: [
-      'Read the log of the primary: press `l` on its row',
-      'If commits only take long, look at the disk, on its host: `iostat -x 1`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    attempt: typeof attemptCodes;
-  }
 }

@@ -3,7 +3,6 @@ import type {NodeEvidence} from '../../analysis/evidence.ts';
 import {formatLoggedMessage, type NodeClients, recentMessages} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixCommand} from '../../fixes/fix.ts';
 import {portOptions} from '../../fixes/psql-command.ts';
@@ -51,27 +50,4 @@ export function renewCertificate(node: NodeEvidence): Fix {
   const script = `cd "$PGDATA" && c=${setting('ssl_cert_file')} k=${setting('ssl_key_file')} && ${sign} && pg_autoctl reload`;
   const command = fixCommand(node.host?.name, `${execCommand(node)} sh -c ${singleQuoteWord(script)}`);
   return advice`Renew it, ${asConditional(command)}. Clients that have a copy of the old one as their sslrootcert need a copy of the new one`;
-}
-
-export const certificateCodes = [
-  {
-    code: 'certificate-expires',
-    topic: 'clients',
-    symptoms: ['noLogin'],
-    name: 'a TLS certificate expires soon',
-    meaning: 'PostgreSQL shows this certificate to everybody who connects.',
-    effect:
-      'After that day, clients and nodes that check the certificate cannot connect. Those that do not check it are not affected.',
-    whatToDo: [
-      'Put a new certificate in the place of the old one, on the host or in the container, then: `:reload NODE`',
-      'Do this on one node after the other, the primary last',
-      'A self-signed one needs this only on the primary, if pgaf created the cluster. Then give the clients a new copy: `pgaf connect`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    certificate: typeof certificateCodes;
-  }
 }

@@ -6,7 +6,6 @@ import type {NodeClients} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import {lagSeconds, type RoleRunner} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {formatPostgresLog} from '../../fixes/exec-command.ts';
 import {advice, inspectionCommand} from '../../fixes/fix.ts';
 import {current} from '../../sample.ts';
@@ -75,37 +74,4 @@ function addressFindings(
       remedy: advice`Look for a new rule in the firewall of your provider, and ${inspectionCommand(closed.find(({of}) => of === 'node')?.host ?? first.host, 'sudo iptables -S')}. A switchover does not help if all VMs have the same rules`,
     },
   ];
-}
-
-export const connectCodes = [
-  {
-    code: 'no-new-session',
-    topic: 'application',
-    symptoms: ['noLogin'],
-    name: 'no new session can start on the primary',
-    meaning:
-      'pgaf starts a new session in the container of the primary every 10 seconds. That has failed several times in a row, although open sessions work.',
-    effect: 'A pool keeps working until it needs a new connection. Other clients cannot connect.',
-    whatToDo: ['Correct what the error in the finding names', 'Read the log: press `l` on the row of the primary'],
-    avoid: ['Do not restart the primary before you know the cause: that ends the open sessions too'],
-  },
-  {
-    code: 'address-closed',
-    topic: 'application',
-    symptoms: ['noLogin', 'noRouter'],
-    name: 'an address of the cluster is no longer reachable',
-    meaning:
-      'The port of the primary or of a router has accepted connections from this machine, and no longer does. SSH and the server itself work, so a firewall is the usual cause. pgaf forgets the address after a day.',
-    effect: 'If the same rule applies to the application, it cannot connect.',
-    whatToDo: [
-      'See the rules, on the host: `sudo iptables -S`',
-      'See the rules of your provider, such as a security group',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    connect: typeof connectCodes;
-  }
 }

@@ -1,7 +1,6 @@
 import {formatLoggedMessage, type NodeClients, recentMessages} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, type Fix, fixAction} from '../../fixes/fix.ts';
 import {fixToEndSession} from '../../sessions/blamed-session.ts';
 import {problemDetailLines} from '../../verdict/node-facts.ts';
@@ -49,30 +48,4 @@ function fixOf({node, clients: {crowd, blocker}}: NodeClients): Fix {
   if (crowd === undefined) return 'See who has the connections with :sessions, and end those that nobody needs';
   const end = fixAction('terminate-like', node.name, {value: crowd.pid});
   return advice`End these ${crowd.count} sessions, which rolls back their transactions: ${end}. Then repair the program that opens them`;
-}
-
-export const connectionCodes = [
-  {
-    code: 'connections',
-    topic: 'clients',
-    symptoms: ['noLogin'],
-    name: 'PostgreSQL has hardly any free connection',
-    meaning:
-      'Nearly as many clients are connected as max_connections allows, or the connection limit of a role or a database. When none is left, new clients are refused. A monitor without a free connection refuses the nodes, so there is no failover.',
-    effect: 'Clients that are connected can write. New ones may be refused. No data is lost.',
-    whatToDo: [
-      'See who is connected: `:sessions`, then tab. This works without a free connection too',
-      'End the sessions that nobody needs: `K` on their row. Then repair the program that opens them',
-    ],
-    avoid: [
-      'Do not restart the primary for this: nobody could write',
-      'Do not use `kill -9`: PostgreSQL would end every session',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    connection: typeof connectionCodes;
-  }
 }

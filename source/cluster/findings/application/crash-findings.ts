@@ -3,7 +3,6 @@ import {size} from '../../../text/size.ts';
 import {formatLoggedMessage, type NodeClients, recentMessages} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord, formatPostgresLog} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixCommand, pgafCommand} from '../../fixes/fix.ts';
 import type {ContainerMemory} from '../../readings/containers/container-checks.ts';
@@ -72,41 +71,4 @@ function raise({node}: NodeClients, {limitBytes}: ContainerMemory, availableByte
     `docker update --memory ${limit} --memory-swap ${limit} ${containerWord(node)}`,
   );
   return advice`Raise the limit, ${asConditional(update)}. Write it into the Compose file too. The log names the statement that needed the memory: ${pgafCommand('logs', node.name)}`;
-}
-
-export const crashCodes = [
-  {
-    code: 'crashed',
-    topic: 'application',
-    symptoms: ['connectionsBroke'],
-    name: 'PostgreSQL has crashed and recovered',
-    meaning:
-      'A process of PostgreSQL was killed or has crashed. PostgreSQL then ends every session and recovers. This is usually over before the monitor notices.',
-    effect: 'Nobody can write for some seconds, and open transactions are rolled back. No committed data is lost.',
-    whatToDo: [
-      'Read which statement ran: press `l` on its row, and look for "Failed process was running"',
-      'After signal 9, see whether the kernel lacked memory, on its host: `dmesg | grep -i "out of memory"`',
-    ],
-  },
-  {
-    code: 'out-of-memory',
-    topic: 'clients',
-    symptoms: ['connectionsBroke'],
-    name: 'a machine or a container has too little memory',
-    meaning:
-      'When no memory is left, or a container reaches its limit, the kernel ends the process that uses most of it. Often this is PostgreSQL, and pg_autoctl starts it again.',
-    effect:
-      'Every connection to the node is closed. If it is the primary, nobody can write for some seconds. No committed data is lost.',
-    whatToDo: [
-      'See what uses the memory, on the host: `ps aux --sort=-rss | head`',
-      'Raise the limit of a container, and write it into the Compose file too: `docker update --memory SIZE --memory-swap SIZE CONTAINER`',
-      'Give the machine more memory, or PostgreSQL less: `shared_buffers`, `work_mem`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    crash: typeof crashCodes;
-  }
 }

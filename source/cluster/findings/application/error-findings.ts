@@ -18,7 +18,6 @@ import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {changesOn, commandBefore, formatSince} from '../../causes/changes.ts';
 import {tableInspectionOf} from '../../causes/named-object.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {FindingKind} from '../../codes/finding-kind.ts';
 import {clientFix} from '../../fixes/client-fixes.ts';
 import {faultFix} from '../../fixes/error-fixes.ts';
@@ -215,45 +214,4 @@ export function errorEvidence(server: string, error: LoggedError): readonly stri
     ...(detail === undefined ? [] : [`detail: ${detail}`]),
     ...(hint === undefined ? [] : [`hint: ${hint}`]),
   ];
-}
-
-export const errorCodes = [
-  {
-    code: 'server-error',
-    topic: 'application',
-    symptoms: ['writesFail'],
-    name: 'PostgreSQL reports damage, or lacks a resource',
-    meaning:
-      'The log of a node has an error that no client can have caused: a damaged index or table, a missing file, a failing disk, or too little space, memory, files or processes. The first such error counts. The finding stays a note for 10 minutes after the last one.',
-    effect: 'The statements that meet the fault fail. The first line says whether writes still get through.',
-    whatToDo: [
-      'For a damaged index on the primary, build it again: press `!`',
-      'For a damaged table or disk on the primary, move to a standby, which has files of its own: `:switchover`',
-      'Copy the data of a damaged standby again: `:reclone NODE`',
-      'If a resource is lacking, raise the limit that the finding names',
-    ],
-    avoid: ['Do not set zero_damaged_pages, and do not run pg_resetwal, while a standby has a sound copy'],
-  },
-  {
-    code: 'unusual-errors',
-    topic: 'application',
-    symptoms: ['writesFail'],
-    name: 'statements fail with an error that is not usual here',
-    meaning:
-      'The primary logs the same error again and again. It did not an hour ago, or it came a tenth as often. Errors that applications expect, such as duplicate keys, count only if most writes fail, if the usual writes to their table have stopped, or if its sequence is behind its keys.',
-    effect: 'These statements fail. The first line says whether other writes get through.',
-    whatToDo: [
-      'Follow the finding: it gives the usual cause and fix of the common errors',
-      'Read the statements that fail: press `l` on the row of the primary',
-      'If a table or a column does not exist, see whether somebody has dropped it, and restore it: press `U`',
-      'Revert what has changed at that time: a release of the application, a migration, a privilege or a parameter',
-    ],
-    avoid: ['Do not start a switchover for this: the standbys have the same tables and privileges'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    error: typeof errorCodes;
-  }
 }

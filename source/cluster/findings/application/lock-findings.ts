@@ -4,7 +4,6 @@ import type {BlockingTransaction} from '../../application/clients-reading.ts';
 import {formatLoggedMessage, type NodeClients, recentMessages, sqlOn} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix} from '../../fixes/fix.ts';
 import {isIdle} from '../../load/load-readings.ts';
 import {clientName} from '../../load/statement-loads.ts';
@@ -111,28 +110,4 @@ function timeouts(served: NodeClients): readonly RuleFinding[] {
           : asConditional(fixToEndSession(node.name, oldest)),
     },
   ];
-}
-
-export const lockCodes = [
-  {
-    code: 'lock-waits',
-    topic: 'clients',
-    symptoms: ['commitsHang'],
-    name: 'statements wait for a lock',
-    meaning:
-      'Another transaction holds a lock that they need. Often somebody changes a table, or has left a transaction open.',
-    effect: 'Writes to the locked rows or tables wait. All others work.',
-    whatToDo: [
-      'See who blocks whom: `:sessions` shows the session at the root on top',
-      'If the others wait behind a statement that only waits itself, such as ALTER TABLE, cancel that one: `C` on its row',
-      'Otherwise end the session at the root, if its transaction may be rolled back: `K` on its row',
-    ],
-    avoid: ['Do not restart PostgreSQL for this: it ends every session'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    lock: typeof lockCodes;
-  }
 }

@@ -12,10 +12,8 @@ import {
 } from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand, formatPostgresLog} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixCommand} from '../../fixes/fix.ts';
-import {formatSqlExample} from '../../fixes/psql-command.ts';
 import {current, latest} from '../../sample.ts';
 import {decidingRules} from '../../setup/access-rules.ts';
 import {isClusterRole, reopen} from '../../setup/login-flaws.ts';
@@ -197,28 +195,4 @@ function byPrivilege(served: NodeClients): readonly RuleFinding[] {
           : advice`If this is the application, let it in, ${asConditional(reopen(node, ofRole))}`,
     };
   });
-}
-
-export const loginCodes = [
-  {
-    code: 'logins-refused',
-    topic: 'application',
-    symptoms: ['noLogin'],
-    name: 'the primary refuses logins',
-    meaning:
-      'pg_hba.conf has no line for the client, its password is wrong or has expired, or its role or its database is closed. pgaf sees this in the catalogs and in the last minute of the log.',
-    effect: 'Sessions that are open work. The client cannot open a new one.',
-    whatToDo: [
-      'Read the refusal in the log: press `l` on the row of the primary',
-      'If pg_hba.conf has no line, add one on every node, then: `:reload NODE`',
-      `To set a password, in psql on the primary: ${formatSqlExample('\\password "ROLE"')}`,
-    ],
-    avoid: ['Do not let a client in that you do not know'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    login: typeof loginCodes;
-  }
 }

@@ -3,9 +3,7 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {sqlOn} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional} from '../../fixes/fix.ts';
-import {formatSqlExample} from '../../fixes/psql-command.ts';
 import {current} from '../../sample.ts';
 
 /** Reports row security policies that limit nobody, because the application owns their tables. */
@@ -32,27 +30,4 @@ export function policyFindings(_: Evidence, {group: {primary, nodes}}: GroupSitu
       remedy: advice`If the application relies on their policies, apply them to the owner too: ${asConditional(forcing)}`,
     };
   });
-}
-
-export const policyCodes = [
-  {
-    code: 'policies-bypassed',
-    topic: 'application',
-    symptoms: ['unsafeSetting'],
-    name: "the application's role bypasses row security",
-    meaning:
-      "A table has policies, but its owner is the database's owner, and no other role may write to it. Policies do not limit an owner. A restore with --no-owner and --no-acl has this result, and also opens revoked functions to every role.",
-    effect: 'Writes work. The application reads and changes every row, such as those of other tenants.',
-    whatToDo: [
-      `Apply the policies to the owner: ${formatSqlExample('alter table "TABLE" force row level security')}`,
-      'A policy that names another role then gives the application no rows: add its role with ALTER POLICY first',
-      'Revoke the SECURITY DEFINER functions from PUBLIC again',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    policy: typeof policyCodes;
-  }
 }

@@ -13,9 +13,7 @@ import {
 import {obstructs} from '../../application/obstacle.ts';
 import type {RoleRunner} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
-import {formatSqlExample} from '../../fixes/psql-command.ts';
 import {canTakeWrites} from '../../replication-state.ts';
 
 const parameter = 'default_transaction_read_only';
@@ -94,30 +92,4 @@ function hasException(
 function target({role, database}: ClientSelector): string {
   if (role === undefined) return database === undefined ? 'role all' : `database ${identifier(database)}`;
   return `role ${identifier(role)}${database === undefined ? '' : ` in database ${identifier(database)}`}`;
-}
-
-export const readOnlyCodes = [
-  {
-    code: 'read-only',
-    topic: 'application',
-    symptoms: ['writesFail'],
-    name: 'the primary, a database or a role is read-only',
-    meaning:
-      'default_transaction_read_only is on: for the whole server, for a database or for a role. Often somebody switched it on for a migration, and forgot it. The monitor sees nothing wrong.',
-    effect: 'Reads work. Writes are refused. No data is lost.',
-    whatToDo: [
-      'See for whom it is set, on the host of the primary: `docker exec CONTAINER psql -d postgres -c "\\drds" -c "show default_transaction_read_only"`',
-      `For the server, in psql: ${formatSqlExample('alter system set default_transaction_read_only = off', 'select pg_reload_conf()')}`,
-      `For new sessions of a database, or likewise of a role: ${formatSqlExample('alter database "NAME" reset default_transaction_read_only')}`,
-    ],
-    avoid: [
-      'Do not switch it off during a failover: pg_autoctl keeps the new primary read-only until the old one has stopped',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    readOnly: typeof readOnlyCodes;
-  }
 }

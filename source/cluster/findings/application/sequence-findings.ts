@@ -2,9 +2,7 @@ import type {NodeEvidence} from '../../analysis/evidence.ts';
 import {formatLoggedMessage, type NodeClients, recentMessages, sqlOn} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix} from '../../fixes/fix.ts';
-import {formatSqlExample} from '../../fixes/psql-command.ts';
 import type {SequenceUsage} from '../../readings/postgres/sequence.ts';
 import {current} from '../../sample.ts';
 import {readAge} from '../../verdict/node-facts.ts';
@@ -83,27 +81,4 @@ function widen(primary: NodeEvidence, {database, name, narrow}: SequenceUsage): 
     return advice`If larger numbers do no harm, remove its limit, ${asConditional(sqlOn(primary, sequence, database))}`;
   const column = `alter table ${narrow.table} alter ${narrow.column} type bigint`;
   return advice`Change it to bigint. That rewrites the table ${narrow.table}, and nobody can use the table until it is done. When that is acceptable, ${asConditional(sqlOn(primary, [column, sequence], database))}`;
-}
-
-export const sequenceCodes = [
-  {
-    code: 'sequence-runs-out',
-    topic: 'application',
-    symptoms: ['writesFail'],
-    name: 'a sequence runs out of numbers',
-    meaning:
-      'A sequence is near its limit, or near the limit of the type of its column. A column of the type serial ends at 2,147,483,647. pgaf reads the sequences every five minutes, or up to every half hour where there are more than 10 databases. Without a standby it sees their values as of the last checkpoint.',
-    effect: 'Writes work until no number is left. Then inserts into that table fail.',
-    whatToDo: [
-      `Change the column, and each that refers to it. This rewrites and locks the table: ${formatSqlExample('alter table "TABLE" alter "COLUMN" type bigint')}`,
-      `Change the sequence: ${formatSqlExample('alter sequence "NAME" as bigint no maxvalue')}`,
-    ],
-    avoid: ['Do not restart the sequence: its old numbers are still in use'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    sequence: typeof sequenceCodes;
-  }
 }

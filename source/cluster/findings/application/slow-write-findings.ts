@@ -7,7 +7,6 @@ import type {SlowWrites} from '../../application/clients-reading.ts';
 import type {NodeClients} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {Fix} from '../../fixes/fix.ts';
 import {advice, fixAction} from '../../fixes/fix.ts';
 import {waitsForReplay} from '../../readings/postgres/commit-stall.ts';
@@ -95,29 +94,4 @@ function fixOf(node: string, {wait, holder}: SlowWrites, {tolerates, change}: Gr
   return wait !== undefined && isDisk(wait)
     ? `Look at the disk of ${node}, and see which statements use it: :sessions`
     : 'The cause is not known. See which statements they are: :sessions. If they belong to a batch job, do nothing';
-}
-
-export const slowWriteCodes = [
-  {
-    code: 'slow-writes',
-    topic: 'application',
-    symptoms: ['commitsHang'],
-    name: 'writes pile up on the primary',
-    meaning:
-      'Several writes have run for more than 5 seconds, and the primary writes almost no WAL. They wait for no lock on a table or a row. The finding names what most of them wait for. It also comes when commits wait 10 seconds for standbys that an import has outrun.',
-    effect: 'These writes wait. The first line says whether others get through.',
-    whatToDo: [
-      'See the statements: `:sessions`. A missing index, a slow trigger or a foreign server can hold them up',
-      'If a forgotten session holds an advisory lock, end it: `K` on its row',
-      'If the standbys are behind, stop or slow down what writes the WAL, and wait',
-      'If the disk of the primary hangs: `:switchover`',
-    ],
-    avoid: ['Do not start a switchover for a slow statement: it is as slow on a standby'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    slowWrite: typeof slowWriteCodes;
-  }
 }

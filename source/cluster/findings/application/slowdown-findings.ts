@@ -8,7 +8,6 @@ import type {RuleFinding} from '../../assessment.ts';
 import {afterMs, beforeMs, changesOn, commandBehind, formatSince} from '../../causes/changes.ts';
 import {slowCause} from '../../causes/slow-cause.ts';
 import {consumersOnHost} from '../../causes/top-consumer.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {type SlowdownEvidence, slowFix} from '../../fixes/slowdown-fix.ts';
 import {isWorking} from '../../load/load-readings.ts';
 import {formatFactor, formatLatency, waitNames} from '../../load/load-text.ts';
@@ -162,30 +161,4 @@ function measures({cause, slowdown, load, node, evidence}: SlowdownEvidence): re
           `for ${duration((evidence.now - since) / 1000)}, ${load.busy.toFixed(1)} sessions have been busy${usually}; most wait for: ${waitNames[wait]}`,
         ]),
   ];
-}
-
-export const slowdownCodes = [
-  {
-    code: 'slowdown',
-    topic: 'application',
-    symptoms: ['slow'],
-    name: 'the database is much slower than usual',
-    meaning:
-      'Statements that the application usually runs take many times as long as usual. Or its statements have multiplied while its commits have halved. The finding names what uses the resource that they wait for, and what changed just before.',
-    effect: 'The application is slow, and its own timeouts may end requests. No data is lost.',
-    whatToDo: [
-      'See the statements and their changes: the tab Load of the pane, or `:sessions` and tab twice',
-      'If the finding names a command, `!` starts it. Otherwise it says what to tell the developers',
-    ],
-    avoid: [
-      'Do not raise the size of the pool or max_connections: more sessions share the same cores',
-      'Do not start a switchover for a slow statement: it is as slow on a standby',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    slowdown: typeof slowdownCodes;
-  }
 }

@@ -2,7 +2,6 @@ import {duration} from '../../../text/duration.ts';
 import type {NodeClients} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {formatPostgresLog} from '../../fixes/exec-command.ts';
 import {advice} from '../../fixes/fix.ts';
 import type {CommitActivity} from '../../writes/commits.ts';
@@ -59,34 +58,4 @@ function pauseFindings(
       remedy: `If nobody has stopped it on purpose, read the log of the application${connected === 0 ? ', and check its network' : '. :sessions shows what its sessions do'}`,
     },
   ];
-}
-
-export const trafficCodes = [
-  {
-    code: 'rollbacks',
-    topic: 'application',
-    symptoms: ['writesFail'],
-    name: 'most writes are rolled back',
-    meaning:
-      'For 20 seconds, more than half of the transactions that wrote have ended with a rollback. No error in the log explains it.',
-    effect: 'What these transactions wrote is not stored.',
-    whatToDo: ['Read the log of the application: it may roll back after an error of its own'],
-  },
-  {
-    code: 'writes-stopped',
-    topic: 'application',
-    symptoms: ['other'],
-    name: 'the application has stopped writing',
-    meaning:
-      'The primary accepts writes, but the clients wait for a lock or write to a standby. If nothing commits, that is an outage. If no client fails or waits, a pause that is three times as long as any before is a note after pgaf has watched 15 minutes of writes, and a warning after a whole day.',
-    effect:
-      'The cluster works, and the application does not write. If no client fails or waits, it may be stopped, or may not reach the cluster.',
-    whatToDo: ['Read the log of the application', 'See who is connected: `:sessions`'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    traffic: typeof trafficCodes;
-  }
 }

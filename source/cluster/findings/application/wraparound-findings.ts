@@ -4,10 +4,8 @@ import type {WraparoundCounter} from '../../application/clients-reading.ts';
 import {type NodeClients, sqlOn} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixCommand} from '../../fixes/fix.ts';
-import {formatPsqlExample} from '../../fixes/psql-command.ts';
 import {dropSlot, rollBackPrepared} from '../../fixes/sql-fixes.ts';
 import {fixToEndSession, formatBlamedSession} from '../../sessions/blamed-session.ts';
 
@@ -90,31 +88,4 @@ function repair(node: NodeEvidence, {vacuumFailure}: WraparoundCounter): Fix {
     return `Repair ${vacuumFailure.table === undefined ? 'what this error names' : `the table ${vacuumFailure.table}`}. ${thenVacuum}`;
   const open = fixCommand(node.host?.name, `${execCommand(node)} sh -c 'chmod u+rw "$PGDATA"/${file}'`);
   return advice`Let PostgreSQL open the file again, ${asConditional(open)}. ${thenVacuum}`;
-}
-
-export const wraparoundCodes = [
-  {
-    code: 'wraparound',
-    topic: 'application',
-    symptoms: ['writesFail'],
-    name: 'transaction IDs or multixacts run out',
-    meaning:
-      'PostgreSQL has two billion of each, and VACUUM frees the old ones. It cannot while an old transaction, a prepared transaction or a replication slot needs them, or while it fails on a table. pgaf warns when a database is 200 million older than the age at which autovacuum starts.',
-    effect: 'Writes work until none is left. Then PostgreSQL refuses every write. No data is lost.',
-    whatToDo: [
-      'End what the finding names: the session, the prepared transaction or the slot',
-      `Vacuum the database, on the primary's host: ${formatPsqlExample('CONTAINER psql -d DATABASE', vacuum)}`,
-      "If the age stays, find the oldest tables. A temporary one goes with its session: `select oid::regclass, age(relfrozenxid) from pg_class where relkind in ('r', 'm', 't') order by 2 desc limit 5`",
-    ],
-    avoid: [
-      'Do not start a switchover: every standby has the same age',
-      'Do not use VACUUM FULL: it needs a transaction ID itself',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    wraparound: typeof wraparoundCodes;
-  }
 }

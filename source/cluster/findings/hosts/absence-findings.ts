@@ -6,7 +6,6 @@ import {staleReportSeconds} from '../../analysis/replication/writable.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {clusterClock} from '../../cluster-clock.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
 import {withoutLostMachines} from '../../fixes/start-fix.ts';
 import {clusterNoteOf} from '../../readings/notes/cluster-note.ts';
@@ -121,53 +120,4 @@ function reboots({snapshot}: Evidence): readonly RuleFinding[] {
       remedy: advice`At a quiet time: ${asConditional(fixAction('rolling-restart', undefined, {options: ['reboot']}))}`,
     },
   ];
-}
-
-export const absenceCodes = [
-  {
-    code: 'R60',
-    topic: 'monitor',
-    symptoms: ['monitorDown'],
-    name: "the monitor's VM is lost, or two VMs are",
-    meaning:
-      'No standby is promoted without the monitor, or as the last of three nodes. `pgaf recover` promotes the survivor with the newest WAL if the primary was lost too, and creates a new monitor. The finding stays until each lost VM, or an empty one, is a member again.',
-    effect: 'After the recovery writes work, with one standby fewer for each lost VM.',
-    whatToDo: [
-      'If pgaf has created the cluster: `pgaf recover`, and later `pgaf replace-node NODE`',
-      'If two VMs are lost for good: turn them off, then `pgaf recover --vm-is-off`. Commits that only they had are lost',
-      'If only the data of the monitor is lost: `pgaf rebuild-monitor`',
-      'In another cluster: make sure that the lost VMs stay off, and take the node with the highest timeline and LSN. Commits that it lacks are lost',
-      'In the container of that node: `pg_autoctl disable monitor --force`, then `PG_AUTOCTL_DEBUG=1 pg_autoctl do fsm assign single`',
-      'pg_auto_failover 2.3 has `manual fsm` in place of `do fsm`. That was never tried, and `pgaf recover` refuses this version',
-    ],
-    avoid: ['Do not promote two nodes: that is a split-brain'],
-  },
-  {
-    code: 'R54',
-    topic: 'settings',
-    symptoms: ['plannedWork'],
-    name: 'a VM has a planned outage',
-    meaning:
-      'As long as a standby in the replication quorum is away, no failover can complete. Maintenance does not change that. A planned outage takes the node out of the quorum first, and nobody gets alerts about its VM.',
-    effect: "Writes continue. A failover is possible unless the monitor's VM is off, and can lose the newest commits.",
-    whatToDo: ['Before: `:outage begin NODE`', 'Afterwards: `:outage end NODE`'],
-    avoid: ['Do not simply stop the standby: nobody could take over from the primary'],
-  },
-  {
-    code: 'R55',
-    topic: 'settings',
-    symptoms: ['plannedWork'],
-    name: 'restarting all nodes or VMs one after the other',
-    meaning:
-      'Only one node may be away at a time, and nothing may be stopped while another change is under way. The primary comes last, after a switchover.',
-    effect: 'Nobody can write for a few seconds, during the switchover.',
-    whatToDo: ['The containers: `:rolling-restart`', 'The VMs: `:rolling-restart --reboot`'],
-    avoid: ['Do not restart two nodes at the same time'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    absence: typeof absenceCodes;
-  }
 }

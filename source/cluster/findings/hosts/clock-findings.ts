@@ -2,7 +2,6 @@ import {exactDuration} from '../../../text/duration.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {clusterClock} from '../../cluster-clock.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {askedAt, current, type Sample} from '../../sample.ts';
 
 /** Clocks that differ by at most this many milliseconds count as equal. */
@@ -56,26 +55,4 @@ export function clockOffsets({snapshot}: Pick<Evidence, 'snapshot'>): (ClockOffs
 
 function signed(milliseconds: number): string {
   return `${milliseconds < 0 ? '-' : '+'}${exactDuration(Math.abs(milliseconds) / 1000)}`;
-}
-
-export const clockCodes = [
-  {
-    code: 'R51',
-    topic: 'hosts',
-    symptoms: ['unsafeSetting'],
-    name: 'the clocks of the hosts differ',
-    meaning:
-      'pg_auto_failover does not depend on it, and neither do the ages on the screen. Logs of several hosts, merged by time, are out of order.',
-    effect: 'Writes and data are not affected.',
-    whatToDo: [
-      'See whether the clock is synchronized, on each host: `timedatectl`',
-      'If it is not, start the service that does it: `sudo timedatectl set-ntp true`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    clock: typeof clockCodes;
-  }
 }

@@ -6,13 +6,11 @@ import {
   isStoppedByHand,
   type NodeEvidence,
 } from '../../analysis/evidence.ts';
-import {anyFailoverTimeText} from '../../analysis/failover/timeouts.ts';
 import {monitorReachability} from '../../analysis/monitor/reachability.ts';
 import {formatLoop, hasLeftRestartLoop, restartLoop} from '../../analysis/nodes/restart-loop.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {lastErrorLine} from '../../causes/node-errors.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, type Fix, fixCommand} from '../../fixes/fix.ts';
 import {recreateFix} from '../../fixes/recreate.ts';
 import {startAll, startFix} from '../../fixes/start-fix.ts';
@@ -191,83 +189,4 @@ function seenInstead(containers: readonly Container[]): readonly string[] {
 
 function isTime(milliseconds: number): boolean {
   return !Number.isNaN(new Date(milliseconds).getTime());
-}
-
-export const containerCodes = [
-  {
-    code: 'R59',
-    topic: 'monitor',
-    symptoms: ['monitorDown'],
-    name: 'a node does not start without the monitor',
-    meaning:
-      'At its start pg_autoctl asks the monitor whether the node was dropped, and gives up without an answer. Docker then starts it again and again.',
-    effect: 'The node stays down until the monitor answers. If it is the primary, nobody can write.',
-    whatToDo: [
-      'Start the monitor: `:container start MONITOR`. The node then comes up within a minute',
-      'Without the console, on its host: `docker start MONITOR`',
-    ],
-    avoid: ['Do not restart another node: it would not come up either'],
-  },
-  {
-    code: 'R12',
-    topic: 'nodes',
-    symptoms: ['containerStopped'],
-    name: 'a container restarts again and again',
-    meaning:
-      'pg_autoctl gives up soon after each start, and Docker starts it again. Common reasons: the node was dropped, its configuration is gone, or the monitor refuses it. The finding stays until the container has been up for a minute.',
-    effect: 'The node is down. If it is a standby, writes continue as long as another standby acknowledges them.',
-    whatToDo: [
-      'Read the last FATAL line of its log: press `l` on its row, or `docker logs --tail 100 CONTAINER`',
-      'If the node was dropped and should return: `:rejoin NODE`',
-    ],
-  },
-  {
-    code: 'R36',
-    topic: 'nodes',
-    symptoms: ['containerStopped'],
-    name: 'an old pidfile keeps pg_autoctl from starting',
-    meaning:
-      'After a power cut the pidfile of pg_autoctl is still there, if /tmp of the container is on a disk. The new process concludes that another pg_autoctl runs, and ends. A restart does not help.',
-    effect: 'The node stays down until the pidfile is gone. If it is the primary, another node takes over.',
-    whatToDo: [
-      'Type the command that the finding shows. It fits the way in which the container was created',
-      'Add `tmpfs: /tmp` to the service in its Compose file, so that it does not happen again',
-    ],
-    avoid: ['Do not create the container again if its home directory is not on a volume'],
-  },
-  {
-    code: 'R37',
-    topic: 'nodes',
-    symptoms: ['containerStopped'],
-    name: 'a container does not run',
-    meaning:
-      'Exit status 137 means that it was killed, often because memory ran out; 12 that pg_autoctl gave up; 0 or 143 that somebody stopped it.',
-    effect: `If it is the primary, nobody can write for ${anyFailoverTimeText}. If it is the last synchronous standby, commits wait.`,
-    whatToDo: [
-      '`:container start NODE`',
-      'If all nodes are down: `:cold start`, because the order matters',
-      'Without the console, on its host: `docker start CONTAINER`',
-    ],
-    avoid: ['Do not start all nodes at the same time'],
-  },
-  {
-    code: 'container-missing',
-    topic: 'nodes',
-    symptoms: ['containerStopped'],
-    name: 'Docker has no container of this name',
-    meaning: 'The configuration names a container that does not exist on the host. It was renamed or removed.',
-    effect:
-      'If the node runs under another name, writes and data are not affected. If its container was removed, its data is still on the volume.',
-    whatToDo: [
-      'If it has another name: correct the configuration',
-      'If it was removed, create it again with its old volume: press `!`, or in the directory of its Compose file: `docker compose up -d --no-recreate`',
-    ],
-    avoid: ['Do not create a second container on the same volume: this destroys the data'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    container: typeof containerCodes;
-  }
 }

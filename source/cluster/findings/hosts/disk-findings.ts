@@ -6,7 +6,6 @@ import {fullBytes} from '../../analysis/replication/writable.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding, Severity} from '../../assessment.ts';
 import {movingFiller, withKnownPast} from '../../causes/disk-filler.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {freeParts} from '../../disk-budget.ts';
 import {advice, type Fix, fixAction, joinFixes} from '../../fixes/fix.ts';
 import {dataCopyOn} from '../../readings/backups/data-copies.ts';
@@ -214,28 +213,4 @@ function diskSpaceFixes(evidence: Evidence, host: HostSnapshot, {node, reading}:
     'Never delete files in pg_wal',
     ...(node === undefined || largest === undefined ? [] : [slotFix(evidence, node, largest)]),
   ];
-}
-
-export const diskCodes = [
-  {
-    code: 'R32',
-    topic: 'hosts',
-    symptoms: ['writesFail', 'diskFills'],
-    name: 'a disk is nearly full',
-    meaning:
-      'PostgreSQL cannot grow its files on a full disk. Often a replication slot that nobody reads keeps the WAL.',
-    effect:
-      'Writes that need more space fail. PostgreSQL stops only when it has no old WAL file left to reuse, and no failover comes before that. No acknowledged commit is lost.',
-    whatToDo: [
-      'Bring back the standby for which WAL is kept: `:container start NODE`. If it is gone for good: `:drop NODE --lost`',
-      'Make the disk larger, or delete old logs of Docker and in PGDATA/log',
-    ],
-    avoid: ['Do not delete files in pg_wal: this destroys the database'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    disk: typeof diskCodes;
-  }
 }

@@ -3,7 +3,6 @@ import {type Evidence, type NodeEvidence, problemSince} from '../../analysis/evi
 import {hasLeftRestartLoop, restartLoop} from '../../analysis/nodes/restart-loop.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import type {FindingCode} from '../../codes/finding-code.ts';
 import {current} from '../../sample.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
@@ -96,63 +95,4 @@ function nodeContainer(
 /** Whether the node was the primary in the monitor's last reading, and no other primary is known. */
 function wasPrimary({row}: NodeEvidence, situation: GroupSituation | undefined): boolean {
   return situation !== undefined && situation.group.primary === undefined && row?.assignedState === 'primary';
-}
-
-export const hostCodes = [
-  {
-    code: 'configuration',
-    topic: 'monitor',
-    symptoms: ['wrongMembers'],
-    name: 'the configuration does not fit the cluster',
-    meaning:
-      'The configuration names a formation that the monitor does not have. Or it has a pattern that matches containers of several Compose projects or Swarm services.',
-    effect: 'The cluster works as before. Only pgaf does not see it, or does not see that node.',
-    whatToDo: ['Correct `formation` or `container` in the configuration, then: `pgaf config check`'],
-  },
-  {
-    code: 'docker-down',
-    topic: 'hosts',
-    symptoms: ['hostAway'],
-    name: 'Docker does not answer',
-    meaning: 'The Docker daemon of the host has stopped or hangs. Its containers may still run.',
-    effect: 'Containers usually continue to run without the daemon, and writes with them.',
-    whatToDo: ['On the host: `systemctl status docker`'],
-    avoid: ['Do not restart Docker on the host of the primary before a switchover: this may stop its container'],
-  },
-  {
-    code: 'docker-failed',
-    topic: 'hosts',
-    symptoms: ['hostAway'],
-    name: 'a docker command failed',
-    meaning: 'Docker answered with an error, which the finding quotes.',
-    effect: 'Writes and data are not affected. pgaf only lacks some information about this host.',
-    whatToDo: ['Try it on the host: `docker ps`'],
-  },
-  {
-    code: 'docker-missing',
-    topic: 'hosts',
-    symptoms: ['hostAway'],
-    name: 'the docker command is not there',
-    meaning: 'The user with whom pgaf logs in finds no docker command on the host.',
-    effect: 'Writes and data are not affected. pgaf only lacks some information about this host.',
-    whatToDo: ['Install Docker there, or set `docker` in the configuration to the right command'],
-  },
-  {
-    code: 'docker-permission',
-    topic: 'hosts',
-    symptoms: ['hostAway'],
-    name: 'the user may not use Docker',
-    meaning: 'The user with whom pgaf logs in has no access to the Docker daemon.',
-    effect: 'Writes and data are not affected. pgaf only lacks some information about this host.',
-    whatToDo: [
-      'On the host: `sudo usermod -aG docker USER`, then press `r` in the console',
-      'Or set `docker: [sudo, -n, docker]` in the configuration',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    host: typeof hostCodes;
-  }
 }

@@ -1,7 +1,6 @@
 import {size} from '../../../text/size.ts';
 import type {NodeEvidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import {advice, type Fix, fixCommand, inspectionCommand} from '../../fixes/fix.ts';
 import type {ResourceLimit} from '../../readings/containers/container-checks.ts';
@@ -95,23 +94,4 @@ export function limitFindings(
         remedy: remedy(node, limit),
       };
     });
-}
-
-export const limitCodes = [
-  {
-    code: 'near-limit',
-    topic: 'hosts',
-    symptoms: ['noLogin', 'writesFail'],
-    name: 'a container or its machine is near a limit',
-    meaning:
-      'At least 90 % of a resource is in use: the processes, the memory or /dev/shm of a container, the open files, process IDs or tracked connections of its machine, or the clients of a router.',
-    effect: 'Writes work until the limit is reached. The finding says what fails then.',
-    whatToDo: ['Raise the limit that the finding names', 'If the use is not usual, see who is connected: `:sessions`'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    limit: typeof limitCodes;
-  }
 }

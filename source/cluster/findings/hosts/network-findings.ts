@@ -4,7 +4,6 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import {formatProbe, isOnUsedPath, type NetworkFault, networkFaults} from '../../analysis/hosts/failed-probes.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {formatUfwRules} from '../../fixes/firewall-fix.ts';
 import {advice, type Fix, inspectionCommand} from '../../fixes/fix.ts';
 
@@ -83,27 +82,4 @@ function mtuFix({from, peer}: NetworkFault): Fix {
   const device = `"$(ip route get ${typedWord(peer.address)} | grep -Po 'dev \\K\\S+')"`;
   const lower = inspectionCommand(from.host?.name, `sudo ip link set ${device} mtu ${safeMtu}`);
   return advice`Correct the MTU of that network or VPN; no node needs a restart. If that takes long, send smaller packets until the next reboot, ${lower}`;
-}
-
-export const networkCodes = [
-  {
-    code: 'network-fault',
-    topic: 'nodes',
-    symptoms: ['nodesApart', 'commitsHang'],
-    name: 'the network between two nodes fails a probe',
-    meaning:
-      'While a node is unwell, pgaf tries a new connection and a message of 10 kB between the nodes. If only the large message is lost, the MTU of a VM is higher than that of its network. Every five minutes, it also tries all ports of the cluster.',
-    effect: 'The standbys behind that network receive no WAL. If no synchronous standby is left, commits wait.',
-    whatToDo: [
-      'If connections fail: allow the port in the firewalls, and check the routes',
-      `If large packets are lost: correct the MTU. Until then, on the VM: \`sudo ip link set dev DEVICE mtu ${safeMtu}\``,
-    ],
-    avoid: ['Do not restart, reclone or drop a node: it reconnects automatically'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    network: typeof networkCodes;
-  }
 }

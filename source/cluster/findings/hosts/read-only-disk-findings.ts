@@ -1,7 +1,6 @@
 import type {Evidence} from '../../analysis/evidence.ts';
 import {readOnlyDiskOf} from '../../analysis/hosts/read-only-disk.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixAction, inspectionCommand} from '../../fixes/fix.ts';
 
 /** Reports a node whose file system is not writable. Nothing that pgaf could do on that node helps. */
@@ -21,28 +20,4 @@ export function readOnlyDiskFindings(evidence: Evidence): readonly RuleFinding[]
       },
     ];
   });
-}
-
-export const readOnlyDiskCodes = [
-  {
-    code: 'read-only-disk',
-    topic: 'hosts',
-    symptoms: ['writesFail', 'nodeUnhealthy'],
-    name: 'the file system of a node is read-only',
-    meaning:
-      'After an error of the storage, the kernel refuses every write to the file system. PostgreSQL then stops, and cannot start.',
-    effect: 'On the primary, nobody can write until a standby has taken over. Then there is one standby fewer.',
-    whatToDo: [
-      'Read what the kernel says, on its host: `sudo dmesg | tail -n 30`',
-      'Stop the container, unmount the file system, run fsck, and mount it again. A reboot of the VM usually does the same',
-      'If it happens again, replace the VM or its disk',
-    ],
-    avoid: ['Do not restart or reclone the node before its disk is writable: neither can succeed'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    readOnlyDisk: typeof readOnlyDiskCodes;
-  }
 }

@@ -1,7 +1,6 @@
 import type {Evidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {formatObject, objectInspectionOf} from '../../causes/named-object.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixCommand} from '../../fixes/fix.ts';
 
 /** Reports a VM that sends the packets for another VM into a Docker network. */
@@ -23,27 +22,4 @@ export function routeFindings({nodes}: Evidence): readonly RuleFinding[] {
       },
     ];
   });
-}
-
-export const routeCodes = [
-  {
-    code: 'docker-route',
-    topic: 'nodes',
-    symptoms: ['nodesApart'],
-    name: 'a Docker network covers the address of another VM',
-    meaning:
-      'Docker has a network on this VM whose subnet contains the address of another VM. The packets for that VM stay in the network. SSH from elsewhere still works.',
-    effect: 'This node does not follow the primary. Writes work as long as another standby acknowledges them.',
-    whatToDo: [
-      'Stop the containers of that network, and remove it, on its host: `docker network rm NETWORK`',
-      'Keep Docker from choosing that subnet again: `default-address-pools` in /etc/docker/daemon.json',
-    ],
-    avoid: ['Do not restart or reclone the node: it reconnects automatically'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    route: typeof routeCodes;
-  }
 }

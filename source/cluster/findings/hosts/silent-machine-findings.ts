@@ -1,10 +1,8 @@
 import {duration} from '../../../text/duration.ts';
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {formatFailover} from '../../analysis/failover/countdown.ts';
-import {anyFailoverTimeText} from '../../analysis/failover/timeouts.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice} from '../../fixes/fix.ts';
 import {withoutMonitorMachine} from '../../fixes/start-fix.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
@@ -51,29 +49,4 @@ function nextStep({silence, change, group, election}: GroupSituation, {name}: No
   if (election?.stuck !== undefined) return undefined;
   const isReplaced = change?.kind === 'failover' && !change.overdue && change.from === name;
   return isReplaced && group.primary?.proof.writable !== true ? 'the monitor is promoting another node' : undefined;
-}
-
-export const silentMachineCodes = [
-  {
-    code: 'host-unreachable',
-    topic: 'hosts',
-    symptoms: ['hostAway'],
-    name: 'pgaf cannot reach a host',
-    meaning:
-      'SSH to this host fails. If PostgreSQL and pg_autoctl fell silent at the same moment, the machine is gone: its power or its network. Otherwise only the connection from pgaf fails, and the finding shows who still hears from it.',
-    effect: `If the machine with the primary is gone, nobody can write for ${anyFailoverTimeText}. If only the connection from pgaf fails, writes continue.`,
-    whatToDo: [
-      'If it ran the primary and not the monitor: wait. The monitor replaces a lost primary automatically',
-      'If it ran the monitor, there is no failover. If it stays away: `pgaf recover`',
-      'Follow the reason in the finding',
-      'Try it in a shell: `ssh HOST`',
-      'Try all connections: `pgaf config check`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    gone: typeof silentMachineCodes;
-  }
 }

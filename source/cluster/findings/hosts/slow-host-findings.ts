@@ -4,7 +4,6 @@ import {assessMachine} from '../../analysis/hosts/machines.ts';
 import {silencesOf} from '../../analysis/hosts/slow-answers.ts';
 import {isSilentForOthers} from '../../analysis/replication/writable.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, inspectionCommand} from '../../fixes/fix.ts';
 import {loadOf} from '../../load/node-load.ts';
 import {packetLossThreshold} from '../../load/packet-loss.ts';
@@ -72,27 +71,4 @@ function hasFailed(host: HostSnapshot, {nodeOn}: Evidence): boolean {
   const containers = latest(host.containers)?.value;
   const runs = (name: string) => containers?.some(each => each.name === name && each.state === 'running') === true;
   return [host.node, host.monitor, host.router].some(server => server !== undefined && !runs(server.container));
-}
-
-export const slowHostCodes = [
-  {
-    code: 'answers-late',
-    topic: 'hosts',
-    symptoms: ['nodeUnhealthy', 'hostAway'],
-    name: 'a host responds slowly',
-    meaning:
-      'SSH, Docker, PostgreSQL, pg_autoctl or a router on this host takes more than 5 s to answer. The usual causes are busy CPUs and a network that loses packets. A silence of more than 10 s gets the finding of its part; on a host that was late before, pgaf waits up to 30 s.',
-    effect: 'The first line says whether writes work. If the primary gets much slower, the monitor replaces it.',
-    whatToDo: [
-      'See what keeps the machine busy, on its host: `top`',
-      'See whether packets are lost, from another VM: `ping -c 50 -i 0.2 ADDRESS`',
-    ],
-    avoid: ['Do not restart a node, and do not start a second pg_autoctl: both still run'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    late: typeof slowHostCodes;
-  }
 }

@@ -4,7 +4,6 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import {survivorsHaveLost} from '../../analysis/failover/machine-loss.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {problemOf} from '../../sample.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
 import {lastSeen, problemDetailLines, reportLine} from '../../verdict/node-facts.ts';
@@ -119,23 +118,4 @@ function flushedLately(
   {applicationName}: {applicationName: string},
 ): boolean {
   return (flushedAgoSeconds?.get(applicationName) ?? Number.POSITIVE_INFINITY) < 5;
-}
-
-export const unreachableCodes = [
-  {
-    code: 'jump-host-unreachable',
-    topic: 'hosts',
-    symptoms: ['hostAway'],
-    name: 'pgaf cannot reach a jump host',
-    meaning: 'Other hosts can be reached only through this one. Nothing is known to be wrong with them.',
-    effect: 'Not known: pgaf sees nothing behind the jump host.',
-    whatToDo: ['Use another jump host: `ProxyJump` in ~/.ssh/config, or `jump` in the configuration'],
-    avoid: ['Do not change the cluster until pgaf sees it again'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    reach: typeof unreachableCodes;
-  }
 }

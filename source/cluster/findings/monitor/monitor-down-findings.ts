@@ -5,7 +5,6 @@ import {unanswered} from '../../analysis/hosts/silent-machine.ts';
 import {type MonitorReachability, monitorReachability, otherMonitorHost} from '../../analysis/monitor/reachability.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, asSentence, joinFixes} from '../../fixes/fix.ts';
 import {fixToRestoreNode} from '../../fixes/restore-node.ts';
 import {startMonitor, withoutMonitorMachine} from '../../fixes/start-fix.ts';
@@ -157,54 +156,4 @@ function lastRead({monitor}: Evidence): string {
   return monitor === undefined
     ? 'the monitor has not answered since pgaf started'
     : `the monitor was last read${readAge(monitor.ageSeconds).replace(',', '')}`;
-}
-
-export const monitorDownCodes = [
-  {
-    code: 'R18',
-    topic: 'monitor',
-    symptoms: ['noTakeover', 'monitorDown'],
-    name: 'the monitor is down',
-    meaning:
-      'Writes continue. Without the monitor there is no failover, no setting can be changed, and a node that restarts does not come up.',
-    effect: 'Writes continue. If the primary is lost now, nobody takes over.',
-    whatToDo: ['Start it: `:container start MONITOR`', 'Without the console, on its host: `docker start MONITOR`'],
-    avoid: ['Do not restart a node until the monitor answers: the node would not come up'],
-  },
-  {
-    code: 'R19',
-    topic: 'monitor',
-    symptoms: ['monitorDown'],
-    name: 'the primary may stop without monitor and standby',
-    meaning:
-      'A primary that has reached neither the monitor nor a standby for network_partition_timeout (20 s by default, 2 s with `failover: quick`) may stop PostgreSQL, to prevent a split-brain. pg_autoctl 2.0 does so only if the node has seen a standby while the monitor was away, now or at an earlier time. With `failover: quick`, a primary that loses all of them together stops after 7 s, when its lease ends. If the monitor shares its machine with a standby, the primary loses both of them with that machine. If it shares its machine with the primary, no failover follows the loss of that machine.',
-    effect:
-      'If PostgreSQL stops, nobody can write until the monitor is back. If it continues, commits wait for a standby. No acknowledged commit is lost.',
-    whatToDo: [
-      "Keep the primary away from the monitor's VM: `:switchover`, and `:set NODE priority 10` for the node there",
-      'If the monitor is down, start it, then a standby: `:container start MONITOR`, `:container start NODE`',
-      'The primary starts again automatically when the monitor answers',
-      'If the monitor shares its machine with a node: keep the other nodes running while that machine is off. To separate them, give the monitor another host in the configuration, then: `pgaf move-monitor`',
-    ],
-    avoid: ['Do not restart the primary: without the monitor it does not come up'],
-  },
-  {
-    code: 'monitor-unseen',
-    topic: 'monitor',
-    symptoms: ['monitorDown'],
-    name: 'pgaf cannot see the monitor',
-    meaning:
-      'Only the connection from pgaf to the monitor fails. The nodes may still report to it, and it may fail over as usual.',
-    effect: 'Writes continue. A failover is possible, and pgaf would not see it.',
-    whatToDo: [
-      'Repair the connection to the monitor, as the finding says: SSH, the tunnel, or the password for its database',
-    ],
-    avoid: ['Do not change the cluster until pgaf sees the monitor again'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    monitorAway: typeof monitorDownCodes;
-  }
 }

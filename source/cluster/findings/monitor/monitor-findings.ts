@@ -4,7 +4,6 @@ import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {isOfAnotherCluster} from '../../analysis/nodes/other-cluster.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixAction, fixCommand, joinFixes} from '../../fixes/fix.ts';
 import {isCreatedByPgaf} from '../../readings/containers/start-script-revision.ts';
@@ -142,84 +141,4 @@ function strayFix(node: NodeEvidence, registered: readonly NodeEvidence[]): Fix 
 
 function isOpen({postgres}: NodeEvidence): boolean {
   return postgres !== undefined && !postgres.inRecovery && !postgres.readOnly;
-}
-
-export const monitorCodes = [
-  {
-    code: 'R20',
-    topic: 'writes',
-    symptoms: ['twoPrimaries'],
-    name: 'a node accepts writes, and the monitor does not know it',
-    meaning:
-      'The node was removed from the monitor while it was the primary, or it is registered under another name. If there is a second primary, writes on this node will be lost.',
-    effect:
-      'Writes on this node are lost if there is another primary. If there is none, nobody takes over when this node fails.',
-    whatToDo: [
-      'If the screen shows another primary: stop this node on its host: `docker stop CONTAINER`',
-      'If it shows none: do not stop it. Compare the names and addresses of `pg_autoctl show state` with the configuration',
-    ],
-    avoid: ['Do not stop the node before you know whether there is another primary'],
-  },
-  {
-    code: 'R22',
-    topic: 'monitor',
-    symptoms: ['monitorDown'],
-    name: 'the monitor knows no node',
-    meaning:
-      'The monitor answers, and its formation is empty. It was replaced by a new one, the configuration names another formation, or the cluster is new.',
-    effect: 'Writes continue on the primary. If it is lost, nobody takes over.',
-    whatToDo: [
-      'Check `formation` in the configuration',
-      'If the monitor has lost its data: `pgaf rebuild-monitor` registers the nodes again, the primary first',
-    ],
-    avoid: ['Do not register a standby first: the monitor would make it the primary'],
-  },
-  {
-    code: 'outdated-monitor',
-    topic: 'monitor',
-    symptoms: ['monitorDown'],
-    name: 'the monitor has outdated data',
-    meaning:
-      "The monitor's data is from before a change of primary, as after a snapshot of its VM was restored. It assigns states that the nodes cannot reach. pgaf believes the nodes: the primary is the one with the newest timeline.",
-    effect:
-      'Writes continue while a standby follows the primary. There is no failover, and no action that needs the monitor.',
-    whatToDo: [
-      'If pgaf has created the cluster: `pgaf rebuild-monitor`',
-      'In another cluster: stop the monitor first, and create an empty one. Then register the nodes again, the primary first, with `pg_autoctl disable monitor --force` and `pg_autoctl enable monitor`',
-    ],
-    avoid: ['Do not stop the primary, and do not restart or drop a node: the monitor would act on its old data'],
-  },
-  {
-    code: 'monitor-startup',
-    topic: 'monitor',
-    symptoms: ['monitorDown'],
-    name: 'the monitor has just started',
-    meaning: 'After its start, the monitor starts no failover for startup_grace_period (10 s by default).',
-    effect: 'Writes work. If the primary fails now, the failover begins some seconds later.',
-    whatToDo: ['Wait'],
-  },
-  {
-    code: 'not-configured',
-    topic: 'monitor',
-    symptoms: ['wrongMembers'],
-    name: 'the monitor has a node that the configuration lacks',
-    meaning: 'pgaf shows what the monitor knows of this node. It cannot see its container, its log or its PostgreSQL.',
-    effect: 'Writes and data are not affected.',
-    whatToDo: ['Add its host to the configuration, then: `pgaf config check`'],
-  },
-  {
-    code: 'not-registered',
-    topic: 'monitor',
-    symptoms: ['wrongMembers'],
-    name: 'a node of the configuration is not in the monitor',
-    meaning: 'The node was dropped, or it has never joined the cluster.',
-    effect: 'Writes continue on the other nodes. There is one standby fewer.',
-    whatToDo: ['To have it back: `:rejoin NODE`', 'If it left for good: remove it from the configuration'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    monitor: typeof monitorCodes;
-  }
 }

@@ -2,7 +2,6 @@ import {duration} from '../../../text/duration.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import {onlyKeeperIsSilent, silentAfterSeconds} from '../../analysis/failover/countdown.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {readLogFix} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix} from '../../fixes/fix.ts';
 import {monitorPsqlCommand} from '../../fixes/psql-command.ts';
@@ -73,28 +72,4 @@ function freeFix({snapshot}: Evidence): Fix {
   const old = `${clients} and backend_start < now() - interval '5 s' and application_name not like 'pgaf%'`;
   const end = monitorPsqlCommand(snapshot, `select count(pg_terminate_backend(pid)) ${old}`, 'now');
   return advice`See who is connected, ${who}. Stop the program that has most of the connections. If they stay, end them, ${asConditional(end)}`;
-}
-
-export const noReportCodes = [
-  {
-    code: 'no-reports',
-    topic: 'monitor',
-    symptoms: ['nodesApart'],
-    name: 'no node reports to the monitor',
-    meaning:
-      'The monitor runs and connects to every node, but all nodes fell silent at the same time. Usually the monitor refuses them: a password, its pg_hba.conf, its certificate, or a lock in its database.',
-    effect: 'Writes work. There is no failover.',
-    whatToDo: [
-      'Read in the log of a node why it does not report: press `l` on its row',
-      'If the password is wrong, see: `pgaf explain R43`',
-      'If the log has no new lines, pg_autoctl has ended or hangs on each node: `pgaf explain R11`',
-    ],
-    avoid: ['Do not restart a node: it does not come up while the monitor refuses it'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    noReport: typeof noReportCodes;
-  }
 }

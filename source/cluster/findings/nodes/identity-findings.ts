@@ -1,7 +1,6 @@
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {wrongDataFix} from '../../analysis/nodes/log-reasons.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, fixCommand} from '../../fixes/fix.ts';
 import {latest} from '../../sample.ts';
@@ -74,54 +73,4 @@ function why({nodeId}: NodeIdentity, {containerName}: NodeEvidence): string {
 
 function proposal({row, name}: NodeEvidence): readonly string[] {
   return row === undefined ? [] : [`its name or address fits ${name}, which is registered as ${row.host}:${row.port}`];
-}
-
-export const identityCodes = [
-  {
-    code: 'R31',
-    topic: 'starts',
-    symptoms: ['containerStopped'],
-    name: 'the data of a node belongs to another cluster',
-    meaning:
-      'All nodes of a cluster have the same system identifier, and this node has another one. Usually another volume is mounted, or somebody ran initdb.',
-    effect: 'Writes continue on the other nodes. This node cannot join.',
-    whatToDo: [
-      'See which volume its container uses, on its host: `docker inspect CONTAINER`',
-      'If it is the wrong one: correct the Compose file, then create the container again',
-    ],
-    avoid: ['Do not delete the data before you know to which cluster it belongs'],
-  },
-  {
-    code: 'R40',
-    topic: 'starts',
-    symptoms: ['containerStopped'],
-    name: 'a node belongs to another formation',
-    meaning:
-      'The monitor knows this node, but in another formation than the configuration gives. It was created with another `--formation`.',
-    effect: 'Writes continue. This node does not replace any other one here.',
-    whatToDo: [
-      'If the configuration is wrong: correct `formation` in it, then: `pgaf config check`',
-      'If the node is in the wrong formation: `:drop NODE` in that one, then: `:rejoin NODE`',
-    ],
-    avoid: ['Do not stop or drop the node before you know that no application uses the other formation'],
-  },
-  {
-    code: 'not-identified',
-    topic: 'hosts',
-    symptoms: ['wrongMembers'],
-    name: 'pgaf cannot tell to which node a container belongs',
-    meaning:
-      'pgaf changes only containers that prove which node they are. This one has no state of pg_autoctl, or another container claims to be the same node.',
-    effect: 'Writes and data are not affected. pgaf refuses to change the container.',
-    whatToDo: [
-      'Look at its state on the host: `docker exec CONTAINER pg_autoctl show file --state --contents`',
-      'If it is a copy of another node, stop it: `docker stop CONTAINER`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    identity: typeof identityCodes;
-  }
 }

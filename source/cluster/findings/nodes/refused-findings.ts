@@ -2,7 +2,6 @@ import {duration} from '../../../text/duration.ts';
 import {singleQuoteWord} from '../../../text/quoting.ts';
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, type Fix, fixCommand, pgafCommand} from '../../fixes/fix.ts';
 import {current} from '../../sample.ts';
@@ -68,41 +67,4 @@ function letIn(node: NodeEvidence, from: string | undefined): Fix {
 function isElsewhere({host}: NodeEvidence, row: MonitorNode): boolean {
   const isAddress = (text: string | undefined) => /^[\d.]+$|:.*:/.test(text ?? '');
   return isAddress(host?.address) && isAddress(row.host) && host?.address !== row.host;
-}
-
-export const refusedCodes = [
-  {
-    code: 'R26',
-    topic: 'nodes',
-    symptoms: ['nodeUnhealthy'],
-    name: 'the monitor cannot connect to PostgreSQL on a node',
-    meaning:
-      'pg_autoctl of the node reports that it is healthy, but the health check of the monitor fails. The node is neither replaced nor promoted while this lasts.',
-    effect: 'Writes continue. If this is the primary, nobody takes over when it fails.',
-    whatToDo: [
-      'Try it from the host of the monitor: `docker exec MONITOR psql "host=ADDRESS port=PORT user=pgautofailover_monitor dbname=postgres"`',
-      'If it names pg_hba.conf, put this line first in that file of the node: `host postgres pgautofailover_monitor ADDRESS/32 trust`, then: `:reload NODE`. ADDRESS is the one in the error',
-      'If there is no answer, repair the firewall or the published port',
-    ],
-    avoid: [
-      'Do not write the line at the end of the file: the first line that matches counts',
-      'Do not start a switchover until the monitor can connect',
-    ],
-  },
-  {
-    code: 'R46',
-    topic: 'hosts',
-    symptoms: ['nodesApart'],
-    name: 'a node or the monitor has a new address',
-    meaning:
-      'The nodes know each other and the monitor by address. After a change of address each of them needs the new one.',
-    effect: 'Writes continue. The monitor neither replaces nor promotes a node that it cannot find.',
-    whatToDo: ['Write the new address into the configuration, then: `pgaf apply --change-addresses`'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    refused: typeof refusedCodes;
-  }
 }

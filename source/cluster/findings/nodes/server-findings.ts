@@ -4,7 +4,6 @@ import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import type {ClientsReading} from '../../application/clients-reading.ts';
 import {nodeClientsOf} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import type {Fix} from '../../fixes/fix.ts';
 import {advice, asConditional, inspectionCommand} from '../../fixes/fix.ts';
@@ -138,37 +137,4 @@ function archiverFix(node: NodeEvidence, archiver: 'waits' | 'unset' | undefined
 
 function itself({name, postgresAge}: NodeEvidence): string {
   return `${name} itself${readAge(postgresAge ?? 0)}`;
-}
-
-export const serverCodes = [
-  {
-    code: 'long-transaction',
-    topic: 'clients',
-    symptoms: ['diskFills'],
-    name: 'a transaction has been open for hours',
-    meaning:
-      'Usually an application or a person has forgotten to end it. PostgreSQL keeps all deleted rows until then.',
-    effect: 'Writes work. Tables grow and queries get slower. A switchover cancels the transaction.',
-    whatToDo: ['See whose it is, and what it last ran: `:sessions`', 'If it was forgotten, end it: `K` on its row'],
-  },
-  {
-    code: 'archiving-fails',
-    topic: 'clients',
-    symptoms: ['diskFills'],
-    name: 'WAL is not archived',
-    meaning:
-      'archive_command fails, hangs or is empty. PostgreSQL keeps all WAL until it is archived, so the disk fills.',
-    effect: 'Writes work until the disk is full. The newest data cannot be restored from the archive.',
-    whatToDo: [
-      'Read the reason in the log of PostgreSQL: press `l` on its row',
-      'Repair the archive: its disk, its network or its password. PostgreSQL then continues automatically',
-    ],
-    avoid: ['Do not delete files in pg_wal: this destroys the database'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    server: typeof serverCodes;
-  }
 }

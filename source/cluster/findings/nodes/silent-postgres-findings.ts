@@ -8,7 +8,6 @@ import {serverFaultOf} from '../../application/logged-error.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {lastErrorLine} from '../../causes/node-errors.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {readLogFix} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixAction, fixCommand, inspectionCommand} from '../../fixes/fix.ts';
 import {current} from '../../sample.ts';
@@ -138,40 +137,4 @@ function isChangingRole(node: NodeEvidence, problem: Problem): boolean {
   return ['primary', 'single', 'secondary'].includes(row.assignedState) && row.reportedState === row.assignedState
     ? age < 5
     : age < 45;
-}
-
-export const silentPostgresCodes = [
-  {
-    code: 'postgres-down',
-    topic: 'nodes',
-    symptoms: ['nodeUnhealthy'],
-    name: 'PostgreSQL of a node does not accept connections',
-    meaning:
-      'While a node changes its role, pg_autoctl stops and starts PostgreSQL, and this is normal for up to a minute. A crash recovery can take much longer, and the finding then shows its progress. Otherwise PostgreSQL has a fault.',
-    effect: 'If this is the primary, nobody can write until PostgreSQL is back or another node takes over.',
-    whatToDo: [
-      'If it lasts without progress: read the log, press `l` on its row, or `docker logs --tail 100 CONTAINER`',
-    ],
-  },
-  {
-    code: 'psql-failed',
-    topic: 'nodes',
-    symptoms: ['nodeUnhealthy'],
-    name: 'PostgreSQL hangs, or pgaf cannot run psql in its container',
-    meaning:
-      'pgaf reads lag and commits with psql inside the container. If PostgreSQL runs and answers nobody, it hangs: often its disk does not answer. Otherwise only psql fails.',
-    effect:
-      'If PostgreSQL of the primary hangs, nobody can write, and the monitor does not fail over. If only psql fails, writes are not affected.',
-    whatToDo: [
-      'See whether it is only slow, by the load of its machine and by its log: press `l` on its row. A restart of the primary stops all writes',
-      'If it has answered nobody for 30 s, on its host: `docker restart CONTAINER`',
-      'If only psql fails, try it: press `p` on its row, or on its host: `docker exec -it CONTAINER psql`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    silentPostgres: typeof silentPostgresCodes;
-  }
 }

@@ -9,7 +9,6 @@ import {monitorReachability} from '../../analysis/monitor/reachability.ts';
 import {type BlockedCommits, formatWaiting, type GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {whyNoStream} from '../../causes/no-stream.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction, formatFix, joinFixes} from '../../fixes/fix.ts';
 import {fixToRestoreNode, fixToRestoreOne} from '../../fixes/restore-node.ts';
 import {startMonitor} from '../../fixes/start-fix.ts';
@@ -153,49 +152,4 @@ function lostFix(evidence: Evidence, {group, silence}: GroupSituation, standbys:
   const settled = group.monitorCurrent && silence === undefined && !counted && group.numberSyncStandbys > 0;
   const alone = asConditional(fixAction('set-sync-standbys', undefined, {value: 0}));
   return settled ? advice`${first}. Or accept commits without a standby: ${alone}` : first;
-}
-
-export const commitCodes = [
-  {
-    code: 'R03',
-    topic: 'writes',
-    symptoms: ['commitsHang'],
-    name: 'commits wait, because no synchronous standby is left',
-    meaning:
-      'The primary runs, but every commit waits until a standby has acknowledged it, and none is connected. pg_auto_failover does this on purpose, so that no commit is lost in a failover.',
-    effect:
-      'Nobody can write. No acknowledged commit is lost, and the waiting commits complete when a standby is back.',
-    whatToDo: [
-      'Bring one standby back: `:container start NODE`. The waiting commits then complete',
-      'If no standby comes back soon, and the finding offers it: `:set sync-standbys 0`. New commits are then on the primary alone',
-    ],
-    avoid: [
-      'Do not cancel a waiting commit: the primary has stored it already, and the application would believe that it failed',
-    ],
-  },
-  {
-    code: 'R30',
-    topic: 'writes',
-    symptoms: ['commitsHang'],
-    name: 'commits wait, although all nodes run',
-    meaning:
-      'The standbys receive nothing from the primary, while all nodes still reach the monitor. The network between them may be cut, or the primary may refuse them. The monitor sees healthy nodes and does nothing.',
-    effect: 'Nobody can write. No acknowledged commit is lost.',
-    whatToDo: [
-      'The log of a standby says why it cannot connect: press `l` on its row',
-      'See whether the nodes reach each other: `pgaf triage --details`',
-      'Repair what fails. The waiting commits then complete',
-      'If the finding says to wait: wait, the monitor is about to fail over',
-      'To accept commits without a standby: `:set sync-standbys 0`, which first puts the isolated standbys into maintenance',
-    ],
-    avoid: [
-      'Do not set number_sync_standbys to 0 with pg_autoctl: the primary would wait for a standby in the state apply_settings',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    commit: typeof commitCodes;
-  }
 }

@@ -7,7 +7,6 @@ import {overlookedBytes} from '../../analysis/replication/unreplayed-wal.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {nodeClientsOf} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, inspectionCommand} from '../../fixes/fix.ts';
 import {firstRevisionWithProof, type KeptCommits, keptDays, listedCommits} from '../../readings/notes/kept-commits.ts';
@@ -93,42 +92,4 @@ function keptCommits(node: NodeEvidence, kept: KeptCommits, database: string): R
     ],
     remedy: advice`${read}. ${end}`,
   };
-}
-
-export const commitLossCodes = [
-  {
-    code: 'unreplayed-wal',
-    topic: 'writes',
-    symptoms: ['standbyBehind', 'nextFailure'],
-    name: 'an election would overlook commits that a standby has not replayed yet',
-    meaning:
-      'A commit is acknowledged once a standby has received it, but pg_auto_failover compares what the standbys have replayed. Containers of pgaf wait for the replay, unless their start script is outdated or the automatic repairs are off.',
-    effect: 'Writes work. If the primary is lost now, a standby that lacks acknowledged commits can win the election.',
-    whatToDo: [
-      'End the query that holds up the replay: the finding names its session',
-      'Let long reports run on a standby that acknowledges no commits: `:set NODE quorum off`',
-    ],
-    avoid: ['Do not start a switchover until it has caught up'],
-  },
-  {
-    code: 'kept-commits',
-    topic: 'writes',
-    symptoms: ['connectionsBroke'],
-    name: 'a node keeps old data with commits that the primary lacks',
-    meaning:
-      'A rewind or a reclone would have destroyed these commits, so the data was kept beside PGDATA. The file `commits` has their transaction IDs and times. If the disk had no space for the data files, only the WAL is kept.',
-    effect: 'Writes work. The application does not see these commits. The copy uses disk space.',
-    whatToDo: [
-      'Query the old data: `docker exec -it CONTAINER sh DIRECTORY/read.sh psql -d DATABASE`. The column `xmin` has the transaction ID of a row',
-      'Export a table: `docker exec CONTAINER sh DIRECTORY/read.sh pg_dump -d DATABASE -t TABLE`',
-      'Delete it when you no longer need it: `docker exec CONTAINER rm -r DIRECTORY`',
-      'With only the WAL, its rows need a point-in-time recovery of an older backup, with the files of `DIRECTORY/data/pg_wal` and their timeline',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    commitLoss: typeof commitLossCodes;
-  }
 }

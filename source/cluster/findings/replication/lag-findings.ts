@@ -7,7 +7,6 @@ import {type Lag, replicationLag, replicationRow} from '../../analysis/replicati
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {nodeClientsOf} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice} from '../../fixes/fix.ts';
 import {disregardsLag} from '../../readings/containers/start-script-revision.ts';
 import {latest} from '../../sample.ts';
@@ -114,39 +113,5 @@ function cause(step: Step | undefined, {name, host}: GroupNode, primary: GroupNo
       return `Look for long queries on ${name}, and at the disk of ${here}`;
     case undefined:
       return `Look for the cause: the disk of ${here}, the network to ${there}, long queries on ${name}`;
-  }
-}
-
-export const lagCodes = [
-  {
-    code: 'R24',
-    topic: 'writes',
-    symptoms: ['noTakeover'],
-    name: 'a standby is too far behind to be promoted',
-    meaning:
-      'The monitor does not promote a standby that lacks more than 16 MB of WAL (promote_wal_log_threshold). The automatic repair lagging-standbys lifts that limit while replication is synchronous. The usual causes are a slow disk, a slow network or long queries on the standby.',
-    effect: 'Writes work. If the primary is lost, this standby does not take over automatically.',
-    whatToDo: ['Press `enter` on its row: the lag of each step shows whether sending, writing or replaying is slow'],
-    avoid: ['Do not start a switchover until it has caught up'],
-  },
-  {
-    code: 'lagging',
-    topic: 'writes',
-    symptoms: ['standbyBehind'],
-    name: 'a standby is some seconds behind the primary',
-    meaning:
-      'The standby may still be promoted, but a failover takes longer, and queries on it show old data. The finding says which step is slow: sending, receiving, writing or replaying.',
-    effect: 'Writes work. Queries on this standby return old data.',
-    whatToDo: [
-      'If the WAL is sent or arrives too slowly: look at the network between the two hosts',
-      'If it is written or replayed too slowly: look at the disk of the standby, and for long queries on it',
-    ],
-    avoid: ['Do not start a switchover until it has caught up'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    lag: typeof lagCodes;
   }
 }

@@ -4,8 +4,6 @@ import {historiesOf} from '../../analysis/failover/primary-history.ts';
 import {primaryOnly} from '../../analysis/replication/unreplicated-data.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
-import {formatSqlExample} from '../../fixes/psql-command.ts';
 
 /** For how many seconds after a change of the primary the finding is a warning, and then a note. */
 const reportedFor = {warning: 600, info: 86_400};
@@ -27,26 +25,4 @@ export function leftBehindFindings({monitor, snapshot}: Evidence, {group}: Group
     evidence: [evidence],
     remedy: repair,
   }));
-}
-
-export const leftBehindCodes = [
-  {
-    code: 'left-behind',
-    topic: 'application',
-    symptoms: ['connectionsBroke'],
-    name: 'a change of the primary has left something behind',
-    meaning:
-      'Replication does not copy the rows of unlogged tables, or the replication slots of other programs. The finding is a warning for 10 minutes after the change, and a note for a day.',
-    effect: 'Writes work. Unlogged tables began empty, and the reader of a slot has missed changes.',
-    whatToDo: [
-      `Let the application refill its unlogged tables. If one must keep its rows: ${formatSqlExample('alter table "TABLE" set logged')}`,
-      'Create a slot again on the new primary, and let its reader copy the data again',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    leftBehind: typeof leftBehindCodes;
-  }
 }

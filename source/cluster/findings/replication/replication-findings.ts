@@ -11,11 +11,10 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import type {ClientsReading} from '../../application/clients-reading.ts';
 import {nodeClientsOf, sqlOn} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {divergedFix} from '../../fixes/diverged-fix.ts';
 import {readLogFix} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixAction, fixCommand, pgafCommand} from '../../fixes/fix.ts';
-import {formatPsqlExample, formatSqlExample, psqlCommand} from '../../fixes/psql-command.ts';
+import {psqlCommand} from '../../fixes/psql-command.ts';
 import {fixToRestoreOne} from '../../fixes/restore-node.ts';
 import {promoteServer} from '../../fixes/sql-fixes.ts';
 import {nodeFacts} from '../../verdict/node-facts.ts';
@@ -245,91 +244,4 @@ function primaryInRecovery(evidence: Evidence, {group, change}: GroupSituation):
         : advice`Promote it, ${promote}`,
     },
   ];
-}
-
-export const replicationCodes = [
-  {
-    code: 'R04',
-    topic: 'writes',
-    symptoms: ['commitsHang'],
-    name: 'the primary cannot finish applying a setting',
-    meaning:
-      'A setting was changed while no synchronous standby was connected, or the only standby was lost while it joined. The primary waits for a standby, in the state apply_settings or wait_primary, and writes wait with it.',
-    effect: 'Commits wait. No acknowledged commit is lost.',
-    whatToDo: [
-      'Bring a standby back: `:container start NODE`. The primary then continues at once',
-      'If no standby comes back soon, accept commits without one: `:set sync-standbys 0`',
-      'If number_sync_standbys is 0 already: set a priority again, even to its present value: `:set NODE priority N`',
-    ],
-    avoid: ['Do not change number_sync_standbys with pg_autoctl now: the monitor refuses it'],
-  },
-  {
-    code: 'R21',
-    topic: 'writes',
-    symptoms: ['nextFailure'],
-    name: 'the primary has worked without a standby for a while',
-    meaning:
-      'Writes work, and no standby acknowledges them. If the primary is lost now, the newest commits are lost with it.',
-    effect: 'Writes work. If the primary is lost, the newest commits are lost with it.',
-    whatToDo: [
-      'Bring a standby back: `:container start NODE`',
-      'If the standbys run: look for their own findings, which say why they do not follow',
-    ],
-    avoid: ['Do not restart the primary: no standby could take over without a loss'],
-  },
-  {
-    code: 'primary-in-recovery',
-    topic: 'writes',
-    symptoms: ['writesFail'],
-    name: 'the primary runs as a standby',
-    meaning:
-      'The monitor and pg_autoctl call this node the primary, but its PostgreSQL is in recovery and accepts no writes. Usually somebody has started it with a standby.signal file. The monitor does not see this, so there is no failover.',
-    effect: 'Nobody can write, and there is no automatic failover. No data is lost.',
-    whatToDo: [
-      'Let the monitor promote the node with the newest data: `:switchover`',
-      `If no standby can take over, promote this one, on its host: ${formatPsqlExample('CONTAINER psql -d postgres', 'select pg_promote() where pg_is_in_recovery()')}`,
-    ],
-    avoid: ['Do not promote the node manually while another one accepts writes'],
-  },
-  {
-    code: 'asynchronous',
-    topic: 'writes',
-    symptoms: ['nextFailure'],
-    name: 'no standby acknowledges commits',
-    meaning: 'synchronous_standby_names is empty on the primary. A failover can lose acknowledged commits.',
-    effect: 'Writes work. If the primary is lost, the newest commits are lost with it.',
-    whatToDo: [
-      'Bring the standbys back: `:container start NODE`',
-      'When two standbys are healthy: `:set sync-standbys 1`',
-    ],
-  },
-  {
-    code: 'replay-paused',
-    topic: 'writes',
-    symptoms: ['standbyBehind'],
-    name: 'a standby receives WAL and does not replay it',
-    meaning:
-      'Somebody paused the replay, or it stopped at its recovery target after an election. In the second case resuming would promote the node, and cause a split-brain.',
-    effect: 'Writes work. Queries on this standby return old data, and a failover to it takes longer.',
-    whatToDo: [
-      'pgaf asks the standby which of the two it is. After a recovery target: `:reclone NODE`',
-      `If somebody paused it, in its psql: ${formatSqlExample('select pg_wal_replay_resume()')}`,
-    ],
-    avoid: ['Do not resume the replay before you have read its log: this may promote the node'],
-  },
-  {
-    code: 'single',
-    topic: 'writes',
-    symptoms: ['nextFailure'],
-    name: 'the cluster has no standby',
-    meaning: 'There is one node. If its disk fails, the data is lost.',
-    effect: 'Writes work. If the disk of this node fails, everything since the last backup is lost.',
-    whatToDo: ['Add a node to the configuration, then: `pgaf add-node NODE`'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    replication: typeof replicationCodes;
-  }
 }

@@ -5,12 +5,10 @@ import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {inMaintenance} from '../../analysis/failover/election.ts';
 import {networkFaultOf, networkFix} from '../../analysis/hosts/failed-probes.ts';
 import type {RuleFinding, Severity} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {dropIfLost} from '../../fixes/drop-fix.ts';
 import {advice, asConditional, type Fix, fixAction} from '../../fixes/fix.ts';
-import {formatPsqlExample} from '../../fixes/psql-command.ts';
 import {fixToRestoreNode} from '../../fixes/restore-node.ts';
-import {dropSlot, dropSlotStatement} from '../../fixes/sql-fixes.ts';
+import {dropSlot} from '../../fixes/sql-fixes.ts';
 import {slotGrowth} from '../../readings/disk/slot-trend.ts';
 import {current, latest, problemOf} from '../../sample.ts';
 import type {ReplicationSlot} from '../../servers/postgres-reading.ts';
@@ -202,55 +200,4 @@ function lossOf({type}: ReplicationSlot): string {
   return type === 'logical'
     ? 'Without the slot its reader misses changes, and needs a new snapshot of the tables'
     : 'Without the slot its reader misses WAL: backups need a new base backup before they can restore again';
-}
-
-export const slotCodes = [
-  {
-    code: 'R25',
-    topic: 'nodes',
-    symptoms: ['standbyBehind'],
-    name: 'the primary no longer has the WAL that a standby needs',
-    meaning:
-      'The standby was away for more WAL than max_slot_wal_keep_size, or lost its replication slot. It cannot catch up from where it is.',
-    effect:
-      'There is one standby fewer until it has a new copy. If no standby is left, commits wait. In containers that pgaf did not create, a failover that chooses it gets stuck.',
-    whatToDo: [
-      'If commits wait, first accept them without a standby: `:set sync-standbys 0`',
-      'Copy the data of the primary again: `:reclone NODE`',
-    ],
-  },
-  {
-    code: 'slot-keeps-wal',
-    topic: 'hosts',
-    symptoms: ['diskFills'],
-    name: 'a replication slot fills the disk',
-    meaning:
-      'The primary keeps all WAL since the last read from this slot, up to max_slot_wal_keep_size. Nothing reads from it now.',
-    effect: 'At the limit, the slot loses its WAL. If the disk is full before that, PostgreSQL stops.',
-    whatToDo: [
-      'If the slot is for a standby: bring it back, `:container start NODE`, or remove it for good, `:drop NODE --lost`',
-      'If it is for another program: start that program',
-      `If nobody needs the slot: ${formatPsqlExample('CONTAINER psql', dropSlotStatement('SLOT'))}`,
-    ],
-    avoid: ['Do not drop the slot of a standby that should come back: it could not catch up'],
-  },
-  {
-    code: 'lost-slot',
-    topic: 'hosts',
-    symptoms: ['diskFills'],
-    name: 'a replication slot has lost its WAL',
-    meaning:
-      'The slot fell further behind than max_slot_wal_keep_size, so PostgreSQL has removed its WAL to protect the disk. The slot keeps no WAL any more.',
-    effect: 'Writes work. A program that reads from the slot has missed changes.',
-    whatToDo: [
-      `Drop the slot: ${formatPsqlExample('CONTAINER psql', dropSlotStatement('SLOT'))}`,
-      'pg_autoctl creates the slot for a node again. Set up any other reader again, with a new copy of the data',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    slot: typeof slotCodes;
-  }
 }

@@ -6,7 +6,6 @@ import {commitsWait, synchronousReplication} from '../../analysis/replication/sy
 import {isBeingDemoted} from '../../analysis/replication/writable.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import {advice, asSentence, type Fix, type FixStep, fixCommand, joinFixes} from '../../fixes/fix.ts';
 import {fixToRestoreNode} from '../../fixes/restore-node.ts';
@@ -109,42 +108,4 @@ function isTheOnlyPrimary(node: GroupNode, {nodes, primary}: GroupSituation['gro
 
 function stopCommand(node: GroupNode): FixStep {
   return fixCommand(node.host?.name, `docker stop ${containerWord(node)}`);
-}
-
-export const splitCodes = [
-  {
-    code: 'R29',
-    topic: 'writes',
-    symptoms: ['twoPrimaries'],
-    name: 'split-brain, two nodes accept writes',
-    meaning:
-      'Two nodes act as the primary, and each of them has commits that the other one lacks. An old primary was isolated by a network partition, or removed from the monitor, and continues.',
-    effect: 'The application writes to both nodes. What is written on one of them is lost, unless you save it.',
-    whatToDo: [
-      'At once, stop the one that the monitor does not call the primary, on its host: `docker stop CONTAINER`',
-      'Keep its data until you know whether its own commits are needed',
-    ],
-    avoid: [
-      'Do not start the stopped node, and do not delete its data, before you know whether its own commits are needed: its start deletes them',
-    ],
-  },
-  {
-    code: 'not-fenced',
-    topic: 'writes',
-    symptoms: ['twoPrimaries'],
-    name: 'an old primary may still accept writes',
-    meaning:
-      'The monitor has replaced this node, and nothing proves that its PostgreSQL has stopped. Applications that still reach it can write there, and these writes will be lost.',
-    effect: 'Writes work on the new primary. Writes on this node are lost when it follows the new primary.',
-    whatToDo: [
-      'Make sure that its machine is off, or that no application reaches it',
-      'If you reach its host: `docker stop CONTAINER`. To have it back as a standby: `:container start NODE`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    split: typeof splitCodes;
-  }
 }

@@ -2,7 +2,6 @@ import {fewNames} from '../../../text/words.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import {otherMonitorHost} from '../../analysis/monitor/reachability.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
 import {routerContainer, routerRole} from '../../readings/containers/router-reading.ts';
 import {clusterNoteOf} from '../../readings/notes/cluster-note.ts';
@@ -79,28 +78,4 @@ function sourcesAt(
     const addresses = [...(isName ? [] : [address]), ...(seen.includes(address) ? [] : unknown)];
     return [{host: host.name, source: {addresses, names: isName ? [address] : [], hasNoOtherName: false}}];
   });
-}
-
-export const openRouterCodes = [
-  {
-    code: 'router-without-password',
-    topic: 'application',
-    symptoms: ['unsafeSetting'],
-    name: 'the clients of a router need no password',
-    meaning:
-      'A node sees the address of the router, not that of its client. A line of pg_hba.conf has `trust` or `ident` for that address. It is only a warning if pgaf cannot tell whether the line means that address, as with a host name.',
-    effect:
-      'Everybody whom the router admits can log in as each role of that line, also as a superuser. A standby is open on the port for reads.',
-    whatToDo: [
-      'Write `scram-sha-256` as the method of that line on each node, then `pgaf reload NODE`. Programs that use the line need a password first',
-      'If the line is under `hba` in the configuration, change it there, then `pgaf apply`',
-      'To keep the line, remove the routers: delete `router:`, then `pgaf apply --remove-access`',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    openRouter: typeof openRouterCodes;
-  }
 }

@@ -5,7 +5,6 @@ import type {ConnectedPool} from '../../application/clients-reading.ts';
 import {type NodeClients, nodeClientsOf} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, fixCommand, inspectionCommand, pgafCommand} from '../../fixes/fix.ts';
 import type {RouterAssessment} from '../../readings/containers/router-reading.ts';
 import {poolConnections} from '../../setup/pool-connections.ts';
@@ -115,57 +114,4 @@ function sizeFindings({node, clients: {askingPools = [], sessions = []}}: NodeCl
           : advice`Raise ${raise}. Or write \`size: ${largestSize}\` under \`bootstrap.router.pool\`, then: ${pgafCommand('apply', '--rolling')}${beside}`,
     },
   ];
-}
-
-export const poolCodes = [
-  {
-    code: 'pool-shares-sessions',
-    topic: 'application',
-    symptoms: ['unsafeSetting'],
-    name: 'a pool hands the settings of one client to other clients',
-    meaning:
-      'The pool runs with the files of an older pgaf. What a client sets outside of a transaction stays on the connection, and the next client gets it.',
-    effect:
-      'With row security, a client can read the rows of another tenant. A pg_dump or a migration makes queries of the application fail.',
-    whatToDo: [
-      'If the application runs `SET` once when it connects, move that to `ALTER ROLE … SET`. The new pool forgets it after each transaction',
-      'For the pools on the VMs: `pgaf apply --rolling`',
-      `For a pool beside the application: ${writeAgain}`,
-    ],
-    avoid: ['Until then, do not run pg_dump, psql or a migration through the pool'],
-  },
-  {
-    code: 'pool-too-large',
-    topic: 'application',
-    symptoms: ['unsafeSetting'],
-    name: 'the pools may open more connections than the primary allows',
-    meaning:
-      'Each pool opens up to its size for each database. pgaf adds up the pools on the VMs and beside the application, and leaves room for the checks, pg_autoctl and a migration.',
-    effect: 'When all pools are busy, the primary refuses new connections. No data is lost.',
-    whatToDo: [
-      'Lower `bootstrap.router.pool.size`, or raise `max_connections` under `bootstrap.parameters`. Then: `pgaf apply --rolling`',
-      `A pool beside the application gets the new size from ${writeAgain}`,
-    ],
-  },
-  {
-    code: 'pool-stopped',
-    topic: 'application',
-    symptoms: ['noRouter'],
-    name: 'the pool of a router is down, paused or full',
-    meaning:
-      'PgBouncer in a router does not answer, has been paused for 10 seconds, or has let a client wait 2 seconds for a connection to the primary.',
-    effect: 'The clients of this pool wait or cannot connect. The other ports of the router work. No data is lost.',
-    whatToDo: [
-      'If it is full, see which transactions keep its connections: `:sessions`',
-      'If those are usual, and the primary has idle cores, raise `bootstrap.router.pool.size`. Then: `pgaf apply --rolling`',
-      'Otherwise read what it says: `pgaf logs router`',
-    ],
-    avoid: ['Do not let the pools of all routers together have more connections than max_connections'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    pool: typeof poolCodes;
-  }
 }

@@ -4,7 +4,6 @@ import {isStillOccurring, type LoggedError, perMinute} from '../../application/l
 import {nodeClientsOf, overlaps} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, inspectionCommand, pgafCommand} from '../../fixes/fix.ts';
 import {mostRouterClients, type RouterTraffic} from '../../readings/containers/router-reading.ts';
 import {current} from '../../sample.ts';
@@ -165,27 +164,4 @@ function correction({text}: LoggedError): string {
 
 function isOfLogin({text}: LoggedError): boolean {
   return /authentication failed|no such user|login rejected|SSL required/.test(text);
-}
-
-export const routerClientCodes = [
-  {
-    code: 'pool-errors',
-    topic: 'application',
-    symptoms: ['noLogin', 'noRouter'],
-    name: 'a pool keeps sending an error to its clients',
-    meaning:
-      'The log of a router has the same error of PgBouncer again and again. These clients never reach PostgreSQL, so its log has nothing about them.',
-    effect: 'These clients cannot write. The other ports of the router work. No data is lost.',
-    whatToDo: [
-      'Read which clients they are: `pgaf logs router`',
-      'If the error names a startup parameter, set that parameter with `ALTER ROLE … SET`, then: `:renew-pools`',
-    ],
-    avoid: ['Do not restart the router for this: that closes every connection'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    routerClient: typeof routerClientCodes;
-  }
 }

@@ -5,7 +5,6 @@ import {obstructs} from '../../application/obstacle.ts';
 import {inPresentRole} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {clusterClock} from '../../cluster-clock.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixCommand, inspectionCommand, pgafCommand} from '../../fixes/fix.ts';
 import {
   type RouterAssessment,
@@ -184,56 +183,4 @@ function fixFor({host, container}: RouterAssessment, node: string, state: string
   if (state === 'replaced')
     return advice`The router has seen a newer timeline than that of ${node}. If that other node is stopped for good, let the router forget it: ${asConditional(fixCommand(host, `docker restart ${container}`))}`;
   return advice`Read what the router says of ${node}: ${log}`;
-}
-
-export const routerCodes = [
-  {
-    code: 'router-down',
-    topic: 'application',
-    symptoms: ['noRouter'],
-    name: 'a router is down',
-    meaning:
-      'The container of a router is stopped, missing or hangs, or its VM does not answer. pgaf does not know which router an application uses.',
-    effect: 'An application that knows only this router cannot connect. The nodes and the other routers work.',
-    whatToDo: [
-      'Start it on its host: `docker start CONTAINER`',
-      'Create one that is missing: `pgaf apply`',
-      'While its VM is off, give the application the address of another VM',
-      'To depend on no single VM, run a router beside the application: `pgaf connect --router`',
-    ],
-  },
-  {
-    code: 'no-router',
-    topic: 'application',
-    symptoms: ['noRouter'],
-    name: 'no router sends writes to a node',
-    meaning:
-      'The primary accepts writes, but no router finds it. Most often the nodes refuse the login of their check.',
-    effect: 'An application that uses a router cannot write. One whose URL lists the nodes can. No data is lost.',
-    whatToDo: [
-      'If the role of the check is locked out, let it in again: press `!`',
-      'Otherwise read what the routers say of each node: `pgaf logs router`',
-    ],
-    avoid: ['Do not start a switchover: the other nodes have the same roles'],
-  },
-  {
-    code: 'router-disagrees',
-    topic: 'application',
-    symptoms: ['noRouter'],
-    name: 'a router does not send writes to the primary',
-    meaning:
-      'A router asks the nodes, not the monitor. It may not know a new node, may not reach a node, or its check may be refused. It also sends no writes to a node on an older timeline.',
-    effect: 'An application that uses this router cannot write, now or after the next failover. No data is lost.',
-    whatToDo: [
-      'Read what it says of each node: `pgaf logs router`',
-      'After you have added a node or changed an address: `pgaf apply --rolling`',
-    ],
-    avoid: ['Do not restart a router during a split-brain: it remembers which of them was replaced'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    router: typeof routerCodes;
-  }
 }

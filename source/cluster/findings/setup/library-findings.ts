@@ -3,7 +3,6 @@ import type {Evidence} from '../../analysis/evidence.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {nodeClientsOf} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {current} from '../../sample.ts';
 
 /** Reports libraries that functions need and that the primary lacks too, so that no comparison of the nodes shows them. */
@@ -29,23 +28,4 @@ export function libraryFindings(evidence: Evidence, {group: {primary, nodes}}: G
       remedy: 'Give every node an image with that extension. If nothing uses the extension any more, drop it',
     },
   ];
-}
-
-export const libraryCodes = [
-  {
-    code: 'missing-library',
-    topic: 'setup',
-    symptoms: ['writesFail'],
-    name: 'the library of an extension is missing',
-    meaning:
-      'A database has functions whose library is not in the container of the primary. A package that somebody installed in a container is gone when the container is created again.',
-    effect: 'Statements that call such a function fail, also through a trigger or an index.',
-    whatToDo: ['Build the extension into the image. In a cluster that pgaf created, then: `pgaf apply --rolling`'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    library: typeof libraryCodes;
-  }
 }

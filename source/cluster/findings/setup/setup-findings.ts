@@ -2,9 +2,8 @@ import {size} from '../../../text/size.ts';
 import {fewNames} from '../../../text/words.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction, joinFixes} from '../../fixes/fix.ts';
-import {formatSqlExample, monitorPsqlCommand} from '../../fixes/psql-command.ts';
+import {monitorPsqlCommand} from '../../fixes/psql-command.ts';
 import {isCreatedByPgaf} from '../../readings/containers/start-script-revision.ts';
 import {isOnMachine} from '../../setup/access-comparison.ts';
 import {type AccessRule, matches, ruleText} from '../../setup/access-rules.ts';
@@ -182,69 +181,4 @@ function smallSharedMemory(nodes: readonly ServerWithSetup[]): readonly RuleFind
         : 'Add `shm_size: 1g` to their services in the Compose files, and create one container after the other again. :explain small-shared-memory shows how',
     },
   ];
-}
-
-export const setupCodes = [
-  {
-    code: 'not-in-effect',
-    topic: 'setup',
-    symptoms: ['nextRestart'],
-    name: 'a change is not yet in effect',
-    meaning: 'A parameter or pg_hba.conf was changed, and PostgreSQL still runs with the old one.',
-    effect: 'Writes work. The change takes effect at the next restart, also at one that nobody has planned.',
-    whatToDo: ['If it waits for a reload: `:reload NODE`', 'If it waits for a restart: `:rolling-restart`'],
-  },
-  {
-    code: 'loopback-trust',
-    topic: 'setup',
-    symptoms: ['unsafeSetting'],
-    name: 'every account on a machine can log in without a password',
-    meaning:
-      'initdb writes `trust` for 127.0.0.1 and ::1 into pg_hba.conf. A container with the network of its host shares these addresses with the whole machine.',
-    effect: 'Writes work. Every account and every program on that machine can be a superuser of PostgreSQL.',
-    whatToDo: [
-      'In a cluster that pgaf created: `pgaf apply --rolling`',
-      'In any other, give a password to each program that connects to 127.0.0.1. pg_autoctl uses the socket, and needs none',
-      'Then replace trust by scram-sha-256 in those lines, with the command of the finding, and: `:reload NODE`',
-    ],
-    avoid: ['Do not change the lines that begin with `local`: pg_autoctl and pgaf connect through them'],
-  },
-  {
-    code: 'sql-ascii',
-    topic: 'setup',
-    symptoms: ['unsafeSetting'],
-    name: 'a database has the encoding SQL_ASCII',
-    meaning:
-      'The cluster was created in a container without a locale. The length of "Müller" is then 7, upper() leaves "ü" alone, and nothing checks that a text is valid.',
-    effect:
-      'Writes work. The encoding of a database cannot be changed, so the repair is a copy, and the application has to pause for it.',
-    whatToDo: [
-      'Stop the application. Create a new database in the container of the primary: `createdb --template template0 --encoding UTF8 --locale C.UTF-8 --owner OWNER NEW`',
-      'Copy the data there. This stops at text that is not valid UTF-8: `pg_dump --encoding UTF8 --file ~/copy.sql OLD && psql -v ON_ERROR_STOP=1 --single-transaction --file ~/copy.sql NEW && rm ~/copy.sql && echo complete`',
-      `Only if its last line is "complete", swap the names, in psql: ${formatSqlExample('alter database "OLD" rename to "BEFORE"', 'alter database "NEW" rename to "OLD"')}`,
-      'Repeat the grants and settings of the database itself, and start the application. Drop BEFORE after you have checked the result',
-    ],
-  },
-  {
-    code: 'small-shared-memory',
-    topic: 'setup',
-    symptoms: ['unsafeSetting'],
-    name: 'a container has only the 64 MB of shared memory that Docker gives it',
-    meaning: 'Parallel queries and VACUUM keep their work in /dev/shm.',
-    effect:
-      'Writes work. A large statement fails with "could not resize shared memory segment", although the disk has free space.',
-    whatToDo: [
-      'In a cluster that pgaf created: `pgaf apply --rolling`',
-      'In any other, add to the service of each node in its Compose file: `shm_size: 1g`',
-      'For one standby after the other: `:maintenance on NODE`, on its host `docker compose up -d SERVICE`, then `:maintenance off NODE`',
-      'Then `:switchover`, and the same for the old primary',
-    ],
-    avoid: ['Do not create a container again while R16 is shown for it: it would lose its configuration'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    setup: typeof setupCodes;
-  }
 }

@@ -1,7 +1,6 @@
 import {fewNames} from '../../../text/words.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, fixAction, joinFixes} from '../../fixes/fix.ts';
 import {holdsStaleTimeline, restartsOnSignal} from '../../readings/containers/keeper-process.ts';
 import {latest} from '../../sample.ts';
@@ -32,29 +31,4 @@ export function timelineFindings({nodes, snapshot}: Evidence): readonly RuleFind
       remedy: advice`Restart pg_autoctl; PostgreSQL keeps running: ${joinFixes(restarts, ', then ')}`,
     },
   ];
-}
-
-export const timelineCodes = [
-  {
-    code: 'stale-timeline',
-    topic: 'setup',
-    symptoms: ['unsafeSetting'],
-    name: 'pg_autoctl holds an old timeline',
-    meaning:
-      'While PostgreSQL is down, pg_autoctl reports the timeline that the node had when pg_autoctl started. If PostgreSQL stops on a primary with an old timeline, the monitor may tell it to fetch WAL from itself (R09). The containers of `pgaf bootstrap` prevent this about 10 s after each start.',
-    effect:
-      'Writes work. After a stop or a crash of PostgreSQL on such a primary, they may not come back without help.',
-    whatToDo: [
-      '`:restart-autoctl NODE`, the primary first. PostgreSQL keeps running. This lasts until the container starts again',
-    ],
-    avoid: [
-      'Do not restart the service node-active manually while the monitor is away, or under the `pg_autoctl create postgres --run` that has created the node: pg_autoctl then ends, and stops PostgreSQL',
-    ],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    timeline: typeof timelineCodes;
-  }
 }

@@ -11,7 +11,6 @@ import {
   timeoutsRepair,
 } from '../../analysis/failover/timeouts.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import type {ExplainedCode} from '../../codes/explained-code.ts';
 import {advice, asConditional, type Fix, fixAction} from '../../fixes/fix.ts';
 import {monitorPsqlCommand} from '../../fixes/psql-command.ts';
 import type {MonitorConnectivity} from '../../readings/containers/keeper-process.ts';
@@ -89,28 +88,4 @@ function repairOf({snapshot}: Evidence, node: ServerWithSetup, timeouts: Failove
   const onMonitor = (statement: string) => asConditional(monitorPsqlCommand(snapshot, statement, 'case'));
   const longer = takeoverSeconds({...timeouts, [name]: seconds}) - takeoverSeconds(timeouts);
   return advice`Let a failover wait ${longer} s longer, ${onMonitor(`alter system set pgautofailover.primary_demote_timeout = '${seconds}s'`)}. Then, ${onMonitor('select pg_reload_conf()')}`;
-}
-
-export const timeoutCodes = [
-  {
-    code: 'unsafe-timeouts',
-    topic: 'setup',
-    symptoms: ['unsafeSetting'],
-    name: 'the timeouts of a failover do not fit each other',
-    meaning:
-      'A primary that is cut off stops after wal_sender_timeout and network_partition_timeout, and 4 s more. A standby takes over after node_considered_unhealthy_timeout and primary_demote_timeout. Here the standby is first, so both nodes accept writes for a while. With shortened timeouts, the primary may also never stop if pg_autoctl asks DNS for the name of the monitor, or has long TCP timeouts.',
-    effect:
-      'Writes work. After such a failover, the commits of the old primary that did not wait for a standby are lost: all of them without a standby in the quorum, and otherwise those with synchronous_commit off or local.',
-    whatToDo: [
-      'In a cluster that pgaf created, write `failover: quick` or `failover: standard` under `bootstrap`, then: `pgaf apply`',
-      'In any other, do what the finding says: raise primary_demote_timeout on the monitor, or change the address of the monitor on the nodes. Nothing restarts',
-    ],
-    avoid: ['Do not lower only the timeouts of the monitor to shorten a failover'],
-  },
-] as const satisfies readonly ExplainedCode[];
-
-declare module '../../codes/finding-code.ts' {
-  interface FindingCodes {
-    timeout: typeof timeoutCodes;
-  }
 }

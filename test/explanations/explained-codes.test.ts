@@ -1,24 +1,26 @@
 import {readdirSync, readFileSync} from 'node:fs';
 import {expect, test, vi} from 'vitest';
-import {findingsPage, findingsText} from '../../scripts/findings-page.ts';
 import {actionKinds} from '../../source/actions/registry.ts';
 import {readRequest} from '../../source/actions/usage.ts';
-import {codeNamed, explainedCodes, findingCodes} from '../../source/cluster/codes/codes.ts';
+import {anyFailoverTimeText} from '../../source/cluster/analysis/failover/timeouts.ts';
+import {findingCodes} from '../../source/cluster/codes/finding-code.ts';
 import {commandList, fixedWords} from '../../source/commands/command-line/command-list.ts';
 import {explain} from '../../source/commands/explain.ts';
 import {runCommand} from '../../source/commands/main.ts';
 import {bindings} from '../../source/console/keys/bindings.ts';
+import {codeNamed, explainedCodes} from '../../source/explanations/explained-codes.ts';
+import {explainingPart, repairMark} from '../../source/explanations/findings-page.ts';
+import {isRepairedByKey} from '../advice/key-repairs.ts';
 import {commandLineOf} from '../commands/command-line/command-line-of.ts';
 import {consoleOnSnapshots} from '../console/console-on-snapshots.ts';
 
-const codes = explainedCodes.map(({code}) => code);
+const page = readFileSync(new URL('../../docs/findings.md', import.meta.url), 'utf8');
+const codes = explainedCodes().map(({code}) => code);
 
-/** Every R code in the source, the explanations themselves aside, and every code of a finding. */
+/** Every R code in the source, and every code of a finding. */
 function usedCodes(): ReadonlySet<string> {
   const folder = new URL('../../source/', import.meta.url);
-  const files = readdirSync(folder, {recursive: true, encoding: 'utf8'}).filter(
-    file => /\.tsx?$/.test(file) && !file.startsWith('cluster/codes/'),
-  );
+  const files = readdirSync(folder, {recursive: true, encoding: 'utf8'}).filter(file => /\.tsx?$/.test(file));
   const numbered = files.flatMap(file => readFileSync(new URL(file, folder), 'utf8').match(/\bR\d\d\b/g) ?? []);
   return new Set([...numbered, ...findingCodes]);
 }
@@ -33,12 +35,23 @@ test('every explained code is used, and explained once', () => {
   expect(codes.filter((code, index) => codes.indexOf(code) !== index)).toEqual([]);
 });
 
-test('docs/findings.md is current (npm run generate writes it)', () => {
-  expect(readFileSync(findingsPage, 'utf8')).toBe(findingsText());
+test('pgaf explain shows every line of the explanations in docs/findings.md', () => {
+  const read = explainedCodes().flatMap(({code, name, meaning, effect, whatToDo, avoid}) => [
+    `### ${code}: ${name}`,
+    meaning + (isRepairedByKey(code) ? repairMark : ''),
+    `Writes and data: ${effect}`,
+    ...[...whatToDo, ...avoid].map(step => `- ${step}`),
+  ]);
+  expect(read).toEqual(explainingPart(page).match(/^(?!## |<!--).+/gm));
+  expect(explainedCodes().filter(({whatToDo}) => whatToDo.length === 0)).toEqual([]);
+});
+
+test('the explanations state the same failover time as the findings', () => {
+  expect(['R02', 'R37'].filter(code => !codeNamed(code)?.effect.includes(anyFailoverTimeText))).toEqual([]);
 });
 
 test('every console command in an explanation exists', () => {
-  const typed = explainedCodes.flatMap(({whatToDo}) => whatToDo.flatMap(step => step.match(/(?<=`:)[^`]+/g) ?? []));
+  const typed = explainedCodes().flatMap(({whatToDo}) => whatToDo.flatMap(step => step.match(/(?<=`:)[^`]+/g) ?? []));
   expect(typed.length).toBeGreaterThan(30);
   const unknown = typed.filter(typedWords => {
     if (bindings.some(({id}) => id === typedWords)) return false;
@@ -55,7 +68,9 @@ test('every console command in an explanation exists', () => {
 });
 
 test('every pgaf command in an explanation exists', () => {
-  const typed = explainedCodes.flatMap(({whatToDo}) => whatToDo.flatMap(step => step.match(/(?<=`pgaf )[^`]+/g) ?? []));
+  const typed = explainedCodes().flatMap(({whatToDo}) =>
+    whatToDo.flatMap(step => step.match(/(?<=`pgaf )[^`]+/g) ?? []),
+  );
   const known = commandList.map(({usage}) => fixedWords(usage).join(' ')).filter(words => words !== '');
   expect(typed.filter(words => !known.some(command => words.startsWith(command)))).toEqual([]);
 });
@@ -86,7 +101,7 @@ test('pgaf explain without a code lists all codes with their names', () => {
   const text = explain([]);
   const lines = text.ok ? text.value.split('\n') : [];
   expect(
-    explainedCodes.filter(({code, name}) => !lines.some(line => line.startsWith(code) && line.endsWith(name))),
+    explainedCodes().filter(({code, name}) => !lines.some(line => line.startsWith(code) && line.endsWith(name))),
   ).toEqual([]);
 });
 
@@ -121,6 +136,6 @@ test(':explain in the console opens a page, and tab completes the codes', async 
 });
 
 test('the index of docs/findings.md has every code under a symptom', () => {
-  const [index = ''] = findingsText().split('## The verdict');
+  const [index = ''] = page.split('## The verdict');
   expect(codes.filter(code => !index.includes(`(#${code.toLowerCase()}-`))).toEqual([]);
 });

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {logReasons} from '../../source/cluster/analysis/nodes/log-reasons.ts';
-import {errorTexts, explainError} from '../../source/cluster/codes/error-texts.ts';
 import {statementErrors} from '../../source/cluster/codes/statement-errors.ts';
 import {explain} from '../../source/commands/explain.ts';
+import {errorTexts, explainError} from '../../source/explanations/error-texts.ts';
 import {reportedErrors} from './reported-errors.ts';
 
 function page(...words: readonly string[]): string {

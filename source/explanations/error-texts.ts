@@ -1,10 +1,10 @@
-import {logReasons} from '../analysis/nodes/log-reasons.ts';
-import {serverFaultOf} from '../application/logged-error.ts';
-import {codeNamed, explainedCodes} from './codes.ts';
+import {logReasons} from '../cluster/analysis/nodes/log-reasons.ts';
+import {serverFaultOf} from '../cluster/application/logged-error.ts';
+import type {FindingCode} from '../cluster/codes/finding-code.ts';
+import {type StatementError, statementErrors} from '../cluster/codes/statement-errors.ts';
 import {type ConnectionError, driverErrors, serverRefusals} from './connection-errors.ts';
-import type {ExplainedCode} from './explained-code.ts';
-import type {FindingCode} from './finding-code.ts';
-import {type StatementError, statementErrors} from './statement-errors.ts';
+import {codeNamed, explainedCodes} from './explained-codes.ts';
+import type {ExplainedCode} from './findings-page.ts';
 
 type ErrorText = {message: string; code: FindingCode};
 
@@ -126,7 +126,7 @@ function guesses(text: string): readonly ErrorExplanation[] {
     ...[...serverRefusals, ...driverErrors].filter(each => each.words.some(({source}) => hasAll(source))),
     ...errorTexts.filter(({message}) => hasAll(message)).flatMap(({code}) => codeNamed(code) ?? []),
     ...statementErrors.filter(each => hasAll(each.words.source)),
-    ...explainedCodes.filter(({name, meaning, effect}) => hasAll(`${name} ${meaning} ${effect}`)),
+    ...explainedCodes().filter(({name, meaning, effect}) => hasAll(`${name} ${meaning} ${effect}`)),
     ...driverErrors.filter(({hint}) => hint?.test(text)),
   ];
 }

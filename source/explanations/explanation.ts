@@ -1,7 +1,7 @@
-import {codeTopics} from './codes.ts';
+import type {StatementError} from '../cluster/codes/statement-errors.ts';
 import type {ErrorExplanation} from './error-texts.ts';
-import type {ExplainedCode} from './explained-code.ts';
-import type {StatementError} from './statement-errors.ts';
+import {codeTopics, explainedCodes} from './explained-codes.ts';
+import type {ExplainedCode} from './findings-page.ts';
 
 /**
  * Formats the explanation of a code for a terminal, one paragraph per line. Two spaces after a dash keep the text in one column. Lines that begin
@@ -26,7 +26,7 @@ export function explanationLines(explanation: ErrorExplanation): readonly string
   ];
 }
 
-type ExplanationText = Pick<ExplainedCode, 'meaning' | 'whatToDo' | 'avoid'> & {effect?: string};
+type ExplanationText = Pick<ExplainedCode, 'meaning' | 'whatToDo'> & Partial<Pick<ExplainedCode, 'effect' | 'avoid'>>;
 
 function ofStatement({states, advice}: StatementError): ExplanationText {
   const known = Object.entries(states).map(([state, name]) => `${state} (${name})`);
@@ -49,8 +49,8 @@ function stepLines(step: string): readonly string[] {
 
 /** Every code with its name, by topic. */
 export function codeListLines(): readonly string[] {
-  const width = Math.max(...codeTopics.flatMap(({codes}) => codes.map(({code}) => code.length)));
-  return codeTopics.flatMap(({title, codes}, index) => [
+  const width = Math.max(...explainedCodes().map(({code}) => code.length));
+  return codeTopics().flatMap(({title, codes}, index) => [
     ...(index === 0 ? [] : ['']),
     title,
     ...codes.map(({code, name}) => `${code.padEnd(width)}  ${name}`),
