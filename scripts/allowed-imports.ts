@@ -28,7 +28,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   exec: [...hosts, 'terminal/lent-terminal.ts'],
   watch: [...hosts, 'actions', 'recording'],
   backup: [...operations, 'watch'],
-  triage: [...hosts, 'explanations', 'actions', 'audit', 'install', 'recording'],
+  triage: [...hosts, 'explanations', 'actions', 'audit', 'recording'],
   bootstrap: [...operations, 'backup', 'install'],
   connect: [...hosts, 'bootstrap'],
   init: [...hosts, 'exec', 'bootstrap', 'watch', 'terminal'],
@@ -51,7 +51,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'triage',
     'watch',
   ],
-  simulator: [...hosts, 'install', 'exec', 'bootstrap', 'triage'],
+  simulator: [...hosts, 'exec', 'bootstrap', 'triage'],
   commands: [
     ...features,
     ...drawing,

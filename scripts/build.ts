@@ -15,7 +15,8 @@ import {programFiles} from './program-files.ts';
  * simulator.js is the thread of `pgaf demo`.
  */
 const root = fileURLToPath(new URL('..', import.meta.url));
-const {version, engines, pinnedNode} = JSON.parse(await readFile(`${root}package.json`, 'utf8'));
+const {version, engines} = JSON.parse(await readFile(`${root}package.json`, 'utf8'));
+const oldestNode = engines.node.replace(/^>=/, '');
 
 const dist = `${root}dist`;
 const common = {
@@ -25,8 +26,7 @@ const common = {
   bundle: true,
   platform: 'node',
   format: 'esm',
-  // The VMs run the same bundle.
-  target: `node${pinnedNode['linux-x64'].version}`,
+  target: `node${oldestNode}`,
   jsx: 'automatic',
   // Identifiers are not minified, because ssh2 recognizes one of its classes by name.
   minifyWhitespace: true,
@@ -93,8 +93,7 @@ const launcher = await transform(await readFile(`${root}source/launcher.ts`, 'ut
   target: 'node10',
   supported: {'dynamic-import': true},
   define: {
-    PGAF_OLDEST_NODE: engines.node.replace(/^>=/, ''),
-    PGAF_PINNED_NODE: JSON.stringify(pinnedNode['linux-x64'].version),
+    PGAF_OLDEST_NODE: oldestNode,
     PGAF_LOADER: '"./loader.js"',
   },
   banner: '#!/usr/bin/env node',

@@ -3,12 +3,11 @@
  * at its top, and uses nothing that Node 10 lacks.
  */
 declare const PGAF_OLDEST_NODE: number;
-declare const PGAF_PINNED_NODE: string;
 declare const PGAF_LOADER: string;
 
 const found = process.versions.node;
 
-if (Number.parseInt(found, 10) >= PGAF_OLDEST_NODE || found === PGAF_PINNED_NODE) {
+if (Number.parseInt(found, 10) >= PGAF_OLDEST_NODE) {
   void import(PGAF_LOADER);
 } else {
   process.stderr.write(

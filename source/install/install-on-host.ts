@@ -15,7 +15,7 @@ import {
 import type {Tarball} from './tarball-file.ts';
 
 const deadlineMs = 60_000;
-/** The deadline for unpacking the archive. Its 130 MB take a while on a slow disk. */
+/** The deadline for unpacking the archive. Its 160 MB take a while on a slow disk. */
 const unpackDeadlineMs = 5 * 60_000;
 /** The deadline for copying the archive. It has 50 MB, so a copy that takes longer is stuck. */
 const copyDeadlineMs = 30 * 60_000;

@@ -1,12 +1,15 @@
 import {execFile} from 'node:child_process';
 import {createHash} from 'node:crypto';
+import {createReadStream} from 'node:fs';
 import {mkdtemp, readFile, rm} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
 import * as z from 'zod';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
-import {type FileOnDisk, filePieces} from './tar.ts';
+
+/** A large file that stays on the disk until it is packed. */
+type FileOnDisk = {file: string; length: number};
 
 /** The binary of Node.js, and the text of its licence. */
 export type NodeFiles = {program: Buffer | FileOnDisk; licence: string};
@@ -16,18 +19,20 @@ const pinSchema = z.object({package: z.string(), version: z.string(), sha256: z.
 const manifestSchema = z.object({pinnedNode: z.record(z.string(), pinSchema)});
 type Pin = z.infer<typeof pinSchema>;
 
+/** Each piece of a file waits for a turn of the event loop, which a console keeps busy. So the pieces are large. */
+export const pieceBytes = 1024 ** 2;
+
 const downloadMs = 15 * 60_000;
 
 /**
  * The Node that package.json pins for a system such as linux-x64: from the installed pgaf or the checkout, or else from npm. It is recognized by its
- * checksum, because another build, even of the same version, may need libraries that a VM lacks. It is older than `engines` for the same reason: from
- * Node 25 on, the official builds need libatomic, which the images of existing clusters lack, and which only root can install on a VM.
+ * checksum, because another build, even of the same version, may need libraries that a VM lacks.
  */
 export async function pinnedNode(packageFolder: string, system: string): Promise<Outcome<NodeFiles>> {
   const manifest = manifestSchema.parse(JSON.parse(await readFile(join(packageFolder, 'package.json'), 'utf8')));
   const pin = manifest.pinnedNode[system];
   if (pin === undefined) return bad('configuration', `pgaf has no Node for ${system}`);
-  const own = ['node/bin/node', 'node_modules/node/bin/node'].map(file => join(packageFolder, file));
+  const own = ['node/libexec/node', 'node_modules/node/bin/node'].map(file => join(packageFolder, file));
   for (const file of [...own, process.execPath]) {
     const found = await readIfPinned(file, pin);
     if (found !== undefined) return good(found);
@@ -61,7 +66,7 @@ async function download(pin: Pin): Promise<Outcome<NodeFiles>> {
 async function readIfPinned(file: string, {version, sha256}: Pin): Promise<NodeFiles | undefined> {
   const [hash, program] = [createHash('sha256'), {file, length: 0}];
   try {
-    for await (const piece of filePieces(file)) {
+    for await (const piece of createReadStream(file, {highWaterMark: pieceBytes})) {
       hash.update(piece);
       program.length += piece.length;
     }

@@ -1,13 +1,13 @@
 import {randomUUID} from 'node:crypto';
-import {createWriteStream, openSync, rmSync} from 'node:fs';
+import {createReadStream, createWriteStream, openSync, rmSync} from 'node:fs';
 import {readdir, readFile} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import path from 'node:path';
 import {pipeline} from 'node:stream/promises';
 import {createGzip} from 'node:zlib';
+import {packTar, type TarSource} from 'modern-tar/fs';
 import {singleQuoted} from '../text/quoting.ts';
-import type {NodeFiles} from './pinned-node.ts';
-import {pieceBytes, tarPieces} from './tar.ts';
+import {type NodeFiles, pieceBytes} from './pinned-node.ts';
 import {readTarball, type Tarball} from './tarball-file.ts';
 
 /** The contents of an archive: pgaf's package folder with the built program, and a Node.js binary for the other machine. */
@@ -43,31 +43,38 @@ node=${singleQuoted(usersNode)}
 exec "$node" $heap "$folder/dist/cli.js" "$@"
 `;
 
-/** Builds a .tar.gz that runs on any Linux with glibc and the CPU architecture of the bundled Node.js. */
+/** Starts the bundled Node with libatomic. The dynamic linker replaces $ORIGIN by Node's directory, and skips the library for the other CPU. */
+const nodeLauncher = `#!/bin/sh
+libraries='$ORIGIN/../../vendor/libatomic'
+export LD_LIBRARY_PATH="$libraries/arm64:$libraries/x64\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+exec "\${0%/*}/../libexec/node" "$@"
+`;
+
+/** Builds a .tar.gz that runs on any Linux with glibc and the CPU architecture of the bundled Node.js. The same files give the same bytes. */
 export async function programTarball({packageFolder, node, usersNode = '', name}: ProgramParts): Promise<Tarball> {
-  const files: {path: string; isProgram: boolean; content: NodeFiles['program']}[] = [
-    {path: 'pgaf', isProgram: true, content: Buffer.from(launcher(usersNode))},
-  ];
-  if (node !== undefined)
-    files.push(
-      {path: 'node/bin/node', isProgram: true, content: node.program},
-      {path: 'node/LICENSE', isProgram: false, content: Buffer.from(node.licence)},
-    );
+  const entry = (file: string, mode: number, content: string | NodeFiles['program']): TarSource => ({
+    target: `${name}/${file}`,
+    mode,
+    mtime: new Date(0),
+    ...(typeof content === 'string' || Buffer.isBuffer(content)
+      ? {type: 'content', content}
+      : {type: 'stream', content: createReadStream(content.file, {highWaterMark: pieceBytes}), size: content.length}),
+  });
+  const entries = [entry('pgaf', 0o755, launcher(usersNode))];
   for (const file of await packageFiles(packageFolder))
-    files.push({path: file, isProgram: false, content: await readFile(path.join(packageFolder, file))});
-  const inFolder = files.map(file => ({...file, path: `${name}/${file.path}`}));
+    entries.push(entry(file, 0o644, await readFile(path.join(packageFolder, file))));
+  if (node !== undefined)
+    entries.push(
+      entry('node/bin/node', 0o755, nodeLauncher),
+      entry('node/libexec/node', 0o755, node.program),
+      entry('node/LICENSE', 0o644, node.licence),
+    );
   // The file has no name, so it disappears when this process ends.
   const file = path.join(tmpdir(), `pgaf-${randomUUID()}.tar.gz`);
   const descriptor = openSync(file, 'wx+', 0o600);
   rmSync(file);
   const zip = createGzip({chunkSize: pieceBytes / 4});
-  const written = pipeline(zip, createWriteStream('', {fd: descriptor, autoClose: false}));
-  const packed = (async () => {
-    for await (const piece of tarPieces(inFolder))
-      await new Promise<void>((resolve, reject) => zip.write(piece, error => (error ? reject(error) : resolve())));
-    zip.end();
-  })();
-  await Promise.all([written, packed]);
+  await pipeline(packTar(entries), zip, createWriteStream('', {fd: descriptor, autoClose: false}));
   return readTarball(descriptor);
 }
 
@@ -82,7 +89,7 @@ async function packageFiles(folder: string): Promise<readonly string[]> {
     'SECURITY.md',
     'LICENSE',
   ];
-  for (const part of ['config', 'dist', 'docs']) {
+  for (const part of ['config', 'dist', 'docs', 'vendor']) {
     const entries = await readdir(path.join(folder, part), {recursive: true, withFileTypes: true});
     const files = entries.filter(entry => entry.isFile() && isPartOfIt(entry.name));
     found.push(...files.map(entry => path.relative(folder, path.join(entry.parentPath, entry.name))));

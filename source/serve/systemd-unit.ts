@@ -69,9 +69,10 @@ export function fitsUnit(path: string): boolean {
   return !/[\p{Cc}\u2028\u2029]|[\\\s]$/u.test(path);
 }
 
-/** `pgaf install-on`, snapd and Homebrew delete the folder of an old version, so a unit names their link to the present one. */
+/** `pgaf install-on`, snapd and Homebrew delete the folder of an old version, so a unit names their link to the present one. The bundled Node needs its launcher. */
 export function lastingPath(path: string): string {
   return path
+    .replace(/\/node\/libexec\/node$/, '/node/bin/node')
     .replace(/\/lib\/pgaf\/[0-9a-f]{16}\//, '/lib/pgaf/current/')
     .replace(/^((?:\/var\/lib\/snapd)?\/snap\/[^/]+)\/x?\d+\//, '$1/current/')
     .replace(/\/Cellar\/([^/]+)\/[^/]+\//, '/opt/$1/');

@@ -27,7 +27,8 @@ const ready = haveSshd();
 /** An archive whose Node is a shell script that only knows its version, so that nothing of 100 MB is copied. */
 async function archive(folder: string, version: string, node = `#!/bin/sh\necho ${version}\n`): Promise<string> {
   const packageFolder = join(folder, `package-${version}`);
-  for (const part of ['config', 'dist/share', 'docs']) mkdirSync(join(packageFolder, part), {recursive: true});
+  for (const part of ['config', 'dist/share', 'docs', 'vendor'])
+    mkdirSync(join(packageFolder, part), {recursive: true});
   for (const file of [
     'package.json',
     'README.md',

@@ -11,7 +11,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import {join} from 'node:path';
+import {join, normalize} from 'node:path';
 import {buffer} from 'node:stream/consumers';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
@@ -106,9 +106,9 @@ describe('the built program', () => {
     expect(start()).toBe('own\n');
   });
 
-  test('ships a Node that needs only the libraries of glibc and C++, which every VM and PostgreSQL image has', () => {
+  test('ships a Node that needs only libatomic and the libraries of glibc and C++, which every VM and PostgreSQL image has', () => {
     const needed = execFileSync('ldd', [nodeOfVms], {encoding: 'utf8'}).match(/\S+(?= =>)/g);
-    expect(needed?.filter(name => !/^lib(c|dl|m|pthread|stdc\+\+|gcc_s)\.so/.test(name))).toEqual([]);
+    expect(needed?.filter(name => !/^lib(atomic|c|dl|m|pthread|stdc\+\+|gcc_s)\.so/.test(name))).toEqual([]);
   });
 
   test('runs from its tarball on a machine without Node', async () => {
@@ -117,6 +117,9 @@ describe('the built program', () => {
     const archive = await programTarball({packageFolder: root, node, name: 'pgaf'});
     execFileSync('tar', ['-xzf', '-', '-C', folder], {input: await buffer(archive.pieces())});
     expectComplete(join(folder, 'pgaf'));
+    const report = 'process.report.getReport().sharedObjects.find(file => file.includes("libatomic"))';
+    const loaded = execFileSync(join(folder, 'pgaf/node/bin/node'), ['-p', report], {encoding: 'utf8'});
+    expect(normalize(loaded.trim())).toBe(join(folder, `pgaf/vendor/libatomic/${process.arch}/libatomic.so.1`));
     // pgaf starts through a symlink in a PATH that otherwise has only standard commands.
     const searchPath = join(folder, 'bin');
     mkdirSync(searchPath);

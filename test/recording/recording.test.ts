@@ -13,9 +13,9 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import * as fc from 'fast-check';
+import {packTar} from 'modern-tar';
 import {expect, onTestFinished, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
-import {tar} from '../../source/install/tar.ts';
 import {Player} from '../../source/recording/player.ts';
 import {
   encodeObservation,
@@ -142,18 +142,14 @@ test('a recording with stored levels is the same, and is not assessed again', ()
   expect(Player.of(wrong, 0)?.timeline.stretches.map(({level}) => level)).toContain('down');
 });
 
-test('the support bundle of a report can be replayed too', () => {
+test('the support bundle of a report can be replayed too', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
   const file = join(folder, 'incident.tar.gz');
-  const content = Buffer.from(`${lines.slice(0, 3).join('\n')}\n`);
-  const others = ['report.md', 'z.txt'].map(path => ({
-    path,
-    isProgram: false,
-    content: Buffer.from('# Incident\n{}\n'),
-  }));
-  const recording = {path: 'incident/recording.jsonl', isProgram: false, content};
-  writeFileSync(file, gzipSync(tar([...others.slice(0, 1), recording, ...others.slice(1)])));
+  const entry = (name: string, body: string) => ({header: {name, size: Buffer.byteLength(body)}, body});
+  const recording = entry('incident/recording.jsonl', `${lines.slice(0, 3).join('\n')}\n`);
+  const other = '# Incident\n{}\n';
+  writeFileSync(file, gzipSync(await packTar([entry('report.md', other), recording, entry('z.txt', other)])));
   const read = readRecording(file, () => undefined);
   const player = Player.of(read.ok ? read.value : [], 0);
   expect(player?.range).toEqual({from: observations[0]?.at, to: observations[2]?.at});

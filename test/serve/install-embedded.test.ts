@@ -163,6 +163,7 @@ test('a unit survives the update of a pgaf that install-on has copied', () => {
 });
 
 test.each([
+  ['/usr/local/lib/pgaf/0123456789abcdef/node/libexec/node', '/usr/local/lib/pgaf/current/node/bin/node'],
   ['/snap/node/10653/bin/node', '/snap/node/current/bin/node'],
   ['/var/lib/snapd/snap/node/x1/bin/node', '/var/lib/snapd/snap/node/current/bin/node'],
   ['/home/linuxbrew/.linuxbrew/Cellar/node/24.1.0/bin/node', '/home/linuxbrew/.linuxbrew/opt/node/bin/node'],

@@ -128,7 +128,7 @@ test.each([true, false])(
       {path: 'logs/pg_node1.txt', text},
       {path: 'inspect.json', text: JSON.stringify(text)},
     ];
-    const archive = reportArchive(
+    const archive = await reportArchive(
       'incident',
       {...seen, now, past, witnesses: [], recorded: [], files: {files, missing: []}},
       secrets,

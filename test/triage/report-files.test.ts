@@ -1,3 +1,4 @@
+import {execFileSync} from 'node:child_process';
 import {gunzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
 import type {LoggedError} from '../../source/cluster/application/logged-error.ts';
@@ -26,7 +27,14 @@ async function sourcesWith(error: LoggedError) {
 
 test('a support bundle has the facts of the snapshot, also if the logs are read much later', async () => {
   const sources = await sourcesWith(loggedError('division by zero'));
-  expect(gunzipSync(reportArchive('incident', sources, false)).toString()).toContain('"kind": "errors"');
+  expect(gunzipSync(await reportArchive('incident', sources, false)).toString()).toContain('"kind": "errors"');
+});
+
+test('a support bundle keeps long paths whole, such as those with long host names', async () => {
+  const path = `hosts/${'db-1.example.com'.repeat(5)}/${'container-'.repeat(12)}settings.txt`;
+  const sources = await sourcesWith(loggedError('division by zero'));
+  const input = await reportArchive('incident', {...sources, files: {files: [{path, text: ''}], missing: []}}, false);
+  expect(execFileSync('tar', ['-tz'], {input, encoding: 'utf8'}).split('\n')).toContain(`incident/${path}`);
 });
 
 test('a report and a support bundle have no row of a user, unless they are made with --no-redact', async () => {
@@ -50,12 +58,12 @@ test('a report and a support bundle have no row of a user, unless they are made 
     recorded: [encodeObservation({snapshot: earlier, at: now - 1000}, undefined)],
   };
   const rowsIn = (text: string) => ['DE89', 'alice', 'bob', 'carol'].filter(value => text.includes(value));
-  const bundle = (secrets: boolean) => gunzipSync(reportArchive('incident', sources, secrets)).toString();
-  expect([rowsIn(bundle(true)), rowsIn(reportText(sources, true))]).toEqual([
+  const bundle = async (secrets: boolean) => gunzipSync(await reportArchive('incident', sources, secrets)).toString();
+  expect([rowsIn(await bundle(true)), rowsIn(reportText(sources, true))]).toEqual([
     ['DE89', 'alice', 'bob', 'carol'],
     expect.arrayContaining(['DE89']),
   ]);
-  expect([rowsIn(bundle(false)), rowsIn(reportText(sources, false))]).toEqual([[], []]);
+  expect([rowsIn(await bundle(false)), rowsIn(reportText(sources, false))]).toEqual([[], []]);
   for (const kept of [crash, 'invalid input syntax for type integer: …', 'pg_node2 lacks WAL', 'not recognized'])
-    expect(bundle(false)).toContain(kept);
+    expect(await bundle(false)).toContain(kept);
 });

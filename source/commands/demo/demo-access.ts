@@ -4,6 +4,7 @@ import {fileURLToPath} from 'node:url';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {hasEnded, isKeyFolder} from '../../config/demo-folder.ts';
 import {bad, type Problem} from '../../outcome/outcome.ts';
+import {lastingPath} from '../../serve/systemd-unit.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 import type {BootstrapRequest} from '../bootstrap/bootstrap-context.ts';
 
@@ -24,7 +25,7 @@ export function writeAccess(folder: string, cluster: ClusterConfiguration, progr
   const file = join(folder, fileName);
   const command = join(folder, 'pgaf');
   writeFileSync(file, configurationText(cluster), {mode: 0o600});
-  const argv = pastedCommand([process.execPath, fileURLToPath(program), '--config', file]);
+  const argv = pastedCommand([lastingPath(process.execPath), fileURLToPath(program), '--config', file]);
   writeFileSync(command, `#!/bin/sh\nexec ${argv} "$@"\n`, {mode: 0o700});
   return {file, command: pastedCommand([command])};
 }

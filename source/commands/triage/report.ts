@@ -62,7 +62,7 @@ export function report(
     const content =
       files === undefined
         ? reportText(facts, secrets)
-        : reportArchive(name, {...facts, now, docker, files, recorded}, secrets);
+        : await reportArchive(name, {...facts, now, docker, files, recorded}, secrets);
     const saved = await saveReport(file, content);
     if (!saved.ok) return {status: 1, problem: saved.problem};
     io.stderr(`pgaf: the report is in ${file}\n`);

@@ -40,7 +40,7 @@ export function reportCommand(context: TriageContext): PromptCommand {
       const witnesses = nodeReportsOf(situation.snapshot, situation.assessment, past.keepers);
       const facts = {...situation, past, witnesses, recorded: recorded?.(past.since) ?? []};
       const content =
-        files === undefined ? reportText(facts, false) : reportArchive('incident', {...facts, files}, false);
+        files === undefined ? reportText(facts, false) : await reportArchive('incident', {...facts, files}, false);
       const saved = await (context.saveReport ?? saveReport)(file, content);
       return saved.ok ? good({text: `saved to ${file}`}) : saved;
     },

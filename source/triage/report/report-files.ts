@@ -1,7 +1,7 @@
 import {gzipSync} from 'node:zlib';
+import {packTar} from 'modern-tar';
 import {jsonWithoutClientText, withoutClientText} from '../../cluster/secrets/client-text.ts';
 import {monitorName} from '../../cluster/setup/flaws.ts';
-import {tar} from '../../install/tar.ts';
 import {entryWithoutClientText} from '../../logs/client-entry.ts';
 import {encodeObservation, observationsIn} from '../../recording/recording.ts';
 import {escapeControls} from '../../text/safe-line.ts';
@@ -31,7 +31,7 @@ export function reportText(sources: ReportFacts, secrets: boolean): string {
 }
 
 /** Builds a .tar.gz archive that has all files of the report in one folder. */
-export function reportArchive(folder: string, given: ReportSources, secrets: boolean): Buffer {
+export function reportArchive(folder: string, given: ReportSources, secrets: boolean): Promise<Buffer> {
   const sources = secrets
     ? given
     : {...given, ...factsWithoutClientText(given), recorded: Iterator.from(given.recorded).map(lineWithoutClientText)};
@@ -83,14 +83,10 @@ function withoutSecrets(files: readonly TextFile[]): readonly TextFile[] {
   return [...clean, {path: 'redaction.txt', text: [...counts].map(([rule, count]) => `${rule}: ${count}\n`).join('')}];
 }
 
-function packed(folder: string, files: readonly TextFile[]): Buffer {
-  return gzipSync(
-    tar(
-      files.map(({path, text}) => ({
-        path: `${folder}/${path}`,
-        isProgram: false,
-        content: Buffer.from(escapeControls(text)),
-      })),
-    ),
-  );
+async function packed(folder: string, files: readonly TextFile[]): Promise<Buffer> {
+  const entries = files.map(({path, text}) => {
+    const body = Buffer.from(escapeControls(text));
+    return {header: {name: `${folder}/${path}`, size: body.length}, body};
+  });
+  return gzipSync(await packTar(entries));
 }

@@ -28,14 +28,14 @@ test.each(['ustar', 'gnu', 'posix'])('a tarball in the format %s has its files',
   expect(filesInTarball(tarball)[0]).toMatchObject({size: 1600, modifiedAt: 1_768_446_767_000});
 });
 
-test('a tarball without its beginning has the files that are whole, or the rest of the only one', () => {
+test('a tarball without its beginning has the files that are whole, or the rest of the only one', async () => {
   const tarball = tarballOf('ustar');
   expect(told(tarball.subarray(1536))).toEqual(all.slice(1));
-  const single = Buffer.from(packTarball([['a.log', contents['a.log']]]));
+  const single = Buffer.from(await packTarball([['a.log', contents['a.log']]]));
   const [rest, ...others] = filesInTarball(single.subarray(1024));
   expect([rest?.name, rest?.size, rest?.data.toString(), others]).toEqual(['', Number.NaN, 'one\n'.repeat(272), []]);
 });
 
-test('the simulated docker writes such tarballs', () => {
-  expect(told(Buffer.from(packTarball(all.map(([name = '', text = '']) => [name, text] as const))))).toEqual(all);
+test('the simulated docker writes such tarballs', async () => {
+  expect(told(Buffer.from(await packTarball(all.map(([name = '', text = '']) => [name, text] as const))))).toEqual(all);
 });

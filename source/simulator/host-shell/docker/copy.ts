@@ -1,4 +1,4 @@
-import {tar} from '../../../install/tar.ts';
+import {packTar} from 'modern-tar';
 import {containerFiles, filesOf, overlayPath} from '../../model/machines/container-files.ts';
 import {absolutePath, baseName, makeFolders, parentOf} from '../../model/machines/files.ts';
 import type {SimulatedProcess} from '../../model/machines/program.ts';
@@ -53,7 +53,9 @@ async function copyOut(
   if (to === '-' && (inside.has(path) || below.length > 0)) {
     const files = inside.has(path) ? [[path, inside.get(path) ?? ''] as const] : below;
     const parent = parentOf(path) === '/' ? '/' : `${parentOf(path)}/`;
-    await outputOf(process).out(packTarball(files.map(([each, content]) => [each.slice(parent.length), content])));
+    await outputOf(process).out(
+      await packTarball(files.map(([each, content]) => [each.slice(parent.length), content])),
+    );
     return 0;
   }
   const text = inside.get(path);
@@ -91,6 +93,10 @@ function copyIn(process: SimulatedProcess, place: ProgramHost, from: string, {co
 }
 
 /** Packs files into a tarball, as `docker cp CONTAINER:PATH -` does. */
-export function packTarball(files: readonly (readonly [name: string, content: string])[]): string {
-  return tar(files.map(([path, content]) => ({path, isProgram: false, content: Buffer.from(content)}))).toString();
+export async function packTarball(files: readonly (readonly [name: string, content: string])[]): Promise<string> {
+  const entries = files.map(([name, body]) => ({
+    header: {name, size: Buffer.byteLength(body), mtime: new Date(0)},
+    body,
+  }));
+  return Buffer.from(await packTar(entries)).toString();
 }
