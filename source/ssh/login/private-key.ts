@@ -1,17 +1,16 @@
 import {readFile, stat} from 'node:fs/promises';
+import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import ssh2, {type ParsedKey} from 'ssh2';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
-import {decodeText} from '../../text/decode-text.ts';
 import {typedWord} from '../../text/quoting.ts';
-import {openPrivateKey} from './open-private-key.ts';
-import {readOpenSshKey} from './openssh-key.ts';
+import {publicKeyIn} from './openssh-key.ts';
 import {type SshQuestions, withPromptLock} from './questions.ts';
 
 /** The content of a key file that `IdentityFile` names. */
 export type KeyFile =
   | {kind: 'open'; file: string; key: ParsedKey}
   /** A private key that needs a passphrase. `publicKey` is undefined when it cannot be read without the passphrase. */
-  | {kind: 'encrypted'; file: string; content: Buffer; publicKey: ParsedKey | undefined}
+  | {kind: 'encrypted'; file: string; content: string; publicKey: ParsedKey | undefined}
   /** The file has only the public key. An ssh agent may hold the private key. */
   | {kind: 'public'; file: string; publicKey: ParsedKey}
   | {kind: 'unusable'; file: string; reason: string};
@@ -26,9 +25,9 @@ export async function readKeyFile(file: string): Promise<KeyFile> {
   const known = opened.get(file);
   if (known !== undefined) return {kind: 'open', file, key: known};
   const publicKey = await readPublicKey(`${file}.pub`);
-  let content: Buffer;
+  let content: string;
   try {
-    content = plainKey(await readFile(file));
+    content = legacyHookDecode(await readFile(file));
   } catch (error) {
     return publicKey === undefined
       ? {kind: 'unusable', file, reason: reasonOf(error)}
@@ -45,7 +44,7 @@ export async function readKeyFile(file: string): Promise<KeyFile> {
 
 /** Decrypts a key by asking for its passphrase, at most three times. The opened key then serves all hosts until pgaf exits. */
 export function unlock(
-  encrypted: {file: string; content: Buffer},
+  encrypted: {file: string; content: string},
   questions: SshQuestions,
 ): Promise<Outcome<ParsedKey>> {
   const {file, content} = encrypted;
@@ -59,12 +58,10 @@ export function unlock(
           remedy: `load it into an agent with \`ssh-add ${typedWord(file)}\`, or try again and type it`,
         });
       }
-      const key = await openPrivateKey(content, passphrase);
-      if (key.ok) {
-        opened.set(file, key.value);
-        return key;
-      }
-      if (key.problem.kind !== 'key-file') return key;
+      const key = parse(content, passphrase);
+      if (key instanceof Error) continue;
+      opened.set(file, key);
+      return good(key);
     }
     return bad('key-file', `wrong passphrase for the key ${file}`, {
       remedy: `check the passphrase with \`ssh-keygen -y -f ${typedWord(file)}\``,
@@ -74,7 +71,7 @@ export function unlock(
 
 async function readPublicKey(file: string): Promise<ParsedKey | undefined> {
   try {
-    const key = parse(plainKey(await readFile(file)));
+    const key = parse(legacyHookDecode(await readFile(file)));
     return key instanceof Error ? undefined : key;
   } catch {
     // A missing or unreadable .pub file is fine. It would only have saved asking for the passphrase.
@@ -83,29 +80,23 @@ async function readPublicKey(file: string): Promise<ParsedKey | undefined> {
 }
 
 /** Reads the public key from an OpenSSH private key file. That needs no passphrase. */
-function publicHalf(content: Buffer): ParsedKey | undefined {
-  const file = readOpenSshKey(content);
-  const key = file === undefined ? undefined : parse(file.publicKey);
+function publicHalf(content: string): ParsedKey | undefined {
+  const bytes = publicKeyIn(content);
+  const key = bytes === undefined ? undefined : parse(bytes);
   return key instanceof Error ? undefined : key;
 }
 
-/** Converts a key file to plain text, because an editor may have saved it as UTF-16, or with a byte-order mark. */
-function plainKey(content: Buffer): Buffer {
-  const decoded = decodeText(content);
-  return decoded.ok ? Buffer.from(decoded.text) : content;
-}
-
 /** Describes what has spoiled a key that was copied from a chat or a web page, and how to fix it. */
-function strayText(content: Buffer): string | undefined {
-  const text = content.toString();
+function strayText(text: string): string | undefined {
   if (!/BEGIN [A-Z ]*PRIVATE KEY/.test(text)) return undefined;
   if (/^\s*(```|~~~)/m.test(text)) return 'it has lines that mark a code block: delete them';
   if (/\P{ASCII}/u.test(text)) return 'it has no-break spaces or other characters that are not ASCII: copy it again';
   return /^[ \t]+-----BEGIN /m.test(text) ? 'its lines begin with spaces: delete them' : undefined;
 }
 
-function parse(content: Buffer): ParsedKey | Error {
-  const key: ParsedKey | Error | ParsedKey[] = ssh2.utils.parseKey(content);
+/** With a passphrase, ssh2 blocks everything else for about 300 ms, or longer if the key was made with `ssh-keygen -a`. */
+function parse(content: Buffer | string, passphrase?: string): ParsedKey | Error {
+  const key: ParsedKey | Error | ParsedKey[] = ssh2.utils.parseKey(content, passphrase);
   if (!Array.isArray(key)) return key;
   return key[0] ?? new Error('it is empty');
 }

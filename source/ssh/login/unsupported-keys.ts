@@ -3,7 +3,7 @@ import {readFile} from 'node:fs/promises';
 import {connect} from 'node:net';
 import {keyTypeOf} from '../host-keys/known-hosts.ts';
 import type {HostSettings} from '../host-settings.ts';
-import {FieldReader, readOpenSshKey} from './openssh-key.ts';
+import {FieldReader, publicKeyIn} from './openssh-key.ts';
 
 /** Describes, in one phrase each, the keys that ssh would offer but the SSH library cannot: certificates, and keys on a security token. */
 export async function unsupportedKeys(settings: HostSettings): Promise<string[]> {
@@ -21,8 +21,8 @@ async function inFile(file: string): Promise<string[]> {
   const certificate = `${file}-cert.pub`;
   const found = existsSync(certificate) ? [`the certificate ${certificate}`] : [];
   try {
-    const key = readOpenSshKey(await readFile(file));
-    if (key !== undefined && keyTypeOf(key.publicKey).startsWith('sk-')) found.push(`the security key ${file}`);
+    const key = publicKeyIn(await readFile(file, 'utf8'));
+    if (key !== undefined && keyTypeOf(key).startsWith('sk-')) found.push(`the security key ${file}`);
   } catch {
     // A missing or unreadable key file is skipped, as ssh does.
   }

@@ -3,8 +3,8 @@ import {tmpdir} from 'node:os';
 import path from 'node:path';
 import ssh2 from 'ssh2';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
-import {openPrivateKey} from '../../../source/ssh/login/open-private-key.ts';
-import {readKeyFile} from '../../../source/ssh/login/private-key.ts';
+import {readKeyFile, unlock} from '../../../source/ssh/login/private-key.ts';
+import {SshQuestions} from '../../../source/ssh/login/questions.ts';
 import {newKey, publicKey} from '../sshd.ts';
 
 describe('an encrypted key', () => {
@@ -23,8 +23,18 @@ describe('an encrypted key', () => {
   ])('of type %s made with %j is opened by its passphrase and by no other', async (type, more) => {
     const file = path.join(directory, [type, ...more].join('').replaceAll(/[^a-z0-9]/gi, '_'));
     await newKey(file, type, 'pässword', more);
-    const content = await readFile(file);
-    const opened = await openPrivateKey(content, 'pässword');
+    const read = await readKeyFile(file);
+    if (read.kind !== 'encrypted') throw new Error(`the key is ${read.kind}`);
+    const typed = ['password', '', 'pässword'];
+    const never = async () => undefined;
+    const ask = {
+      passphrase: async () => typed.shift(),
+      password: never,
+      keyboardInteractive: never,
+      trustHostKey: never,
+    };
+    const opened = await unlock(read, new SshQuestions(ask));
+    expect(typed).toEqual([]);
     if (!opened.ok) throw new Error(opened.problem.detail);
     expect(opened.value.isPrivateKey()).toBe(true);
     expect(opened.value.getPublicSSH().toString('base64')).toBe((await publicKey(file)).split(' ')[1]);
@@ -32,24 +42,6 @@ describe('an encrypted key', () => {
     const publicHalf = ssh2.utils.parseKey(await readFile(`${file}.pub`));
     if (publicHalf instanceof Error) throw publicHalf;
     expect(publicHalf.verify('data', signed)).toBe(true);
-    expect(await openPrivateKey(content, 'password')).toMatchObject({ok: false, problem: {kind: 'key-file'}});
-    expect(await openPrivateKey(content, '')).toMatchObject({ok: false, problem: {kind: 'key-file'}});
-  });
-
-  test('does not stop the rest of the program while it is being opened', async () => {
-    const file = path.join(directory, 'slow');
-    await newKey(file, 'ed25519', 'x');
-    let turns = 0;
-    const count = () => {
-      turns++;
-      timer = setImmediate(count);
-    };
-    let timer = setImmediate(count);
-    const opened = await openPrivateKey(await readFile(file), 'x');
-    clearImmediate(timer);
-    expect(opened.ok).toBe(true);
-    // Two blocks of at least sixteen rounds, and the event loop runs after each round.
-    expect(turns).toBeGreaterThan(30);
   });
 });
 
