@@ -23,23 +23,14 @@ import {routerContainer} from './router-settings.ts';
 import type {ClusterEntry, HostEntry} from './schema/configuration-schema.ts';
 import {type ClusterSelection, selectCluster} from './select-cluster.ts';
 import {type GivenHost, type ResolutionContext, resolveHost} from './ssh-config/resolve-host.ts';
-import {sshClientReader} from './ssh-config/ssh-client.ts';
-import {sshConfigFileReader} from './ssh-config/ssh-config-file.ts';
-import type {SshOptionsReader} from './ssh-config/ssh-options.ts';
+import {optionsReader, type SshClient} from './ssh-config/ssh-client.ts';
 import {withKeyFix} from './watchers-key.ts';
 
-/**
- * `homeDirectory` is the value of HOME. `accountHome` is the account's home directory, which ssh uses. `sshConfigFile` acts like `ssh -F`. `sshCommand`
- * is the ssh client to run (default: `ssh`).
- */
-export type LoadOptions = ConfigurationPlaces & {
-  localUser: string;
-  accountHome: string;
-  sshConfigFile?: string | undefined;
-  sshCommand?: string | undefined;
-  /** Resolves only the hosts of the selected cluster, because each host needs an ssh process. By default, all clusters are resolved. */
-  selection?: ClusterSelection;
-};
+export type LoadOptions = ConfigurationPlaces &
+  SshClient & {
+    /** Resolves only the hosts of the selected cluster, because each host needs an ssh process. By default, all clusters are resolved. */
+    selection?: ClusterSelection;
+  };
 
 /** The options for `loadConfiguration` that come from this process and its environment. */
 export function locationsOfProcess(file: string | undefined): LoadOptions {
@@ -161,17 +152,6 @@ export type OpenedCluster = {
   /** Returns the cluster's configuration with its hosts resolved. ssh_config is read only once. */
   withHosts(wanted: WantedHosts): Promise<Outcome<ClusterConfiguration>>;
 };
-
-/** Returns a reader of ssh_config. It uses `ssh -G` if OpenSSH's client is installed, and otherwise parses the files itself. */
-export async function optionsReader(options: Omit<LoadOptions, keyof ConfigurationPlaces>): Promise<SshOptionsReader> {
-  const {accountHome: homeDirectory, localUser, sshConfigFile, sshCommand} = options;
-  const config = {homeDirectory, localUser, ...(sshConfigFile === undefined ? {} : {configFiles: [sshConfigFile]})};
-  const client = await sshClientReader({
-    configFile: sshConfigFile,
-    ...(sshCommand === undefined ? {} : {command: sshCommand}),
-  });
-  return client ?? sshConfigFileReader(config);
-}
 
 async function resolveHosts(
   entry: ClusterEntry,

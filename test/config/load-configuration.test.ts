@@ -117,9 +117,10 @@ describe('the loaded configuration', () => {
   });
 
   test('is the same without OpenSSH’s client', async () => {
-    const withClient = await loadConfiguration({...options, file: 'full.yaml'});
+    const withClient = await loadConfiguration({...options, file: 'full.yaml', sshConfigFile: '/dev/null'});
     const without = await loadConfiguration({
       ...options,
+      sshConfigFile: '/dev/null',
       file: 'full.yaml',
       sshCommand: path.join(home, 'no-such-ssh'),
     });

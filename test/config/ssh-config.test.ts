@@ -1,19 +1,20 @@
-import {existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {type GivenHost, resolveHost} from '../../source/config/ssh-config/resolve-host.ts';
-import {sshClientReader} from '../../source/config/ssh-config/ssh-client.ts';
-import {sshAliases, sshConfigFileReader} from '../../source/config/ssh-config/ssh-config-file.ts';
+import {sshAliases} from '../../source/config/ssh-config/ssh-aliases.ts';
+import {optionsReader} from '../../source/config/ssh-config/ssh-client.ts';
 import type {SshOptionsReader} from '../../source/config/ssh-config/ssh-options.ts';
 import type {Outcome} from '../../source/outcome/outcome.ts';
 import type {HostSettings} from '../../source/ssh/host-settings.ts';
 
-// OpenSSH takes the home from the password database, not from HOME. So the files on which both readers are compared lie outside of it.
+// OpenSSH takes the home from the password database, not from HOME. So the files of these tests lie outside of it.
 const home = os.userInfo().homedir;
 const localUser = os.userInfo().username;
 let directory = '';
-let readers: Record<string, SshOptionsReader> = {};
+const account = {accountHome: home, localUser};
+let reader: SshOptionsReader;
 
 beforeAll(async () => {
   directory = mkdtempSync(path.join(os.tmpdir(), 'pgaf-ssh-config-'));
@@ -78,6 +79,14 @@ Host about
 Host command
   ProxyCommand nc -X connect %h %p
 
+Host strict
+  StrictHostKeyChecking off
+  RevokedHostKeys /etc/revoked
+  CertificateFile /keys/one-cert.pub
+  PKCS11Provider /usr/lib/token.so
+  ProxyCommand nc %h %p
+  ProxyUseFdpass yes
+
 Host exact
   User exactly
 Match originalhost matched user matcher
@@ -89,23 +98,14 @@ Host *
   IdentityFile ${directory}/keys/last
 `,
   );
-  const configFile = path.join(directory, 'config');
-  const fromFile = sshConfigFileReader({homeDirectory: home, localUser, configFiles: [configFile]});
-  readers = {'read by pgaf': fromFile};
-  const client = await sshClientReader({configFile});
-  if (client !== undefined) readers['ssh -G'] = client;
+  reader = await optionsReader({...account, sshConfigFile: path.join(directory, 'config')});
 });
 
 afterAll(() => rmSync(directory, {recursive: true, force: true}));
 
 type GivenOf = (name: string) => GivenHost | undefined;
 
-function resolve(
-  reader: SshOptionsReader,
-  name: string,
-  given: GivenHost = {},
-  givenOf?: GivenOf,
-): Promise<Outcome<HostSettings>> {
+function resolve(name: string, given: GivenHost = {}, givenOf?: GivenOf): Promise<Outcome<HostSettings>> {
   return resolveHost(name, given, {
     readOptions: reader,
     givenOf,
@@ -117,18 +117,15 @@ function resolve(
   });
 }
 
-/** Returns the settings of a host, which must be the same from both readers. */
 async function settings(name: string, given: GivenHost = {}, givenOf?: GivenOf): Promise<HostSettings> {
-  const outcomes = await Promise.all(Object.values(readers).map(reader => resolve(reader, name, given, givenOf)));
-  const [first, ...others] = outcomes;
-  for (const other of others) expect(other).toEqual(first);
-  if (first?.ok !== true) throw new Error(first?.problem.message);
-  return first.value;
+  const outcome = await resolve(name, given, givenOf);
+  if (!outcome.ok) throw new Error(outcome.problem.message);
+  return outcome.value;
 }
 
-async function problem(name: string, given: GivenHost = {}) {
-  const outcomes = await Promise.all(Object.values(readers).map(reader => resolve(reader, name, given)));
-  return outcomes.map(outcome => (outcome.ok ? 'no problem' : outcome.problem.message));
+async function problem(name: string, given: GivenHost = {}): Promise<string> {
+  const outcome = await resolve(name, given);
+  return outcome.ok ? 'no problem' : outcome.problem.message;
 }
 
 describe('a host is reached as ssh would reach it', () => {
@@ -169,6 +166,16 @@ describe('a host is reached as ssh would reach it', () => {
     expect((await settings('certificates-only')).hostKeyAlgorithms).toEqual(['ssh-ed25519-cert-v01@openssh.com']);
   });
 
+  test('StrictHostKeyChecking, RevokedHostKeys, CertificateFile, PKCS11Provider and ProxyUseFdpass', async () => {
+    expect(await settings('strict')).toMatchObject({
+      proxyUseFdpass: true,
+      strictHostKeyChecking: 'no',
+      revokedHostKeysFile: '/etc/revoked',
+      certificateFile: '/keys/one-cert.pub',
+      pkcs11Provider: '/usr/lib/token.so',
+    });
+  });
+
   test('IdentityAgent is honored', async () => {
     expect((await settings('agent-none')).agentSocket).toBeUndefined();
     expect((await settings('agent-socket')).agentSocket).toBe(path.join(home, 'agent-everyone.socket'));
@@ -192,14 +199,18 @@ describe('jump hosts', () => {
     expect(jump.every(hop => hop.jump.length === 0)).toBe(true);
   });
 
+  test('may have a user of a domain', async () => {
+    const {jump} = await settings('plain', {jump: ['anna@example.com@outer:2222']});
+    expect(jump).toMatchObject([{user: 'anna@example.com', address: 'outer.example.com', port: 2222}]);
+  });
+
   test('ProxyJump none means no jump host', async () => {
     expect((await settings('no-jump')).jump).toEqual([]);
     expect((await settings('behind', {jump: ['none']})).jump).toEqual([]);
   });
 
   test('jump hosts in a circle give an error message', async () => {
-    for (const message of await problem('round'))
-      expect(message).toMatch(/^the jump hosts of (round|about) form a loop/);
+    expect(await problem('round')).toMatch(/^the jump hosts of (round|about) form a loop/);
   });
 
   test('ProxyCommand is taken, unless the configuration says how else to get there', async () => {
@@ -242,7 +253,7 @@ describe('pgaf’s configuration overrides ssh_config', () => {
   });
 
   test('an invalid jump host is refused', async () => {
-    expect((await problem('plain', {jump: ['-oProxyCommand=x']}))[0]).toContain('is not valid');
+    expect(await problem('plain', {jump: ['-oProxyCommand=x']})).toContain('is not valid');
   });
 });
 
@@ -252,11 +263,7 @@ test('without any IdentityFile the usual keys are offered, those that exist', as
   writeFileSync(path.join(lonely, '.ssh/id_rsa'), '');
   writeFileSync(path.join(lonely, '.ssh/id_ed25519'), '');
   writeFileSync(path.join(lonely, '.ssh/config'), 'Host x\n  User y\n');
-  const reader = sshConfigFileReader({
-    homeDirectory: lonely,
-    localUser,
-    configFiles: [path.join(lonely, '.ssh/config')],
-  });
+  const reader = await optionsReader({...account, sshConfigFile: path.join(lonely, '.ssh/config')});
   const outcome = await resolveHost(
     'x',
     {},
@@ -269,17 +276,11 @@ test('without any IdentityFile the usual keys are offered, those that exist', as
 });
 
 describe('reading ssh_config', () => {
-  test('reading ssh_config by itself runs nothing', async () => {
-    const configFile = path.join(directory, 'executing');
-    const witness = path.join(directory, 'executed');
-    writeFileSync(configFile, `Match exec "touch ${witness}"\n  Port 23\n`);
-    const outcome = await sshConfigFileReader({homeDirectory: home, localUser, configFiles: [configFile]})('x', {});
-    expect(outcome.ok && outcome.value.port).toBe(22);
-    expect(existsSync(witness)).toBe(false);
-  });
-
-  test('the proposed aliases have no patterns', () => {
-    const aliases = sshAliases({homeDirectory: home, localUser, configFiles: [path.join(directory, 'config')]});
+  test('the proposed aliases have no patterns, and each file is read once', () => {
+    mkdirSync(path.join(directory, '.ssh'));
+    copyFileSync(path.join(directory, 'config'), path.join(directory, '.ssh/config'));
+    writeFileSync(path.join(directory, 'conf.d/30-loop.conf'), 'Include config ~/conf.d/* # again\n');
+    const aliases = sshAliases(directory);
     expect(aliases.slice(0, 2)).toEqual(['included', 'plain']);
     expect(aliases).not.toContain('*');
     expect(aliases).not.toContain('!quiet.not');
@@ -288,8 +289,7 @@ describe('reading ssh_config', () => {
   test('an ssh_config that ssh refuses, in ssh’s words', async () => {
     const configFile = path.join(directory, 'broken');
     writeFileSync(configFile, 'Host x\n  Prot 22\n');
-    const reader = await sshClientReader({configFile});
-    if (reader === undefined) return;
+    const reader = await optionsReader({...account, sshConfigFile: configFile});
     const outcome = await reader('x', {});
     expect(outcome.ok ? '' : outcome.problem.message).toMatch(
       /^ssh_config cannot be read for x: .*line 2: Bad configuration option: prot/,
@@ -301,8 +301,7 @@ describe('reading ssh_config', () => {
     for (const text of ['```\nHost x\n```\n', 'Host x\n  HostName\u00a0y\n']) {
       const configFile = path.join(directory, 'pasted');
       writeFileSync(configFile, text);
-      const reader = await sshClientReader({configFile});
-      if (reader === undefined) return;
+      const reader = await optionsReader({...account, sshConfigFile: configFile});
       const outcome = await reader('x', {});
       fixes.push(outcome.ok ? '' : outcome.problem.remedy);
     }
@@ -312,13 +311,22 @@ describe('reading ssh_config', () => {
   test('a Match exec that hangs is cut off', async () => {
     const configFile = path.join(directory, 'hanging');
     writeFileSync(configFile, 'Match exec "exec sleep 20"\n  Port 22\n');
-    const reader = await sshClientReader({configFile, deadlineMs: 500});
-    if (reader === undefined) return;
+    const reader = await optionsReader({...account, sshConfigFile: configFile, sshDeadlineMs: 500});
     const outcome = await reader('x', {});
     expect(outcome.ok ? '' : outcome.problem.message).toBe('`ssh -G x` did not answer within 0.5 s');
   });
 
-  test("works without OpenSSH's client", async () => {
-    expect(await sshClientReader({command: path.join(directory, 'no-such-ssh')})).toBeUndefined();
+  test("without OpenSSH's client, the defaults apply, and an ssh_config is refused", async () => {
+    const without = {accountHome: '/nowhere', localUser: 'ann', sshCommand: path.join(directory, 'no-such-ssh')};
+    expect(await (await optionsReader(without))('vm1', {port: 2200})).toMatchObject({
+      value: {
+        hostName: 'vm1',
+        port: 2200,
+        user: 'ann',
+        userKnownHostsFiles: expect.arrayContaining(['~/.ssh/known_hosts']),
+      },
+    });
+    const configured = await optionsReader({...without, sshConfigFile: path.join(directory, 'config')});
+    expect(await configured('plain', {})).toMatchObject({problem: {remedy: expect.stringContaining('openssh-client')}});
   });
 });

@@ -1,9 +1,10 @@
 import {lookup} from 'node:dns/promises';
 import {isLoopback} from '../../cluster/setup/network.ts';
-import {type LoadOptions, locationsOfProcess, optionsReader} from '../../config/load-configuration.ts';
+import {type LoadOptions, locationsOfProcess} from '../../config/load-configuration.ts';
 import type {ClusterSelection} from '../../config/select-cluster.ts';
 import {resolveHost} from '../../config/ssh-config/resolve-host.ts';
-import {sshAliases} from '../../config/ssh-config/ssh-config-file.ts';
+import {sshAliases} from '../../config/ssh-config/ssh-aliases.ts';
+import {optionsReader} from '../../config/ssh-config/ssh-client.ts';
 import {connectionAdapters} from '../../init/connection-adapters.ts';
 import {type LineDialog, openDialog} from '../../terminal/line-dialog.ts';
 import {hasScheduler, installFetchTimer} from '../backup/fetch-timer.ts';
@@ -49,7 +50,7 @@ async function init(load: LoadOptions): Promise<number> {
   const machine = thisMachine(new URL('cli.js', import.meta.url));
   return configInit(io, {
     load,
-    aliases: sshAliases({homeDirectory: load.accountHome, localUser: load.localUser}),
+    aliases: sshAliases(load.accountHome),
     resolve: (name, given) => resolveHost(name, given, context),
     lookup: addressOf,
     sendTest,

@@ -1,21 +1,28 @@
 import {spawn} from 'node:child_process';
+import {existsSync, statSync} from 'node:fs';
+import path from 'node:path';
 import type {Readable} from 'node:stream';
-import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {withoutSilentDns} from '../../ssh/transport/silent-dns.ts';
 import {transportOptions} from '../../ssh/transport/transport-options.ts';
 import {exactDuration} from '../../text/duration.ts';
 import type {GivenOptions, SshOptions, SshOptionsReader} from './ssh-options.ts';
 
-/** The ssh client to run. `configFile` acts like `ssh -F`: it replaces the user's and the system's ssh_config. */
-type SshClient = {command?: string; configFile?: string | undefined; deadlineMs?: number};
+/** OpenSSH's client on this machine. */
+export type SshClient = {
+  localUser: string;
+  /** The home directory of the account. ssh ignores HOME, and uses this. */
+  accountHome: string;
+  /** Acts like `ssh -F`: it replaces the user's and the system's ssh_config. */
+  sshConfigFile?: string | undefined;
+  sshCommand?: string | undefined;
+  sshDeadlineMs?: number;
+};
 
-/**
- * Returns a reader that runs `ssh -G`, which handles Include, Match and tokens exactly. As with ssh itself, a `Match exec` in the user's configuration
- * is run. Returns undefined if OpenSSH's client is not installed.
- */
-export async function sshClientReader(client: SshClient): Promise<SshOptionsReader | undefined> {
-  const defaults = await ask({...client, configFile: 'none'}, 'localhost', {});
-  if (!defaults.ok) return undefined;
+/** Returns a reader that runs `ssh -G`, which handles Include, Match and tokens exactly. As with ssh itself, a `Match exec` is run. */
+export async function optionsReader(client: SshClient): Promise<SshOptionsReader> {
+  const defaults = await ask({...client, sshConfigFile: 'none'}, 'localhost', {});
+  if (!defaults.ok) return async (destination, given) => withoutClient(client, destination, given, defaults.problem);
   const unconfigured = readLines(defaults.value);
   return async (destination, given) => {
     const answer = await withoutSilentDns(more => ask(client, destination, given, more));
@@ -24,21 +31,38 @@ export async function sshClientReader(client: SshClient): Promise<SshOptionsRead
   };
 }
 
+/** ssh's defaults, for a machine without its client, such as a watcher. The user's ssh_config is never ignored: it may name a jump host or revoked keys. */
+function withoutClient(client: SshClient, destination: string, given: GivenOptions, why: Problem): Outcome<SshOptions> {
+  const file = client.sshConfigFile ?? path.join(client.accountHome, '.ssh/config');
+  if (existsSync(file) && statSync(file).size > 0)
+    return bad('configuration', `${file} can only be read by ssh: ${why.message}`, {
+      remedy: "install OpenSSH's client, such as the package openssh-client",
+    });
+  return good({
+    ...optionsOf(new Map(), new Map()),
+    hostName: given.address ?? destination,
+    port: given.port ?? 22,
+    user: given.user ?? client.localUser,
+    userKnownHostsFiles: ['~/.ssh/known_hosts', '~/.ssh/known_hosts2'],
+    globalKnownHostsFiles: ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2'],
+  });
+}
+
 function ask(
   client: SshClient,
   destination: string,
   given: GivenOptions,
   more: readonly string[] = [],
 ): Promise<Outcome<string>> {
-  const argv = ['-G', ...more, ...(client.configFile === undefined ? [] : ['-F', client.configFile])];
+  const argv = ['-G', ...more, ...(client.sshConfigFile === undefined ? [] : ['-F', client.sshConfigFile])];
   if (given.user !== undefined) argv.push('-l', given.user);
   if (given.port !== undefined) argv.push('-p', String(given.port));
   if (given.address !== undefined) argv.push('-o', `HostName=${given.address.replaceAll('%', '%%')}`);
   argv.push('--', destination);
-  const deadlineMs = client.deadlineMs ?? 5000;
+  const deadlineMs = client.sshDeadlineMs ?? 5000;
   const {promise, resolve} = Promise.withResolvers<Outcome<string>>();
   // ssh runs in its own process group without a terminal, so a `Match exec` command cannot prompt, and is killed together with ssh.
-  const child = spawn(client.command ?? 'ssh', argv, {stdio: ['ignore', 'pipe', 'pipe'], detached: true});
+  const child = spawn(client.sshCommand ?? 'ssh', argv, {stdio: ['ignore', 'pipe', 'pipe'], detached: true});
   const [output, words] = [collect(child.stdout), collect(child.stderr)];
   const deadline = setTimeout(() => {
     if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGKILL');
@@ -120,6 +144,6 @@ function optionsOf(lines: Lines, unconfigured: Lines): SshOptions {
 
 /** Splits a line of unquoted paths from `ssh -G`. A space separates two paths only if `/`, `~`, `%` or `$` follows it. */
 function separatePaths(text: string): string[] {
-  const paths = text.split(/ (?=[/~%$])/).filter(path => path !== '');
+  const paths = text.split(/ (?=[/~%$])/).filter(each => each !== '');
   return paths.length === 1 && !/^[/~%$]/.test(text) ? text.split(' ') : paths;
 }

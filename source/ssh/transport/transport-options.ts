@@ -11,12 +11,18 @@ export type TransportOptions = {
   pkcs11Provider: string | undefined;
 };
 
-/** Reads a host's transport options. `value` takes a lower-case keyword, and returns its first value in ssh_config or `ssh -G`, if any. */
+const checking: Readonly<Record<string, HostSettings['strictHostKeyChecking']>> = {
+  true: 'yes',
+  false: 'no',
+  'accept-new': 'accept-new',
+};
+
+/** Reads a host's transport options. `value` takes a lower-case keyword, and returns its first value in the output of `ssh -G`, if any. */
 export function transportOptions(value: (keyword: string) => string | undefined): TransportOptions {
   return {
     proxyCommand: unlessNone(value('proxycommand')),
-    proxyUseFdpass: isEnabled(value('proxyusefdpass')),
-    strictHostKeyChecking: checkingOf(value('stricthostkeychecking')),
+    proxyUseFdpass: value('proxyusefdpass') === 'yes',
+    strictHostKeyChecking: checking[value('stricthostkeychecking') ?? ''],
     revokedHostKeys: unlessNone(value('revokedhostkeys')),
     certificateFile: unlessNone(value('certificatefile')),
     pkcs11Provider: unlessNone(value('pkcs11provider')),
@@ -64,26 +70,6 @@ function sshArguments({address, port, user, identityFiles, jump}: TransportInput
     ...(identityFiles ?? []).flatMap(file => ['-i', file]),
     ...(jump === undefined ? [] : ['-J', jump.join(',')]),
   ];
-}
-
-function checkingOf(value: string | undefined): HostSettings['strictHostKeyChecking'] {
-  switch (value?.toLowerCase()) {
-    case 'yes':
-    case 'true':
-      return 'yes';
-    case 'no':
-    case 'off':
-    case 'false':
-      return 'no';
-    case 'accept-new':
-      return 'accept-new';
-    default:
-      return undefined;
-  }
-}
-
-function isEnabled(value: string | undefined): boolean {
-  return value !== undefined && /^(yes|true)$/i.test(value);
 }
 
 function unlessNone(value: string | undefined): string | undefined {
