@@ -1,7 +1,8 @@
 import {createReadStream} from 'node:fs';
 import {stat} from 'node:fs/promises';
+import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
-import {decodeText} from '../text/decode-text.ts';
+import {undecodable} from '../text/safe-line.ts';
 
 /** The size limit for a text file. A configuration with 300 hosts has only 60 kB. */
 const mostBytes = 1024 * 1024;
@@ -13,11 +14,12 @@ export async function readTextFile(file: string, shown: string): Promise<Outcome
     if (size > mostBytes) return tooLarge(shown, `${(size / mostBytes).toFixed(1)} MB`);
     const content = await readStart(file);
     if (content.length > mostBytes) return tooLarge(shown, 'more than 1 MB');
-    const decoded = decodeText(content);
-    if (decoded.ok) return good(decoded.text);
-    return bad('configuration', `${shown}:${decoded.line}:${decoded.column}: ${decoded.cause}`, {
-      remedy: 'save the file as UTF-8',
-    });
+    const text = legacyHookDecode(content).replaceAll(/\r(?!\n)/g, '\n');
+    const index = text.search(undecodable);
+    if (index === -1) return good(text);
+    const lines = text.slice(0, index).split('\n');
+    const place = `${shown}:${lines.length}:${[...(lines.at(-1) ?? '')].length + 1}`;
+    return bad('configuration', `${place}: there is a character that is not UTF-8`, {remedy: 'save the file as UTF-8'});
   } catch (error) {
     return bad('configuration', `${shown} cannot be read: ${errorText(error)}`, {
       remedy: 'check the path and its permissions',

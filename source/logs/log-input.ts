@@ -23,8 +23,6 @@ export type LogInputListener = {
   caughtUp(): void;
   /** Called when the log cannot be read at the moment. The input keeps trying. */
   problem(problem: Problem): void;
-  /** A note for the user about how the log is read, such as its guessed encoding. */
-  note?(note: Problem): void;
   /** Called when the log is being read, or is read again after a problem, even if it has no new entries. */
   following?(): void;
   /** Called when the log has ended, and no more entries follow. */

@@ -16,8 +16,6 @@ type PrintOptions = {
   print(entry: LogEntry, input: LogInput, isLate: boolean): void;
   /** Called once for each problem of a log, and again when it changes. */
   problem(problem: Problem, input: LogInput): void;
-  /** Receives a note for the user about how a log is read, such as its guessed encoding. */
-  note?(note: Problem, input: LogInput): void;
   now(): number;
   signal: AbortSignal;
 };
@@ -124,7 +122,6 @@ export function printLogs(inputs: readonly LogInput[], options: PrintOptions): P
         giveNewest(run);
       },
       problem: problem => report(run, problem),
-      note: note => options.note?.(note, run.input),
       ended(problem) {
         if (isOver || !run.isOpen) return;
         run.isOpen = false;

@@ -2,7 +2,7 @@ import {StringDecoder} from 'node:string_decoder';
 
 /**
  * Cuts a stream of bytes into lines, however the bytes arrive: UTF-8 is decoded across chunks, `\n` and `\r\n` end a line, and a line
- * longer than `maxLineLength` characters is cut there (the rest is left out and counted). Lines come in batches, one a chunk;
+ * longer than `maxLineLength` characters is cut there and ends with `cutMark`. Lines come in batches, one a chunk;
  * `plain` says that a batch holds nothing but printable ASCII.
  */
 export class LineSplitter {
@@ -11,24 +11,29 @@ export class LineSplitter {
 
   readonly #onLines: (lines: string[], plain: boolean) => void;
   readonly #maxLineLength: number;
+  readonly #cutMark: string;
   readonly #decoder = new StringDecoder('utf8');
   /** The beginning of the line that has not ended yet. */
   #partial = '';
   #partialIsCut: boolean = false;
 
-  constructor(onLines: (lines: string[], plain: boolean) => void, options: {maxLineLength?: number} = {}) {
+  constructor(
+    onLines: (lines: string[], plain: boolean) => void,
+    options: {maxLineLength?: number; cutMark?: string} = {},
+  ) {
+    this.#cutMark = options.cutMark ?? '';
     this.#onLines = onLines;
     this.#maxLineLength = options.maxLineLength ?? 16_384;
   }
 
   push(chunk: Buffer): void {
-    this.#take(this.#decoder.write(chunk));
+    this.pushText(this.#decoder.write(chunk));
   }
 
   /** Call this when the stream has ended. The remaining text becomes its last line. */
   end(): void {
-    this.#take(this.#decoder.end());
-    if (this.#partial !== '' || this.#partialIsCut) this.#take('\n');
+    this.pushText(this.#decoder.end());
+    if (this.#partial !== '' || this.#partialIsCut) this.pushText('\n');
   }
 
   /** Discards the incomplete last line, after the stream was interrupted. */
@@ -38,7 +43,8 @@ export class LineSplitter {
     this.#partialIsCut = false;
   }
 
-  #take(text: string): void {
+  /** Takes text that the caller has decoded. */
+  pushText(text: string): void {
     const first = text.indexOf('\n');
     if (first === -1) {
       this.#keep(text);
@@ -49,8 +55,7 @@ export class LineSplitter {
     let from = first + 1;
     for (let end = text.indexOf('\n', from); end !== -1; end = text.indexOf('\n', from)) {
       const stop = end > from && text.charCodeAt(end - 1) === carriageReturn ? end - 1 : end;
-      if (stop - from > this.#maxLineLength) this.truncated += 1;
-      lines.push(text.slice(from, Math.min(stop, from + this.#maxLineLength)));
+      lines.push(this.#cut(text.slice(from, stop)));
       from = end + 1;
     }
     const plain = !special.test(text) && !special.test(lines[0] ?? '');
@@ -66,15 +71,16 @@ export class LineSplitter {
   }
 
   #finish(): string {
-    let line = this.#partial;
-    if (!this.#partialIsCut && line.endsWith('\r')) line = line.slice(0, -1);
-    if (this.#partialIsCut || line.length > this.#maxLineLength) {
-      line = line.slice(0, this.#maxLineLength);
-      this.truncated += 1;
-    }
+    const line = !this.#partialIsCut && this.#partial.endsWith('\r') ? this.#partial.slice(0, -1) : this.#partial;
     this.#partial = '';
     this.#partialIsCut = false;
-    return line;
+    return this.#cut(line);
+  }
+
+  #cut(line: string): string {
+    if (line.length <= this.#maxLineLength) return line;
+    this.truncated += 1;
+    return line.slice(0, this.#maxLineLength).toWellFormed() + this.#cutMark;
   }
 }
 

@@ -91,3 +91,6 @@ function expandTabs(text: string): string {
 export function plainText(text: string): string {
   return text.replaceAll(/[\u0000-\u001f\u007f-\u009f]+/g, ' ');
 }
+
+/** What a decoder leaves of another encoding. Such a text is refused, because it would silently change a name or a password. */
+export const undecodable = /[\0\ufffd]/;

@@ -28,3 +28,21 @@ test('a file that is too large, or saved in another encoding, is refused with th
     problem: {message: expect.stringMatching(/^pgaf\.yaml:1:8: .*not UTF-8/), remedy: 'save the file as UTF-8'},
   });
 });
+
+const text = 'name: orders\n# für 数据 🐘\n';
+const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le');
+
+test.each([
+  ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${text}`)],
+  ['UTF-16', utf16],
+  ['big-endian UTF-16', Buffer.from(utf16).swap16()],
+  ['lines that end with a carriage return', Buffer.from(text.replaceAll('\n', '\r'))],
+])('a text file is read from %s', async (_, bytes) => {
+  expect(await readTextFile(fileWith(bytes), 'pgaf.yaml')).toEqual({ok: true, value: text});
+});
+
+test('UTF-16 without a byte-order mark is refused', async () => {
+  expect(await readTextFile(fileWith(utf16.subarray(2)), 'pgaf.yaml')).toMatchObject({
+    problem: {remedy: 'save the file as UTF-8'},
+  });
+});

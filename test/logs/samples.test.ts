@@ -19,22 +19,11 @@ test.each(readdirSync(folder))('%s is read alike however it was saved', name => 
   const saved = {
     'with a byte-order mark': Buffer.from(`\ufeff${text}`),
     'as UTF-16': Buffer.from(`\ufeff${text}`, 'utf16le'),
-    'as UTF-16 without a mark': Buffer.from(text, 'utf16le'),
-    'as Windows-1252': Buffer.from(text, 'latin1'),
     'with the line ends of Windows': Buffer.from(text.replaceAll('\n', '\r\n')),
-    'with the line ends of an old Mac': Buffer.from(text.replaceAll('\n', '\r')),
-    'as UTF-16 with the line ends of an old Mac': Buffer.from(`\ufeff${text.replaceAll('\n', '\r')}`, 'utf16le'),
     'without a line end': Buffer.from(text.trimEnd()),
     'with empty lines': Buffer.from(text.replaceAll(/\n(?=\d{4}-|\d\d:|\{)/g, '\n\n')),
   };
   for (const [how, same] of Object.entries(saved)) {
     expect(entriesOf([same]).map(told), how).toEqual(entries.map(told));
   }
-});
-
-test('a csvlog is read alike after a spreadsheet on a Mac has saved it, which ends only its records with a carriage return', () => {
-  const text = readFileSync(new URL('csvlog.csv', folder), 'utf8');
-  const saved = text.replaceAll(/\n(?=\d{4}-|$)/g, '\r');
-  expect(saved).toContain('\n');
-  expect(entriesOf(saved).map(told)).toEqual(entriesOf(text).map(told));
 });

@@ -91,7 +91,7 @@ export const logOptions = {
   level: text('LEVEL', 'print only this level and worse: debug, info, warning, error or fatal'),
   json,
   secrets: toggle('show passwords that are in the logs'),
-  encoding: text('ENCODING', 'encoding of lines that are not UTF-8, such as windows-1251; default: pgaf recognizes it'),
+  encoding: text('ENCODING', 'encoding of the logs, such as windows-1251; default: UTF-8'),
 };
 
 export const bootstrapOptions = {

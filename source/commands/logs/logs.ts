@@ -157,7 +157,6 @@ export async function logs(
         output.flush();
         io.stderr(problemText(nameOf(input), problem));
       },
-      note: (note, input) => io.stderr(problemText(nameOf(input), note)),
     });
     if (io.signal.aborted) return {status: endedBy()};
     const readable = all.filter(input => read.includes(input)).length;

@@ -50,15 +50,11 @@ export function openSavedLogs(
     });
   }
   const ending = new AbortController();
-  /** A note for the user about each log, such as its encoding. */
+  /** Why a log cannot be read, by its name. */
   const notes = new Map<string, string>();
   const showNotes = (first: readonly string[] = []) => {
     const texts = [...first, ...notes.values()];
     pane.setConnection(texts.length === 0 ? undefined : texts.join('; '));
-  };
-  const note = (text: string, {name}: LogInput) => {
-    notes.set(name, text);
-    showNotes();
   };
   const read = (inputs: readonly LogInput[], add: LogPane['add']) =>
     printLogs(inputs, {
@@ -69,10 +65,9 @@ export function openSavedLogs(
       print(entry, input, isLate) {
         if (saved.passes(entry)) add(entry, Math.max(0, inputs.indexOf(input)), isLate);
       },
-      problem: ({message}, input) => note(message, input),
-      note({message, remedy}, input) {
-        const whose = others.length === 0 ? '' : `${shortName(input.name)}: `;
-        note(`${whose}${message}; ${remedy}`, input);
+      problem({message}, {name}) {
+        notes.set(name, message);
+        showNotes();
       },
     });
   const begin = async () => {

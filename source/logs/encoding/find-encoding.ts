@@ -1,6 +1,5 @@
 import {closestWord} from '../../config/parsing/closest-word.ts';
-import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
-import type {EncodingGuess} from './guess-encoding.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 
 /** The encodings in which logs are commonly saved, by their TextDecoder names. TextDecoder knows a few more encodings, and many aliases. */
 export const encodings: readonly string[] = [
@@ -49,21 +48,4 @@ export function findEncoding(name: string): Outcome<string> {
 
 function lettersOf(name: string): string {
   return name.toLowerCase().replaceAll(/[^a-z0-9]/g, '');
-}
-
-/** Returns a function that tells the user which encoding pgaf has guessed. A certain guess is reported only if it corrects an earlier one. */
-export function encodingNotes(onNote: ((note: Problem) => void) | undefined): (guess: EncodingGuess) => void {
-  let hasNote = false;
-  return guess => {
-    // After an earlier note, even a certain guess is reported, because that note is now wrong.
-    if (guess.isCertain && !hasNote) return;
-    hasNote = true;
-    onNote?.(notUtf8(guess));
-  };
-}
-
-/** The note about a guessed encoding. Its fix suggests the next most likely encoding. */
-function notUtf8({encoding, next}: EncodingGuess): Problem {
-  const fix = `if that is wrong, try --encoding ${next}`;
-  return bad('configuration', `not UTF-8, read as ${encoding}`, {remedy: fix}).problem;
 }

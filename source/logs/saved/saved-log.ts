@@ -2,9 +2,9 @@ import {closeSync, constants, createReadStream, openSync, readSync, statSync} fr
 import {stat} from 'node:fs/promises';
 import {Socket} from 'node:net';
 import type {Readable} from 'node:stream';
+import {getBOMEncoding} from '@exodus/bytes/encoding-lite.js';
 import {bad, errorText, type Problem} from '../../outcome/outcome.ts';
-import {encodingNotes} from '../encoding/find-encoding.ts';
-import {encodingOf, isStream, LineDecoder} from '../encoding/line-decoder.ts';
+import {LineDecoder} from '../encoding/line-decoder.ts';
 import {type LogInput, type RunningInput, remark} from '../log-input.ts';
 import {EntryReader} from '../parsing/entry-reader.ts';
 import {cleanLine} from '../parsing/line-wrapping.ts';
@@ -16,7 +16,7 @@ const dayMs = 86_400_000;
 
 /**
  * Reads a saved log, which may be compressed, or a named pipe. With `follow`, it continues with what is written to the file later. `encoding` applies
- * to lines that are not UTF-8. Without it, pgaf guesses.
+ * to a log without a byte-order mark.
  */
 export function fileInput(path: string, now: () => number, follow: boolean, encoding?: string): LogInput {
   return {
@@ -27,7 +27,7 @@ export function fileInput(path: string, now: () => number, follow: boolean, enco
       const growing = () =>
         growingFile(path, {
           caughtUp() {
-            running.caughtUp();
+            running.settle();
             listener.caughtUp();
           },
           replaced: () => listener.entry(remark(now(), `${path} was replaced; the new one is read`)),
@@ -52,15 +52,18 @@ export function fileEndInput(path: string, now: () => number, encoding?: string)
   const {size, mtimeMs} = statSync(path);
   if (size < 8 * endBytes || isPipe(path)) return undefined;
   const begin = beginOf(path);
-  if (encodingOf(begin) !== 'bytes' || packingOf(begin) !== undefined) return undefined;
-  if (encoding !== undefined && isStream(encoding)) return undefined;
+  if (packingOf(begin) !== undefined) return undefined;
   return {
     name: path,
     host: null,
     start(listener) {
       // Times without a date get the day on which the file was last written.
-      const running = startStream(() => Math.min(mtimeMs, now()), listener, {isCut: true, encoding});
-      running.read(createReadStream(path, {start: size - endBytes}), undefined);
+      const running = startStream(() => Math.min(mtimeMs, now()), listener, {
+        isCut: true,
+        encoding: getBOMEncoding(begin) ?? encoding,
+      });
+      // UTF-16 can only be read from an even position.
+      running.read(createReadStream(path, {start: size - endBytes - (size % 2)}), undefined);
       return running;
     },
   };
@@ -83,9 +86,8 @@ function startStream(
   now: () => number,
   listener: Parameters<LogInput['start']>[0],
   {isCut = false, encoding}: {isCut?: boolean; encoding: string | undefined},
-): RunningInput & {read(stream: Readable, firstDay: number | undefined): void; caughtUp(): void} {
+): RunningInput & {read(stream: Readable, firstDay: number | undefined): void} {
   let reader: EntryReader | undefined;
-  let decoder: LineDecoder | undefined;
   let input: Readable | undefined;
   let isPaused = false;
   let isClosed = false;
@@ -101,26 +103,18 @@ function startStream(
       const take = (lines: readonly string[], isPlain: boolean) => {
         for (const line of lines) begun.line(line, isPlain);
       };
-      const decoding = new LineDecoder(take, {isCut, encoding, onGuess: encodingNotes(listener.note)});
-      decoder = decoding;
+      const decoder = new LineDecoder(take, {isCut, encoding});
       const end = (problem: Problem | undefined) => {
-        decoding.end();
+        decoder.end();
         begun.flush();
         listener.ended(problem);
       };
-      stream.on('data', (chunk: Buffer) => decoding.push(chunk));
+      stream.on('data', (chunk: Buffer) => decoder.push(chunk));
       stream.once('end', () => end(undefined));
       stream.once('error', error => end(unreadable('the log', error)));
       if (isPaused) stream.pause();
     },
-    settle() {
-      decoder?.settle();
-      reader?.settle();
-    },
-    caughtUp() {
-      decoder?.caughtUp();
-      reader?.settle();
-    },
+    settle: () => reader?.settle(),
     pause() {
       isPaused = true;
       input?.pause();

@@ -1,7 +1,6 @@
 import {problemOf} from '../../cluster/sample.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {encodingNotes} from '../encoding/find-encoding.ts';
 import {LineDecoder} from '../encoding/line-decoder.ts';
 import {type LogInput, remark} from '../log-input.ts';
 import {EntryReader} from '../parsing/entry-reader.ts';
@@ -21,7 +20,7 @@ type ContainerInputOptions = {
   since?: number | undefined;
   /** For a stopped container, read only the end of PostgreSQL's newest log file, which is quick. */
   onlyLastWords?: boolean;
-  /** The encoding of PostgreSQL's lines that are not UTF-8. Without it, pgaf guesses. Docker's own log is always UTF-8. */
+  /** The encoding of PostgreSQL's log, if it is not UTF-8. Docker's own log is always UTF-8. */
   encoding?: string | undefined;
   clock: AdapterClock;
 };
@@ -103,14 +102,10 @@ export function postgresLogInput(options: ContainerInputOptions): LogInput {
         (lines, isPlain) => {
           for (const line of lines) reader.line(line, isPlain);
         },
-        {encoding: options.encoding, onGuess: encodingNotes(listener.note)},
+        {encoding: options.encoding},
       );
-      const settle = () => {
-        decoder.settle();
-        reader.settle();
-      };
+      const settle = () => reader.settle();
       const say = (text: string) => {
-        decoder.settle();
         reader.flush();
         listener.entry(remark(newest === 0 ? clock.now() : newest, text));
       };

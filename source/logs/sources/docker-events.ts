@@ -4,8 +4,8 @@ import {superviseProcess} from '../../docker/supervise-process.ts';
 import {good} from '../../outcome/outcome.ts';
 import type {AdapterClock} from '../../scheduling/back-off.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {LineSplitter} from '../../ssh/line-splitter.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {LineDecoder} from '../encoding/line-decoder.ts';
 import {type LogEntry, noLines} from '../log-entry.ts';
 import type {LogInput} from '../log-input.ts';
 import type {LogLevel} from '../severity.ts';
@@ -41,15 +41,18 @@ export function dockerEventsInput({host, docker, containers, since, follow, cloc
       let newest: number | undefined;
       /** The last lines that were emitted. They arrive again after a lost connection, and are then skipped. */
       let emitted: readonly string[] = [];
-      const decoder = new LineDecoder(lines => {
-        for (const line of lines) {
-          const entry = emitted.includes(line) ? undefined : readDockerEvent(line);
-          if (entry === undefined) continue;
-          newest = entry.order;
-          emitted = [...emitted.slice(-100), line];
-          listener.entry(entry);
-        }
-      });
+      const splitter = new LineSplitter(
+        lines => {
+          for (const line of lines) {
+            const entry = emitted.includes(line) ? undefined : readDockerEvent(line);
+            if (entry === undefined) continue;
+            newest = entry.order;
+            emitted = [...emitted.slice(-100), line];
+            listener.entry(entry);
+          }
+        },
+        {maxLineLength: 1024 * 1024},
+      );
       const kept = superviseProcess({
         host,
         clock,
@@ -62,11 +65,11 @@ export function dockerEventsInput({host, docker, containers, since, follow, cloc
         },
         deadlineMs: 10_000,
         settledAfterMs: 5000,
-        started: process => process.stdout.on('data', (chunk: Buffer) => decoder.push(chunk)),
+        started: process => process.stdout.on('data', (chunk: Buffer) => splitter.push(chunk)),
         ended({exitCode, stderr, problem}) {
           // Report no problem while following, because the container logs already report why the host cannot be read.
-          if (follow) return decoder.reset();
-          decoder.end();
+          if (follow) return splitter.reset();
+          splitter.end();
           kept.close();
           const failure = {exitCode, stderr, host: host.name, docker};
           return listener.ended(problem ?? (exitCode === 0 ? undefined : dockerProblem(failure)));

@@ -1,7 +1,8 @@
 import {execFile} from 'node:child_process';
+import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import {shownVariable} from '../../cluster/secrets/pasted-key.ts';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
-import {decodeText} from '../../text/decode-text.ts';
+import {undecodable} from '../../text/safe-line.ts';
 
 const deadlineMs = 30_000;
 
@@ -33,13 +34,12 @@ function runCommand([file, ...argv]: readonly string[]): Promise<Outcome<string 
     return promise;
   }
   execFile(file, argv, {timeout: deadlineMs, windowsHide: true, encoding: 'buffer'}, (error, stdout, stderr) => {
-    const decoded = decodeText(stdout);
-    if (error === null && !decoded.ok) {
-      const message = `the password of the monitor that ${file} prints cannot be read: ${decoded.cause}`;
+    const [password = ''] = legacyHookDecode(stdout).split(/[\r\n]/, 1);
+    if (error === null && undecodable.test(password)) {
+      const message = `the password of the monitor that ${file} prints is not UTF-8`;
       resolve(bad('configuration', message, {remedy: 'save the password as UTF-8'}));
       return;
     }
-    const password = decoded.ok ? (decoded.text.split(/\r?\n/, 1)[0] ?? '') : '';
     if (error === null && password !== '') {
       resolve(good(password));
       return;

@@ -1,7 +1,7 @@
 import {appendFile, mkdir, open, readFile} from 'node:fs/promises';
 import path from 'node:path';
+import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
-import {decodeLeniently} from '../../text/decode-text.ts';
 import {type KnownHostLine, knownHostsLine, parseKnownHosts} from './known-hosts.ts';
 
 /** Reads the known_hosts files. A missing file has no keys. An unreadable file makes pgaf refuse every host, because it may revoke a key. */
@@ -9,7 +9,7 @@ export async function readKnownHosts(files: readonly string[]): Promise<Outcome<
   const parts: (readonly KnownHostLine[])[] = [];
   for (const file of files) {
     try {
-      parts.push(linesOf(file, decodeLeniently(await readFile(file))));
+      parts.push(linesOf(file, legacyHookDecode(await readFile(file))));
     } catch (error) {
       if (hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR')) continue;
       return bad('host-key-unknown', `${file} cannot be read, so no host key can be verified`, {

@@ -1,7 +1,7 @@
 import {createHash} from 'node:crypto';
 import {readFile} from 'node:fs/promises';
+import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
-import {decodeLeniently} from '../../text/decode-text.ts';
 import {FieldReader} from '../login/openssh-key.ts';
 import {keyTypeOf} from './known-hosts.ts';
 
@@ -49,8 +49,8 @@ function listed(content: Buffer, key: Buffer): boolean {
 
 /** Whether a text file with one public key per line lists the key. */
 function inText(content: Buffer, key: Buffer): boolean {
-  return decodeLeniently(content)
-    .split('\n')
+  return legacyHookDecode(content)
+    .split(/[\r\n]/)
     .filter(line => !line.trimStart().startsWith('#'))
     .some(line => {
       const words = line.trim().split(/\s+/);

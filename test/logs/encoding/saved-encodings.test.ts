@@ -3,8 +3,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {logs} from '../../../source/commands/logs/logs.ts';
-import {openSavedLogs} from '../../../source/console/log/saved-logs.ts';
-import {fileInput} from '../../../source/logs/saved/saved-log.ts';
+import {fileEndInput} from '../../../source/logs/saved/saved-log.ts';
 import {encodeText} from './encode-text.ts';
 
 let folder = '';
@@ -51,19 +50,10 @@ async function run(names: readonly string[], more: Partial<Parameters<typeof log
   return {...written, status, problem, messages};
 }
 
-test('a log that is not UTF-8 is read in the likely encoding, with one notice', async () => {
-  const path = save('names.log', `${time} LOG:  one\n${time} LOG:  Сергей Петрович\n`.repeat(2), 'koi8-r');
-  const {messages, stderr, status} = await run([path], {grep: 'сергей'});
-  expect(messages).toEqual(['Сергей Петрович', 'Сергей Петрович']);
-  expect(stderr).toBe('pgaf: names.log: not UTF-8, read as koi8-r\n  if that is wrong, try --encoding windows-1251\n');
-  expect(status).toBe(0);
-});
-
-test("there is no notice if PostgreSQL's messages prove the encoding, or if it was chosen", async () => {
-  const translated = save('translated.log', `${time} ОШИБКА:  таблица "заказы" не существует\n`, 'windows-1251');
-  expect(await run([translated])).toMatchObject({messages: ['таблица "заказы" не существует'], stderr: ''});
-  const short = save('short.log', `${time} LOG:  ы\n`, 'ibm866');
-  expect(await run([short], {encoding: 'CP866'})).toMatchObject({messages: ['ы'], stderr: ''});
+test('a log that is not UTF-8 needs --encoding for its letters', async () => {
+  const path = save('short.log', `${time} LOG:  user ы\n`, 'ibm866');
+  expect(await run([path])).toMatchObject({messages: ['user \ufffd'], status: 0});
+  expect(await run([path], {encoding: 'CP866'})).toMatchObject({messages: ['user ы'], stderr: ''});
 });
 
 test('an unknown --encoding is refused', async () => {
@@ -74,19 +64,18 @@ test('an unknown --encoding is refused', async () => {
   });
 });
 
-test('the log screen says how a log is read that is not UTF-8', async () => {
-  const path = save('screen.log', `${time} LOG:  Сергей Петрович\n`, 'windows-1251');
-  const saved = {
-    ...{inputs: [fileInput(path, Date.now, false)], end: undefined, follow: false, secrets: false},
-    ...{passes: () => true, level: undefined, filter: undefined},
-  };
-  const said = Promise.withResolvers<string>();
-  const {pane, feed} = openSavedLogs(saved, {now: Date.now, random: Math.random}, of => {
-    const {connection, lines} = of.state();
-    if (lines === 1 && connection !== undefined) said.resolve(connection);
-  });
-  expect(await said.promise).toBe('not UTF-8, read as windows-1251; if that is wrong, try --encoding koi8-r');
-  expect(pane.current()?.message).toBe('Сергей Петрович');
-  feed.close();
-  pane.close();
+test('the end of a long log in UTF-16 is read without its beginning', async () => {
+  const path = join(folder, 'long.log');
+  writeFileSync(path, `\ufeff${`${time} LOG:  Сергей\r\n`.repeat(30_000)}`, 'utf16le');
+  const messages = new Set<string>();
+  const nothing = () => undefined;
+  await new Promise(ended =>
+    fileEndInput(path, Date.now)?.start({
+      entry: ({message}) => messages.add(message),
+      caughtUp: nothing,
+      problem: nothing,
+      ended,
+    }),
+  );
+  expect([...messages]).toEqual(['Сергей']);
 });

@@ -223,7 +223,7 @@ describe("PostgreSQL's log files", () => {
   });
 
   test.each([
-    ['windows-1251', undefined, 'ОШИБКА:  таблица "заказы" не существует'],
+    ['windows-1251', 'windows-1251', 'ОШИБКА:  таблица "заказы" не существует'],
     ['ibm866', 'ibm866', 'ERROR:  ы'],
   ])('may have the lines of a database in its encoding: %s, chosen: %s', async (of, encoding, text) => {
     writeFileSync(file('d.log'), encodeText(`2026-05-04 10:20:30 UTC [42] ${text}\n`, of));
