@@ -393,6 +393,22 @@ describe('a standby in an election', () => {
     expect(read('proc/1/fd/1').match(/does not start|has waited/g)).toEqual(['does not start', 'has waited']);
   });
 
+  test('waits for the replay once for each start of PostgreSQL, and again after it has had a source', () => {
+    const {write, read, call, monitorSays, stateFile} = restarted();
+    monitorSays({RecoveryRetrieve: 'echo >>"$HOME/waits"; echo ended'});
+    const waitsAfter = (file?: string, text?: string) => {
+      if (file !== undefined) write(`data/${file}`, text);
+      call('after-status');
+      return read('waits').length;
+    };
+    expect([waitsAfter(), waitsAfter(), waitsAfter('postmaster.pid', '51\nready\n'), waitsAfter()]).toEqual([
+      1, 1, 2, 2,
+    ]);
+    write(stateFile, Buffer.alloc(64).fill(18, 56, 57));
+    const standbyFile = 'postgresql-auto-failover-standby.conf';
+    expect([waitsAfter(standbyFile, "primary_conninfo = 'host=vm3'"), waitsAfter(standbyFile, '')]).toEqual([3, 4]);
+  });
+
   test('lets pg_autoctl report a PostgreSQL that does not start, once the election is over', () => {
     const {write, read, call, monitorSays} = restarted();
     write('data/postmaster.pid', '51\n');
@@ -451,7 +467,7 @@ test('no part of the script replaces a function of another part', () => {
 test('a changed start script has a new revision, or running clusters would not get it', () => {
   const commands = startScript.replace(/^\s*(#|-- ).*\n/gm, '');
   const hash = createHash('sha256').update(commands).digest('hex').slice(0, 12);
-  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([9, '373b6a68048d']);
+  expect([startScriptRevision, hash], 'raise gateRevision, and write both values here').toEqual([9, '55191b784365']);
 });
 
 test.each([

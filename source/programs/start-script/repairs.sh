@@ -84,7 +84,7 @@ repair_before_start() {
 # These run in a wrapper, while pg_autoctl waits.
 repair_after_status() {
   starts_in_failover || return 0
-  repair unreplayed-wal true await_replay
+  repair unreplayed-wal may_have_unreplayed_wal await_replay
   repair lost-wal would_win_without_wal decline_election
   repair lost-slot refuses_lost_slots renew_lost_slots
 }

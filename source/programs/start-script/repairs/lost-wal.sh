@@ -1,8 +1,8 @@
 # The monitor chooses by priority first, and the winner then fetches the WAL that it lacks. If that WAL was removed, the election never ends.
 
-# Only a standby that is far behind asks the other one, which may just be restarting.
+# Only a standby that is far behind asks the other one, which may just be restarting. In the state 11, `prepare_promotion`, it has won already.
 would_win_without_wal() {
-  ! has_upstream || return 1
+  ! has_upstream && [ "$(state_number 56)" != 11 ] || return 1
   rival=$(
     ask_about_me -F ' ' <<'SQL'
 -- include ./rival.sql

@@ -59,11 +59,18 @@ may_give_up() {
   }
 }
 
+# A PostgreSQL without a source gets no further WAL, so one wait is enough for it. pg_autoctl calls the wrapper several times on the way to a promotion.
+may_have_unreplayed_wal() {
+  if has_upstream; then rm -f /tmp/pgaf-replayed; fi
+  ! { postgres_is_ready && cmp -s /tmp/pgaf-replayed "$PGDATA/postmaster.pid"; }
+}
+
 await_replay() {
   began=$(seconds) seen=$began asked=$((began + 1)) last='' answer='' said='' must_report=true may_stop=election_can_go_on
   if has_upstream; then must_report=false may_stop=has_new_order; fi
   until [ "$answer" = ended ]; do
     sleep 0.05
+    replaying=$(cat "$PGDATA/postmaster.pid" 2>/dev/null)
     answer=$(replay_state)
     now=$(seconds)
     [ -z "$answer" ] || seen=$now
@@ -76,6 +83,8 @@ await_replay() {
     fi
     sleep 0.3
   done
-  [ $((now - began)) -gt 2 ] && "$must_report" || return 0
+  "$must_report" || return 0
+  echo "$replaying" >/tmp/pgaf-replayed
+  [ $((now - began)) -gt 2 ] || return 0
   report "the election has waited $((now - began)) s until this standby had replayed all WAL that it had received"
 }
