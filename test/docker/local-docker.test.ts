@@ -17,7 +17,7 @@ function machineWith(script: string): {docker: FakeDocker; own: LocalDocker} {
 
 /** Copies this machine's image to a host. Returns the outcome and what the host received. */
 async function handedOn(own: LocalDocker, signal: AbortSignal, afterLoad = '') {
-  const target = fakeDocker(`cat > "$folder/got"; ${afterLoad}`);
+  const target = fakeDocker(`gunzip > "$folder/got"; ${afterLoad}`);
   const host = openLocalHost('vm1');
   onTestFinished(async () => {
     await host.close();
@@ -44,7 +44,11 @@ test('one copy goes to all hosts at once with its total, and a host that fails d
   const {own, docker} = machineWith(
     `case $1 in image) echo ${bytes} ;; save) echo saved >>"$folder/saves"; head -c ${bytes} /dev/zero ;; esac`,
   );
-  const scripts = ['wc -c > "$folder/got"', 'echo "no space left on device" >&2; exit 1', 'wc -c > "$folder/got"'];
+  const scripts = [
+    'gunzip | wc -c > "$folder/got"',
+    'echo "no space left on device" >&2; exit 1',
+    'gunzip | wc -c > "$folder/got"',
+  ];
   const targets = scripts.map((script, index) => ({...fakeDocker(script), host: openLocalHost(`vm${index + 1}`)}));
   onTestFinished(async () => {
     for (const {host, remove} of targets) await host.close().then(remove);

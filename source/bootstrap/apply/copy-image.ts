@@ -1,5 +1,6 @@
 import {PassThrough} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
+import {constants, createGzip} from 'node:zlib';
 import type {StepTools} from '../../actions/action.ts';
 import {fixToResume} from '../../actions/run/early-end.ts';
 import type {ImageOutput, LocalDocker} from '../../docker/local-docker.ts';
@@ -58,15 +59,15 @@ export async function transferImage(
   const what = `${image} to ${fewNames(targets.map(({host}) => host.name))}`;
   let bytes = 0;
   let receivers = targets.length;
-  const branches = targets.map(target => ({target, branch: source.stdout.pipe(new PassThrough())}));
+  // The upload of a laptop is the slowest link, and every Docker loads gzip.
+  const packed = source.stdout.pipe(createGzip({level: constants.Z_BEST_SPEED, chunkSize: 256 * 1024}));
+  const branches = targets.map(target => ({target, branch: packed.pipe(new PassThrough())}));
   source.stdout.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
     transferred({what, bytes, totalBytes});
   });
   // A lost connection destroys the stream without an end.
-  source.stdout.on('close', () => {
-    for (const {branch} of branches) if (!branch.writableEnded) branch.end();
-  });
+  source.stdout.on('close', () => packed.end());
   return Promise.all(
     branches.map(async ({target, branch}) => {
       const sent = await send(branch, target, ending);
@@ -74,10 +75,10 @@ export async function transferImage(
         const [origin, loaded] = await Promise.all([saved, sent.value.loaded]);
         return origin.ok ? loaded : origin;
       }
-      source.stdout.unpipe(branch);
+      packed.unpipe(branch);
       receivers -= 1;
       if (receivers === 0) source.close();
-      else source.stdout.resume();
+      else packed.resume();
       const message = `the image could not be copied from ${from.name} to ${target.host.name}: ${sent.problem.message}`;
       return bad('closed', message, {remedy: fixToResume});
     }),
