@@ -48,8 +48,8 @@ export function startWriter(way: string, driver: 'node' | 'psql', url: string): 
 }
 
 /** Starts the router that `pgaf connect node` generates, and a writer with that setting. */
-export async function startRoutedWriter(): Promise<void> {
-  const routed = await printed('connect node');
+export async function startRoutedWriter(setting?: string): Promise<void> {
+  const routed = setting ?? (await printed('connect node'));
   // The laptop reaches no mirror. The lab has built this image from the same Dockerfile.
   await loadRouterImage(lab, ['laptop']);
   await output("cd orders-router && echo 'FROM pgaf-router:13' >Dockerfile && DOCKER_BUILDKIT=0 docker compose up -d");

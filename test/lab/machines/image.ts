@@ -64,13 +64,14 @@ async function prepareBuild(recipe: Recipe, say: (line: string) => void): Promis
 }
 
 /** Returns a file for `docker load` with the image of config/router.Dockerfile. No lab machine reaches a mirror, so none could build it. */
-export async function prepareRouterImage(say: (line: string) => void): Promise<string> {
-  const file = join(repositoryDirectory, 'config/router.Dockerfile');
+export function prepareRouterImage(say: (line: string) => void): Promise<string> {
+  return prepareDebian13Image(routerImage, join(repositoryDirectory, 'config/router.Dockerfile'), say);
+}
+
+/** Returns a file for `docker load` with the image of a Dockerfile that begins with Debian 13. */
+export async function prepareDebian13Image(name: string, file: string, say: (line: string) => void): Promise<string> {
   const packages = packagesOf(readFileSync(file, 'utf8'));
-  return savedImage(
-    await prepareBuild({suite: 'trixie', name: routerImage, dockerfile: file, packages}, say),
-    routerImage,
-  );
+  return savedImage(await prepareBuild({suite: 'trixie', name, dockerfile: file, packages}, say), name);
 }
 
 /** Returns a folder with the packages of pgaf's image and these further ones, with all that they depend on. */
