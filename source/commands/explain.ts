@@ -2,7 +2,8 @@ import {explanationPage} from '../console/prompt/explain-command.ts';
 import {codeNamed} from '../explanations/explained-codes.ts';
 import {codeListLines} from '../explanations/explanation.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
-import {paragraph} from '../terminal/paragraph.ts';
+import {wrapAfter} from '../terminal/width.ts';
+import {safeLine} from '../text/safe-line.ts';
 import {asTypedInShell} from './io/shell-words.ts';
 
 /** The widest line of an explanation. Wider lines are tiring to read. */
@@ -29,7 +30,5 @@ export function explain(codes: readonly string[], columns = mostColumns): Outcom
 function wrapped(line: string, columns: number): readonly string[] {
   if (line.startsWith(' ')) return [line];
   const dash = /^- +/.exec(line)?.[0] ?? '';
-  return paragraph(line.slice(dash.length), columns - dash.length).map(
-    (row, index) => (index === 0 ? dash : ' '.repeat(dash.length)) + row,
-  );
+  return wrapAfter(dash, safeLine(line.slice(dash.length)), columns);
 }

@@ -63,20 +63,25 @@ export function fitTo(text: string, columns: number, align: 'left' | 'right' = '
 }
 
 /** Breaks a text without SGR sequences into rows of at most `columns`, at blanks where there are any. Never returns an empty list. */
-export function wrapText(text: string, columns: number): string[] {
+export function wrapText(text: string, columns: number): readonly string[] {
+  return displayWidth(text) <= columns ? [text] : wordRows(text, columns).map(row => row.trimEnd());
+}
+
+/** Wraps a text that follows `lead`, such as a dash or a number. Further rows are indented by the width of `lead`. */
+export function wrapAfter(lead: string, text: string, columns: number): readonly string[] {
+  const width = displayWidth(lead);
+  return wrapText(text, columns - width).map((row, index) => (index === 0 ? lead : ' '.repeat(width)) + row);
+}
+
+/** The rows of `wrapText` with their trailing blanks, which may exceed the width. Joining them gives the text. */
+export function wordRows(text: string, columns: number): readonly string[] {
   if (columns <= 0 || displayWidth(text) <= columns) return [text];
   const rows: string[] = [];
   let row = '';
   let width = 0;
   for (const word of text.split(/(?<= )/)) {
-    const wordWidth = displayWidth(word.trimEnd());
-    if (width + wordWidth > columns && row !== '') {
-      rows.push(row.trimEnd());
-      row = '';
-      width = 0;
-    }
-    for (const piece of wordWidth > columns ? hardRows(word, columns) : [word]) {
-      if (row !== '' && width + displayWidth(piece.trimEnd()) > columns) {
+    for (const piece of displayWidth(word.trimEnd()) > columns ? hardRows(word, columns) : [word]) {
+      if (row !== '' && piece !== ' ' && width + displayWidth(piece.trimEnd()) > columns) {
         rows.push(row);
         row = '';
         width = 0;
@@ -85,11 +90,10 @@ export function wrapText(text: string, columns: number): string[] {
       width += displayWidth(piece);
     }
   }
-  rows.push(row.trimEnd());
-  return rows;
+  return [...rows, row];
 }
 
-/** Cuts a text without SGR sequences into rows of at most `columns`, even inside words. This is for log lines, where spaces matter. */
+/** Cuts a text without SGR sequences into rows of at most `columns`, even inside words. */
 export function hardRows(text: string, columns: number): string[] {
   if (columns <= 0) return [text];
   const rows: string[] = [];

@@ -12,7 +12,7 @@ import {
   workLine,
   wrongLines,
 } from '../../bootstrap/plan/plan-text.ts';
-import {wrapText} from '../../terminal/width.ts';
+import {wrapAfter} from '../../terminal/width.ts';
 import {detailedPlanLines, planLines} from '../act/action-text.ts';
 
 /** A plan with the actions that run before and after it. */
@@ -64,7 +64,5 @@ function withGaps(parts: readonly (readonly string[])[]): readonly string[] {
 function wrapStep(line: string, columns: number | undefined): readonly string[] {
   const [number] = /^ *\d+\. /.exec(line) ?? [];
   if (number === undefined || columns === undefined) return [line];
-  return wrapText(line.slice(number.length), columns - number.length).map(
-    (row, index) => (index === 0 ? number : '').padEnd(number.length) + row,
-  );
+  return wrapAfter(number, line.slice(number.length), columns);
 }

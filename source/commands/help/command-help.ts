@@ -1,4 +1,4 @@
-import {wrapText} from '../../terminal/width.ts';
+import {wrapAfter} from '../../terminal/width.ts';
 import {commandList, commandsCalled, fixedWords} from '../command-line/command-list.ts';
 import type {CommandEntry} from '../command-line/command-table.ts';
 import {commonOptions, typedAs} from '../command-line/options.ts';
@@ -32,10 +32,8 @@ export function commandHelp(entries: readonly CommandEntry[]): string {
 }
 
 function usageText(entries: readonly CommandEntry[]): string {
-  const indented = (text: string, indent: string) =>
-    wrapText(text, columns - indent.length).map(line => `${indent}${line}`);
-  const note = entries.some(({action}) => action !== undefined) ? indented(noteOnActions, '  ') : [];
-  const usages = entries.flatMap(entry => [...usageLines(entry), ...indented(sentence(entry.help), '    ')]);
+  const note = entries.some(({action}) => action !== undefined) ? wrapAfter('  ', noteOnActions, columns) : [];
+  const usages = entries.flatMap(entry => [...usageLines(entry), ...wrapAfter('    ', sentence(entry.help), columns)]);
   return ['Usage', ...usages, ...note].join('\n');
 }
 
@@ -44,9 +42,7 @@ function usageLines(entry: CommandEntry): readonly string[] {
   const name = commandName(entry);
   const rest = `pgaf ${entry.usage}`.slice(name.length).trim();
   const glued = rest.replaceAll(/\[[^\]]*\]/g, option => option.replaceAll(' ', '\u00a0'));
-  return wrapText(glued, columns - name.length - 3).map((line, index) =>
-    `  ${index === 0 ? name : ' '.repeat(name.length)} ${line.replaceAll('\u00a0', ' ')}`.trimEnd(),
-  );
+  return wrapAfter(`  ${name} `, glued, columns).map(line => line.replaceAll('\u00a0', ' ').trimEnd());
 }
 
 /** Turns a command's short help into a sentence. A trailing remark about an option is dropped, because the option has its own row. */

@@ -1,4 +1,4 @@
-import {wrapText} from '../../terminal/width.ts';
+import {wrapAfter} from '../../terminal/width.ts';
 import {commandList, fixedWords} from '../command-line/command-list.ts';
 import {commands} from '../command-line/command-table.ts';
 import {commonExits, type ExitMeaning, exitMeanings} from '../command-line/exit-status.ts';
@@ -16,7 +16,7 @@ export function helpText(columns?: number): string {
 
 /** Formats a help section in lines of at most `columns` characters. */
 export function sectionText({title, rows, note}: HelpSection, columns = Number.POSITIVE_INFINITY): string {
-  const notes = note === undefined ? [] : wrapText(note, columns - 2).map(line => `  ${line}`);
+  const notes = note === undefined ? [] : wrapAfter('  ', note, columns);
   return [title, ...table(rows, columns), ...notes].join('\n');
 }
 
@@ -94,9 +94,7 @@ function table(rows: readonly HelpRow[], columns: number): readonly string[] {
   return rows.flatMap(([left, right]) => {
     if (right === '') return [`  ${left}`];
     const isLong = left.length > width;
-    const lines = wrapText(right, columns - width - 4).map(
-      (line, index) => `  ${(index === 0 && !isLong ? left : '').padEnd(width)}  ${line}`,
-    );
+    const lines = wrapAfter(`  ${(isLong ? '' : left).padEnd(width)}  `, right, columns);
     return isLong ? [`  ${left}`, ...lines] : lines;
   });
 }

@@ -1,15 +1,13 @@
-import type {Assessment, NodeAssessment} from '../../cluster/assessment.ts';
-import {formatLsn} from '../../cluster/lsn.ts';
+import type {Assessment} from '../../cluster/assessment.ts';
 import {routerRows} from '../../cluster/readings/containers/router-reading.ts';
 import {silenceLines} from '../../cluster/readings/notes/silence.ts';
-import {statesOf} from '../../cluster/replication-state.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {findingLines} from '../../cluster/verdict/finding-text.ts';
 import {wholeSummary} from '../../cluster/writes/writes-text.ts';
-import {displayWidth} from '../../terminal/width.ts';
+import {fittingColumns, nodeColumns, serverRows} from '../../screens/cluster/node-columns.ts';
+import {toAscii} from '../../terminal/ascii.ts';
 import {safeLine} from '../../text/safe-line.ts';
-import {size} from '../../text/size.ts';
 import {aligned} from '../../text/words.ts';
 
 /**
@@ -29,7 +27,7 @@ export function statusText(
     monitorLine(snapshot),
     ...silenceLines(snapshot, now, 'pgaf '),
     '',
-    ...nodeTable(assessment.nodes, width),
+    ...nodeTable(snapshot, assessment, width, now),
     ...routerRows(assessment.routers ?? []).map(
       ({hosts, words}) => `  router on ${hosts}: ${words.replaceAll('→', '->')}`,
     ),
@@ -54,64 +52,22 @@ function monitorLine(snapshot: Snapshot): string {
   return `${name} not reachable: ${(problemOf(snapshot.monitor) ?? problemOf(host?.link))?.message ?? 'no answer yet'}`;
 }
 
-type TableColumn = {header: string; right?: boolean; value(node: NodeAssessment): string};
-
-const columns: readonly TableColumn[] = [
-  {header: 'NODE', value: node => node.name},
-  {header: 'ROLE', value: states},
-  {header: 'WRITES', value: node => (node.writable === null ? '?' : node.writable ? 'yes' : 'no')},
-  {header: 'TLI', right: true, value: node => unknown(node.timeline)},
-  {header: 'LSN', right: true, value: node => (node.lsn === null ? '?' : formatLsn(node.lsn))},
-  {
-    header: 'LAG',
-    right: true,
-    value: node =>
-      node.writable === true
-        ? '-'
-        : node.lagBytes === null
-          ? '?'
-          : `${node.lagSource === 'monitor' ? '~' : ''}${size(node.lagBytes)}`,
-  },
-  {header: 'HEALTH', value: node => node.health},
-  {
-    header: 'SEEN',
-    right: true,
-    value: node => (node.reportAgeSeconds === null ? '?' : `${Math.round(node.reportAgeSeconds)} s`),
-  },
-  {header: 'SYNC', value: node => node.syncState ?? '-'},
-  {
-    header: 'CONTAINER',
-    value: node =>
-      node.container === null ? '?' : `${node.container}@${node.host ?? '?'} ${node.containerState ?? '?'}`,
-  },
-];
-
-function states(node: NodeAssessment): string {
-  if (node.reportedState === null) return '?';
-  const text = statesOf({reportedState: node.reportedState, assignedState: node.assignedState ?? '?'});
-  return node.statesCurrent ? text : `${text} (old)`;
-}
-
-function unknown(value: number | null): string {
-  return value === null ? '?' : String(value);
-}
-
-/** The columns that are dropped in a narrow terminal, in this order. */
-const dispensable: readonly string[] = ['SYNC', 'HEALTH', 'LSN', 'CONTAINER', 'TLI'];
-
-function nodeTable(nodes: readonly NodeAssessment[], width: number): readonly string[] {
-  for (let count = 0; ; count += 1) {
-    const dropped = dispensable.slice(0, count);
-    const shown = columns.filter(({header}) => !dropped.includes(header));
-    const table = tableOf(nodes, shown);
-    if (count === dispensable.length || table.every(line => displayWidth(line) <= width)) return table;
-  }
-}
-
-function tableOf(nodes: readonly NodeAssessment[], shown: readonly TableColumn[]): readonly string[] {
-  const rows = [shown.map(column => column.header), ...nodes.map(node => shown.map(column => column.value(node)))];
-  const isRight = shown.map(column => column.right === true);
-  return aligned(rows, isRight).map(line => `  ${line}`);
+/** The console's table, without its spare blanks. Its marks become ASCII, and a role that it would dim says `(old)`. */
+function nodeTable(snapshot: Snapshot, assessment: Assessment, width: number, now: number): readonly string[] {
+  const {nodes} = assessment;
+  const columns = fittingColumns(nodes, width - 1);
+  const rows = serverRows({snapshot, assessment, now, changes: new Map()}, nodes, undefined).map(row =>
+    columns.map(column => {
+      const text = column
+        .cell(row, column.width)
+        .text.replaceAll(/[→●✖·–×…]/g, toAscii)
+        .trim();
+      const isOld = column.header === nodeColumns.role.header && 'node' in row && !row.node.statesCurrent;
+      return isOld && text !== '?' ? `${text} (old)` : text;
+    }),
+  );
+  const isRight = columns.map(({align}) => align === 'right');
+  return aligned([columns.map(({header}) => header.trim()), ...rows], isRight).map(line => `  ${line}`);
 }
 
 function hostLines(snapshot: Snapshot): readonly string[] {

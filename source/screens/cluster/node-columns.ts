@@ -1,7 +1,13 @@
-import type {HealthStatus, MachineAssessment, MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
+import type {
+  Assessment,
+  HealthStatus,
+  MachineAssessment,
+  MonitorAssessment,
+  NodeAssessment,
+} from '../../cluster/assessment.ts';
 import {formatLsn} from '../../cluster/lsn.ts';
 import {defaultMonitorSettings} from '../../cluster/servers/monitor-reading.ts';
-import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import {type Column, tableWidth} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
 import type {Tones} from '../../terminal/style.ts';
@@ -11,7 +17,7 @@ import {shortName} from '../short-name.ts';
 import {ageCell, bytesCell, secondsCell} from '../unit-cells.ts';
 
 /** One row of the node table: the node, and the context that its cells need. */
-export type NodeRow = {
+type NodeRow = {
   node: NodeAssessment;
   host: HostSnapshot | undefined;
   machine: MachineAssessment | undefined;
@@ -30,6 +36,30 @@ export type NodeRow = {
 export type ServerRow = NodeRow | MonitorRow;
 
 type MonitorRow = {monitor: MonitorAssessment; machine: MachineAssessment | undefined};
+
+export function serverRows(
+  {snapshot, assessment, now, changes}: {snapshot: Snapshot; assessment: Assessment} & Pick<NodeRow, 'now' | 'changes'>,
+  nodes: readonly NodeAssessment[],
+  monitor: MonitorAssessment | undefined,
+): readonly ServerRow[] {
+  const hosts = new Map(snapshot.hosts.toReversed().map(host => [host.name, host]));
+  const named = new Map<string | null, NodeAssessment>(assessment.nodes.map(node => [node.name, node]));
+  const machines = new Map(assessment.machines?.map(machine => [machine.host, machine]));
+  const rows = nodes.map(
+    (node, index, all): NodeRow => ({
+      node,
+      now,
+      changes,
+      machine: machines.get(node.host ?? ''),
+      host: hosts.get(node.host ?? ''),
+      primaryTimeline: named.get(node.primary)?.timeline ?? null,
+      primaryLsn: named.get(node.primary)?.lsn ?? null,
+      isPrimary: node.name === node.primary || node.writable === true,
+      startsGroup: all[index - 1]?.group !== node.group,
+    }),
+  );
+  return monitor === undefined ? rows : [...rows, {monitor, machine: machines.get(monitor.host)}];
+}
 
 type NodeColumn = {
   header: string;

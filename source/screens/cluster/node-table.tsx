@@ -1,5 +1,5 @@
 import {memo, type ReactNode, useMemo} from 'react';
-import type {MonitorAssessment, NodeAssessment} from '../../cluster/assessment.ts';
+import type {NodeAssessment} from '../../cluster/assessment.ts';
 import {fittingNodes, shownNodes} from '../../console/filters/node-filter.ts';
 import {monitorKey, selectedKey, shownMonitor} from '../../console/state/selection.ts';
 import type {ConsoleState} from '../../console/store.ts';
@@ -10,7 +10,7 @@ import {Line} from '../../widgets/label.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
 import {formatFilterCount} from '../filter-count-text.ts';
 import {useConsole, useLayoutCallbacks} from '../hooks.tsx';
-import {fittingColumns, type NodeRow, type ServerRow} from './node-columns.ts';
+import {fittingColumns, type ServerRow, serverRows} from './node-columns.ts';
 
 type TableView = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'changes' | 'nodeFilter'>;
 type FilterView = Pick<ConsoleState, 'assessment' | 'nodeFilter' | 'selectedNode'>;
@@ -100,31 +100,6 @@ function filterWords({
   return [
     `${fittingNodes(nodes, nodeFilter.text).length} of ${counted(nodes.length, 'node')} ${formatFilterCount(nodeFilter)}`,
   ];
-}
-
-function serverRows(
-  view: TableView,
-  nodes: readonly NodeAssessment[],
-  monitor: MonitorAssessment | undefined,
-): readonly ServerRow[] {
-  const {snapshot, assessment, now, changes} = view;
-  const hosts = new Map(snapshot.hosts.toReversed().map(host => [host.name, host]));
-  const named = new Map<string | null, NodeAssessment>(assessment.nodes.map(node => [node.name, node]));
-  const machines = new Map(assessment.machines?.map(machine => [machine.host, machine]));
-  const rows = nodes.map(
-    (node, index, all): NodeRow => ({
-      node,
-      now,
-      changes,
-      machine: machines.get(node.host ?? ''),
-      host: hosts.get(node.host ?? ''),
-      primaryTimeline: named.get(node.primary)?.timeline ?? null,
-      primaryLsn: named.get(node.primary)?.lsn ?? null,
-      isPrimary: node.name === node.primary || node.writable === true,
-      startsGroup: all[index - 1]?.group !== node.group,
-    }),
-  );
-  return monitor === undefined ? rows : [...rows, {monitor, machine: machines.get(monitor.host)}];
 }
 
 const problemIndent = 3;

@@ -3,8 +3,7 @@ import type {BufferedEntry} from '../../logs/log-entry.ts';
 import {shortMessage} from '../../logs/short-message.ts';
 import {graphemes} from '../../terminal/graphemes.ts';
 import type {Span} from '../../terminal/span.ts';
-import {displayWidth} from '../../terminal/width.ts';
-import {wordRows} from '../../terminal/word-rows.ts';
+import {displayWidth, wordRows} from '../../terminal/width.ts';
 import {safeLine} from '../../text/safe-line.ts';
 
 type Places = readonly (readonly [start: number, end: number])[];

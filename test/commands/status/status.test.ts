@@ -18,7 +18,7 @@ test('the table of nodes fits a terminal of 80 columns, also during a failover',
         .split('\n')
         .filter(line => /^ {2}(?:NODE|pg_node\d) /.test(line));
       expect(table).toHaveLength(4);
-      expect(table[0]).toMatch(/NODE +ROLE +WRITES .*LAG .*SEEN/);
+      expect(table[0]).toMatch(/NODE +ROLE +HEALTH .*LAG/);
       return Math.max(...table.map(line => line.length));
     };
     expect(widthOf(80)).toBeLessThanOrEqual(80);
