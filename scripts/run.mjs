@@ -1,7 +1,7 @@
 // Runs a script of the project on a bare machine: installs what package-lock.json names when it is missing, builds, then runs it.
 // It has to tell an old Node what to install, so it is plain JavaScript without dependencies.
 import {spawnSync} from 'node:child_process';
-import {existsSync, readFileSync, rmSync} from 'node:fs';
+import {existsSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -87,13 +87,6 @@ if (script === undefined) {
 if (process.platform === 'win32') {
   console.error('On Windows, pgaf needs WSL 2. Install Node and npm inside WSL, and run the command there.');
   process.exit(78);
-}
-// In a checkout of pgaf 0.4, this link hides the user's Node from npm's scripts.
-const staleLink = `${root}node_modules/.bin/node`;
-if (existsSync(staleLink)) {
-  rmSync(staleLink);
-  run('node', process.argv.slice(1));
-  process.exit(0);
 }
 const oldest = Number(JSON.parse(readFileSync(`${root}package.json`, 'utf8')).engines.node.replace('>=', ''));
 if (Number.parseInt(process.versions.node, 10) < oldest) {

@@ -1,13 +1,6 @@
 import {clusterClock} from '../cluster/cluster-clock.ts';
 import {workingWatchers} from '../cluster/readings/containers/watcher-reading.ts';
-import {
-  type AlertSilence,
-  formatOldWatchers,
-  lastSilence,
-  longestSilenceMs,
-  silenceInForce,
-  watchersWithoutSilence,
-} from '../cluster/readings/notes/silence.ts';
+import {type AlertSilence, lastSilence, longestSilenceMs, silenceInForce} from '../cluster/readings/notes/silence.ts';
 import {current, latest} from '../cluster/sample.ts';
 import {silenceStatements} from '../postgres/note-statements.ts';
 import {preciseDuration} from '../text/duration.ts';
@@ -84,8 +77,6 @@ function unloadedEdits(situation: Situation): Check {
 function guards(situation: Situation, typed: string, ms: number | undefined): readonly Check[] {
   const answering = answeringNodes(situation).map(({container}) => container);
   const missed = nodeLocations(situation).flatMap(({container}) => (answering.includes(container) ? [] : container));
-  const old = ms === 0 ? [] : watchersWithoutSilence(situation.snapshot);
-  const isOldLeader = workingWatchers(situation.snapshot.hosts).some(({host, lead}) => lead && old.includes(host));
   const required = [
     check('duration', ms !== undefined && ms <= longestSilenceMs, 'the silence lasts at most 24 hours', typed, {
       fault: `${typed} is no time from 1m to 24h`,
@@ -106,16 +97,6 @@ function guards(situation: Situation, typed: string, ms: number | undefined): re
       fewNames(missed) || 'all answer',
       {
         fault: `${fewNames(missed)} will not get it: a watcher that reaches no other node does not learn of it`,
-      },
-    ),
-    (isOldLeader ? check : warning)(
-      'watchers',
-      old.length === 0,
-      'no watcher is too old for it',
-      fewNames(old) || 'none is',
-      {
-        fault: formatOldWatchers(old),
-        remedy: 'type `pgaf apply` to renew the watchers',
       },
     ),
   ];
@@ -170,7 +151,7 @@ function verify(before: Situation, now: Situation, steps: readonly StepResult[])
       : {state: 'pending', waitingFor: 'a node to show it'};
   }
   const late = workingWatchers(snapshot.hosts).find(
-    ({lead, silence: known}) => lead !== undefined && known !== undefined && known?.serial !== stored.serial,
+    ({lead, silence: known}) => lead !== undefined && known?.serial !== stored.serial,
   );
   const unread = snapshot.hosts.find(
     ({watcher, watching, containers}) =>
@@ -179,6 +160,5 @@ function verify(before: Situation, now: Situation, steps: readonly StepResult[])
   const awaited = late?.host ?? unread?.name;
   if (awaited !== undefined) return {state: 'pending', waitingFor: `the watcher on ${awaited} to read it`};
   if (silenceInForce(snapshot, now.now) === undefined) return {state: 'done', message: 'alerts are on'};
-  const [old, message] = [watchersWithoutSilence(snapshot), `alerts are silenced until ${utcText(stored.until)}`];
-  return {state: 'done', message: old.length === 0 ? message : `${message}, but ${formatOldWatchers(old)}`};
+  return {state: 'done', message: `alerts are silenced until ${utcText(stored.until)}`};
 }

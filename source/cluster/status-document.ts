@@ -2,7 +2,7 @@ import {machineOf} from './analysis/hosts/machines.ts';
 import type {AssessedSnapshot} from './assess.ts';
 import type {Assessment} from './assessment.ts';
 import {formatLsn} from './lsn.ts';
-import {silenceInForce, watchersWithoutSilence} from './readings/notes/silence.ts';
+import {silenceInForce} from './readings/notes/silence.ts';
 import {current, latest, problemOf} from './sample.ts';
 import type {Snapshot} from './snapshot.ts';
 
@@ -40,7 +40,7 @@ export function statusDocument(snapshot: Snapshot, assessment: Assessment, taken
       synchronousStandbyNames: reading?.synchronousStandbyNames ?? null,
     },
     ...(silence && {
-      silence: {by: silence.by, until: isoTime(silence.until), ignoredOn: watchersWithoutSilence(snapshot)},
+      silence: {by: silence.by, until: isoTime(silence.until)},
     }),
     ...(assessment.routers && {routers: assessment.routers}),
     hosts: snapshot.hosts.map(host => ({

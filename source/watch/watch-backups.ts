@@ -67,8 +67,5 @@ function withWatchers(here: BackupReading, watchers: readonly WatcherBackups[]):
     ...watchers.map(({host, local}) => ({place: host, entries: local.list ?? []})),
   ]);
   const newestBackup = list.length === 0 ? (here.newestBackup ?? null) : (list.find(isRestorable)?.takenAt ?? null);
-  // A watcher of an older version reports only the summary of its list.
-  const older = watchers.findLast(({at, local}) => local.list === undefined && at > (newestBackup ?? 0));
-  if (older !== undefined) return {...here, newestBackup: older.at, localBackups: older.local};
   return list.length === 0 ? here : {...here, newestBackup, localBackups: summarizeBackups(list)};
 }

@@ -20,7 +20,7 @@ test('alerts are silenced without the monitor and the primary, status says so, a
   expect([outcomeOf(run).kind, run.withoutWritesSeconds], outcomeOf(run).said).toEqual(['done', null]);
   expect(status()).toEqual([
     expect.stringMatching(/^alerts are SILENCED by somebody until .* UTC; to end that: pgaf silence off$/m),
-    {by: 'somebody', until: expect.any(String), ignoredOn: []},
+    {by: 'somebody', until: expect.any(String)},
   ]);
   expect((await operator.act(silence, {value: 'off'})).outcome).toEqual({kind: 'done', message: 'alerts are on'});
   expect(status()).toEqual([expect.not.stringContaining('SILENCED'), undefined]);

@@ -8,7 +8,6 @@ import {lastSilence, parseSilence, silenceLines} from '../../source/cluster/read
 import {latest} from '../../source/cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
 import {parseWatcherStatus} from '../../source/docker/watcher/watcher-status.ts';
-import {silenceProtection} from '../../source/screens/cluster/protection-text.ts';
 import {play} from '../cluster/play.ts';
 
 const [healthy] = play([], 1);
@@ -75,15 +74,6 @@ test('a silence does not reload a node whose pg_hba.conf was edited', () => {
   expect(opened('1h', edited('vm1')).steps.map(({state}) => state)).toEqual(['skipped', 'waiting', 'waiting']);
   expect(refusalReason(opened('1h', edited('vm1')))).toBeUndefined();
   expect(refusalReason(opened('1h', edited('vm1', 'vm2', 'vm3')))).toContain('would reload edited files');
-});
-
-test('a watcher of an earlier version refuses a silence if it leads, and is named wherever the silence shows', () => {
-  expect(refusalReason(opened('1h', watchers({vm3: {lead}})))).toMatch(/vm3 is too old.*pgaf apply/);
-  expect(refusalReason(opened('off', watchers({vm3: {lead}})))).toBeUndefined();
-  const mixed = watchers({vm1: {}, vm3: {lead, silence: lasting}});
-  expect(refusalReason(opened('1h', mixed))).toBeUndefined();
-  expect(silenceLines(mixed.snapshot, now, ':')[1]).toContain('vm1 is too old');
-  expect(silenceProtection(mixed.snapshot, now)?.state.text).toBe('partly SILENCED for 60 min by ada@laptop');
 });
 
 test('a silence is done only when the leading watcher has read it', () => {

@@ -2,7 +2,7 @@ import {expect, test} from 'vitest';
 import {followActions} from '../../source/serve/alerts/recorded-actions.ts';
 import {auditEntry} from '../audit/audit-entry.ts';
 
-const planned = {by: 'oncall', beganAt: 0, endedAt: 30_000, primary: 'pg_node1', secondsBefore: 0, hasFailed: false};
+const planned = {by: 'oncall', beganAt: 0, endedAt: 30_000, primary: 'pg_node1', hasFailed: false};
 
 test('a failed reclone stays known when the next reading of the audit log gets no answer', async () => {
   const begun = [auditEntry(0, {title: 'Re-clone pg_node2', event: 'begin', outcome: null})];

@@ -42,12 +42,6 @@ test('a failed test restore of one copy counts for all copies, as in backup list
   expect(localBackups).toMatchObject({checkedAt: 20, failed: {name: 'backup-30', reason: 'a wrong checksum'}});
 });
 
-test('a watcher of an older version, which reports no list, still counts with its newer backup', async () => {
-  const older = {at: 30, local: {checkedAt: 30}};
-  expect(await readingOf([entry(20)], older)).toMatchObject({newestBackup: 30, localBackups: {checkedAt: 30}});
-  expect(await readingOf([entry(40)], older)).toMatchObject({newestBackup: 40, localBackups: {checkedAt: 40}});
-});
-
 test('"no backup" is not reported while the first answer of a running watcher is still to come', async () => {
   const reports: unknown[] = [];
   const read = Promise.withResolvers();

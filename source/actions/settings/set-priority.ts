@@ -1,6 +1,6 @@
 import {onlyKeeperIsSilent} from '../../cluster/analysis/failover/countdown.ts';
 import {staleReportSeconds} from '../../cluster/analysis/replication/writable.ts';
-import {lacksFailoverGuards} from '../../cluster/readings/containers/start-script-revision.ts';
+import {isOutdatedStartScript} from '../../cluster/readings/containers/start-script-revision.ts';
 import {current} from '../../cluster/sample.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {duration} from '../../text/duration.ts';
@@ -202,7 +202,7 @@ function timelineRisk(situation: Situation, request: Request): readonly string[]
   const others = monitorOf(situation)?.nodes.filter(({name}) => name !== request.node) ?? [];
   const isUnequal = others.length > 1 && others.some(({candidatePriority}) => candidatePriority !== wantedOf(request));
   const lacksRepair = situation.snapshot.hosts.some(
-    ({node, nodeDisk}) => node !== undefined && lacksFailoverGuards(current(nodeDisk)?.gateRevision ?? 0),
+    ({node, nodeDisk}) => node !== undefined && isOutdatedStartScript(current(nodeDisk)?.gateRevision ?? 0),
   );
   return isUnequal && lacksRepair
     ? [

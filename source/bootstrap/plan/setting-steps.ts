@@ -1,5 +1,5 @@
 import {besideMonitorPriority, usualPriority} from '../../cluster/analysis/failover/candidate-priority.ts';
-import {lacksFailoverGuards} from '../../cluster/readings/containers/start-script-revision.ts';
+import {isOutdatedStartScript} from '../../cluster/readings/containers/start-script-revision.ts';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {literal} from '../../text/quoting.ts';
@@ -80,7 +80,7 @@ export function safePriorities(
   monitor: MonitorReading | undefined,
 ): {nodes: readonly DesiredNode[]; waitingSettings: readonly string[]} {
   const isOutdated = surveys.some(({containers}) =>
-    nodes.some(({container}) => lacksFailoverGuards(containers.get(container)?.software?.gateRevision)),
+    nodes.some(({container}) => isOutdatedStartScript(containers.get(container)?.software?.gateRevision)),
   );
   const waiting = nodes.filter(
     ({container, candidatePriority}) =>

@@ -1,6 +1,6 @@
 import type {Check} from '../../actions/action.ts';
 import {check, warning} from '../../actions/checks/check.ts';
-import {lacksFencing} from '../../cluster/readings/containers/start-script-revision.ts';
+import {isOutdatedStartScript} from '../../cluster/readings/containers/start-script-revision.ts';
 import type {VmPort} from '../../cluster/readings/machine/closed-port.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
@@ -90,7 +90,7 @@ export function lossChecks(
     second === undefined ? ['has', 'is', 'it', 'it still runs'] : ['have', 'are', 'them', 'they still run'];
   const answers =
     second === undefined && current(seen.hosts.find(({name}) => name === only?.host)?.containers) !== undefined;
-  const isOutdated = seen.hosts.some(({nodeDisk}) => lacksFencing(current(nodeDisk)?.gateRevision));
+  const isOutdated = seen.hosts.some(({nodeDisk}) => isOutdatedStartScript(current(nodeDisk)?.gateRevision));
   return [
     isLost,
     (vmIsOff ? warning : check)('commits', doubt === undefined, 'no acknowledged commit is lost', doubt ?? proof, {
@@ -113,8 +113,8 @@ export function lossChecks(
       remedy: 'if you can start them or repair the network instead, nothing else is needed',
     }),
     warning('fencing', !isOutdated, 'a lost VM fences itself when it boots', '', {
-      fault: `the start script is outdated: if a lost VM comes back, clients can hang on it, and older watchers keep looking for the monitor there`,
-      remedy: 'replace-node ends both',
+      fault: `the start script is outdated: a lost VM that comes back may not fence itself, and clients can then hang on it`,
+      remedy: 'replace-node ends that',
     }),
   ];
 }

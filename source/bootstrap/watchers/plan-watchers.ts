@@ -85,13 +85,10 @@ export function watchersPlan(
         'make that file readable, or write `watch: false`',
       ),
     );
-  const areCurrent = surveys.every(isCurrent);
-  // An earlier pgaf has sent its test when it started these watchers.
-  const wereTested = areCurrent && surveys.every(({tested}) => tested === undefined);
   const receivers = receiverHashes(configuration, secrets.value).map(hash => ({
     hash,
-    isTested: wereTested || surveys.some(({tested}) => tested?.includes(hash)),
+    isTested: surveys.some(({tested}) => tested?.includes(hash)),
   }));
-  const kind = areCurrent && receivers.every(({isTested}) => isTested) ? 'current' : 'start';
+  const kind = surveys.every(isCurrent) && receivers.every(({isTested}) => isTested) ? 'current' : 'start';
   return {kind, settings, receivers, secrets: secrets.value, surveys, checks};
 }

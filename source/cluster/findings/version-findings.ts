@@ -3,7 +3,7 @@ import type {Evidence} from '../analysis/evidence.ts';
 import type {RuleFinding} from '../assessment.ts';
 import {endOfSupport} from '../end-of-support.ts';
 import {advice, pgafCommand} from '../fixes/fix.ts';
-import {isCreatedByPgaf, isOutdatedStartScript, lacksReplayWait} from '../readings/containers/start-script-revision.ts';
+import {isCreatedByPgaf, isOutdatedStartScript} from '../readings/containers/start-script-revision.ts';
 import {current, latest} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 
@@ -36,18 +36,14 @@ function oldStartScript({hosts}: Snapshot): readonly RuleFinding[] {
     ...(monitor && isOutdatedStartScript(current(monitorDisk)?.gateRevision) ? [monitor.container] : []),
   ]);
   if (old.length === 0) return [];
-  const outdated = `the start script of ${fewNames(old)} is outdated`;
-  const common = {code: 'old-start-script', node: null, remedy: 'Type `pgaf apply --rolling`'} as const;
-  // Two nodes have no election.
-  const nodes = hosts.filter(({node}) => node !== undefined);
-  if (nodes.length < 3 || !nodes.some(({nodeDisk}) => lacksReplayWait(current(nodeDisk)?.gateRevision)))
-    return [{...common, severity: 'info', title: outdated, evidence: ['it lacks the latest automatic repairs']}];
   return [
     {
-      ...common,
-      severity: 'warning',
-      title: 'a failover can lose acknowledged commits until the start script is renewed',
-      evidence: [outdated, 'an election does not wait for a standby that has yet to replay them'],
+      code: 'old-start-script',
+      severity: 'info',
+      node: null,
+      title: `the start script of ${fewNames(old)} is outdated`,
+      evidence: ['it lacks the latest automatic repairs, which can matter in a failover'],
+      remedy: 'Type `pgaf apply --rolling`',
     },
   ];
 }

@@ -1,10 +1,11 @@
 import {existsSync} from 'node:fs';
 import path from 'node:path';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
+import {supportedAlgorithms} from '../../ssh/host-keys/host-key.ts';
 import type {HostSettings} from '../../ssh/host-settings.ts';
 import {transportSettings} from '../../ssh/transport/transport-options.ts';
 import {parseHop, splitChain} from './jump-chain.ts';
-import {type GivenOptions, type SshOptions, type SshOptionsReader, supportedHostKeyAlgorithms} from './ssh-options.ts';
+import type {GivenOptions, SshOptions, SshOptionsReader} from './ssh-options.ts';
 import {expandPath, type TokenValues} from './ssh-tokens.ts';
 
 /** A host's settings from pgaf's configuration. They override ssh_config. Paths may be relative to `directory` or begin with `~`. */
@@ -195,7 +196,7 @@ function agentSocketOf(
 
 /** The configured host key algorithms that pgaf can verify. Certificates and security keys are dropped silently, unless nothing else remains. */
 function hostKeyAlgorithmsOf({hostKeyAlgorithms}: SshOptions): string[] | undefined {
-  const supported = hostKeyAlgorithms?.filter(algorithm => supportedHostKeyAlgorithms.includes(algorithm));
+  const supported = hostKeyAlgorithms?.filter(algorithm => supportedAlgorithms.some(each => each === algorithm));
   // If pgaf supports none of the algorithms, keep the list, so that the ssh program verifies the host instead.
   return supported?.length === 0 ? hostKeyAlgorithms : supported;
 }

@@ -26,15 +26,3 @@ export type GivenOptions = {address?: string | undefined; port?: number | undefi
 
 /** Looks up the ssh_config settings for an alias, a DNS name or an address. */
 export type SshOptionsReader = (destination: string, given: GivenOptions) => Promise<Outcome<SshOptions>>;
-
-/** The host key algorithms that the SSH library of pgaf can verify. */
-export const supportedHostKeyAlgorithms: readonly string[] = [
-  'ssh-ed25519',
-  'ecdsa-sha2-nistp256',
-  'ecdsa-sha2-nistp384',
-  'ecdsa-sha2-nistp521',
-  'rsa-sha2-512',
-  'rsa-sha2-256',
-  'ssh-rsa',
-  'ssh-dss',
-];

@@ -2,7 +2,7 @@ import {archivingPrimary} from '../../cluster/readings/backups/archiving-primary
 import {undoWindow} from '../../cluster/readings/backups/undo-window.ts';
 import type {RouterAssessment} from '../../cluster/readings/containers/router-reading.ts';
 import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
-import {formatTimeLeft, silenceInForce, watchersWithoutSilence} from '../../cluster/readings/notes/silence.ts';
+import {formatTimeLeft, silenceInForce} from '../../cluster/readings/notes/silence.ts';
 import {awaitsWatcher} from '../../cluster/readings/timing/silent-part.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
@@ -73,11 +73,10 @@ export function age(at: number, now: number): string {
 export function silenceProtection(snapshot: Snapshot, now: number): ProtectionItem | undefined {
   const silence = silenceInForce(snapshot, now);
   if (silence === undefined) return undefined;
-  const which = watchersWithoutSilence(snapshot).length === 0 ? 'SILENCED' : 'partly SILENCED';
-  const brief = `${which} ${formatTimeLeft(silence, snapshot, now)}`;
+  const brief = `SILENCED ${formatTimeLeft(silence, snapshot, now)}`;
   return {
     name: 'alerts',
-    state: {text: `${which} for ${formatTimeLeft(silence, snapshot, now)} by ${silence.by}`, tone: 'warning'},
+    state: {text: `SILENCED for ${formatTimeLeft(silence, snapshot, now)} by ${silence.by}`, tone: 'warning'},
     brief,
   };
 }

@@ -113,7 +113,7 @@ function missedRule(memory: AlertMemory, moment: AlertInput): RuleResult | undef
   const primary = primariesOf(assessed);
   if (primary === null || !lasted('writes', 0)) return undefined;
   if (planned !== undefined || awaitsRecoveryAlert(memory)) return {memory: {...memory, primary}};
-  if (unwatched !== undefined || gap.since !== undefined) return undefined;
+  if (unwatched !== undefined || gap.watch.open !== undefined) return undefined;
   const outages = unreportedOutages(gap);
   const {seconds, words, moved} = formatOutage(outages, moment, memory.primary);
   const after = withOutagesReported({...memory, primary});

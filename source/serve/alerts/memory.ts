@@ -44,8 +44,6 @@ const planned = z.object({
   beganAt: z.number(),
   endedAt: z.number().optional(),
   primary: z.string().nullable(),
-  /** The seconds without writes that had been counted before the planned action began. Only earlier versions read it. */
-  secondsBefore: z.number(),
   /** Whether the planned action has failed. The messages of an incident then report what follows. */
   hasFailed: z.boolean(),
 });
@@ -72,7 +70,7 @@ const watch = z.object({
 });
 
 /** The time without writes. */
-const gap = z.object({
+const storedGap = z.object({
   watch: watch.optional(),
   /** The outages that have ended since `recordedFrom`. No alert has stated the last `untold` of them. */
   records: z.array(outageSchema).optional(),
@@ -82,11 +80,16 @@ const gap = z.object({
   seconds: z.number(),
   isMost: z.boolean(),
   isLeast: z.boolean().optional(),
-  /** The start of the present outage, and the end of the last one. Earlier versions read these in place of `watch`. */
+  /** Before 0.5.0, the start of the present outage and the end of the last one stood here in place of `watch`. */
   since: z.number().optional(),
   endedAt: z.number().optional(),
-  /** Always false. Earlier versions of pgaf need the field to read the file. */
-  isUnseen: z.boolean(),
+});
+const gap = storedGap.transform(({watch: stored, since: from, endedAt, ...rest}) => {
+  const former: z.infer<typeof watch> = {
+    countedUntil: endedAt,
+    open: from === undefined ? undefined : {from, bound: 'about', oldPrimary: null, why: null},
+  };
+  return {...rest, watch: stored ?? former};
 });
 
 /** A finding whose severity is warning or critical. */
@@ -122,8 +125,8 @@ export const memorySchema = z.object({
   chores: z.record(z.string(), z.number()).optional(),
   /** When pgaf last noted that it was watching. Older versions did not note it. */
   watchedAt: z.number().optional(),
-  /** A time without monitoring that is not judged yet. Only earlier versions read `secondsBefore`. */
-  unwatched: z.object({from: z.number(), until: z.number().optional(), secondsBefore: z.number()}).optional(),
+  /** A time without monitoring that is not judged yet. */
+  unwatched: z.object({from: z.number(), until: z.number().optional()}).optional(),
   /** When the router of each host last had a client. null: it has had none. Absent: its clients were never counted. */
   routerUse: z.record(z.string(), z.number().nullable()).optional(),
   /** Since when a pool of the application has been down, paused or full. */
@@ -147,7 +150,7 @@ export type PlannedActionMemory = z.infer<typeof planned>;
 export type WriteGapMemory = z.infer<typeof gap>;
 export type AlertedFinding = z.infer<typeof trouble>;
 
-const noGap: WriteGapMemory = {seconds: 0, isUnseen: false, isMost: false};
+const noGap: WriteGapMemory = {watch: {}, seconds: 0, isMost: false};
 export const emptyMemory: AlertMemory = {
   since: {},
   primary: null,
@@ -167,8 +170,8 @@ export function afterPause(memory: AlertMemory): AlertMemory {
   // A short pause, such as a handover during the outage, must not hide a longer one that follows.
   if (unwatched !== undefined && (unwatched.until ?? Number.POSITIVE_INFINITY) - unwatched.from > handoverMs)
     return paused;
-  const from = Math.max(watchedAt, gap.since ?? 0, gap.endedAt ?? 0);
-  return {...paused, unwatched: {from, secondsBefore: gap.seconds}};
+  const from = Math.max(watchedAt, gap.watch.open?.from ?? 0, gap.watch.countedUntil ?? 0);
+  return {...paused, unwatched: {from}};
 }
 
 /** The proof of an idle cluster takes up to this long to be renewed, stored and copied to another watcher. */
@@ -177,7 +180,7 @@ const renewalMs = 12_000;
 /** The memory of a watcher that ran until `at`, which is later than its last note. */
 export function asStopped(memory: AlertMemory, at: number): AlertMemory {
   const {gap} = memory;
-  const proof = gap.watch?.proof;
+  const proof = gap.watch.proof;
   if (proof === undefined || at < proof.provenAt || at - proof.provenAt > renewalMs) return memory;
   return {...memory, watchedAt: at, gap: {...gap, watch: {...gap.watch, proof: {...proof, heldUntil: at}}}};
 }

@@ -14,15 +14,12 @@ export function followGap(
   isDown: boolean,
   isWatcher = false,
 ): WriteGapMemory {
-  const before = watchOf(gap);
+  const before = gap.watch;
   const followed = followWrites(before, assessed, at, isWatcher);
   const {watch, ended} = isDown ? {watch: heldDown(before, followed.watch, assessed, at), ended: []} : followed;
   const records = [...(gap.records ?? []), ...ended];
   return {
     seconds: gap.seconds + secondsOfOutages(ended, at),
-    since: watch.open?.from,
-    endedAt: watch.countedUntil,
-    isUnseen: false,
     isMost: gap.isMost || boundOf(ended) === 'most',
     isLeast: gap.isLeast === true || boundOf(ended) === 'least',
     watch,
@@ -32,17 +29,9 @@ export function followGap(
   };
 }
 
-/** Earlier versions have stored only the start of the present outage. */
-function watchOf({watch, since, endedAt}: WriteGapMemory): WriteWatch {
-  return watch ?? {countedUntil: endedAt, open: since === undefined ? undefined : unexplained(since, null)};
-}
-
-function unexplained(from: number, oldPrimary: string | null): NonNullable<WriteWatch['open']> {
-  return {from, bound: 'about', oldPrimary, why: null};
-}
-
 function heldDown(before: WriteWatch, after: WriteWatch, {snapshot}: AssessedSnapshot, at: number): WriteWatch {
-  const open = before.open ?? after.open ?? unexplained(at, before.proof?.node ?? null);
+  const oldPrimary = before.proof?.node ?? null;
+  const open: WriteWatch['open'] = before.open ?? after.open ?? {from: at, bound: 'about', oldPrimary, why: null};
   const refusedAt = Object.fromEntries(snapshot.hosts.map(({name}) => [name, at]));
   return {countedUntil: before.countedUntil, open: {...open, certainAt: open.certainAt ?? at, refusedAt}};
 }
@@ -50,7 +39,7 @@ function heldDown(before: WriteWatch, after: WriteWatch, {snapshot}: AssessedSna
 /** The outages that no alert has summed up yet, including the present one. */
 export function unreportedOutages(gap: WriteGapMemory): readonly Outage[] {
   const {records = [], untold = 0} = gap;
-  return [...(untold === 0 ? [] : records.slice(-untold)), ...ongoingOutages(watchOf(gap))];
+  return [...(untold === 0 ? [] : records.slice(-untold)), ...ongoingOutages(gap.watch)];
 }
 
 export function withOutagesReported(memory: AlertMemory): AlertMemory {
@@ -68,5 +57,5 @@ export function secondsOf(gap: WriteGapMemory, at: number): number {
 }
 
 export function publishedOf(gap: WriteGapMemory, at: number): PublishedOutages {
-  return {from: gap.recordedFrom ?? at, until: at, records: [...(gap.records ?? []), ...ongoingOutages(watchOf(gap))]};
+  return {from: gap.recordedFrom ?? at, until: at, records: [...(gap.records ?? []), ...ongoingOutages(gap.watch)]};
 }

@@ -25,7 +25,7 @@ const usualAlgorithms = [
   'rsa-sha2-512',
   'rsa-sha2-256',
 ] as const;
-const supportedAlgorithms = [...usualAlgorithms, 'ssh-rsa', 'ssh-dss'] as const;
+export const supportedAlgorithms = [...usualAlgorithms, 'ssh-rsa', 'ssh-dss'] as const;
 type HostKeyAlgorithm = (typeof supportedAlgorithms)[number];
 
 /** The host key algorithms to request. Those with a key in known_hosts come first, or the server might send a key that looks unknown. */

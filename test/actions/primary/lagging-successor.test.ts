@@ -3,6 +3,7 @@ import {finishElection} from '../../../source/actions/primary/finish-election.ts
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {mayRun, openAction} from '../../../source/actions/run/action-run.ts';
 import {lsnAt} from '../../../source/cluster/lsn.ts';
+import {startScriptRevision} from '../../../source/cluster/readings/containers/start-script-revision.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import type {MonitorNode} from '../../../source/cluster/servers/monitor-reading.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
@@ -78,9 +79,9 @@ describe('a failover that only the lag of the standbys prevents', () => {
 });
 
 test.each([
-  [{gateRevision: 4}, false],
-  [{gateRevision: 4, repairsAreOff: true}, true],
-  [{gateRevision: 3}, true],
+  [{gateRevision: startScriptRevision}, false],
+  [{gateRevision: startScriptRevision, repairsAreOff: true}, true],
+  [{gateRevision: startScriptRevision - 1}, true],
 ] as const)('with the start script %j, a finding says that a large lag prevents a failover: %s', (script, prevents) => {
   const of = cluster({postgres: {replication: [2, 3].map(id => replicationRow(id, {replayLagBytes: 1e8}))}});
   const monitorDisk = {

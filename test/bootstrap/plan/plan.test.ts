@@ -153,10 +153,10 @@ describe('the plan of a bootstrap', () => {
 
   test.each([
     [0, [], 1],
-    [2, ['10'], undefined],
+    [startScriptRevision - 1, [], 1],
     [startScriptRevision, ['10'], undefined],
   ])(
-    'lowers the priority beside the monitor only with a start script that guards the timeline: revision %i',
+    'lowers the priority beside the monitor only with the current start script: revision %i',
     (revision, set, waiting) => {
       const software = parseSoftware(`user 1000 docker\ngate ${revision}\nlocales C`);
       const reading = monitorReading();

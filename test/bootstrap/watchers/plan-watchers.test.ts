@@ -30,7 +30,8 @@ const bare = plain.hosts.map(
 const first = watchersPlan(watched, orders, secrets, bare);
 const settings = 'settings' in first ? first.settings : '';
 const container = {isRunning: true, settings, key: hashOf('KEY'), sections: ['notify']};
-const running = bare.map(each => ({...each, authorizedKey: 'KEY', container}));
+const tested = 'receivers' in first ? first.receivers.map(({hash}) => hash) : [];
+const running = bare.map((each): WatcherSurvey => ({...each, authorizedKey: 'KEY', container, tested}));
 const withSecond = (more: Partial<WatcherSurvey>) => running.map((each, at) => (at === 1 ? {...each, ...more} : each));
 
 test.each([
@@ -85,8 +86,6 @@ test("a watcher's configuration is valid, and has no path or command of this mac
   expect(text).not.toMatch(/\/home\/a|mail/);
 });
 
-const tested = 'receivers' in first ? first.receivers.map(({hash}) => hash) : [];
-const noted = running.map(each => ({...each, tested}));
 const withSlack: ClusterConfiguration = {
   ...watched,
   notify: [
@@ -97,19 +96,18 @@ const withSlack: ClusterConfiguration = {
 
 test.each([
   ['a new cluster', watched, secrets, bare, 'start', [true]],
-  ['an update', watched, secrets, noted, 'current', [false]],
-  ['an update from an earlier pgaf', watched, secrets, running, 'current', [false]],
-  ['a replaced VM', watched, secrets, [...bare.slice(0, 1), ...noted.slice(1)], 'start', [false]],
-  ['a changed secret', watched, good(['https://ntfy.sh/other']), noted, 'start', [true]],
+  ['an update', watched, secrets, running, 'current', [false]],
+  ['a replaced VM', watched, secrets, [...bare.slice(0, 1), ...running.slice(1)], 'start', [false]],
+  ['a changed secret', watched, good(['https://ntfy.sh/other']), running, 'start', [true]],
   [
     'an added receiver',
     withSlack,
     good(['https://slack.test/a', 'https://ntfy.sh/S3cret']),
-    noted,
+    running,
     'start',
     [true, false],
   ],
-  ['a test that has failed', watched, secrets, withSecond({tested: []}), 'start', [true]],
+  ['a test that has failed', watched, secrets, running.map(each => ({...each, tested: []})), 'start', [true]],
 ])('the receivers that get a test alert after %s', (_name, configuration, read, surveys, kind, getsOne) => {
   const receivers = getsOne.map(gets => ({isTested: !gets}));
   expect(watchersPlan(configuration, orders, read, surveys)).toMatchObject({kind, receivers});

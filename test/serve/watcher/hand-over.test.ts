@@ -62,8 +62,8 @@ test.each([
   await openHandOver({name: 'orders'}, {...environment, stateFolder}).tick();
   skew(600_000);
   openHandOver({name: 'orders'}, {...environment, stateFolder}).takeOver();
-  expect(readState(file, new Map())?.memory.gap.watch?.proof).toEqual(expect.objectContaining({node: 'pg_node1'}));
-  expect(readState(file, new Map())?.memory.gap.watch?.proof?.heldUntil).toBe(heldMs && notedAt + heldMs);
+  expect(readState(file, new Map())?.memory.gap.watch.proof).toEqual(expect.objectContaining({node: 'pg_node1'}));
+  expect(readState(file, new Map())?.memory.gap.watch.proof?.heldUntil).toBe(heldMs && notedAt + heldMs);
 });
 
 test('a watcher that was isolated ends the incident that only it knows', async () => {

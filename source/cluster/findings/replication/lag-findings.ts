@@ -8,7 +8,7 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import {nodeClientsOf} from '../../application/node-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {advice} from '../../fixes/fix.ts';
-import {disregardsLag} from '../../readings/containers/start-script-revision.ts';
+import {isOutdatedStartScript} from '../../readings/containers/start-script-revision.ts';
 import {latest} from '../../sample.ts';
 import {fixToEndSession, formatBlamedSession, formatSessionState} from '../../sessions/blamed-session.ts';
 
@@ -60,8 +60,9 @@ export function lagFindings(evidence: Evidence, {group}: GroupSituation): readon
 /** Whether the repair `lagging-standbys` runs beside the monitor, and would find its proof if the primary were lost now. */
 function failsOverDespiteLag({snapshot}: Evidence, {nodes, primary}: Group): boolean {
   const quorum = nodes.filter(node => node !== primary && node.row?.replicationQuorum === true);
+  const checks = snapshot.hosts.map(({monitorDisk}) => latest(monitorDisk)?.value);
   return (
-    snapshot.hosts.some(({monitorDisk}) => disregardsLag(latest(monitorDisk)?.value)) &&
+    checks.some(each => !isOutdatedStartScript(each?.gateRevision ?? 0) && each?.repairsAreOff !== true) &&
     primary?.row?.reportedState === 'primary' &&
     quorum.length > 0 &&
     quorum.every(isReadyStandby)

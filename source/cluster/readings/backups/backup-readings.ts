@@ -3,7 +3,7 @@ export const oldBackupSeconds = 7 * 86_400;
 
 /** What is known about the backups on this machine or a watcher. Times are milliseconds since 1970. */
 export type LocalBackups = {
-  /** The backups, the newest first. The other fields summarize them. Absent in the status of an older watcher. */
+  /** The backups, the newest first. The other fields summarize them. Absent in old recordings. */
   list?: readonly BackupEntry[];
   /** When the newest good backup was taken. */
   checkedAt?: number;

@@ -1,6 +1,5 @@
 import {latest} from '../../sample.ts';
 import type {Container, HostSnapshot} from '../../snapshot.ts';
-import type {ContainerChecks} from './container-checks.ts';
 
 /** Where a container of `pgaf bootstrap` has its start script. */
 export const startScriptPath = '/pgaf/gate.sh';
@@ -16,29 +15,9 @@ export function isOutdatedStartScript(revision: number | undefined): boolean {
   return revision !== undefined && revision < startScriptRevision;
 }
 
-/** Whether a start script is older than the repair `standby-signal`. */
-export function lacksFailoverGuards(revision: number | undefined): boolean {
-  return revision !== undefined && revision < 2;
-}
-
-/** Whether a start script is older than the repair `unreplayed-wal`. */
-export function lacksReplayWait(revision: number | undefined): boolean {
-  return revision !== undefined && revision < 7;
-}
-
 /** Whether a start script gives a standby the certificate of its primary, so that clients can have a copy of it. */
 export function sharesCertificate(revision: number | undefined): boolean {
   return revision !== undefined && revision >= 8;
-}
-
-/** Whether the start script of a monitor runs the repair `lagging-standbys`. */
-export function disregardsLag({gateRevision: revision = 0, repairsAreOff}: ContainerChecks = {}): boolean {
-  return revision >= 4 && repairsAreOff !== true;
-}
-
-/** Whether a start script may be older than the fencing of a lost VM. */
-export function lacksFencing(revision: number | undefined): boolean {
-  return revision !== undefined && revision < 3;
 }
 
 export function isCreatedByPgaf(container: Container | undefined): boolean {

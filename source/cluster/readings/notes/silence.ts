@@ -1,7 +1,6 @@
 import {duration} from '../../../text/duration.ts';
 import {number, parseJsonObject, text} from '../../../text/json.ts';
 import {utcText} from '../../../text/utc-text.ts';
-import {fewNames} from '../../../text/words.ts';
 import {type ClusterTime, clusterClock} from '../../cluster-clock.ts';
 import {latest, type Sample} from '../../sample.ts';
 
@@ -58,18 +57,6 @@ export function silenceInForce(cluster: SilencedCluster, now: number, known?: Al
   return leftMs > 0 && leftMs <= longestSilenceMs + skewMs ? silence : undefined;
 }
 
-/** The hosts whose watcher is of a version that knows no silence. It sends alerts whenever it leads. */
-export function watchersWithoutSilence({hosts}: SilencedCluster): readonly string[] {
-  return hosts.flatMap(({name, watching}) => {
-    const status = latest(watching)?.value;
-    return status !== undefined && status.silence === undefined ? name : [];
-  });
-}
-
-export function formatOldWatchers(hosts: readonly string[]): string {
-  return `the watcher on ${fewNames(hosts)} is too old for a silence, and still sends alerts when it leads`;
-}
-
 /** The time that is left, without the seconds that would cause a redraw each. */
 export function formatTimeLeft({until}: AlertSilence, cluster: SilencedCluster, now: number): string {
   const minutes = Math.ceil((until - clusterClock(cluster, now)) / 60_000);
@@ -80,9 +67,5 @@ export function formatTimeLeft({until}: AlertSilence, cluster: SilencedCluster, 
 export function silenceLines(cluster: SilencedCluster, now: number, before: 'pgaf ' | ':'): readonly string[] {
   const silence = silenceInForce(cluster, now);
   if (silence === undefined) return [];
-  const old = watchersWithoutSilence(cluster);
-  return [
-    `alerts are SILENCED by ${silence.by} until ${utcText(silence.until)}; to end that: ${before}silence off`,
-    ...(old.length === 0 ? [] : [formatOldWatchers(old)]),
-  ];
+  return [`alerts are SILENCED by ${silence.by} until ${utcText(silence.until)}; to end that: ${before}silence off`];
 }

@@ -23,7 +23,7 @@ const unfinishedText = 'it still runs, or its pgaf has ended before it could rec
 
 /** Records when a planned action begins and ends. The lock on the monitor names the operator, whichever machine runs the action. */
 export function followPlanned(
-  {planned, primary, gap}: AlertMemory,
+  {planned, primary}: AlertMemory,
   assessed: AssessedSnapshot,
   at: number,
 ): PlannedActionMemory | undefined {
@@ -36,14 +36,7 @@ export function followPlanned(
   const isNew = work !== undefined && work !== planned?.works?.at(-1);
   // Work on the whole cluster starts afresh, because the cluster may be down for it whatever happened before.
   if (planned === undefined || (isNew && effectOf(work) !== undefined))
-    return {
-      by,
-      works: work === undefined ? [] : [work],
-      beganAt: at,
-      primary,
-      secondsBefore: gap.seconds,
-      hasFailed: false,
-    };
+    return {by, works: work === undefined ? [] : [work], beganAt: at, primary, hasFailed: false};
   const works = isNew ? [...(planned.works ?? []), work].slice(-mostWorks) : planned.works;
   return {...planned, by: by ?? planned.by, works, endedAt: undefined};
 }

@@ -25,9 +25,9 @@ export function unwatchedRule(memory: AlertMemory, moment: AlertInput): RuleResu
   const {unwatched, gap, incident} = memory;
   const {assessed, at, lasted} = moment;
   const {hosts} = assessed.snapshot;
-  if (unwatched === undefined || gap.since !== undefined) return undefined;
+  if (unwatched === undefined || gap.watch.open !== undefined) return undefined;
   const hasAnswers = hosts.every(({link, containers}) => (containers ?? problemOf(link)) !== undefined);
-  const isProven = (gap.watch?.proof?.provenAt ?? at) > (unwatched.until ?? at) - besideMs;
+  const isProven = (gap.watch.proof?.provenAt ?? at) > (unwatched.until ?? at) - besideMs;
   if (!lasted('writes', hasAnswers && isProven ? 0 : answerSeconds)) return undefined;
   const {from, until = at} = unwatched;
   const wasDown = haveAllRestarted({from, until}, moment);
