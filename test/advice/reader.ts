@@ -9,7 +9,7 @@ import {assess} from '../../source/cluster/assess.ts';
 import {guardedCommand, guardRefusalIn} from '../../source/docker/guarded-command.ts';
 import {bad, good, type Outcome} from '../../source/outcome/outcome.ts';
 import {containerProgram} from '../../source/simulator/container-programs/container-program.ts';
-import {createHost} from '../../source/simulator/host-shell/host.ts';
+import {runOnHost} from '../../source/simulator/host-shell/host.ts';
 import {createObserver} from '../../source/simulator/model/observer.ts';
 import {outside, type World} from '../../source/simulator/model/world.ts';
 import {quoteArgv} from '../../source/ssh/quote.ts';
@@ -86,8 +86,7 @@ export function openReader(
         for (const each of String(chunk).split('\n')) if (each !== '') onLine(each);
       });
     const process = {argv: [], environment: {}, stdin, stdout, stderr, signal: AbortSignal.timeout(60_000)};
-    const simulated = createHost({world, host, programs: containerProgram});
-    const exitCode = await simulated.run('operator', {kind: 'exec', command: line}, process);
+    const exitCode = await runOnHost({world, host, programs: containerProgram}, line, process);
     // A machine that is down returns no exit status.
     return world.path(outside, host).state === 'open'
       ? good({exitCode})

@@ -40,7 +40,7 @@ export async function openClusterWithFile(
 }
 
 /** Returns the configuration as a user would write it. */
-function written({name, formation, image, bootstrap, hosts}: ClusterConfiguration) {
+export function written({name, formation, image, bootstrap, hosts}: ClusterConfiguration) {
   return {
     name,
     formation,

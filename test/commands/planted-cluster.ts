@@ -1,6 +1,5 @@
 import type {ClusterConfiguration} from '../../source/config/configuration.ts';
 import {overlayPath} from '../../source/simulator/model/machines/container-files.ts';
-import {makeFolders} from '../../source/simulator/model/machines/files.ts';
 import {dataDirectory} from '../../source/simulator/model/machines/paths.ts';
 import type {World} from '../../source/simulator/model/world.ts';
 import {serveWorld} from '../simulator/embedded/serve-world.ts';
@@ -29,17 +28,12 @@ export async function openPlantedCluster(): Promise<PlantedCluster> {
   const readers = new Map<string, () => void>();
   const logs = new Map<string, readonly string[]>();
   const environments = new Map<string, readonly string[]>();
-  const by = {owner: 'root', mode: 0o644};
   for (const [number, {name: host}] of world.hosts().entries()) {
     const compose = plant(`compose${number}`).map(text => `# a service\n${text}\n`);
-    world.files(host).makeDirectory('/opt', by);
-    world.files(host).makeDirectory('/opt/pgaf', by);
-    const complaint = world.files(host).write('/opt/pgaf/compose.yaml', compose.join(''), by);
-    if (complaint !== undefined) throw new Error(complaint);
+    world.files(host).set('/opt/pgaf/compose.yaml', compose.join(''));
     for (const {name} of world.containers(host)) {
       const folder = overlayPath(name, dataDirectory);
-      makeFolders(world.files(host), folder, by);
-      world.files(host).write(`${folder}/pg_hba.conf`, plant(`hba${number}${name}`).join('\n'), by);
+      world.files(host).set(`${folder}/pg_hba.conf`, plant(`hba${number}${name}`).join('\n'));
       logs.set(`${host} ${name}`, plant(`log${number}${name}`));
       environments.set(
         `${host} ${name}`,

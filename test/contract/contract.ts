@@ -10,17 +10,7 @@ import {normalise} from './normalise.ts';
 import {expectRecorded} from './recorded.ts';
 import {shapeText} from './shape.ts';
 import {secondsOf, storyOf} from './story.ts';
-import {
-  calls,
-  duringMaintenance,
-  type Line,
-  looks,
-  mistakes,
-  refusals,
-  settings,
-  tables,
-  withoutPrimary,
-} from './texts.ts';
+import {calls, duringMaintenance, type Line, looks, mistakes, refusals, settings, withoutPrimary} from './texts.ts';
 
 /**
  * The behaviour that the console relies on, tested on both the real and the embedded cluster so that they cannot drift apart. Each test begins and ends
@@ -139,11 +129,10 @@ export function contract(open: () => Promise<Cluster>): void {
       expect(read.value.reading.synchronousStandbyNames).toBe(stdout.trim());
     });
 
-    test('of the monitor by psql, and what its functions refuse', async () => {
+    test('and the refusals of the monitor’s functions', async () => {
       const sql = (statement: string, ...options: string[]) =>
         psql('pg_monitor', statement, ['-X', '-A', '-p', '6000', '-d', 'pg_auto_failover', ...options]);
       let text = '';
-      for (const table of tables) text += heads(await sql(`select * from ${table}`));
       for (const call of calls) text += await sql(`SELECT pgautofailover.${call}`, '-t', '-v', 'ON_ERROR_STOP=1');
       expectRecorded(cluster, 'monitor-functions', text);
     });
@@ -162,17 +151,8 @@ export function contract(open: () => Promise<Cluster>): void {
     test('of docker', async () => {
       const listed = await containers(access.host('vm3'), ['docker']);
       if (!listed.ok) throw new Error(listed.problem.message);
-      const ps = await access.run('vm3', ['docker', 'ps', '--all', '--format', '{{json .}}']);
-      const table = await access.run('vm3', ['docker', 'ps', '--all']);
-      const lines = ps.stdout.trim().split('\n');
       const missing = await access.run('vm3', ['docker', 'inspect', '--format', '{{.State.Running}}', 'nothing']);
-      const text = [
-        shapeText(listed.value),
-        shapeText(lines.map(parsePs)),
-        `${Object.keys(parsePs(lines[0] ?? '')).join(' ')}\n`,
-        `${table.stdout.split('\n')[0]?.split(/ {3,}/).join(' | ')}\n`,
-        `${missing.exitCode} ${missing.stdout}${missing.stderr}`,
-      ].join('\n');
+      const text = [shapeText(listed.value), `${missing.exitCode} ${missing.stdout}${missing.stderr}`].join('\n');
       expectRecorded(cluster, 'docker', text);
     });
   });
@@ -352,12 +332,6 @@ export function contract(open: () => Promise<Cluster>): void {
   }
 }
 
-/** A line of `docker ps` as JSON, without what only some versions have. */
-function parsePs(line: string): object {
-  const {Platform: _, ...row} = JSON.parse(line);
-  return row;
-}
-
 /** Whether a primary and two secondaries are all healthy and in their assigned states. */
 function isAtRest(nodes: readonly QueryRow[]): boolean {
   const states = nodes.map(node => String(node.reportedstate)).toSorted(byText);
@@ -381,11 +355,6 @@ function messagesOf(node: string | undefined, text: string): string {
     .split('\n')
     .filter(line => !/ New state for /.test(line) || line.includes(`"${node}"`))
     .join('\n');
-}
-
-/** psql's output for a table without the rows: the statement, its exit status and the column names. */
-function heads(text: string): string {
-  return `${text.split('\n').slice(0, 3).join('\n')}\n\n`;
 }
 
 /** Removes the table of state changes, because its length at the timeout is random. */

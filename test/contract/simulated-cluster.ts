@@ -31,6 +31,10 @@ async function createAgain(cluster: Cluster, node: string): Promise<void> {
   const command = ['pg_autoctl', 'create', 'postgres', '--name', node, '--run'];
   const file = {services: {[node]: {container_name: node, restart: 'unless-stopped', tmpfs: '/tmp', command}}};
   await access.run(hostOf(node), ['docker', 'rm', '--force', node]);
-  await access.run(hostOf(node), ['docker', 'compose', '-f', '-', 'up', '-d'], stringify(file));
+  await access.run(
+    hostOf(node),
+    ['sh', '-c', 'cat >/node.yaml && docker compose -f /node.yaml up -d'],
+    stringify(file),
+  );
   await access.close();
 }

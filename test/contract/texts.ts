@@ -128,18 +128,6 @@ export const calls: readonly string[] = [
   "synchronous_standby_names('default', 0)",
 ];
 
-/** The tables that the console and its users query. */
-export const tables: readonly string[] = [
-  'pgautofailover.node',
-  'pgautofailover.event',
-  'pgautofailover.formation',
-  "pgautofailover.current_state('default')",
-  'pgautofailover.last_events(3)',
-  "pgautofailover.formation_settings('default')",
-  "pgautofailover.get_nodes('default')",
-  "pgautofailover.get_primary('default', 0)",
-];
-
 /** Commands that run while pg_node1, the former primary, is in maintenance and its PostgreSQL is down. */
 export const duringMaintenance: readonly Line[] = [
   ...node('status', 'status --json', 'show state --local', 'show state --local --json', 'enable maintenance'),

@@ -8,6 +8,7 @@ import type {ContainerPrograms} from '../../source/simulator/model/machines/prog
 import {run, serve} from '../simulator/host-server/console.ts';
 import {watchedWorld} from '../simulator/host-shell/watched-world.ts';
 import {until} from '../ssh/until.ts';
+import {withFakeShell} from './fake-shell.ts';
 import {testTerminal} from './lent.ts';
 
 /** A session on a test's terminal, in a container of a simulated host. */
@@ -16,8 +17,8 @@ async function start(
   more: {readOnly?: boolean; programs?: ContainerPrograms; container?: string} = {},
 ) {
   const world = watchedWorld();
-  const {programs, container = 'pg_node1', readOnly = false} = more;
-  const served = await serve(world, 'vm1', programs === undefined ? {} : {programs});
+  const {programs = withFakeShell, container = 'pg_node1', readOnly = false} = more;
+  const served = await serve(world, 'vm1', {programs});
   run(world);
   const connection = served.open();
   const terminal = testTerminal();
@@ -51,7 +52,7 @@ async function start(
   };
 }
 
-const prompt = /\[pg_node1 primary\] \S+\$ $/;
+const prompt = /\[pg_node1\] \$ $/;
 
 describe('a shell in a container', () => {
   test('shows the node and its role, follows the window size, and passes on its exit status', async () => {
@@ -62,10 +63,10 @@ describe('a shell in a container', () => {
     expect(terminal.written().split('\r\n')[0]).toBe(
       'pg_node1 on vm1, PROD orders, primary, shell, read-write; enter ~ . leaves',
     );
-    terminal.type('stty size; echo $TERM\r');
-    await shows(/24 80\r\nxterm-256color\r\n/);
+    terminal.type('size\rprintenv TERM\r');
+    await shows(/24 80\r\n.*\r\nxterm-256color\r\n/);
     terminal.resize(120, 35);
-    terminal.type('stty size\r');
+    terminal.type('size\r');
     await shows(/35 120\r\n/);
     terminal.type('exit 7\r');
     expect(await end).toMatchObject({kind: 'exited', status: 7});
@@ -82,10 +83,10 @@ describe('a shell in a container', () => {
   test('gets ctrl-c, ctrl-z and ctrl-d itself', async () => {
     const {terminal, end, shows} = await start({kind: 'shell'});
     await shows(prompt);
-    terminal.type('sleep 100\r', '\x03');
+    terminal.type('\x03');
     await shows(/\^C\r\n[^\n]*\$ $/);
-    terminal.type('\x1a', 'echo $?\r');
-    await shows(/\r\n130\r\n/);
+    terminal.type('echo a\x1ab\r');
+    await shows(/\r\na\x1ab\r\n/);
     terminal.type('\x04');
     expect(await end).toMatchObject({kind: 'exited'});
   });
@@ -200,21 +201,15 @@ describe('the bytes of a session', () => {
   });
 });
 
-describe('psql in a container', () => {
-  test('refuses writes with PostgreSQL’s error, unless it was opened for writing', async () => {
-    const {terminal, end, shows} = await start({kind: 'psql', write: false, words: []});
-    await shows(/\[pg_node1 primary\] postgres=# $/);
-    terminal.type('create table x ();\r', 'show default_transaction_read_only;\r');
-    await shows(/ERROR: {2}cannot execute CREATE TABLE in a read-only transaction\r\n[\s\S]* on\r\n/);
-    terminal.type('\x04');
-    expect(await end).toMatchObject({kind: 'exited', status: 0});
-
-    const writing = await start({kind: 'psql', write: true, words: []});
-    await writing.shows(/\[pg_node1 primary READ-WRITE\] postgres=# $/);
-    writing.terminal.type('show default_transaction_read_only;\r', '\\q\r');
-    await writing.shows(/ off\r\n/);
-    await writing.end;
-  });
+test.each([
+  [false, '-c default_transaction_read_only=on'],
+  [true, 'unset'],
+])('psql with write: %s has the PGOPTIONS %s', async (write, expected) => {
+  const {terminal, end, shows} = await start({kind: 'psql', write, words: []});
+  terminal.type('printenv PGOPTIONS\r');
+  await shows(new RegExp(`\r\n${expected}\r\n`));
+  terminal.type('\x04');
+  expect(await end).toMatchObject({kind: 'exited', status: 0});
 });
 
 describe('the prompt of pg_autoctl', () => {

@@ -30,7 +30,7 @@ test('a second terminal switches over the cluster of a demo: its console shows t
   expect(run(pgaf, 'switchover', '--to', 'pg_node2', '--yes')).toMatchObject({status: 0});
   await robot.waitFor(/pg_node2 +primary/);
   expect(run(pgaf, 'audit').stdout).toContain('pg_node2');
-  expect(run(pgaf, 'psql', 'pg_node2', '--', '-Atc', 'select 1').stdout).toBe('1\n');
+  expect(run(pgaf, 'psql', 'pg_node2', '--', '-Atc', 'select 1').stderr).toContain('pgaf psql needs a real cluster');
   await typeLine(robot, 'config');
   await robot.waitFor(`${pgaf} switchover --dry-run`);
 });

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
 import type {World} from '../../source/simulator/model/world.ts';
 import type {MonitorCall} from '../../source/simulator/monitor-functions/answer.ts';
-import {accepted, settledWorld, states} from './settled-world.ts';
+import {accepted, settledWorld} from './settled-world.ts';
 
 const node = (number: number) => `node ${number} "pg_node${number}" (10.0.0.1${number}:5432)`;
 
@@ -143,23 +143,6 @@ describe('the notices of the simulated monitor', () => {
       ],
     });
   });
-});
-
-test('a call that is rolled back changes nothing and says nothing, but uses up event ids', () => {
-  const world = settledWorld();
-  const said: string[] = [];
-  const before = {states: states(world), id: world.monitor.lastEventId()};
-  world.listen(happening => {
-    if (happening.kind === 'notification') said.push(happening.payload);
-  });
-  const call: MonitorCall = {call: 'perform_failover', formation: 'default', group: 0};
-  expect(world.monitor.call(call, {rollBack: true}).ok).toBe(true);
-  expect(said).toEqual([]);
-  expect(states(world)).toBe(before.states);
-  expect(world.monitor.nodes().map(row => row.candidatepriority)).toEqual([50, 50, 10]);
-  expect(events(world, before.id)).toEqual([]);
-  world.monitor.call({call: 'set_node_candidate_priority', formation: 'default', node: 'pg_node2', priority: 60});
-  expect(world.monitor.events(before.id)[0]?.eventid).toBeGreaterThan(before.id + 1);
 });
 
 test('every state notification has its row among the events, in the same order', () => {

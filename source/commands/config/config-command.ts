@@ -27,18 +27,8 @@ export function configPromptCommand(cluster: ClusterConfiguration, given: string
 
 /** The `:config` command for a simulated cluster: shows its settings, and how to reach the cluster from a second terminal. */
 export function demoConfigCommand(cluster: ClusterConfiguration, {file, command}: DemoAccess): PromptCommand {
-  const [node] = cluster.hosts.flatMap(host => (host.node === undefined ? [] : [host.node.container]));
   const begin = cluster.bootstrap.database === undefined ? [] : ['bootstrap --plan', 'bootstrap'];
-  const examples = [
-    ...begin,
-    'status',
-    'events',
-    'switchover --dry-run',
-    'switchover',
-    `psql ${node}`,
-    'audit',
-    '--help',
-  ];
+  const examples = [...begin, 'status', 'events', 'switchover --dry-run', 'switchover', 'audit', '--help'];
   const lines = [
     'These commands work there for as long as this console is open:',
     '',

@@ -25,7 +25,7 @@ import {lastLoginIn} from '../../watch/last-login.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {fetchWatcherRecordings} from '../../watch/watcher-recordings.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
-import {isDemoFile} from '../demo/demo-access.ts';
+import {isDemoFile, unsimulatedProgram} from '../demo/demo-access.ts';
 import {openPager} from './open-pager.ts';
 import {pageCommands} from './page-commands.ts';
 import type {ChangeProgram} from './prepare-change.ts';
@@ -187,7 +187,12 @@ export async function openConsole(
     }),
     probe: probeWrites,
     page: pieces => openPager(pieces, terminal, process.env),
-    handover: {lend: use => terminal.lend(use), type: terminalType(process.env.TERM), newMark: randomUUID},
+    handover: {
+      lend: use => terminal.lend(use),
+      type: terminalType(process.env.TERM),
+      newMark: randomUUID,
+      refusalOf: isSimulated ? unsimulatedProgram : undefined,
+    },
   };
   const running =
     replay === undefined

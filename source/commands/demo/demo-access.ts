@@ -3,6 +3,7 @@ import {basename, dirname, join, resolve} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {hasEnded, isKeyFolder} from '../../config/demo-folder.ts';
+import type {ExecProgram} from '../../exec/container-exec.ts';
 import {bad, type Problem} from '../../outcome/outcome.ts';
 import {lastingPath} from '../../serve/systemd-unit.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
@@ -33,7 +34,7 @@ export function writeAccess(folder: string, cluster: ClusterConfiguration, progr
 /** The commands that need the files of PostgreSQL, recordings or a real shell. */
 const needReal: readonly string[] = [
   ...['undo', 'upgrade', 'backup', 'backup list', 'backup try', 'archive list', 'archive backup', 'archive try'],
-  ...['backup fetch', 'replay', 'install-on', 'connect --tunnel'],
+  ...['backup fetch', 'replay', 'install-on', 'connect --tunnel', 'shell', 'psql', 'exec'],
 ];
 
 export function needsRealCluster(command: string): {ok: false; problem: Problem} {
@@ -53,6 +54,11 @@ export function unsimulatedChange(order: BootstrapRequest, before: string): Prob
   };
   const [verb] = Object.entries(verbs).find(([, isAsked]) => isAsked) ?? [];
   return verb === undefined ? undefined : needsRealCluster(`${before}${order.purpose?.verb ?? verb}`).problem;
+}
+
+/** Of the programs in a container, the simulated cluster has only pg_autoctl. */
+export function unsimulatedProgram({kind}: ExecProgram): Problem | undefined {
+  return kind === 'autoctl' ? undefined : needsRealCluster(`:${kind}`).problem;
 }
 
 /** Whether `pgaf demo` or `pgaf drill` has written a configuration file. */

@@ -45,6 +45,8 @@ export function containerExecs(context: ConsoleContext): ContainerExecs {
     const {readOnly} = store.getState().snapshot.cluster;
     const allowed = readOnly ? allowedReadOnly(program) : good(program);
     if (!allowed.ok) return allowed;
+    const problem = handover?.refusalOf?.(program);
+    if (problem !== undefined) return {ok: false, problem};
     const place = find(name);
     if (!place.ok) return place;
     const connection = host(place.value.host);

@@ -1,3 +1,5 @@
+import type {ExecProgram} from '../../exec/container-exec.ts';
+import type {Problem} from '../../outcome/outcome.ts';
 import type {LentTerminal} from '../../terminal/lent-terminal.ts';
 
 /** Lends the console's terminal to programs in containers. */
@@ -6,4 +8,6 @@ export type TerminalHandover = {
   /** The value of TERM for the program in the container. */
   type: string;
   newMark(): string;
+  /** Why a program cannot run on this cluster, if it cannot. */
+  refusalOf?: ((program: ExecProgram) => Problem | undefined) | undefined;
 };

@@ -1,3 +1,4 @@
+import {text} from 'node:stream/consumers';
 import {firstParameterStatements} from '../../bootstrap/files/first-parameters.ts';
 import {writeHbaScript} from '../../bootstrap/files/pg-hba.ts';
 import {encryptionScript} from '../../bootstrap/survey/encryption.ts';
@@ -6,11 +7,9 @@ import {softwareScript} from '../../bootstrap/survey/image/software.ts';
 import {setParametersScript} from '../../bootstrap/survey/noted-parameters.ts';
 import {serverSurveyQuery} from '../../bootstrap/survey/server.ts';
 import {overlayPath} from '../model/machines/container-files.ts';
-import {makeFolders, parentOf} from '../model/machines/files.ts';
 import {dataDirectory} from '../model/machines/paths.ts';
 import type {ProgramContainer, SimulatedProcess} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
-import {readAll} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 
 /** Simulates the scripts that `pgaf bootstrap` runs in a container. Returns undefined for any other script. */
@@ -21,12 +20,12 @@ export async function runBootstrapScript(
 ): Promise<number | undefined> {
   const {out} = outputOf(process);
   if (script === writeHbaScript) {
-    writeFile(place, hbaFile, await readAll(process.stdin));
+    place.world.files(place.host).set(overlayPath(place.container, hbaFile), await text(process.stdin));
     return 0;
   }
   if (script === setParametersScript) {
     // A simulated server has no parameters of its own, and its log keeps the default prefix.
-    const input = (await readAll(process.stdin)).replace(firstParameterStatements({}).join(''), '');
+    const input = (await text(process.stdin)).replace(firstParameterStatements({}).join(''), '');
     return input.replace(/^.*(?:max_slot_wal_keep_size|pgaf\.wal_budget).*$/gm, '').includes('alter system ')
       ? undefined
       : 0;
@@ -55,7 +54,7 @@ export function serverSurvey(place: ProgramContainer, commands: readonly string[
   const {catalog, inRecovery, receiverHost} = found.value;
   const own = [...catalog.databases].map(([name, owner]) => [name, [owner, false]]);
   return `${JSON.stringify({
-    hba: world.files(host).entry(overlayPath(container, hbaFile))?.content ?? copiedHba(world, inRecovery),
+    hba: world.files(host).get(overlayPath(container, hbaFile)) ?? copiedHba(world, inRecovery),
     parameters: {},
     noted: null,
     required: {},
@@ -81,7 +80,7 @@ function copiedHba(world: World, isStandby: boolean): string {
   const files = world
     .hosts()
     .flatMap(({name}) =>
-      world.containers(name).flatMap(each => world.files(name).entry(overlayPath(each.name, hbaFile))?.content ?? []),
+      world.containers(name).flatMap(each => world.files(name).get(overlayPath(each.name, hbaFile)) ?? []),
     );
   return files[0] ?? '';
 }
@@ -89,12 +88,4 @@ function copiedHba(world: World, isStandby: boolean): string {
 function variable({world, host, container}: ProgramContainer, name: string): string {
   const environment = world.containers(host).find(each => each.name === container)?.environment ?? [];
   return environment.find(each => each.startsWith(`${name}=`))?.slice(name.length + 1) ?? '';
-}
-
-function writeFile({world, host, container}: ProgramContainer, path: string, content: string): void {
-  const files = world.files(host);
-  const whole = overlayPath(container, path);
-  const by = {owner: 'root', mode: 0o700};
-  makeFolders(files, parentOf(whole), by);
-  files.write(whole, content, by);
 }

@@ -1,9 +1,9 @@
 import {duplexPair} from 'node:stream';
+import {text as readText} from 'node:stream/consumers';
 import {ownerScript} from '../../docker/containers/owner.ts';
 import {diskScript} from '../../docker/data/container-disk.ts';
 import {holdRestartScript, notedRestartScript} from '../../docker/pg-autoctl/keeper-process.ts';
 import {identityScript} from '../../docker/pg-autoctl/node-identity.ts';
-import {psqlSessionScript, shellScript} from '../../exec/container-exec.ts';
 import {endScript} from '../../exec/end-orphans.ts';
 import {postgresFilesScript} from '../../logs/scripts/postgres-files.ts';
 import {containerStreamScript, streamMark} from '../../monitor/connection/container-stream.ts';
@@ -22,37 +22,43 @@ import {connectivityScript} from '../../triage/sources/connectivity-script.ts';
 import {settingsScript} from '../../triage/sources/settings-script.ts';
 import {identityLine, identityOf} from '../model/identity.ts';
 import {autoctlFiles, containerFiles} from '../model/machines/container-files.ts';
-import {checksText, spaceText} from '../model/machines/disk-reading.ts';
+import {checksText, dfText, folderKilobytes, spaceText} from '../model/machines/disk-reading.ts';
 import {machineText} from '../model/machines/machine-load.ts';
-import {dataDirectory, userId} from '../model/machines/paths.ts';
+import {dataDirectory, homeDirectory, userId} from '../model/machines/paths.ts';
 import type {ContainerPrograms, ProgramContainer, SimulatedProcess} from '../model/machines/program.ts';
 import {setupText} from '../model/setup-text.ts';
 import {serveMonitor} from '../monitor-server/serve-monitor.ts';
-import {afterFirstLine, readAll, takeLines} from '../shell/input.ts';
+import {afterFirstLine, inputLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
-import {createShell, type ScriptRunner, type ShellPrompt} from '../shell/shell.ts';
 import {waitFor} from '../shell/wait.ts';
 import {answerCounters} from './counters.ts';
-import {containerPrompt, roleWord} from './prompts.ts';
 import {tryToReach} from './reach.ts';
+
+/** Simulates a known script as a whole. `parameters` start with $0. Returns undefined for any other script. */
+type ScriptRunner = (
+  process: SimulatedProcess,
+  place: ProgramContainer,
+  script: string,
+  parameters: readonly string[],
+) => Promise<number | undefined>;
 
 /** Simulates the scripts that the console runs in containers. The simulated shell cannot run them, because it understands only simple commands. */
 export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
   const run: ScriptRunner = async (process, place, script, parameters) => {
     const {out} = outputOf(process);
-    const start = (argv: readonly [string, ...string[]], environment = process.environment) =>
-      programs(argv[0])?.({...process, environment, argv}, place);
+    const start = (argv: readonly [string, ...string[]]) => programs(argv[0])?.({...process, argv}, place);
     const runsAs = process.user?.id ?? userId;
     if (script === ownerScript) {
       await out(`${runsAs} ${userId} ${process.environment.PGDATA || dataDirectory}\n`);
       return 0;
     }
     if (script === diskScript) {
-      const plain = `df -Pk "$PGDATA" "$PGDATA/pg_wal/"; du -sk "$PGDATA/pg_wal/" "$PGDATA/log/"; true`;
-      const environment = {...process.environment, PGDATA: process.environment.PGDATA || dataDirectory};
-      const status = await start(['sh', '-c', plain], environment);
-      await out(checksText(place.world, place.host, place.container));
-      return status;
+      const {world, host, container} = place;
+      const sizes = [...folderKilobytes(world, host, container)].map(([path, size]) => `${size}\t${path}/\n`);
+      await out(
+        dfText(world, host, [homeDirectory, homeDirectory]) + sizes.join('') + checksText(world, host, container),
+      );
+      return 0;
     }
     const sayIdentity = () => out(identityLine(identityOf(place.world, place.host, place.container)));
     if (script === identityScript) {
@@ -83,10 +89,6 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
       await run(process, place, setupScript, []);
       return status;
     }
-    if (script === psqlSessionScript) {
-      const PGDATABASE = process.environment.PGDATABASE || 'postgres';
-      return start(['psql', ...parameters.slice(1)], {...process.environment, PGDATABASE});
-    }
     if (script === notedRestartScript) return start(['pg_autoctl', ...parameters.slice(2)]);
     // A simulated container has no health check that restarts pg_autoctl.
     if (script === holdRestartScript) return 0;
@@ -96,19 +98,14 @@ export function consoleScripts(programs: ContainerPrograms): ScriptRunner {
     if (script === baseBackupProbeScript || script === noteDamageScript) return 0;
     // A simulated monitor has the election guard from its start.
     if (script === installGuardScript) {
-      await readAll(process.stdin);
+      await readText(process.stdin);
       return 0;
-    }
-    if (script === shellScript) {
-      const prompt: ShellPrompt = (...given) =>
-        `[${parameters[1] ?? ''} ${roleWord(place)}] ${containerPrompt(...given)}`;
-      return createShell(programs, prompt)({...process, argv: ['bash']}, place);
     }
     if (script === postgresFilesScript) {
       // A simulated container never has log files of PostgreSQL.
       if (parameters[1] !== '1') return 0;
       await out('0 0 0 0 \n');
-      await takeLines(process, outputOf(process), () => undefined);
+      await Array.fromAsync(inputLines(process));
       return 0;
     }
     // The simulated PostgreSQL has no log file to search for errors.
@@ -149,10 +146,10 @@ async function probeCommits(
   [, seconds = '3']: readonly string[],
 ): Promise<number> {
   const output = outputOf(process);
-  await takeLines(process, output, async request => {
+  for await (const request of inputLines(process)) {
     const {exitStatus, text} = await commit(process, place, Number(seconds) * 1000);
     await output.out(`${probeMark} ${request.trim()} ${exitStatus} ${text}\n`);
-  });
+  }
   return 0;
 }
 

@@ -2,7 +2,7 @@ import type {CountersReading} from '../../cluster/load/load-readings.ts';
 import {countedMark, countersStatement} from '../../postgres/load/counters-query.ts';
 import type {ProgramContainer, SimulatedProcess} from '../model/machines/program.ts';
 import {countersOf} from '../model/postgres/statements.ts';
-import {takeLines} from '../shell/input.ts';
+import {inputLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 
 /** Simulates the script that reads the counters: each question is a line with a database, and a line with a statement. */
@@ -11,8 +11,8 @@ export async function answerCounters(
   {world, host, container}: ProgramContainer,
 ): Promise<number> {
   const output = outputOf(process);
-  await takeLines(process, output, async line => {
-    if (!line.startsWith('select ')) return;
+  for await (const line of inputLines(process)) {
+    if (!line.startsWith('select ')) continue;
     const found = world.postgres(host, container);
     const counters = found.ok && !found.value.hangs ? countersOf(found.value) : undefined;
     const rows =
@@ -20,7 +20,7 @@ export async function answerCounters(
     await output.out(
       `${rows.map(row => `${JSON.stringify(row)}\n`).join('')}${countedMark} ${counters?.cores ?? ''}\n`,
     );
-  });
+  }
   return 0;
 }
 

@@ -3,9 +3,9 @@ import {answerMark, statementName} from '../../postgres/reading-query.ts';
 import type {ProgramContainer} from '../model/machines/program.ts';
 import type {ContainerView, World} from '../model/world.ts';
 import {openMonitorSession} from '../monitor-server/monitor-session.ts';
-import type {StatementResult} from '../sql/table.ts';
-import {oneValue, openNodeSession, serverGone} from './node-session.ts';
-import type {PsqlOptions} from './psql-options.ts';
+import {oneValue, type StatementResult} from '../sql/table.ts';
+import {openNodeSession} from './node-session.ts';
+import type {PsqlTarget} from './psql-options.ts';
 import {answerOnSessions} from './session-statements.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 
@@ -16,11 +16,7 @@ const containerUser = 'postgres';
  * Connects psql to the server that its options name: the container's own over the socket, or one at an address. On failure, returns psql's error text or
  * `noAnswer`.
  */
-export function openServer(
-  place: ProgramContainer,
-  options: PsqlOptions,
-  settings: ReadonlyMap<string, string>,
-): SqlServer | string {
+export function openServer(place: ProgramContainer, options: PsqlTarget): SqlServer | string {
   const {world, host, container} = place;
   const here = world.containers(host).find(each => each.name === container);
   if (here === undefined) return 'psql: error: no PostgreSQL in this container';
@@ -29,7 +25,7 @@ export function openServer(
   if (isLocal(options.host, world, host)) {
     const reached = options.host === undefined || options.host.startsWith('/') ? here : at(world, host, port);
     if (reached === undefined || port !== reached.port) return notThere(options.host, port);
-    return open({world, host, container: reached.name}, reached, {...options, user}, settings);
+    return open({world, host, container: reached.name}, reached, {...options, user});
   }
   const target = world.hosts().find(each => each.name === options.host || each.address === options.host);
   if (target === undefined) {
@@ -39,31 +35,29 @@ export function openServer(
   if (world.path(host, target.name).state !== 'open') return noAnswer;
   const reached = at(world, target.name, port);
   if (reached === undefined || reached.state !== 'running') return notThere(target.address, port);
-  return open({world, host: target.name, container: reached.name}, reached, {...options, user}, settings, host);
+  return open({world, host: target.name, container: reached.name}, reached, {...options, user}, host);
 }
 
 function open(
   place: ProgramContainer,
   target: ContainerView,
-  options: PsqlOptions & {user: string},
-  settings: ReadonlyMap<string, string>,
+  options: PsqlTarget & {user: string},
   from?: string,
 ): SqlServer | string {
   const database = options.database ?? options.user;
   if (target.role === 'node') {
-    const session = openNodeSession(place, {user: options.user, database, settings});
+    const session = openNodeSession(place, options.user, database);
     return typeof session === 'string' && session !== noAnswer && from !== undefined
       ? notThere(options.host, target.port)
       : session;
   }
-  return openMonitor(place, options, database, settings, from);
+  return openMonitor(place, options, database, from);
 }
 
 function openMonitor(
   {world}: ProgramContainer,
-  options: PsqlOptions & {user: string},
+  options: PsqlTarget & {user: string},
   database: string,
-  settings: ReadonlyMap<string, string>,
   from: string | undefined,
 ): SqlServer | string {
   const {monitor} = world;
@@ -81,18 +75,10 @@ function openMonitor(
   if (!monitorRoles.includes(user)) return `${local}role "${user}" does not exist`;
   if (!monitorDatabases.includes(database)) return `${local}database "${database}" does not exist`;
   const life = monitor.life();
-  const session = openMonitorSession(world, {user, database, pid: 301, settings});
+  const session = openMonitorSession(world, 'psql');
   return {
-    user,
-    database,
-    superuser: user === containerUser,
-    port: monitor.port,
-    databases: monitorDatabases,
-    relations: ['event', 'formation', 'node'].map(name => ({schema: 'pgautofailover', name})),
     run: statement => watchedStatement(statement, world) ?? session.run(statement),
-    transaction: session.transaction,
-    lost: () => (monitor.answers() && monitor.life() === life ? undefined : serverGone),
-    end: session.end,
+    isLost: () => !monitor.answers() || monitor.life() !== life,
   };
 }
 
@@ -125,7 +111,6 @@ const monitorDatabases = ['pg_auto_failover', 'postgres', 'template0', 'template
 
 /** Answers the sessions screen's statements on the monitor. The monitor's only clients are the nodes' pg_autoctl, which connect briefly. */
 function watchedStatement(statement: string, world: World): StatementResult | undefined {
-  if (statement.startsWith(`prepare ${statementName}`)) return {ok: true, tag: 'PREPARE', notices: []};
   if (statement.startsWith(`execute ${statementName}`))
     return oneValue(`${answerMark} ${/\d+/.exec(statement)?.[0]} {}`);
   if (`${statement};` === infrequentStatement) return oneValue();

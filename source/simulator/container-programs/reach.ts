@@ -20,8 +20,7 @@ export async function tryToReach(
       const [host = '', port = ''] = (target === monitorTarget ? monitorAddress(place) : target).split(' ');
       const user = target === monitorTarget ? 'autoctl_node' : role;
       // Try `postgres`, then the monitor's database: the server counts as reachable if it has either.
-      const open = (database: string) =>
-        openServer(place, psqlOptions({host, port: Number(port), database, user}), new Map<string, string>());
+      const open = (database: string) => openServer(place, {host, port: Number(port), database, user});
       const first = open('postgres');
       const answer = typeof first === 'string' && first !== noAnswer ? open('pg_auto_failover') : first;
       if (answer === noAnswer) {
@@ -30,7 +29,6 @@ export async function tryToReach(
       } else if (typeof answer === 'string') {
         await out(`${connectivityMark} ${number} 1 ${answer.replaceAll(/\s+/g, ' ').trim()}\n`);
       } else {
-        answer.end();
         await out(`${connectivityMark} ${number} 0 \n`);
       }
     }),
@@ -44,19 +42,4 @@ function monitorAddress({world}: ProgramContainer): string {
     .flatMap(({name, address}) => world.containers(name).map(container => ({address, ...container})))
     .find(({role}) => role === 'monitor');
   return `${found?.address ?? ''} ${found?.port ?? ''}`;
-}
-
-function psqlOptions(target: {host: string; port: number; database: string; user: string}) {
-  return {
-    ...target,
-    commands: [],
-    tuplesOnly: false,
-    unaligned: false,
-    expanded: false,
-    separator: '|',
-    quiet: false,
-    stopOnError: false,
-    prompt: undefined,
-    information: undefined,
-  };
 }

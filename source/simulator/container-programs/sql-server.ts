@@ -3,20 +3,18 @@ import type {StatementResult} from '../sql/table.ts';
 /** Marks a server that never answers, so that psql waits until the TCP timeout. */
 export const noAnswer = 'no answer';
 
+/** The message of libpq when the server has closed the connection. */
+export const connectionClosed = `server closed the connection unexpectedly
+\tThis probably means the server terminated abnormally
+\tbefore or while processing the request.
+connection to server was lost
+`;
+
 /** A session that psql has with a server. */
 export type SqlServer = {
-  user: string;
-  database: string;
-  superuser: boolean;
-  port: number;
-  /** The names that psql lists for `\l` and `\dt`. */
-  databases: readonly string[];
-  relations: readonly {schema: string; name: string}[];
   run(statement: string): StatementResult;
-  transaction(): 'I' | 'T' | 'E';
   /** Whether the server accepts a statement and never answers. */
   hangs?(): boolean;
-  /** Returns psql's error message if the server has stopped or restarted since the session began. */
-  lost(): string | undefined;
-  end(): void;
+  /** Whether the server has stopped or restarted since the session began. */
+  isLost(): boolean;
 };

@@ -1,5 +1,4 @@
 import {databaseSizesQuery, tableSizesQuery} from '../../postgres/read-table-sizes.ts';
-import {normalized} from '../sql/tokens.ts';
 
 /** The database of the simulated application has this part of a disk's used space. Each table has a part of that, and a time since its vacuum. */
 const databasePart = 0.7;
@@ -13,9 +12,8 @@ const tables = [
 /** Answers the statements that read sizes. Undefined for any other statement. */
 export function answerOnSizes(statement: string, usedBytes: number): readonly string[] | undefined {
   const bytes = Math.round(usedBytes * databasePart);
-  if (!statement.includes('_size(oid)')) return undefined;
-  if (normalized(statement) === normalized(databaseSizesQuery)) return [JSON.stringify({name: 'shop', bytes})];
-  if (normalized(statement) !== normalized(tableSizesQuery)) return undefined;
+  if (statement === databaseSizesQuery.trim()) return [JSON.stringify({name: 'shop', bytes})];
+  if (statement !== tableSizesQuery.trim()) return undefined;
   return tables.map(([name, part, vacuumed]) =>
     JSON.stringify({name: `shop.${name}`, bytes: Math.round(bytes * part), vacuumed}),
   );

@@ -59,16 +59,13 @@ export function watchMoves(world: World, moved: DrillMoveListener): World {
       get port() {
         return monitor.port;
       },
-      call(call, options) {
-        const answer = monitor.call(call, options);
-        // A call that is rolled back is only a check, so it does not count as a move.
-        if (options?.rollBack !== true) {
-          moved(
-            formatMonitorCall(call),
-            answer.ok ? undefined : answer.error.message,
-            again => void again.monitor.call(call),
-          );
-        }
+      call(call) {
+        const answer = monitor.call(call);
+        moved(
+          formatMonitorCall(call),
+          answer.ok ? undefined : answer.error.message,
+          again => void again.monitor.call(call),
+        );
         return answer;
       },
     },

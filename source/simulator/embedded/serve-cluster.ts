@@ -1,6 +1,7 @@
 import {newKey} from '../../ssh/login/new-key.ts';
 import {containerProgram} from '../container-programs/container-program.ts';
 import {serveHost} from '../host-server/serve-host.ts';
+import type {ContainerPrograms} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
 import {connectFrom} from './connect-from.ts';
 
@@ -27,6 +28,7 @@ export type ServedHost = {
 export async function serveCluster(
   world: World,
   forbidsTunnels: (host: string) => boolean = () => false,
+  programs: ContainerPrograms = containerProgram,
 ): Promise<ServedCluster> {
   const user = newKey();
   const served = await Promise.all(
@@ -38,7 +40,7 @@ export async function serveCluster(
         hostKey: hostKey.private,
         userKey: user.public,
         connect: forbidsTunnels(name) ? () => 'forbidden' : connectFrom(world, name),
-        programs: containerProgram,
+        programs,
       });
       const {address, port} = server;
       const host = {name, address, port, hostKey: hostKey.public, ...placesOn(world, name, index)};

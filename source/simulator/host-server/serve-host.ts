@@ -1,7 +1,7 @@
 import type {Socket} from 'node:net';
 import ssh2, {type AuthContext, type ParsedKey} from 'ssh2';
 import {withinMs} from '../../scheduling/timer.ts';
-import {createHost} from '../host-shell/host.ts';
+import {runOnHost} from '../host-shell/host.ts';
 import type {ContainerPrograms} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
 import {SimulatedConnection} from './link.ts';
@@ -42,7 +42,7 @@ export async function serveHost(options: HostServerOptions): Promise<HostServer>
   const {world, host} = options;
   const key = parseKey(options.userKey);
   const sshPath = watchSshPath(world, host);
-  const simulated = createHost({world, host, programs: options.programs});
+  const place = {world, host, programs: options.programs};
   const sockets = new Set<Socket>();
   const links = new Set<SimulatedConnection>();
   const programs = new Set<Promise<void>>();
@@ -58,13 +58,9 @@ export async function serveHost(options: HostServerOptions): Promise<HostServer>
       // Every session and tunnel adds a listener for the end of the connection, so lift the listener limit.
       connection.setMaxListeners(0);
       connection.on('error', ignoreConnectionError);
-      let user = '';
-      connection.on('authentication', context => {
-        user = context.username;
-        authenticate(context, key);
-      });
+      connection.on('authentication', context => authenticate(context, key));
       connection.on('ready', () => {
-        serveSessions(connection, user, (request, process) => simulated.run(user, request, process), track);
+        serveSessions(connection, (command, process) => runOnHost(place, command, process), track);
         serveTunnels(connection, options.connect);
       });
     },

@@ -1,23 +1,17 @@
 import {PassThrough} from 'node:stream';
 import type {Connection, ServerChannel} from 'ssh2';
 import {errorText} from '../../outcome/outcome.ts';
-import type {HostRequest} from '../host-shell/host.ts';
 import type {SimulatedProcess, SimulatedTerminal} from '../model/machines/program.ts';
 import {processOutput} from './process-output.ts';
 
 /** Runs the command of an SSH session, and returns its exit status. It must end soon after the process's abort signal. */
-type RunSession = (request: HostRequest, process: SimulatedProcess) => Promise<number>;
+type RunSession = (command: string, process: SimulatedProcess) => Promise<number>;
 
 /** The limit of sessions per connection, like MaxSessions in OpenSSH. */
 const mostSessions = 10;
 
 /** Serves the sessions of one SSH connection. `track` receives every running program, so that the server can wait for all of them. */
-export function serveSessions(
-  connection: Connection,
-  user: string,
-  run: RunSession,
-  track: (running: Promise<void>) => void,
-): void {
+export function serveSessions(connection: Connection, run: RunSession, track: (running: Promise<void>) => void): void {
   let open = 0;
   connection.on('session', (accept, reject) => {
     if (open >= mostSessions) return reject();
@@ -36,7 +30,7 @@ export function serveSessions(
     connection.on('close', end);
     session.on('close', end);
 
-    const environment: Record<string, string> = loginEnvironment(user);
+    const environment: Record<string, string> = {};
     let window: Window | undefined;
     session.on('pty', (acceptPty, _reject, info) => {
       window = new Window(info.cols, info.rows);
@@ -57,24 +51,23 @@ export function serveSessions(
       if (/^(HUP|INT|KILL|QUIT|TERM)$/.test(info.name)) killed.abort(info.name);
       answer(acceptSignal);
     });
-    const start = (request: HostRequest, channel: ServerChannel) => {
-      track(runIn(channel, {request, environment, window, over: over.signal, killed: killed.signal}, run));
+    const start = (command: string, channel: ServerChannel) => {
+      track(runIn(channel, {command, environment, window, over: over.signal, killed: killed.signal}, run));
     };
-    session.on('exec', (acceptExec, _reject, info) => start({kind: 'exec', command: info.command}, acceptExec()));
-    session.on('shell', acceptShell => start({kind: 'shell'}, acceptShell()));
+    session.on('exec', (acceptExec, _reject, info) => start(info.command, acceptExec()));
   });
 }
 
 async function runIn(
   channel: ServerChannel,
   {
-    request,
+    command,
     environment,
     window,
     over,
     killed,
   }: {
-    request: HostRequest;
+    command: string;
     environment: Record<string, string>;
     window: Window | undefined;
     over: AbortSignal;
@@ -88,7 +81,7 @@ async function runIn(
   channel.pipe(stdin);
   let status: number;
   try {
-    status = await run(request, {
+    status = await run(command, {
       argv: [],
       environment,
       stdin,
@@ -112,18 +105,6 @@ async function runIn(
   }
   // Discard further input from the client, so that the channel can close.
   channel.resume();
-}
-
-function loginEnvironment(user: string): Record<string, string> {
-  const home = user === 'root' ? '/root' : `/home/${user}`;
-  return {
-    HOME: home,
-    LOGNAME: user,
-    USER: user,
-    SHELL: '/bin/bash',
-    PATH: '/usr/local/bin:/usr/bin:/bin',
-    LANG: 'C.UTF-8',
-  };
 }
 
 class Window implements SimulatedTerminal {

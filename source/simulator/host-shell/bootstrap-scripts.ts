@@ -1,4 +1,4 @@
-import {posix} from 'node:path';
+import {text} from 'node:stream/consumers';
 import {mountedPasswordsCommand} from '../../bootstrap/files/password-file.ts';
 import {writeCommand} from '../../bootstrap/files/write-file.ts';
 import {folderScript} from '../../bootstrap/survey/host/folder.ts';
@@ -11,9 +11,9 @@ import {tryPortsScript} from '../../docker/machine/closed-ports.ts';
 import {upgradeNoteScript} from '../../docker/machine/upgrade-note.ts';
 import {holdWorkNoteScript, readWorkNoteScript} from '../../docker/machine/work-note.ts';
 import {routeScript} from '../../postgres/inspect-object.ts';
-import {makeFolders} from '../model/machines/files.ts';
+import {namesIn, type SimulatedFiles} from '../model/machines/files.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
-import {readAll, takeLines} from '../shell/input.ts';
+import {inputLines} from '../shell/input.ts';
 import {outputOf} from '../shell/output.ts';
 import type {ProgramHost} from './program-host.ts';
 
@@ -29,13 +29,11 @@ export async function runHostScript(
   process: SimulatedProcess,
   {world, host}: ProgramHost,
 ): Promise<number | undefined> {
-  const [, option, script, , folder = '', file = '', mask] = process.argv;
+  const [, option, script, , folder = '', file = ''] = process.argv;
+  const files = world.files(host);
   if (script === folderScript) {
     const path = process.argv[6] || systemFolder;
-    const names = world
-      .files(host)
-      .names(path)
-      .map(name => `name ${name}\n`);
+    const names = namesIn(files, path).map(name => `name ${name}\n`);
     await outputOf(process).out(
       `writable yes\n${names.join('')}user root\nhome /root\ndistribution debian\nfolder ${path}\n`,
     );
@@ -43,48 +41,37 @@ export async function runHostScript(
   }
   // A simulated cluster is never upgraded or rebooted, and its disks have no cache.
   if (script === upgradeNoteScript || script === bootScript || script === syncScript) return 0;
-  if (script === holdWorkNoteScript) return holdWorkNote(process, {world, host});
+  if (script === holdWorkNoteScript) return holdWorkNote(process, files);
   if (script === readWorkNoteScript) {
-    const notes = process.argv.slice(5).flatMap(each => world.files(host).entry(`${each}/${folder}`)?.content ?? []);
+    const notes = process.argv.slice(5).flatMap(each => files.get(`${each}/${folder}`) ?? []);
     await outputOf(process).out(notes.join(''));
     return 0;
   }
   if (script === routeScript || script === tryPortsScript) return 0;
   if (option === '-c' && script === readScript) {
-    const found = world.files(host).entry(folder);
-    await outputOf(process).out(found?.content ?? '');
+    const found = files.get(folder);
+    await outputOf(process).out(found ?? '');
     return found === undefined ? 1 : 0;
   }
   if (option === '-c' && script?.startsWith(removeBegin) === true) {
-    const files = world.files(host);
-    for (const path of process.argv.slice(5)) files.remove(path, false);
-    if (files.names(folder).length === 0) files.remove(folder, true);
+    for (const path of process.argv.slice(5)) files.delete(path);
     return 0;
   }
   if (option !== '-c' || (script !== writeScript && script !== passwordsScript)) return undefined;
-  const content = await readAll(process.stdin);
-  const files = world.files(host);
-  const owner = process.environment.USER || 'root';
-  makeFolders(files, folder, {owner, mode: 0o755});
-  const mode = script === passwordsScript || mask === '077' ? 0o600 : 0o644;
-  return files.write(file, content, {owner, mode}) === undefined ? 0 : 1;
+  files.set(file, await text(process.stdin));
+  return 0;
 }
 
 /** The simulated file has the line that `readWorkNoteScript` prints. */
-async function holdWorkNote(
-  process: SimulatedProcess,
-  {world, host}: Pick<ProgramHost, 'world' | 'host'>,
-): Promise<number> {
-  const [file = '', files, output] = [process.argv[4], world.files(host), outputOf(process)];
-  const owner = process.environment.USER || 'root';
+async function holdWorkNote(process: SimulatedProcess, files: SimulatedFiles): Promise<number> {
+  const file = process.argv[4] ?? '';
   let note = '';
-  makeFolders(files, posix.dirname(file), {owner, mode: 0o755});
-  await takeLines(process, output, async line => {
-    if (line === '') return;
+  for await (const line of inputLines(process)) {
+    if (line === '') continue;
     note = line;
-    files.write(file, `0 ${note}\n`, {owner, mode: 0o644});
-    await output.out('noted\n');
-  });
-  if (files.entry(file)?.content === `0 ${note}\n`) files.write(file, `left ${note}\n`, {owner, mode: 0o644});
+    files.set(file, `0 ${note}\n`);
+    await outputOf(process).out('noted\n');
+  }
+  if (files.get(file) === `0 ${note}\n`) files.set(file, `left ${note}\n`);
   return 0;
 }

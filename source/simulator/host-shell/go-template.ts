@@ -10,7 +10,7 @@ type Part =
   | {kind: 'block'; word: 'if' | 'with' | 'range'; words: readonly string[]; body: Part[]; otherwise: Part[]};
 
 /**
- * Parses a Go template. Supports fields, json, index, len, join, split, lower, upper, println, eq, ne, not, parentheses, and the blocks if, with and
+ * Parses a Go template. Supports fields, json, index, split, println, eq, parentheses, and the blocks if, with and
  * range, with else and end.
  */
 export function parseTemplate(source: string): GoTemplate {
@@ -18,6 +18,12 @@ export function parseTemplate(source: string): GoTemplate {
   const {parts, rest} = parseParts(tokens, 0);
   if (rest < tokens.length) throw new TemplateMistake('template parsing error: template: :1: unexpected {{end}}');
   return data => render(parts, data);
+}
+
+/** One line for each row, as Docker prints them for --format. */
+export function formatEach(source: string, rows: readonly object[]): string {
+  const template = parseTemplate(source);
+  return rows.map(row => `${template(row)}\n`).join('');
 }
 
 function parseParts(tokens: readonly string[], from: number): {parts: Part[]; rest: number} {
@@ -55,7 +61,7 @@ function render(parts: readonly Part[], data: unknown): string {
   return parts
     .map(part => {
       if (part.kind === 'text') return part.text;
-      const value = evaluate(part.words, data);
+      const value = call(part.words, data);
       if (part.kind === 'value') return shown(value);
       if (!isTrue(value)) return render(part.otherwise, data);
       if (part.word === 'if') return render(part.body, data);
@@ -65,14 +71,6 @@ function render(parts: readonly Part[], data: unknown): string {
         .join('');
     })
     .join('');
-}
-
-/** Evaluates a template pipeline. The result of each stage becomes the last argument of the next stage. */
-function evaluate(words: readonly string[], data: unknown): unknown {
-  const depths = depthsOf(words);
-  const end = words.findLastIndex((word, index) => word === '|' && depths[index] === 0);
-  if (end < 0) return call(words, data);
-  return call(words.slice(end + 1), data, [evaluate(words.slice(0, end), data)]);
 }
 
 /** How many parentheses are open around each word. */
@@ -93,41 +91,25 @@ function operands(words: readonly string[], data: unknown): readonly unknown[] {
   if (first !== '(') return [operand(first, data), ...operands(rest, data)];
   const end = depthsOf(words).findIndex((depth, index) => index > 0 && depth === 0);
   if (end < 0) throw new TemplateMistake('template parsing error: template: :1: unclosed left paren');
-  return [evaluate(words.slice(1, end), data), ...operands(words.slice(end + 1), data)];
+  return [call(words.slice(1, end), data), ...operands(words.slice(end + 1), data)];
 }
 
-function call(words: readonly string[], data: unknown, piped: readonly unknown[] = []): unknown {
+function call(words: readonly string[], data: unknown): unknown {
   const [name = '', ...rest] = words;
   if (/^[."(]|^-?\d/.test(name)) return operands(words, data)[0];
-  const given = [...operands(rest, data), ...piped];
+  const given = operands(rest, data);
   const [first, second] = given;
   switch (name) {
     case 'json':
       return JSON.stringify(first ?? null);
     case 'index':
       return typeof second === 'number' ? elements(first)[second] : field(first, String(second));
-    case 'len':
-      return typeof first === 'string' ? first.length : elements(first).length;
-    case 'join':
-      return elements(first)
-        .map(each => shown(each))
-        .join(String(second));
     case 'split':
       return String(first).split(String(second));
-    case 'lower':
-      return String(first).toLowerCase();
-    case 'upper':
-      return String(first).toUpperCase();
-    case 'print':
-      return given.map(each => shown(each)).join('');
     case 'println':
       return `${given.map(each => shown(each)).join(' ')}\n`;
     case 'eq':
       return first === second;
-    case 'ne':
-      return first !== second;
-    case 'not':
-      return !isTrue(first);
     default:
       throw new TemplateMistake(`template parsing error: template: :1: function "${name}" not defined`);
   }

@@ -1,4 +1,4 @@
-import {Readable, Writable} from 'node:stream';
+import {Readable} from 'node:stream';
 import {guardedScript, refusedMark, refusedStatus} from '../../docker/guarded-command.ts';
 import {identityMark, outsideIdentityScript} from '../../docker/pg-autoctl/node-identity.ts';
 import {dockerLogScript} from '../../logs/scripts/docker-log.ts';
@@ -6,7 +6,7 @@ import {partOfOutputScript} from '../../logs/sources/stopped-files.ts';
 import {identityLine, identityOf} from '../model/identity.ts';
 import type {SimulatedProcess} from '../model/machines/program.ts';
 import type {World} from '../model/world.ts';
-import {nowhere, outputOf} from '../shell/output.ts';
+import {capturedOutput, nowhere, outputOf} from '../shell/output.ts';
 
 /**
  * Simulates the console's host scripts that read which node a container is, and that run a command only if the identity matches. Returns undefined for
@@ -38,7 +38,8 @@ export async function runIdentityScript(
   }
   if (script !== guardedScript) return undefined;
   const [required = '', forbidden = '', identify = '', ...argv] = parameters;
-  const found = await printed({...process, argv: ['sh', '-c', identify]}, run);
+  const asking = {...process, argv: ['sh', '-c', identify], stdin: Readable.from([]), stderr: nowhere()};
+  const found = (await capturedOutput(asking, run)).split('\n').findLast(line => line.startsWith(identityMark)) ?? '';
   const facts = found
     .replace(/ name=.*/, '')
     .trim()
@@ -48,20 +49,4 @@ export async function runIdentityScript(
     return run({...process, argv});
   await outputOf(process).error(`${refusedMark} ${found.trim()} \n`);
   return refusedStatus;
-}
-
-/** Runs a command that prints a node's identity, and returns the last line of its output. */
-async function printed(
-  process: SimulatedProcess,
-  run: (process: SimulatedProcess) => Promise<number>,
-): Promise<string> {
-  let text = '';
-  const stdout = new Writable({
-    write(chunk: Buffer, _encoding, done) {
-      text += chunk.toString('utf8');
-      done();
-    },
-  });
-  await run({...process, stdin: Readable.from([]), stdout, stderr: nowhere()});
-  return text.split('\n').findLast(line => line.startsWith(identityMark)) ?? '';
 }

@@ -8,8 +8,7 @@ import {wakeKeeper} from './keeper/keeper.ts';
 import {createSupervisor} from './keeper/supervisor.ts';
 import {nodeOf} from './machines/container.ts';
 import {createDocker} from './machines/docker-commands.ts';
-import {createFiles} from './machines/files.ts';
-import {hostFiles} from './machines/host-files.ts';
+import {imageFile} from './machines/host-files.ts';
 import {roundTrip, routeBetween} from './machines/network.ts';
 import {noteWrites, truthOf} from './measure-truth.ts';
 import {postgresView, psqlError} from './postgres/postgres-view.ts';
@@ -121,7 +120,7 @@ function createSimulation(options: WorldOptions): Simulation {
   const nodesPerGroup = options.nodesPerGroup ?? 3;
   const count = nodesPerGroup * (options.groups ?? 1);
   const places = Array.from({length: Math.max(count, 3)}, (_none, index) => placeOf(index + 1, options.addresses));
-  for (const place of places) hosts.set(place.name, newHost(place, options, engine.now, places));
+  for (const place of places) hosts.set(place.name, newHost(place, options));
   const monitorHost = hosts.get(`vm${Math.min(3, Math.max(count, 3))}`);
   if (monitorHost === undefined) throw new Error('a world has at least one host');
   const {wal_sender_timeout, network_partition_timeout, health_check_max_retries, ...times} =
@@ -176,13 +175,11 @@ function placeOf(index: number, addresses: WorldOptions['addresses']): {name: st
 function newHost(
   {name, address}: {name: string; address: string},
   {startAt, begin = 'settled'}: WorldOptions,
-  now: () => number,
-  all: readonly {name: string; address: string}[],
 ): SimulatedHost {
   return {
     name,
     address,
-    files: createFiles(now, hostFiles(name, all, begin === 'settled')),
+    files: new Map(begin === 'settled' ? [[imageFile, '']] : []),
     powered: true,
     bootedAt: startAt - 9 * 86_400_000,
     booting: undefined,

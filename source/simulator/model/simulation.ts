@@ -3,7 +3,7 @@ import type {ReplicationState} from '../../cluster/replication-state.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import type {Engine, ScheduledCall} from '../engine/engine.ts';
 import type {MonitorDatabase} from '../monitor-functions/database.ts';
-import type {MemoryFilesystem} from './machines/files.ts';
+import type {SimulatedFiles} from './machines/files.ts';
 
 /** The current state that all modules of the simulation share: the hosts, the monitor's database and the nodes. */
 export type Simulation = {
@@ -37,7 +37,7 @@ export type SimulatedHost = {
   /** For how long the application's writes have kept all cores busy since the boot. */
   busyMs: number;
   disk: {totalBytes: number; usedBytes: number; growth: number; at: number};
-  files: MemoryFilesystem;
+  files: SimulatedFiles;
   containers: Map<string, ContainerState>;
   /** The data that removed containers left on their volumes, by name. */
   volumes: Map<string, Pick<DataNode, 'state' | 'postgres'>>;

@@ -125,7 +125,7 @@ export function monitorView(simulation: Simulation, monitor: SimulatedMonitor): 
     set(name, value) {
       database.settings[name] = value;
     },
-    call: (call, options = {}) => callFunction(simulation.monitor.database, call, options.rollBack === true),
+    call: call => callFunction(simulation.monitor.database, call),
   };
 }
 

@@ -4,7 +4,7 @@ import {startNode} from './keeper/node-start.ts';
 import {takePidfile} from './keeper/pidfile.ts';
 import {writeLine} from './log-lines.ts';
 import {exitContainer, killContainer, nodeOf, startContainer, stopContainer} from './machines/container.ts';
-import {overlayPath} from './machines/container-files.ts';
+import {removeOverlay} from './machines/container-files.ts';
 import {writeComposeFile} from './machines/host-files.ts';
 import {announce, powerOff, powerOn, settleAll} from './machines/host-power.ts';
 import {pairOf} from './machines/network.ts';
@@ -75,7 +75,7 @@ export function createFaults(simulation: Simulation): {faults: FaultInjector; in
     recreate(name) {
       const container = containerNamed(simulation, name);
       killContainer(simulation, container);
-      container.host.files.remove(overlayPath(name, ''), true);
+      removeOverlay(container.host.files, name);
       if (container.state === 'restarting') container.state = 'exited';
       startContainer(simulation, container);
     },

@@ -6,7 +6,7 @@ import type {Container} from '../../cluster/snapshot.ts';
 import type {DockerEvent, SimulationEvent} from '../engine/simulation-event.ts';
 import type {MonitorAnswer, MonitorCall} from '../monitor-functions/answer.ts';
 import type {EventRow, FormationRow, MonitorRow} from '../monitor-functions/tables.ts';
-import type {MemoryFilesystem} from './machines/files.ts';
+import type {SimulatedFiles} from './machines/files.ts';
 import type {ServerCatalog} from './simulation.ts';
 import type {GroundTruth} from './truth.ts';
 
@@ -48,7 +48,7 @@ export type World = {
   announceLock(): void;
   hosts(): readonly HostView[];
   /** The filesystem of a host, without the files inside its containers. */
-  files(host: string): MemoryFilesystem;
+  files(host: string): SimulatedFiles;
   /** The host with this name; undefined when there is none. */
   host(name: string): HostView | undefined;
   /** The network path between two places, in both directions. A place is a host name, or `outside` for the console and the application. */
@@ -131,8 +131,8 @@ type MonitorView = {
   settings(): Readonly<Record<string, number>>;
   /** Changes a `pgautofailover.*` setting, like ALTER SYSTEM SET followed by a reload. */
   set(name: string, value: number): void;
-  /** Calls a function of the monitor. With `rollBack` the call has no effect, except that it uses up event ids. */
-  call(call: MonitorCall, options?: {rollBack?: boolean}): MonitorAnswer;
+  /** Calls a function of the monitor. */
+  call(call: MonitorCall): MonitorAnswer;
 };
 
 export type PostgresView = PostgresReading & {

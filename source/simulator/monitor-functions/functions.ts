@@ -18,11 +18,11 @@ import {setNumberSyncStandbys, setPriority, setQuorum} from './settings-function
 import {nodeText} from './tables.ts';
 
 /** Calls one of the functions that the monitor offers (node_active_protocol.c), in a transaction of its own. */
-export function callFunction(database: MonitorDatabase, call: MonitorCall, rollBack: boolean): MonitorAnswer {
+export function callFunction(database: MonitorDatabase, call: MonitorCall): MonitorAnswer {
   const notices: ServerNotice[] = [];
   const undo = database.savepoint();
   const result = dispatch(database, call, notice => notices.push(notice));
-  if ('error' in result || rollBack) undo();
+  if ('error' in result) undo();
   database.commit();
   return 'error' in result ? {ok: false, error: result.error, notices} : {ok: true, value: result.value, notices};
 }

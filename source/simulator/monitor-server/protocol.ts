@@ -1,5 +1,5 @@
 import {failure, type StatementResult} from '../sql/table.ts';
-import {splitStatements} from '../sql/tokens.ts';
+import {statementsIn} from '../sql/tokens.ts';
 import type {MonitorSession} from './monitor-session.ts';
 import {BodyReader, dataRows, errorMessage, int16, int32, message, noticeMessage, rowDescription} from './wire.ts';
 
@@ -8,7 +8,6 @@ export type QueryProtocol = {
   receive(type: string, body: Buffer): void;
   /** Sends ReadyForQuery, which tells the client that it may send the next statement. */
   ready(): void;
-  /** Sends a notification to the client. If a transaction is open, the notification waits until the transaction ends. */
   notify(channel: string, payload: string): void;
 };
 
@@ -18,18 +17,10 @@ type Portal = {statement: string; parameters: readonly (string | null)[]; result
 export function createProtocol(session: MonitorSession, write: (bytes: Buffer) => void): QueryProtocol {
   const statements = new Map<string, string>();
   const portals = new Map<string, Portal>();
-  let notifications: Buffer[] = [];
   /** After an error, all messages are skipped until the next Sync. */
   let skipping = false;
 
-  const ready = () => {
-    const state = session.transaction();
-    if (state === 'I') {
-      for (const each of notifications) write(each);
-      notifications = [];
-    }
-    write(message('Z', Buffer.from(state)));
-  };
+  const ready = () => write(message('Z', Buffer.from('I')));
 
   const fail = (result: Extract<StatementResult, {ok: false}>) => {
     for (const notice of result.notices) write(noticeMessage(notice));
@@ -39,14 +30,11 @@ export function createProtocol(session: MonitorSession, write: (bytes: Buffer) =
 
   const complete = (result: Extract<StatementResult, {ok: true}>) => {
     if (result.table !== undefined) for (const row of dataRows(result.table)) write(row);
-    write(result.tag === '' ? message('I') : message('C', result.tag));
+    write(message('C', result.tag));
   };
 
   const simpleQuery = (text: string) => {
-    const {statements: list, rest} = splitStatements(text);
-    const all = [...list, rest.trim()].filter(each => each !== '');
-    if (all.length === 0) write(message('I'));
-    for (const statement of all) {
+    for (const statement of statementsIn(text)) {
       const result = session.run(statement);
       if (!result.ok) {
         fail(result);
@@ -133,17 +121,13 @@ export function createProtocol(session: MonitorSession, write: (bytes: Buffer) =
         simpleQuery(reader.text());
       } else if (type === 'S') {
         skipping = false;
-        if (session.transaction() === 'I') portals.clear();
+        portals.clear();
         ready();
       } else if (!skipping) {
         extended(type, reader);
       }
     },
     ready,
-    notify(channel, payload) {
-      const notification = message('A', int32(1), channel, payload);
-      if (session.transaction() === 'I') write(notification);
-      else notifications.push(notification);
-    },
+    notify: (channel, payload) => write(message('A', int32(1), channel, payload)),
   };
 }

@@ -93,8 +93,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
     }
     lastPid += 1;
     const pid = lastPid;
-    const user = settings.get('user') ?? '';
-    session = openMonitorSession(world, {user, database: settings.get('database') ?? user, pid, settings});
+    session = openMonitorSession(world, settings.get('application_name') ?? '');
     protocol = createProtocol(session, write);
     write(
       Buffer.concat([message('R', int32(0)), ...parameterStatus(settings), message('K', int32(pid), int32(pid * 7))]),

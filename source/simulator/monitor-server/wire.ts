@@ -107,7 +107,7 @@ export function noticeMessage({severity, message: text, detail, hint}: ServerNot
 
 /** Builds the RowDescription message for a result table. */
 export function rowDescription(table: SqlTable): Buffer {
-  const columns = table.columns.flatMap(({name, type}) => [
+  const columns = Object.entries(table.columns).flatMap(([name, type]) => [
     Buffer.from(`${name}\0`),
     int32(0),
     int16(0),
@@ -116,16 +116,14 @@ export function rowDescription(table: SqlTable): Buffer {
     int32(-1),
     int16(0),
   ]);
-  return message('T', int16(table.columns.length), ...columns);
+  return message('T', int16(Object.keys(table.columns).length), ...columns);
 }
 
 /** Builds a DataRow message for every row, with all values in text format. */
 export function dataRows(table: SqlTable): Buffer[] {
   return table.rows.map(row => {
-    const values = table.columns.map(({type}, index) => {
-      const text = printed(row[index] ?? null, type);
-      if (text === null) return int32(-1);
-      const bytes = Buffer.from(text);
+    const values = row.map(value => {
+      const bytes = Buffer.from(printed(value));
       return Buffer.concat([int32(bytes.length), bytes]);
     });
     return message('D', int16(values.length), ...values);
@@ -138,15 +136,4 @@ function fields(values: Readonly<Record<string, string | undefined>>): Buffer {
 }
 
 /** The OIDs of the types in pg_type. */
-const typeIds: Record<SqlType, number> = {
-  bool: 16,
-  int8: 20,
-  int4: 23,
-  text: 25,
-  json: 114,
-  float8: 701,
-  timestamptz: 1184,
-  interval: 1186,
-  void: 2278,
-  pg_lsn: 3220,
-};
+const typeIds: Record<SqlType, number> = {bool: 16, text: 25, json: 114, float8: 701};

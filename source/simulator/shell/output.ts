@@ -1,4 +1,5 @@
-import {Writable} from 'node:stream';
+import {PassThrough, Writable} from 'node:stream';
+import {text as readText} from 'node:stream/consumers';
 import type {ContainerProgram, ProgramContainer, SimulatedProcess} from '../model/machines/program.ts';
 
 /** The print functions of a program. On a terminal, they add a carriage return to every line feed, as the terminal driver does. */
@@ -29,6 +30,16 @@ function withCarriageReturns(text: string): string {
 /** Converts the line ends in a piece of output for a terminal. It works on bytes, because a character may be cut between two pieces. */
 export function terminalBytes(chunk: Buffer): Buffer {
   return Buffer.from(withCarriageReturns(chunk.toString('latin1')), 'latin1');
+}
+
+/** Runs a program, and returns what it has printed on its standard output. */
+export async function capturedOutput(
+  process: SimulatedProcess,
+  run: (process: SimulatedProcess) => Promise<number>,
+): Promise<string> {
+  const stdout = new PassThrough();
+  const [printed] = await Promise.all([readText(stdout), run({...process, stdout}).finally(() => stdout.end())]);
+  return printed;
 }
 
 /** A stream that discards its data, like /dev/null. */

@@ -8,7 +8,7 @@ import {startEmbedded} from '../../simulator/embedded/start-embedded.ts';
 import {commandLineOf} from '../command-line/command-line-of.ts';
 
 /** These need a terminal, or run until they are stopped. The robots and the tests of `serve` run them on a simulated cluster. */
-const elsewhere = ['', 'drill', 'shell', 'serve', 'config init'];
+const elsewhere = ['', 'drill', 'serve', 'config init'];
 
 /** Words for the commands whose first example does not fit the demo. */
 const operands: Readonly<Record<string, string>> = {
@@ -17,8 +17,6 @@ const operands: Readonly<Record<string, string>> = {
   logs: '--tail 5',
   completion: 'bash',
   connect: '--json',
-  psql: 'pg_node1 -- --version',
-  exec: 'pg_node1 -- hostname',
   teardown: 'demo',
   'add-node': 'pg_node3',
   'config schema': '',
@@ -66,7 +64,7 @@ test('every command works on the cluster of a demo, or says in one line that it 
 
   const refused = results.filter(({text}) => /^pgaf: [\w -]+ needs a real cluster.*\n$/.test(text));
   expect(refused.map(({line}) => line.split(' ')[0])).toEqual(
-    expect.arrayContaining(['recover', 'update', 'change-passwords', 'replay', 'undo']),
+    expect.arrayContaining(['recover', 'update', 'change-passwords', 'replay', 'undo', 'shell', 'psql', 'exec']),
   );
   // 4 is the refusal of a check, as for a failover of a healthy primary.
   const others = results.filter(each => !refused.includes(each));

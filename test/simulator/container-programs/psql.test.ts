@@ -151,42 +151,14 @@ describe('the console on the simulated psql', () => {
   });
 });
 
-describe('simulated `psql -c`', () => {
-  test('prints rows in the format asked for', async () => {
-    expect(await run(world, ['psql', '-Atc', 'select pg_is_in_recovery()'])).toEqual({
-      status: 0,
-      out: 'f\n',
-      error: '',
-    });
-    expect((await run(world, ['psql', '-c', 'show wal_level', 'postgres'])).out).toBe(
-      ' wal_level\n-----------\n replica\n(1 row)\n\n'.replace(' wal_level\n', ' wal_level \n'),
-    );
-    const {out} = await run(world, [
-      'psql',
-      '-At',
-      '-F',
-      ',',
-      '-c',
-      'select application_name, sync_state from pg_stat_replication order by application_name',
-    ]);
-    expect(out).toBe('pgautofailover_standby_2,quorum\npgautofailover_standby_3,quorum\n');
-  });
-
+describe('simulated psql', () => {
   test('refuses as PostgreSQL does', async () => {
-    const standby = {container: 'pg_node2'};
-    expect(await run(world, ['psql', '-c', 'create table t (x int)'], standby)).toEqual({
+    expect(await run(world, ['psql', '-c', 'create role a'], {container: 'pg_node2'})).toEqual({
       status: 1,
       out: '',
-      error: 'ERROR:  cannot execute CREATE TABLE in a read-only transaction\n',
+      error: 'ERROR:  cannot execute CREATE ROLE in a read-only transaction\n',
     });
-    expect(await run(world, ['psql', '-c', 'select pg_current_wal_lsn()'], standby)).toMatchObject({
-      status: 1,
-      error: 'ERROR:  recovery is in progress\nHINT:  WAL control functions cannot be executed during recovery.\n',
-    });
-    expect(await run(world, ['psql', '-c', 'create table t (x int)'])).toMatchObject({
-      error: 'ERROR:  the simulated cluster does not know this statement\n',
-    });
-    expect(await run(world, ['psql', '-U', 'root', '-c', 'select 1'])).toMatchObject({
+    expect(await run(world, ['psql', '-c', 'select 1'], {environment: {PGUSER: 'root'}})).toMatchObject({
       status: 2,
       error: expect.stringContaining('role "root" does not exist'),
     });
@@ -196,28 +168,15 @@ describe('simulated `psql -c`', () => {
     });
   });
 
-  test('a script stops at its first error when it is told to', async () => {
-    const input = 'select 1;\nnonsense;\nselect 2;\n';
-    expect(await run(world, ['psql', '-At'], {input})).toMatchObject({status: 0, out: '1\n2\n'});
+  test('stops a script at its first error only with ON_ERROR_STOP', async () => {
+    const input = 'select 1;\nnonsense;\nselect 1;\n';
+    expect(await run(world, ['psql', '-At'], {input})).toMatchObject({status: 0, out: '1\n1\n'});
     expect(await run(world, ['psql', '-At', '-v', 'ON_ERROR_STOP=1'], {input})).toMatchObject({status: 3, out: '1\n'});
   });
 
-  test('reaches the monitor, its own and over the network', async () => {
-    const count = 'select count(*) from pgautofailover.node';
-    const own = await run(world, ['psql', '-d', 'pg_auto_failover', '-Atc', count], {container: 'pg_monitor'});
-    expect(own).toEqual({status: 0, out: '3\n', error: ''});
-    const address = world.hosts().find(host => host.name === world.monitor.host)?.address ?? '';
-    const uri = `postgres://autoctl_node@${address}:${world.monitor.port}/pg_auto_failover`;
-    expect((await run(world, ['psql', uri, '-Atc', count])).out).toBe('3\n');
-    world.docker.stop(world.monitor.host, world.monitor.container);
-    world.advance(2000);
-    expect((await run(world, ['psql', uri, '-Atc', count])).error).toContain('Connection refused');
-  });
-
-  test('waits where no packet comes back, in the time of the world, and gives up', async () => {
-    const address = world.hosts().find(host => host.name === 'vm2')?.address ?? '';
+  test('gives up on an isolated host after PGCONNECT_TIMEOUT of simulated time', async () => {
     world.faults.partition('vm2');
-    const psql = start(world, ['psql', '-h', address, '-c', 'select 1'], {environment: {PGCONNECT_TIMEOUT: '5'}});
+    const psql = start(world, ['psql', '-d', 'host=vm2', '-c', 'select 1'], {environment: {PGCONNECT_TIMEOUT: '5'}});
     world.advance(4000);
     await turns();
     expect(psql.status()).toBeUndefined();
@@ -225,62 +184,6 @@ describe('simulated `psql -c`', () => {
     expect(await psql.ended).toBe(2);
     await turns();
     expect(psql.errors()).toContain('timeout expired');
-  });
-});
-
-describe('the simulated psql prompt', () => {
-  const screen = (text: string) =>
-    text
-      .replaceAll(/\x1b\[K|\x1b\[\d+D/g, '')
-      .split('\r')
-      .at(-1)
-      ?.replace('\n', '');
-
-  test('edits, continues a statement, shows the transaction, and ends', async () => {
-    const psql = start(world, ['psql', 'postgres'], {terminal: true});
-    const shows = (text: string) => vi.waitFor(() => expect(screen(psql.output())).toBe(text), soon);
-    await shows('postgres=# ');
-    expect(psql.output()).toContain('psql (15.10');
-    psql.type('selekt\x7f\x7f\x7fect 1');
-    await shows('postgres=# select 1');
-    psql.type('\r');
-    await shows('postgres-# ');
-    psql.type(';\r');
-    await shows('postgres=# ');
-    expect(psql.output()).toContain('(1 row)\r\n');
-    psql.type('begin;\r');
-    await shows('postgres=*# ');
-    psql.type('nonsense;\r');
-    await shows('postgres=!# ');
-    psql.type('rollback;\r\x1b[A');
-    await shows('postgres=# rollback;');
-    psql.type('\x15\\conninfo\r');
-    await vi.waitFor(() => expect(psql.output()).toContain('You are connected to database "postgres"'), soon);
-    psql.type('selec\x03');
-    await vi.waitFor(() => expect(psql.output()).toContain('^C\r\n'), soon);
-    psql.type('\\q\r');
-    expect(await psql.ended).toBe(0);
-  });
-
-  test('hears its own commands in the middle of a statement, but not inside a quoted text', async () => {
-    const psql = start(world, ['psql', 'postgres'], {terminal: true});
-    const shows = (text: string) => vi.waitFor(() => expect(screen(psql.output())).toBe(text), soon);
-    psql.type("select '\r\\q\r");
-    await shows("postgres'# ");
-    psql.type("'\r");
-    await shows('postgres-# ');
-    psql.type('\\q\r');
-    expect(await psql.ended).toBe(0);
-  });
-
-  test('ends with its input and with its container', async () => {
-    const psql = start(world, ['psql', 'postgres'], {terminal: true});
-    psql.type('\x04');
-    expect(await psql.ended).toBe(0);
-    const other = start(world, ['psql', 'postgres'], {terminal: true});
-    await turns();
-    other.abort();
-    expect(await other.ended).toBe(137);
   });
 });
 

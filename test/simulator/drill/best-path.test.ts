@@ -51,8 +51,6 @@ test("a drill records the user's changes through docker and the monitor, but not
   if (scenario === undefined) throw new Error('no such scenario');
   const drill = recordDrill(world, scenario, () => undefined);
   const seen = watchMoves(world, drill.moved);
-  const failover = {call: 'perform_failover', formation: 'default', group: 0} as const;
-  seen.monitor.call(failover, {rollBack: true});
   seen.monitor.call({call: 'perform_promotion', formation: 'default', node: 'pg_node9'});
   seen.docker.stop('vm2', 'pg_node2');
   world.advance(40_000);

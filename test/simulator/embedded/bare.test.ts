@@ -20,7 +20,6 @@ test('pgaf bootstrap creates the cluster of the scenario bare, a second run has 
   );
   expect(made.text).toMatch(/^Connecting to vm\d, vm\d, vm\d\nChecking Docker, ports/);
   expect((await pgaf('status')).text).toMatch(/HEALTHY/);
-  expect((await pgaf('psql', 'pg_node1', '--', '-d', 'orders', '-Atc', 'select 1')).text).toBe('1\n');
   expect((await pgaf('bootstrap', '--plan')).text).toContain('Nothing to do');
   expect((await pgaf('apply', '--dry-run')).text).toContain('Nothing to do');
   expect(await pgaf('add-node', 'pg_node9')).toMatchObject({

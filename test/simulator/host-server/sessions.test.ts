@@ -26,16 +26,8 @@ async function client({settings}: TestSshHost): Promise<Client> {
   return connection;
 }
 
-function reading(channel: ClientChannel): () => string {
-  let text = '';
-  channel.on('data', (chunk: Buffer) => {
-    text += String(chunk);
-  });
-  return () => text;
-}
-
 describe('a terminal on a simulated host', () => {
-  test('shell, docker exec -it, a window that changes, and the exit status', async () => {
+  test('docker exec -it gets the window, its changes, and passes on the exit status', async () => {
     const world = watchedWorld();
     const sizes: string[] = [];
     const window: ContainerProgram = async ({terminal, stdin}) => {
@@ -49,22 +41,18 @@ describe('a terminal on a simulated host', () => {
     };
     const connection = await client(await serve(world, 'vm1', {programs: () => window}));
     const opened = Promise.withResolvers<ClientChannel>();
-    connection.shell({cols: 100, rows: 30, term: 'xterm-256color'}, (error, channel) =>
+    connection.exec('docker exec -it pg_node1 window', {pty: {cols: 100, rows: 30}}, (error, channel) =>
       error === undefined ? opened.resolve(channel) : opened.reject(error),
     );
     const channel = await opened.promise;
-    const output = reading(channel);
-    await until(() => output().includes('operator@vm1:~$ '));
-    channel.write('docker exec -it pg_node1 window; echo status=$? term=$TERM\r');
+    channel.resume();
     await until(() => sizes.length === 1);
     channel.setWindow(50, 120, 0, 0);
     await until(() => sizes.length === 2);
     expect(sizes).toEqual(['100x30', '120x50']);
-    channel.write('q');
-    await until(() => output().includes('\r\nstatus=7 term=xterm-256color\r\n'));
     const [exit, closed] = [once(channel, 'exit'), once(channel, 'close')];
-    channel.write('exit 5\r');
-    expect((await exit)[0]).toBe(5);
+    channel.write('q');
+    expect((await exit)[0]).toBe(7);
     await closed;
     await until(() => world.listening() === 1);
   });

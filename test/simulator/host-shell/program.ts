@@ -1,7 +1,7 @@
 import {PassThrough} from 'node:stream';
 import {setImmediate} from 'node:timers/promises';
 import {containerProgram} from '../../../source/simulator/container-programs/container-program.ts';
-import {createHost} from '../../../source/simulator/host-shell/host.ts';
+import {runOnHost} from '../../../source/simulator/host-shell/host.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 import {until} from '../../ssh/until.ts';
 
@@ -21,7 +21,6 @@ type RunningProgram = {
   read(): void;
   /** Bytes that were written and not read. */
   waiting(): number;
-  resize(columns: number, rows: number): void;
   end(): void;
 };
 
@@ -33,22 +32,12 @@ export async function endPrograms(): Promise<void> {
   await Promise.all([...running].map(each => each.ended));
 }
 
-/** Runs a command line, or with `undefined` a login shell on a terminal. */
-export function program(world: World, host: string, line: string | undefined, input?: string): RunningProgram {
+/** Runs a command line. */
+export function program(world: World, host: string, line: string): RunningProgram {
   const stdin = new PassThrough();
   const stdout = new PassThrough();
   const stderr = new PassThrough();
   const end = new AbortController();
-  const resized = new Set<() => void>();
-  const window = {
-    columns: 80,
-    rows: 24,
-    onResize(listener: () => void) {
-      resized.add(listener);
-      return () => resized.delete(listener);
-    },
-  };
-  if (input !== undefined) stdin.end(input);
   let all = '';
   const texts = [stdout, stderr].map(stream => {
     let text = '';
@@ -58,19 +47,8 @@ export function program(world: World, host: string, line: string | undefined, in
     });
     return () => text;
   });
-  const status = createHost({world, host, programs: containerProgram}).run(
-    'operator',
-    line === undefined ? {kind: 'shell'} : {kind: 'exec', command: line},
-    {
-      argv: [],
-      environment: {HOME: '/home/operator'},
-      stdin,
-      stdout,
-      stderr: line === undefined ? stdout : stderr,
-      ...(line === undefined ? {terminal: window} : {}),
-      signal: end.signal,
-    },
-  );
+  const process = {argv: [], environment: {}, stdin, stdout, stderr, signal: end.signal};
+  const status = runOnHost({world, host, programs: containerProgram}, line, process);
   const ended = status.then(async code => {
     stdout.end();
     stderr.end();
@@ -93,10 +71,6 @@ export function program(world: World, host: string, line: string | undefined, in
       for (const stream of [stdout, stderr]) stream.resume();
     },
     waiting: () => stdout.readableLength + stdout.writableLength + stderr.readableLength + stderr.writableLength,
-    resize(columns, rows) {
-      Object.assign(window, {columns, rows});
-      for (const listener of resized) listener();
-    },
     end: () => end.abort(),
   };
   running.add(started);

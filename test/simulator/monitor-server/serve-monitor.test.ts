@@ -4,6 +4,7 @@ import {current, problemOf} from '../../../source/cluster/sample.ts';
 import {connectMonitor} from '../../../source/monitor/connection/connect.ts';
 import {type MonitorUpdate, type MonitorWatch, watchMonitor} from '../../../source/monitor/monitor.ts';
 import {parseReading} from '../../../source/monitor/reading.ts';
+import {monitorStatements} from '../../../source/monitor/statements.ts';
 import {readingOf} from '../../../source/simulator/model/observer.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
 import {monitorReading} from '../../../source/simulator/monitor-server/monitor-reading.ts';
@@ -106,74 +107,26 @@ describe('the functions of the simulated monitor', () => {
     });
   });
 
-  test('take parameters and names, and give their warnings as notices', async () => {
+  test('give their warnings as notices', async () => {
     const client = await connect();
     const notices: string[] = [];
     client.on('notice', notice => notices.push(`${notice.severity ?? ''}: ${notice.message ?? ''}`));
-    expect(await values(client, 'select pgautofailover.start_maintenance($1)', [2])).toEqual([[true]]);
+    expect(await values(client, 'select pgautofailover.start_maintenance(2)')).toEqual([['t']]);
     advanceUntil(world, () => states(world).includes('maintenance/maintenance'), 20);
-    expect(await values(client, 'select pgautofailover.start_maintenance(node_id => 3)')).toEqual([[true]]);
+    expect(await values(client, 'select pgautofailover.start_maintenance(3)')).toEqual([['t']]);
     expect(notices).toEqual([expect.stringMatching(/^WARNING: Starting maintenance on node 3 .*will block writes/)]);
-  });
-
-  test('rehearsed in a transaction that is rolled back change nothing; a commit does it', async () => {
-    const client = await connect();
-    const before = states(world);
-    await client.query('begin; select pgautofailover.start_maintenance(2); rollback');
-    expect(states(world)).toBe(before);
-    await client.query('begin');
-    await client.query('select pgautofailover.start_maintenance(2)');
-    expect(states(world)).toBe(before);
-    await client.query('commit');
-    expect(states(world)).toContain('secondary/maintenance');
-  });
-
-  test('change nothing on a connection that may only read', async () => {
-    const client = await connect({options: '-c default_transaction_read_only=on'});
-    const before = states(world);
-    await expect(client.query('select pgautofailover.perform_failover()')).rejects.toMatchObject({
-      code: '25006',
-      message: 'cannot execute UPDATE in a read-only transaction',
-    });
-    expect(states(world)).toBe(before);
-  });
-
-  test('after an error a transaction is over until its end', async () => {
-    const client = await connect();
-    await client.query('begin');
-    await expect(client.query('select pgautofailover.remove_node(99)')).rejects.toMatchObject({code: '42704'});
-    await expect(client.query('select 1')).rejects.toMatchObject({code: '25P02'});
-    await client.query('rollback');
-    expect(await values(client, 'select 1')).toEqual([[1]]);
   });
 });
 
 describe('the SQL of the simulated monitor', () => {
-  test('tables, with conditions, order and limit', async () => {
-    const client = await connect();
-    expect(
-      await values(
-        client,
-        'select nodename, health from pgautofailover.node where nodeid > 1 order by nodeid desc limit 1',
-      ),
-    ).toEqual([['pg_node3', 1]]);
-    expect(await values(client, 'select count(*) from pgautofailover.event where groupid = 0')).toHaveLength(1);
-    expect(await values(client, "select extversion from pg_extension where extname = 'pgautofailover'")).toEqual([
-      [world.monitor.version],
-    ]);
-    const {rows} = await client.query('select * from pgautofailover.current_state()');
-    expect(rows[0]).toMatchObject({nodename: 'pg_node1', current_group_state: 'primary', candidate_priority: 50});
-  });
-
   test('a lock is had by one session at a time, and given back with it', async () => {
     const one = await connect();
     const other = await connect();
-    const lock = "select pg_try_advisory_lock(7, hashtext('default'))";
-    expect(await values(one, lock)).toEqual([[true]]);
-    expect(await values(other, lock)).toEqual([[false]]);
+    expect(await values(one, monitorStatements.lock, [7, 'default'])).toEqual([[true]]);
+    expect(await values(other, monitorStatements.lock, [7, 'default'])).toEqual([[false]]);
     await one.end();
     clients = clients.filter(client => client !== one);
-    expect(await values(other, lock)).toEqual([[true]]);
+    expect(await values(other, monitorStatements.lock, [7, 'default'])).toEqual([[true]]);
   });
 
   test('what it does not know is an error, and the connection continues', async () => {
@@ -190,25 +143,7 @@ describe('the SQL of the simulated monitor', () => {
         message: 'the simulated cluster does not know this statement',
       });
     }
-    await expect(client.query('select * from nothing')).rejects.toMatchObject({code: '42P01'});
-    for (const name of ['nothing', 'pgautofailover.constructor', 'constructor', 'pgautofailover.__proto__'])
-      await expect(client.query(`select ${name}()`)).rejects.toMatchObject({code: '42883'});
-    for (const name of ['constructor', 'pgautofailover.constructor'])
-      await expect(client.query(`show ${name}`)).rejects.toMatchObject({code: '42704'});
-    expect(await values(client, 'show pgautofailover.primary_demote_timeout')).toEqual([['30s']]);
-  });
-
-  test('notifications of a transaction come at its end', async () => {
-    const client = await connect();
-    const heard: string[] = [];
-    client.on('notification', message => heard.push(message.channel));
-    await client.query('listen state; begin');
-    world.monitor.call({call: 'start_maintenance', nodeId: 2});
-    await client.query('select 1');
-    expect(heard).toEqual([]);
-    await client.query('commit');
-    expect(heard).toContain('state');
-    expect(heard).not.toContain('log');
+    expect(await values(client, 'select 1')).toEqual([['1']]);
   });
 });
 

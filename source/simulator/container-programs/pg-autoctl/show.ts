@@ -2,11 +2,10 @@ import type {ReplicationState} from '../../../cluster/replication-state.ts';
 import {monitorUri} from '../../model/machines/paths.ts';
 import {lsnText} from '../../monitor-functions/tables.ts';
 import {isoText} from '../../monitor-server/monitor-reading.ts';
-import {currentStateValues, formationSettingsValues, formationUri} from '../../monitor-server/monitor-tables.ts';
-import {timestampText} from '../../sql/table.ts';
 import {type AutoctlCommand, exitCode, groupOf, printJson, printMonitorJson} from './autoctl-command.ts';
 import {columnsText} from './columns.ts';
 import {askStandbyNames, monitorReached, noStandbyNames} from './monitor-link.ts';
+import {currentStateValues, formationSettingsValues, formationUri} from './monitor-rows.ts';
 
 /** `pg_autoctl show state`: prints the nodes as the monitor sees them. */
 export async function showState(command: AutoctlCommand): Promise<number> {
@@ -271,4 +270,12 @@ export async function showStandbyNames(command: AutoctlCommand): Promise<number>
 
 function isFormation({place}: AutoctlCommand, name: string): boolean {
   return place.world.monitor.formations().some(row => row.formationid === name);
+}
+
+/** Formats a time as PostgreSQL prints a timestamptz: `2026-01-15 00:00:20.123+00`. */
+function timestampText(at: number): string {
+  return new Date(at)
+    .toISOString()
+    .replace('T', ' ')
+    .replace(/\.?0*Z$/, '+00');
 }

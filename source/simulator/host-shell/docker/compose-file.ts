@@ -1,104 +1,13 @@
-import {errorText} from '../../../outcome/outcome.ts';
+import {parse} from 'yaml';
 import {text as textOf} from '../../../text/json.ts';
 import type {NewContainer} from '../../model/world.ts';
-import {DockerFailure} from './daemon.ts';
 
-/** Parses a Compose file into pg_auto_failover containers. Their commands and environments tell monitors from data nodes. */
-export async function readComposeFile(
-  text: string,
-  file: string,
-): Promise<{name: string | undefined; services: {service: string; container: NewContainer}[]; content: unknown}> {
-  const {readYaml} = await import('./yaml.ts');
-  let content: unknown;
-  try {
-    content = readYaml(text);
-  } catch (error) {
-    throw new DockerFailure(`parsing ${file}: yaml: ${errorText(error)}`, 15);
-  }
-  const services = record(record(content).services);
-  if (Object.keys(services).length === 0) throw new DockerFailure(`validating ${file}: services must be a mapping`, 15);
-  for (const [service, value] of Object.entries(services)) checkService(file, service, record(value));
-  return {
-    name: textOf(record(content).name),
-    services: Object.entries(services).map(([service, value]) => ({
-      service,
-      container: containerOf(service, record(value), record(record(content).volumes)),
-    })),
-    content,
-  };
-}
-
-/** The keys of a service that pgaf's Compose files use. */
-const known = [
-  ...[
-    'cap_add',
-    'command',
-    'container_name',
-    'depends_on',
-    'deploy',
-    'entrypoint',
-    'environment',
-    'env_file',
-    'expose',
-  ],
-  ...[
-    'healthcheck',
-    'hostname',
-    'image',
-    'init',
-    'labels',
-    'logging',
-    'mem_limit',
-    'network_mode',
-    'networks',
-    'ports',
-  ],
-  ...['pull_policy', 'restart', 'security_opt', 'shm_size', 'stop_grace_period', 'stop_signal', 'sysctls', 'tmpfs'],
-  ...['tty', 'ulimits', 'user', 'volumes', 'working_dir', 'cpus', 'privileged', 'extra_hosts', 'build', 'profiles'],
-];
-
-function checkService(file: string, service: string, settings: Record<string, unknown>): void {
-  const strange = Object.keys(settings).find(key => !known.includes(key) && !key.startsWith('x-'));
-  if (strange === undefined) return;
-  throw new DockerFailure(`validating ${file}: services.${service} additional properties '${strange}' not allowed`, 15);
-}
-
-/** The output of `docker compose config`: the file in its long form, sorted by name. */
-export async function configText(project: {name: string; content: unknown}, asJson: boolean): Promise<string> {
-  const {writeYaml} = await import('./yaml.ts');
-  const content = record(project.content);
-  const services = Object.entries(record(content.services)).map(([name, value]) => [name, longForm(record(value))]);
-  const whole = {...content, name: project.name, services: Object.fromEntries(services.sort(byName))};
-  const volumes = Object.keys(record(content.volumes)).map(name => [name, {name: `${project.name}_${name}`}]);
-  const sorted = {...sortedByName(whole), ...(volumes.length > 0 ? {volumes: Object.fromEntries(volumes)} : {})};
-  return asJson ? `${JSON.stringify(sorted, undefined, 2)}\n` : writeYaml(sorted);
-}
-
-function longForm(settings: Record<string, unknown>): Record<string, unknown> {
-  const environment = Object.fromEntries(environmentOf(settings.environment));
-  const volumes = Array.isArray(settings.volumes) ? settings.volumes.map(volumeOf) : undefined;
-  return sortedByName({
-    ...settings,
-    ...(settings.command === undefined ? {} : {command: argvOf(settings.command)}),
-    ...(settings.environment === undefined ? {} : {environment: sortedByName(environment)}),
-    ...(volumes === undefined ? {} : {volumes}),
-    ...(typeof settings.tmpfs === 'string' ? {tmpfs: [settings.tmpfs]} : {}),
-  });
-}
-
-function volumeOf(volume: unknown): unknown {
-  const [, source = '', target = ''] = typeof volume === 'string' ? (/^([^:]+):([^:]+)/.exec(volume) ?? []) : [];
-  if (source === '') return volume;
-  const kind = source.startsWith('/') || source.startsWith('.') ? 'bind' : 'volume';
-  return {type: kind, source, target, [kind]: {}};
-}
-
-function sortedByName(settings: Record<string, unknown>): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(settings).sort(byName));
-}
-
-function byName([one]: readonly unknown[], [other]: readonly unknown[]): number {
-  return String(one) < String(other) ? -1 : 1;
+/** Parses a Compose file into the containers of its services. Their commands and environments tell monitors from data nodes. */
+export function readComposeFile(text: string): ReadonlyMap<string, NewContainer> {
+  const {services, volumes} = record(parse(text));
+  return new Map(
+    Object.entries(record(services)).map(([name, each]) => [name, containerOf(name, record(each), record(volumes))]),
+  );
 }
 
 function containerOf(

@@ -6,9 +6,7 @@ import {outputOf} from '../../shell/output.ts';
 import {parseTemplate} from '../go-template.ts';
 import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
-import {DockerFailure, daemonAnswers, dockerTime, parseTime} from './daemon.ts';
-
-export const eventsOptions = {flags: [], valued: ['filter', 'format', 'since', 'until'], short: {f: 'filter'}};
+import {daemonAnswers, parseTime} from './daemon.ts';
 
 /** The daemon buffers this many events for a slow reader, and drops further ones. */
 const mostWaiting = 1024;
@@ -22,11 +20,10 @@ export async function dockerEvents(
   const {world, host} = place;
   const {signal} = process;
   const wanted = eventFilter(options.values('filter'));
-  const format = options.value('format');
-  const template = format === undefined ? undefined : parseTemplate(format === 'json' ? '{{json .}}' : format);
+  const template = parseTemplate(options.value('format') ?? '{{json .}}');
   const print = (event: DockerEvent) => {
     const at = event.at + clockSkewOf(world, host);
-    return `${template === undefined ? plainEvent(event, dockerTime(at)) : template(eventData(event, at))}\n`;
+    return `${template(eventData(event, at))}\n`;
   };
   const now = world.now() + clockSkewOf(world, host);
   const until = parseTime(options.value('until') ?? '', now);
@@ -61,21 +58,12 @@ export async function dockerEvents(
 
 /** Builds the test for `--filter`. An event must match every key, and at least one value of each key. */
 function eventFilter(filters: readonly string[]): (event: DockerEvent) => boolean {
-  const byKey = new Map<string, string[]>();
-  for (const filter of filters) {
-    const [, key = '', value] = /^([^=]*)=(.*)$/s.exec(filter) ?? [];
-    if (value === undefined)
-      throw new DockerFailure(
-        `invalid argument "${filter}" for "-f, --filter" flag: bad format of filter (expected name=value)`,
-        125,
-      );
-    byKey.set(key, [...(byKey.get(key) ?? []), value]);
-  }
+  const byKey = Map.groupBy(filters, filter => filter.slice(0, filter.indexOf('=')));
   return event =>
-    [...byKey].every(([key, values]) => {
+    [...byKey].every(([key, given]) => {
+      const values = given.map(filter => filter.slice(key.length + 1));
       if (key === 'type') return values.includes('container');
       if (key === 'event') return values.includes(event.action);
-      if (key === 'image') return values.includes(event.image);
       if (key === 'container')
         return values.some(value => event.container === value || event.containerId.startsWith(value));
       return false;
@@ -89,7 +77,7 @@ function attributes({exitCode, image, container}: DockerEvent): Record<string, s
 function eventData(event: DockerEvent, at: number) {
   const time = Math.floor(at / 1000);
   const timeNano = at * 1_000_000;
-  const shown = {
+  return {
     status: event.action,
     id: event.containerId,
     from: event.image,
@@ -100,16 +88,4 @@ function eventData(event: DockerEvent, at: number) {
     time,
     timeNano,
   };
-  // Go templates use other field names than the JSON output does.
-  const {status: Status, id: ID, from: From, scope: Scope} = shown;
-  const names = {Status, ID, From, Scope, Time: time, TimeNano: timeNano};
-  return Object.defineProperties(
-    shown,
-    Object.fromEntries(Object.entries(names).map(([name, value]) => [name, {value}])),
-  );
-}
-
-function plainEvent(event: DockerEvent, time: string): string {
-  const more = Object.entries(attributes(event)).map(([name, value]) => `${name}=${value}`);
-  return `${time} container ${event.action} ${event.containerId} (${more.join(', ')})`;
 }

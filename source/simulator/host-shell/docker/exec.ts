@@ -1,6 +1,4 @@
 import {PassThrough, type Readable, Transform, type Writable} from 'node:stream';
-import {filesOf} from '../../model/machines/container-files.ts';
-import {absolutePath} from '../../model/machines/files.ts';
 import {homeDirectory, userId} from '../../model/machines/paths.ts';
 import type {ContainerUser, ProgramContainer, SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
@@ -10,9 +8,8 @@ import type {ProgramHost} from '../program-host.ts';
 import {containerMoves, containerOf, DockerFailure, daemonAnswers} from './daemon.ts';
 
 export const execOptions = {
-  flags: ['interactive', 'tty', 'detach', 'privileged'],
-  valued: ['user', 'env', 'workdir', 'env-file', 'detach-keys'],
-  short: {i: 'interactive', t: 'tty', d: 'detach', u: 'user', e: 'env', w: 'workdir'},
+  valued: ['user', 'env', 'detach-keys'],
+  short: {i: 'interactive', t: 'tty', d: 'detach', u: 'user', e: 'env'},
   stopAtWord: true,
 };
 
@@ -32,8 +29,6 @@ export async function dockerExec(
   }
   const program = programs(argv[0] ?? '');
   const user = userOf(options.value('user') ?? (container.startsAsRoot ? 'root' : undefined));
-  const directory = options.value('workdir');
-  if (directory !== undefined) checkDirectory(place, container.name, directory);
   if (program === undefined)
     throw cannotStart(`unable to start container process: exec: "${argv[0]}": executable file not found in $PATH`);
   const died = new AbortController();
@@ -46,7 +41,6 @@ export async function dockerExec(
     argv,
     environment: environmentOf(container, options.values('env'), terminal, user),
     ...(user === undefined ? {} : {user}),
-    ...(directory === undefined ? {} : {directory}),
   };
   const where = {world, host, container: container.name};
   if (options.has('detach')) {
@@ -93,30 +87,20 @@ function cannotStart(why: string): DockerFailure {
 
 /** The users in the /etc/passwd of the simulated image. */
 const users: readonly ContainerUser[] = [
-  {id: 0, group: 0, name: 'root'},
-  {id: userId, group: userId, name: 'postgres'},
-  {id: 65_534, group: 65_534, name: 'nobody'},
+  {id: 0, name: 'root'},
+  {id: userId, name: 'postgres'},
+  {id: 65_534, name: 'nobody'},
 ];
 
 /** Parses the value of --user: a name or a number, with an optional `:GROUP`. Returns undefined for the image's default user. */
 function userOf(text: string | undefined): ContainerUser | undefined {
   if (text === undefined || text === '') return undefined;
-  const [name = '', group] = text.split(':');
+  const [name = ''] = text.split(':');
   const known = users.find(each => each.name === name || String(each.id) === name);
   if (known === undefined && !/^\d+$/.test(name)) {
     throw new DockerFailure(`unable to find user ${name}: no matching entries in passwd file`, 126, 'stdout');
   }
-  const user = known ?? {id: Number(name), group: 0, name: undefined};
-  return group !== undefined && /^\d+$/.test(group) ? {...user, group: Number(group)} : user;
-}
-
-function checkDirectory({world, host}: ProgramHost, container: string, directory: string): void {
-  if (!directory.startsWith('/')) throw cannotStart('Cwd must be an absolute path');
-  const folder = filesOf({world, host, container}).entry(absolutePath(directory, '/'));
-  if (folder?.kind === 'directory') return;
-  throw cannotStart(
-    `unable to start container process: chdir to cwd ("${directory}") set in config.json failed: no such file or directory`,
-  );
+  return known ?? {id: Number(name), name: undefined};
 }
 
 function refuseWhenNotRunning({id, name, state}: ContainerView): void {

@@ -1,15 +1,12 @@
 import {createHash} from 'node:crypto';
-import {hostTime} from '../../model/machines/host-clock.ts';
-import {imageFolder} from '../../model/machines/host-files.ts';
-import {homeDirectory} from '../../model/machines/paths.ts';
+import {imageFile} from '../../model/machines/host-files.ts';
 import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import {waitFor} from '../../shell/wait.ts';
-import {parseTemplate} from '../go-template.ts';
-import type {OptionTable, ShellOptions} from '../options.ts';
+import {formatEach} from '../go-template.ts';
+import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
 import {DockerFailure, dockerTime} from './daemon.ts';
-import {ago, formatted} from './table.ts';
 
 /** The image that the simulated hosts have, or can pull. */
 const knownImage = 'citusdata/pg_auto_failover:15';
@@ -21,7 +18,7 @@ const createdAt = Date.UTC(2025, 5, 12, 8, 30, 11);
 const pullMs = 4000;
 
 function isThere({world, host}: ProgramHost): boolean {
-  return world.files(host).entry(imageFolder) !== undefined;
+  return world.files(host).has(imageFile);
 }
 
 /** The id of an image, derived only from its name. */
@@ -29,53 +26,14 @@ export function imageId(image: string): string {
   return `sha256:${createHash('sha256').update(image).digest('hex')}`;
 }
 
-export const imagesOptions: OptionTable = {
-  flags: ['all', 'quiet', 'no-trunc', 'digests'],
-  valued: ['filter', 'format'],
-  short: {a: 'all', q: 'quiet', f: 'filter'},
+const inspection = {
+  Id: imageId(knownImage),
+  Created: dockerTime(createdAt),
+  Config: {User: 'postgres'},
+  Architecture: 'amd64',
+  Size: bytes,
+  RootFS: {Layers: [imageId(`${knownImage}/layer`)]},
 };
-
-/** Simulates `docker images [REPOSITORY[:TAG]]`. */
-export async function dockerImages(
-  process: SimulatedProcess,
-  place: ProgramHost,
-  options: ShellOptions,
-): Promise<number> {
-  const [wanted] = options.words;
-  const [repository = '', tag = ''] = knownImage.split(':');
-  const shown = isThere(place) && (wanted === undefined || wanted === repository || wanted === knownImage);
-  const id = imageId(knownImage);
-  const row = {
-    Containers: 'N/A',
-    CreatedAt: new Date(createdAt).toISOString().replace('T', ' ').replace('.000Z', ' +0000 UTC'),
-    CreatedSince: `${ago(hostTime(place.world, place.host) - createdAt)} ago`,
-    Digest: '<none>',
-    ID: options.has('no-trunc') ? id : id.slice(7, 19),
-    Repository: repository,
-    SharedSize: 'N/A',
-    Size: '410MB',
-    Tag: tag,
-    UniqueSize: 'N/A',
-    VirtualSize: '409.8MB',
-  };
-  const rows = shown ? [row] : [];
-  if (options.has('quiet')) {
-    await outputOf(process).out(rows.map(each => `${each.ID}\n`).join(''));
-    return 0;
-  }
-  await outputOf(process).out(
-    formatted(rows, options.value('format'), [
-      ['REPOSITORY', 'Repository'],
-      ['TAG', 'Tag'],
-      ['IMAGE ID', 'ID'],
-      ['CREATED', 'CreatedSince'],
-      ['SIZE', 'Size'],
-    ]),
-  );
-  return 0;
-}
-
-export const inspectImageOptions: OptionTable = {flags: [], valued: ['format'], short: {f: 'format'}};
 
 /** Simulates `docker image inspect`. */
 export async function inspectImages(
@@ -83,61 +41,19 @@ export async function inspectImages(
   place: ProgramHost,
   options: ShellOptions,
 ): Promise<number> {
-  const format = options.value('format');
-  const template = format === undefined || format === 'json' ? undefined : parseTemplate(format);
   const names = isThere(place)
     ? [knownImage, 'pgaf-postgres:15', imageId(knownImage), imageId(knownImage).slice(7, 19)]
     : [];
   const isKnown = (name: string) => names.includes(name);
   const missing = options.words.filter(word => !isKnown(word));
-  const found = options.words.filter(isKnown).map(() => inspection());
-  const text =
-    template === undefined
-      ? `${JSON.stringify(found, undefined, format === 'json' ? undefined : 4)}\n`
-      : found.map(each => `${template(each)}\n`).join('');
-  await outputOf(process).out(text);
+  const found = options.words.filter(isKnown).map(() => inspection);
+  await outputOf(process).out(formatEach(options.value('format') ?? '{{json .}}', found));
   for (const name of missing) {
     const whole = /[:@]/.test(name) ? name : `${name}:latest`;
     await outputOf(process).error(`Error response from daemon: no such image: ${name}: No such image: ${whole}\n`);
   }
   return missing.length > 0 ? 1 : 0;
 }
-
-function inspection() {
-  return {
-    Id: imageId(knownImage),
-    RepoTags: [knownImage],
-    RepoDigests: [`${knownImage.split(':')[0] ?? ''}@${imageId(`${knownImage}/digest`)}`],
-    Parent: '',
-    Comment: '',
-    Created: dockerTime(createdAt),
-    DockerVersion: '',
-    Author: '',
-    Config: {
-      User: 'postgres',
-      Env: [
-        'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/lib/postgresql/15/bin',
-        'PGDATA=/var/lib/postgres/pgaf',
-      ],
-      Cmd: ['pg_autoctl', 'run'],
-      WorkingDir: homeDirectory,
-      Entrypoint: null,
-      Labels: null,
-    },
-    Architecture: 'amd64',
-    Os: 'linux',
-    Size: bytes,
-    GraphDriver: {Name: 'overlay2', Data: null},
-    RootFS: {Type: 'layers', Layers: [imageId(`${knownImage}/layer`)]},
-    Metadata: {LastTagTime: '0001-01-01T00:00:00Z'},
-  };
-}
-
-export const pullOptions: OptionTable = {
-  flags: ['quiet', 'all-tags'],
-  valued: ['platform'],
-  short: {q: 'quiet', a: 'all-tags'},
-};
 
 /** Simulates `docker pull`. Only one image exists. */
 export async function dockerPull(
@@ -160,23 +76,20 @@ export async function dockerPull(
     );
   }
   const {out} = outputOf(process);
-  const say = (text: string) => (options.has('quiet') ? Promise.resolve() : out(text));
-  await say(`${tag}: Pulling from ${repository}\n`);
+  await out(`${tag}: Pulling from ${repository}\n`);
   const isNew = !isThere(place);
   if (isNew) {
     const layer = imageId(`${knownImage}/layer`).slice(7, 19);
-    await say(`${layer}: Pulling fs layer\n`);
+    await out(`${layer}: Pulling fs layer\n`);
     if (!(await waitFor(place.world, pullMs, process.signal))) return 130;
-    await say(`${layer}: Pull complete\n`);
-    place.world.files(place.host).makeDirectory(imageFolder, {owner: 'root', mode: 0o700});
+    await out(`${layer}: Pull complete\n`);
+    place.world.files(place.host).set(imageFile, '');
   }
   const status = isNew ? 'Downloaded newer image for' : 'Image is up to date for';
-  await say(`Digest: ${imageId(`${knownImage}/digest`)}\nStatus: ${status} ${name}\n`);
+  await out(`Digest: ${imageId(`${knownImage}/digest`)}\nStatus: ${status} ${name}\n`);
   await out(`docker.io/${repository}:${tag}\n`);
   return 0;
 }
-
-export const inspectManifestOptions: OptionTable = {flags: ['insecure', 'verbose'], valued: [], short: {v: 'verbose'}};
 
 /** Simulates `docker manifest inspect`, which asks the registry about an image without pulling it. */
 export async function inspectManifest(
@@ -194,30 +107,7 @@ export async function inspectManifest(
     );
   const name = `${registry}/${repository}:${tag}`;
   if (tag !== knownTag) throw new DockerFailure(`no such manifest: ${name}`);
-  const mediaType = 'application/vnd.docker.distribution.manifest.v2+json';
-  const manifest = {
-    schemaVersion: 2,
-    mediaType,
-    config: {
-      mediaType: 'application/vnd.docker.container.image.v1+json',
-      size: 3412,
-      digest: imageId(knownImage),
-    },
-    layers: [
-      {
-        mediaType: 'application/vnd.docker.image.rootfs.diff.tar.gzip',
-        size: 151_240_704,
-        digest: imageId(`${knownImage}/layer`),
-      },
-    ],
-  };
-  const descriptor = {
-    mediaType,
-    digest: imageId(`${knownImage}/digest`),
-    size: 529,
-    platform: {architecture: 'amd64', os: 'linux'},
-  };
-  const answer = options.has('verbose') ? {Ref: name, Descriptor: descriptor, SchemaV2Manifest: manifest} : manifest;
+  const answer = {Ref: name, Descriptor: {platform: {architecture: 'amd64', os: 'linux'}}};
   await outputOf(process).out(`${JSON.stringify(answer, undefined, '\t')}\n`);
   return 0;
 }

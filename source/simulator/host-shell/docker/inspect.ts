@@ -9,8 +9,6 @@ import type {ProgramHost} from '../program-host.ts';
 import {dockerTime, findContainer} from './daemon.ts';
 import {imageId, inspectImages} from './image.ts';
 
-export const inspectOptions = {flags: ['size'], valued: ['format', 'type'], short: {f: 'format', s: 'size'}};
-
 /** Simulates `docker inspect` for containers, with or without a template. */
 export function dockerInspect(process: SimulatedProcess, place: ProgramHost, options: ShellOptions): Promise<number> {
   return inspect(process, place, options, 'Error: No such object: ');

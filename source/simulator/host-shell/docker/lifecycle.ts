@@ -5,14 +5,8 @@ import {outputOf} from '../../shell/output.ts';
 import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
 import {findContainer} from './daemon.ts';
-import type {DockerCommand} from './docker-command.ts';
 
 type Step = {
-  usage?: string;
-  numbers?: readonly string[];
-  flags?: readonly string[];
-  valued?: readonly string[];
-  short?: Readonly<Record<string, string>>;
   act: (
     docker: DockerCommands,
     place: ProgramHost,
@@ -28,45 +22,23 @@ type Step = {
 const hasEnded = (now: ContainerView | undefined) =>
   now === undefined || now.state === 'exited' || now.state === 'created';
 
-const endOptions = {
-  valued: ['timeout', 'time', 'signal'],
-  numbers: ['timeout', 'time'],
-  short: {t: 'timeout', s: 'signal'},
-};
-
-function isSignal(text: string): boolean {
-  const name = text.replace(/^SIG/i, '').toUpperCase();
-  return (
-    /^([1-9]|[12]\d|3[01])$/.test(text) ||
-    ['HUP', 'INT', 'QUIT', 'KILL', 'USR1', 'USR2', 'TERM', 'STOP', 'CONT', 'ABRT'].includes(name)
-  );
-}
-
 const steps: Readonly<Record<string, Step>> = {
   start: {
-    flags: ['attach', 'interactive'],
-    short: {a: 'attach', i: 'interactive'},
     act: (docker, {host}, {name, state}) =>
       state === 'paused'
         ? 'Error response from daemon: cannot start a paused container, try unpause instead'
         : docker.start(host, name),
   },
   stop: {
-    ...endOptions,
     act: (docker, {host}, {name}) => docker.stop(host, name),
     until: hasEnded,
   },
   restart: {
-    ...endOptions,
     act: (docker, {host}, {name}) => docker.restart(host, name),
     until: (now, before) => now === undefined || (now.state === 'running' && now.startedAt !== before.startedAt),
   },
   kill: {
-    valued: ['signal'],
-    short: {s: 'signal'},
-    act(docker, {host}, {name, id, state}, options) {
-      const signal = options.value('signal');
-      if (signal !== undefined && !isSignal(signal)) return `Error response from daemon: Invalid signal: ${signal}`;
+    act(docker, {host}, {name, id, state}) {
       if (state !== 'running' && state !== 'paused') {
         return `Error response from daemon: Cannot kill container: ${name}: Container ${id} is not running`;
       }
@@ -75,11 +47,9 @@ const steps: Readonly<Record<string, Step>> = {
     missing: name => `Error response from daemon: Cannot kill container: ${name}: No such container: ${name}`,
     until: hasEnded,
   },
-  pause: {usage: 'CONTAINER [CONTAINER...]', act: (docker, {host}, {name}) => docker.pause(host, name)},
-  unpause: {usage: 'CONTAINER [CONTAINER...]', act: (docker, {host}, {name}) => docker.unpause(host, name)},
+  pause: {act: (docker, {host}, {name}) => docker.pause(host, name)},
+  unpause: {act: (docker, {host}, {name}) => docker.unpause(host, name)},
   rm: {
-    flags: ['force', 'volumes', 'link'],
-    short: {f: 'force', v: 'volumes', l: 'link'},
     act(docker, {host}, {name, id, state}, options) {
       if (!options.has('force') && (state === 'running' || state === 'restarting' || state === 'paused')) {
         const first = state === 'paused' ? 'Unpause and then stop' : 'Stop';
@@ -89,8 +59,6 @@ const steps: Readonly<Record<string, Step>> = {
     },
   },
   update: {
-    valued: ['restart', 'memory', 'cpus'],
-    short: {m: 'memory'},
     act(docker, {host}, {name}, options) {
       const policy = options.value('restart');
       if (policy === undefined) return undefined;
@@ -103,21 +71,10 @@ const steps: Readonly<Record<string, Step>> = {
 };
 
 /** `docker start`, `stop` and similar commands, by name. Each handles its containers one after the other, with Docker's output. */
-export const lifecycle: Readonly<Record<string, DockerCommand>> = Object.fromEntries(
+export const lifecycle = Object.fromEntries(
   Object.entries(steps).map(([name, step]) => [
     name,
-    {
-      table: {
-        flags: step.flags ?? [],
-        valued: step.valued ?? [],
-        numbers: step.numbers ?? [],
-        short: step.short ?? {},
-      },
-      usage: step.usage ?? '[OPTIONS] CONTAINER [CONTAINER...]',
-      words: {least: 1},
-      run: (process: SimulatedProcess, place: ProgramHost, options: ShellOptions) =>
-        each(name, step, process, place, options),
-    },
+    (process: SimulatedProcess, place: ProgramHost, options: ShellOptions) => each(name, step, process, place, options),
   ]),
 );
 
@@ -145,18 +102,6 @@ async function each(
     await outputOf(process).error(`Error: failed to start containers: ${failed.join(', ')}\n`);
   }
   return 1;
-}
-
-/** Starts, stops, restarts or kills one container, and waits until that is done. Returns Docker's error message on failure. */
-export async function carryOut(
-  command: 'start' | 'stop' | 'restart' | 'kill',
-  process: SimulatedProcess,
-  place: ProgramHost,
-  name: string,
-): Promise<string | undefined> {
-  const step = steps[command];
-  const nothing: ShellOptions = {has: () => false, value: () => undefined, values: () => [], words: []};
-  return step === undefined ? undefined : one(step, process, place, nothing, name);
 }
 
 async function one(

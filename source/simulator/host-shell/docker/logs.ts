@@ -6,12 +6,6 @@ import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
 import {containerOf, DockerFailure, daemonAnswers, dockerTime, findContainer, parseTime} from './daemon.ts';
 
-export const logsOptions = {
-  flags: ['follow', 'timestamps', 'details'],
-  valued: ['tail', 'since', 'until'],
-  short: {f: 'follow', t: 'timestamps', n: 'tail'},
-};
-
 type Line = {at: number; stream: 'stdout' | 'stderr'; text: string};
 
 /** The number of log lines that `docker logs` writes at once. */

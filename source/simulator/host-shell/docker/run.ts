@@ -14,7 +14,6 @@ import type {ProgramHost} from '../program-host.ts';
 import {containerOf, DockerFailure} from './daemon.ts';
 
 export const runOptions = {
-  flags: ['rm', 'detach', 'interactive', 'tty', 'privileged', 'init'],
   valued: ['volumes-from', 'network', 'env', 'user', 'name', 'entrypoint', 'volume', 'workdir', 'restart'],
   short: {d: 'detach', i: 'interactive', t: 'tty', e: 'env', u: 'user', v: 'volume', w: 'workdir'},
   stopAtWord: true,

@@ -1,5 +1,4 @@
 import {autoctlFiles, overlayPath} from '../machines/container-files.ts';
-import {makeFolders, parentOf} from '../machines/files.ts';
 import type {ContainerState} from '../simulation.ts';
 import {insidePids} from './service-lines.ts';
 
@@ -12,15 +11,14 @@ export function takePidfile(container: ContainerState): boolean {
   const {files} = container.host;
   const path = pidfileOf(container);
   // A pidfile with the pid of a process that does not exist is replaced, as pg_autoctl does (pidfile.c).
-  if (files.entry(path)?.content.trim() === String(insidePids.autoctl)) return false;
-  makeFolders(files, parentOf(path), {owner: 'root', mode: 0o755});
-  files.write(path, `${insidePids.autoctl}\n`, {owner: 'root', mode: 0o644});
+  if (files.get(path)?.trim() === String(insidePids.autoctl)) return false;
+  files.set(path, `${insidePids.autoctl}\n`);
   return true;
 }
 
 /** Removes the pidfile, as pg_autoctl does on a clean exit. */
 export function removePidfile(container: ContainerState): void {
-  container.host.files.remove(pidfileOf(container), false);
+  container.host.files.delete(pidfileOf(container));
 }
 
 /** The error and the exit status of pg_autoctl when the pidfile suggests that another instance runs (cli_create_node.c, supervisor.c). */

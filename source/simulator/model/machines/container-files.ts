@@ -1,4 +1,4 @@
-import {createFiles, type FileErrorText, type MemoryFilesystem, parentOf} from './files.ts';
+import {filesBelow, type SimulatedFiles} from './files.ts';
 import {dataDirectory, homeDirectory as home, monitorUri} from './paths.ts';
 import type {ProgramContainer} from './program.ts';
 
@@ -15,10 +15,9 @@ export function overlayPath(container: string, path: string): string {
   return `/var/lib/docker/overlay2/${container}${path}`;
 }
 
-/** The hostname that a program sees: the short container id in a container, or else the host's name. */
-export function machineName({world, host, container}: ProgramContainer): string {
-  const id = world.containers(host).find(each => each.name === container)?.id;
-  return id?.slice(0, 12) ?? container;
+/** Removes the files that a container has written outside its volume. */
+export function removeOverlay(files: SimulatedFiles, container: string): void {
+  for (const path of files.keys()) if (path.startsWith(overlayPath(container, '/'))) files.delete(path);
 }
 
 /** The text files that can be read in a container, by their paths. */
@@ -28,8 +27,6 @@ export function containerFiles(place: ProgramContainer): Map<string, string> {
   const postgres = world.postgres(host, container);
   const runs = view?.role === 'monitor' ? world.monitor.answers() : postgres.ok;
   const files = new Map<string, string>([
-    ['/etc/hostname', `${machineName(place)}\n`],
-    ['/etc/os-release', 'PRETTY_NAME="Debian GNU/Linux 11 (bullseye)"\nID=debian\nVERSION_ID="11"\n'],
     [`${dataDirectory}/PG_VERSION`, '15\n'],
     [autoctlFiles.config, configText(place)],
   ]);
@@ -46,34 +43,8 @@ export function containerFiles(place: ProgramContainer): Map<string, string> {
         `synchronous_standby_names = '${postgres.value.synchronousStandbyNames}'\nwal_log_hints = on\n`,
     );
   }
-  const disk = world.files(host);
-  for (const path of disk.below(overlayPath(container, ''))) {
-    files.set(path.slice(overlayPath(container, '').length), disk.entry(path)?.content ?? '');
-  }
+  for (const [path, text] of filesBelow(world.files(host), overlayPath(container, ''))) files.set(`/${path}`, text);
   return files;
-}
-
-/** The folders of the image and of PGDATA that exist, although the simulator has no files in them. */
-const otherFolders = [
-  ...['/bin', '/home', '/opt', '/root', '/run', '/srv', '/tmp', '/usr/bin', '/var/log'],
-  ...['base', 'log', 'pg_wal'].map(name => `${dataDirectory}/${name}`),
-];
-
-/** The filesystem that the programs of a host or a container see. A container's filesystem is built on demand, and is read-only. */
-export function filesOf(place: ProgramContainer): MemoryFilesystem {
-  if (place.files !== undefined) return place.files;
-  const {world, host, container} = place;
-  const texts = containerFiles(place);
-  const folders = new Set<string>();
-  for (const path of [...otherFolders, ...[...texts.keys()].map(parentOf)])
-    for (let folder = path; folder !== '/'; folder = parentOf(folder)) folders.add(folder);
-  const startedAt = world.containers(host).find(each => each.name === container)?.startedAt ?? 0;
-  const entries = new Map<string, string | undefined>(texts);
-  for (const folder of folders) entries.set(folder, undefined);
-  const files = createFiles(() => startedAt, entries);
-  for (const path of entries.keys()) if (`${path}/`.startsWith(`${home}/`)) files.change(path, {owner: 'postgres'});
-  const refuse = (): FileErrorText => 'Read-only file system';
-  return {...files, write: refuse, makeDirectory: refuse, remove: refuse, move: refuse, change: refuse};
 }
 
 /** The settings in a container's pg_autoctl.cfg, by section. */

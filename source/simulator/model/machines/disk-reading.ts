@@ -26,6 +26,13 @@ export function diskKilobytes(world: World, host: string) {
   return {device: '/dev/vda1', total, used, free, percent: total === 0 ? 0 : Math.ceil((used / total) * 100)};
 }
 
+/** The output of `df -Pk` for paths on these mounts of a host's disk. */
+export function dfText(world: World, host: string, mounts: readonly string[]): string {
+  const {device, total, used, free, percent} = diskKilobytes(world, host);
+  const rows = mounts.map(mount => `${device} ${total} ${used} ${free} ${percent}% ${mount}\n`);
+  return `Filesystem 1024-blocks Used Available Capacity Mounted on\n${rows.join('')}`;
+}
+
 /** Each simulated machine has 8 GB of memory, and uses less than half of it. */
 export const memory = {totalBytes: 8 * 1024 ** 3, availableBytes: 5 * 1024 ** 3, killed: 0};
 

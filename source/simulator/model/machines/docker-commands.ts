@@ -5,7 +5,7 @@ import type {ContainerState, Simulation} from '../simulation.ts';
 import type {DockerCommands} from '../world.ts';
 import {hostNamed} from '../world-faults.ts';
 import {emit, killContainer, nodeOf, startContainer, stopContainer} from './container.ts';
-import {overlayPath} from './container-files.ts';
+import {removeOverlay} from './container-files.ts';
 import {settleAll} from './host-power.ts';
 import {newContainer, newNode} from './new-container.ts';
 import {thaw} from './pause.ts';
@@ -123,7 +123,7 @@ export function createDocker(simulation: Simulation): DockerCommands {
             simulation.groups = simulation.groups.filter(other => other !== node.group);
         }
         container.host.containers.delete(name);
-        container.host.files.remove(overlayPath(name, ''), true);
+        removeOverlay(container.host.files, name);
         if (container === simulation.monitor.container) {
           simulation.monitor.container = undefined;
           if (volumes) simulation.monitor.database.clear();

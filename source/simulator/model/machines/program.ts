@@ -1,6 +1,5 @@
 import type {Readable, Writable} from 'node:stream';
 import type {World} from '../world.ts';
-import type {MemoryFilesystem} from './files.ts';
 
 /**
  * The environment of a simulated program. The program uses these streams and returns its exit status. It must end soon after `signal` aborts (the
@@ -9,8 +8,6 @@ import type {MemoryFilesystem} from './files.ts';
 export type SimulatedProcess = {
   /** The program's name, followed by its arguments. */
   argv: readonly string[];
-  /** The working directory; the user's home by default. */
-  directory?: string;
   /** The user from `docker exec -u`; the image's user by default. */
   user?: ContainerUser;
   environment: Readonly<Record<string, string>>;
@@ -25,7 +22,7 @@ export type SimulatedProcess = {
 };
 
 /** A user in a container. `name` is undefined when /etc/passwd has no entry for the id. */
-export type ContainerUser = {id: number; group: number; name: string | undefined};
+export type ContainerUser = {id: number; name: string | undefined};
 
 /** The window of a program that was started with a terminal. The values change with the window. */
 export type SimulatedTerminal = {
@@ -38,13 +35,8 @@ export type SimulatedTerminal = {
 /** A simulated program in a container. `place` tells it which host and container it runs in. */
 export type ContainerProgram = (process: SimulatedProcess, place: ProgramContainer) => Promise<number>;
 
-export type ProgramContainer = {
-  world: World;
-  host: string;
-  container: string;
-  /** The host's filesystem; set only for programs that run on the host itself. `filesOf` also works for a container. */
-  readonly files?: MemoryFilesystem;
-};
+/** Where a program runs. On the host itself, `container` is the name of the host. */
+export type ProgramContainer = {world: World; host: string; container: string};
 
 /** Finds a program of a container's image by name. Returns undefined if the program is not in the PATH. */
 export type ContainerPrograms = (name: string) => ContainerProgram | undefined;
