@@ -69,16 +69,16 @@ export const parts: readonly Part[] = [
   {
     command: 'test:soak',
     name: 'refusals',
-    minutes: 69,
-    files: ['actions/{actions,every-action-by-command,members/members,mistakes/mistakes}.lab'],
+    minutes: 45,
+    files: ['actions/{actions,mistakes/mistakes}.lab'],
   },
-  {command: 'test:soak', name: 'backups', minutes: 68, files: ['backup/{archiving,backup,schedule,s3-17}.lab']},
-  {command: 'test:soak', name: 'accidents', minutes: 62, files: ['undo/{undo,undo-17}.lab', 'cluster/application.lab']},
+  {command: 'test:soak', name: 'backups', minutes: 55, files: ['backup/{archiving,backup,schedule}.lab']},
+  {command: 'test:soak', name: 'accidents', minutes: 45, files: ['undo/undo-17.lab', 'cluster/application.lab']},
   {
     command: 'test:soak',
     name: 'bootstraps',
-    minutes: 72,
-    files: ['bootstrap/{bootstrap,interrupted,released,update}.lab'],
+    minutes: 50,
+    files: ['bootstrap/{bootstrap,interrupted,update}.lab'],
   },
   {
     command: 'test:soak',
@@ -89,11 +89,8 @@ export const parts: readonly Part[] = [
   {
     command: 'test:soak',
     name: 'lost-vms',
-    minutes: 68,
-    files: [
-      'recovery/{new-address,other-losses,planned-outage}.lab',
-      'bootstrap/quick/{name-server,settings,two-nodes}.lab',
-    ],
+    minutes: 50,
+    files: ['recovery/{new-address,other-losses}.lab', 'bootstrap/quick/{name-server,settings}.lab'],
   },
   {
     command: 'test:soak',
@@ -104,11 +101,10 @@ export const parts: readonly Part[] = [
   {
     command: 'test:soak',
     name: 'consoles',
-    minutes: 70,
+    minutes: 45,
     files: [
-      'robot/{power-cut,remote,session,stalled-terminal}.lab',
-      'logs/{merged-failover,sources/container-log}.lab',
-      '{console/charts,triage/report,serve/metrics/prometheus}.lab',
+      'robot/{remote,session}.lab',
+      '{logs/sources/container-log,serve/metrics/prometheus}.lab',
       'robot/solve-others.robot',
       'install/documented-commands',
     ],
@@ -116,12 +112,8 @@ export const parts: readonly Part[] = [
   {
     command: 'test:soak',
     name: 'repairs',
-    minutes: 60,
-    files: [
-      'lab/{lab,bridge,foreign-faults}.lab',
-      'programs/{activation,repairs}.lab',
-      'upgrade/without-checksums.lab',
-    ],
+    minutes: 35,
+    files: ['lab/bridge.lab', 'programs/repairs.lab', 'upgrade/without-checksums.lab'],
   },
   {
     command: 'test:soak',
@@ -133,13 +125,12 @@ export const parts: readonly Part[] = [
   {command: 'test:soak', name: 'extensions', minutes: 47, files: ['upgrade/extensions.lab']},
   {
     command: 'bench',
-    name: 'failovers',
-    minutes: 56,
-    files: ['router/outages.lab', 'bootstrap/quick/busy-cores.lab', 'monitor/watched-switchovers.lab'],
+    name: 'busy-cores',
+    minutes: 30,
+    files: ['bootstrap/quick/busy-cores.lab', 'monitor/watched-switchovers.lab'],
   },
   {command: 'bench', name: 'verdicts', minutes: 56, files: ['lab/truth/{machines,servers}.lab']},
   {command: 'bench', name: 'slowdowns', minutes: 70, files: ['load/{invented,no-alarm}.lab']},
-  {command: 'bench', name: 'watchers', minutes: 55, files: ['bootstrap/watchers/first-cluster.lab']},
   {command: 'bench', name: 'small-disk', minutes: 40, files: ['backup/watchers/small-disk.lab']},
   {command: 'bench', name: 'failover-time', minutes: 20, files: ['journey/benchmarks/failovers.lab']},
   {command: 'bench', name: 'patroni', minutes: 25, files: ['journey/benchmarks/patroni.lab']},

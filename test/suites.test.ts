@@ -41,12 +41,12 @@ test('an argument of test:all is the name of a part, or else part of a path', ()
     'test/contract/contract.lab.test.ts',
     'test/lab/foreign.lab.test.ts',
   ]);
-  expect(pathsOf('test:soak', 'new-episodes', 'undo/undo.lab')).toEqual([
+  expect(pathsOf('test:soak', 'new-episodes', 'undo/undo-17.lab')).toEqual([
     'test/soak/one-hour.lab.test.ts',
-    'test/undo/undo.lab.test.ts',
+    'test/undo/undo-17.lab.test.ts',
   ]);
   expect(selectTests('test:all', ['journey-17'])).toMatchObject({parts: [{journey: 'newest'}]});
-  expect(() => pathsOf('bench', 'nowhere')).toThrow('Its parts are: failovers, ');
+  expect(() => pathsOf('bench', 'nowhere')).toThrow('Its parts are: busy-cores, ');
 });
 
 test('the files of `test:all` share a cluster, and those of the soak do not', () => {

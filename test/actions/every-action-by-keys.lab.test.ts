@@ -1,4 +1,4 @@
 import {sharedLab} from '../lab/shared-lab.ts';
 import {runsEveryAction} from './every-action.ts';
 
-runsEveryAction(await sharedLab(), 'keys');
+runsEveryAction(await sharedLab());

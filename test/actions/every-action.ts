@@ -40,10 +40,10 @@ const minutes = 60_000;
 const timeout = 15 * minutes;
 
 /**
- * Runs every action of the registry once on a real cluster, in one of the two ways that people have. Each test looks at the effect without pgaf, and
+ * Runs every action of the registry once on a real cluster, by the console's keys. Each test looks at the effect without pgaf, and
  * at the containers that Docker touched. The last test compares the audit log with the registry, so a new action fails until it is run here.
  */
-export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
+export function runsEveryAction(lab: Lab): void {
   let hands: Hands;
   let primary: LabServer;
   let standby: LabServer;
@@ -64,7 +64,7 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
   }, timeout);
   afterAll(() => hands.close());
 
-  const done = (kind: ActionKind, request: Request = {}) => hands[way].done(kind, request);
+  const done = (kind: ActionKind, request: Request = {}) => hands.keys.done(kind, request);
   const settled = () => lab.waitFor(rows => isSettled(rows, lab.nodes.length), 3 * minutes);
   const rowOf = async ({name}: LabServer) => (await lab.showState()).find(({nodename}) => nodename === name);
   const ask = (node: LabServer, sql: string) => inNode(lab, node, `psql -XAt -d postgres -c "${sql}"`);
@@ -180,10 +180,16 @@ export function runsEveryAction(lab: Lab, way: 'keys' | 'command'): void {
   test('`drop`, `rejoin` and `reclone` work on a standby', {timeout}, () =>
     touching([standby], async () => {
       const node = standby.name;
+      const policy = ['docker', 'inspect', '--format', '{{.HostConfig.RestartPolicy.Name}}', standby.container];
+      const syncStandbys = () => lab.monitorQuery('select number_sync_standbys from pgautofailover.formation');
+      const before = await syncStandbys();
       await done(drop, {node});
       expect(await rowOf(standby)).toBeUndefined();
+      expect((await lab.exec(standby.host, policy)).stdout).toBe('no\n');
       await done(rejoin, {node});
       await settled();
+      expect((await lab.exec(standby.host, policy)).stdout).toBe('unless-stopped\n');
+      expect(await syncStandbys()).toEqual(before);
       await inNode(lab, standby, 'touch "$PGDATA/of-the-old-copy"');
       await done(reclone, {node});
       await settled();

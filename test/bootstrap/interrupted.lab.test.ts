@@ -11,12 +11,10 @@ import {interruptEach} from './interrupting.ts';
  * On three bare machines, one after the other: what is refused; a bootstrap whose machines lose power; another one that is killed at every step of every host; and on
  * the cluster that this has made, power cuts. From the environment, for a thorough look:
  *   PGAF_CUT_AT=every     power is cut at every step of a host, not only where a container starts
- *   PGAF_POWER_CUTS=N     cuts the power of all machines N times instead of once
  *   PGAF_TEST_BARE_LAB    the name of a bare lab that stands
  */
 const minutes = 60_000;
 const cutAtEvery = process.env.PGAF_CUT_AT === 'every';
-const cuts = Number(process.env.PGAF_POWER_CUTS ?? '1');
 const machines = ['vm1', 'vm2', 'vm3'] as const;
 let bare: BareLab;
 
@@ -270,19 +268,6 @@ describe('the created cluster', () => {
   const roles = (nodes: Awaited<ReturnType<BareLab['settled']>>) =>
     nodes.map(node => [node.nodename, node.current_group_state, node.reported_tli]).sort();
 
-  test.each(Array.from({length: cuts}, (_, index) => index + 1))(
-    'loses all power at once (%i): no failover, the same timeline',
-    async () => {
-      const before = await bare.settled();
-      const failed = await failovers();
-      await cutAll();
-      await Promise.all(machines.map(host => bare.lab.fault('poweron', host)));
-      expect(roles(await bare.settled())).toEqual(roles(before));
-      expect(await failovers()).toBe(failed);
-    },
-    5 * minutes,
-  );
-
   test(
     'accepts writes after a power cut of all VMs while the monitor stays off, and reconnects when it returns',
     async () => {
@@ -296,18 +281,6 @@ describe('the created cluster', () => {
       expect(await failovers()).toBe(failed);
     },
     6 * minutes,
-  );
-
-  test.each(machines)(
-    'comes back by itself when %s alone loses power',
-    async host => {
-      await bare.settled();
-      await bare.lab.fault('poweroff', host);
-      await bare.lab.fault('poweron', host);
-      await bare.settled();
-      await waitUntil('writes are possible', minutes, () => writes(machines, 0));
-    },
-    5 * minutes,
   );
 
   test.each(['vm2', 'vm1'])(

@@ -15,4 +15,5 @@ chapter("the primary's VM loses power, and a standby takes over in about 10 s", 
   expect.soft(gap.seconds).toBeLessThan(failoverSeconds);
   expect.soft(arrivedAt).toBeLessThan(gap.until);
   await expectAccounts(gap);
+  await theConsole().waitFor(/^.* DEGRADED +can write/);
 });

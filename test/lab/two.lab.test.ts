@@ -1,7 +1,10 @@
 import {afterEach, beforeAll, describe, expect, it} from 'vitest';
 import {maintainsTwoNodes} from '../actions/two-nodes.ts';
-import {secondsAfter} from '../bootstrap/quick/quick-lab.ts';
+import {ask, secondsAfter} from '../bootstrap/quick/quick-lab.ts';
 import {survivesWatching} from '../monitor/two-nodes.ts';
+import {temporaryFolder} from '../robot/driver/console-program.ts';
+import {addressOf} from '../serve/metrics/served-address.ts';
+import {startServe} from '../serve/run-serve.ts';
 import {isSafeWithPgaf} from './any-cluster.ts';
 import {watchAcknowledgements} from './clients/acknowledgements.ts';
 import {witness} from './clients/witness.ts';
@@ -30,6 +33,22 @@ describe('the monitor of two data nodes', () => survivesWatching(lab));
 describe('two nodes with `failover: quick`', () => {
   beforeAll(() => setFailover(lab(), 'quick'));
   afterEach(() => lab().restore());
+
+  it('get a finding when somebody shortens a timeout manually, until a bootstrap repairs it', async () => {
+    await ask(lab(), lab().monitor, "alter system set pgautofailover.primary_demote_timeout = '3s'");
+    await ask(lab(), lab().monitor, 'select pg_reload_conf()');
+    const serve = startServe(temporaryFolder(), lab().configFile, '--listen', '0');
+    const address = new URL('/status', await addressOf(serve));
+    const status = async () => (await fetch(address)).text();
+    await waitUntil('the finding names the values of the nodes', minutes, async () =>
+      (await status()).includes('wal_sender_timeout 8 s, network_partition_timeout 2 s'),
+    );
+    await setFailover(lab(), 'quick');
+    await waitUntil('the finding is gone', minutes, async () => {
+      const text = await status();
+      return text.includes('"level":"healthy"') && !text.includes('unsafe-timeouts');
+    });
+  });
 
   it('continue without a lost standby, and do not promote it over the commits that it lacks', async () => {
     await movePrimary(lab(), 'pg_node1');

@@ -1,4 +1,5 @@
 import {beforeAll, expect, test} from 'vitest';
+import {runPgaf} from '../commands/run-pgaf.ts';
 import {movePrimary} from '../lab/faults/move-primary.ts';
 import {sharedLab} from '../lab/shared-lab.ts';
 import {closeRobotsAfterEach} from './driver/close-robots.ts';
@@ -16,6 +17,7 @@ closeRobotsAfterEach();
 beforeAll(() => movePrimary(lab, 'pg_node1'));
 
 test('a switchover from the keyboard with the table and the log in view, and the promotion in the log of the new primary', async () => {
+  const since = new Date().toISOString();
   const robot = await openOnTheTable(lab);
   expect(tableIn(robot.screen())).toEqual(statesOf(await lab.showState()));
   expect(robot.row(0)).toMatch(/ LAB +\S+ +HEALTHY +can write +primary pg_node1 /);
@@ -54,4 +56,19 @@ test('a switchover from the keyboard with the table and the log in view, and the
   robot.press('q');
   expect((await robot.exit).code).toBe(0);
   expect(robot.modes.leftOver()).toEqual([]);
+
+  const {stdout} = await runPgaf('logs', '--json', '--since', since, '--config', lab.configFile);
+  const merged = stdout
+    .trim()
+    .split('\n')
+    .map(line => JSON.parse(line))
+    .map(({source, message}) => `${source}: ${message}`);
+  const inOrder = [
+    'pg_monitor: .*Setting goal state of node \\d+ "pg_node1".* to "?draining',
+    'pg_node1: FSM transition from "primary" to "draining"',
+    `pg_monitor: .*Setting goal state of node \\d+ "${promoted}".* to "?prepare_promotion`,
+    `${promoted}: Transition complete: current state is now "wait_primary"`,
+    'pg_node1: Transition complete: current state is now "secondary"',
+  ];
+  expect(merged.join('\n')).toMatch(new RegExp(inOrder.join('[^]*')));
 });

@@ -73,7 +73,18 @@ test('update gives every server a new image, and loses no row', limits, async ()
   const {lab, done} = cluster();
   await startMirror(lab);
   await publish(lab, '999', ':');
+  const keys = async () =>
+    (
+      await lab.exec('vm2', [
+        'sh',
+        '-c',
+        'grep -h pgaf-watchers /root/.ssh/authorized_keys /home/*/.ssh/authorized_keys',
+      ])
+    ).stdout;
+  const oldKey = await keys();
   await type('update', '--yes');
+  expect(await keys()).toMatch(/^.+\n$/);
+  expect(await keys()).not.toBe(oldKey);
   for (const {host, container} of [lab.monitor, ...lab.nodes]) {
     expect((await lab.dockerExec(host, container, ['dpkg-query', '--show', 'less'])).stdout).toContain('999');
     expect((await lab.dockerExec(host, container, ['cat', startScriptPath])).stdout).toBe(startScript);

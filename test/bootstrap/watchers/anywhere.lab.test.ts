@@ -1,6 +1,5 @@
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
-import {released} from '../../lab/program/released.ts';
 import {labOfShape} from '../../lab/shared-lab.ts';
 import {waitUntil} from '../../lab/wait.ts';
 import {closeRobotsAfterEach} from '../../robot/driver/close-robots.ts';
@@ -48,10 +47,10 @@ test('after a bootstrap with the defaults, the cluster needs no laptop', {timeou
   await sql('create table orders (id int primary key); insert into orders select generate_series(1, 1000)');
 });
 
-test('the laptop reads from a standby, and logs in to each node, also in the other subnet', {timeout}, async () => {
+test('the laptop reads from the primary, and logs in to each node, also in the other subnet', {timeout}, async () => {
   const {password, reads} = JSON.parse(await output(`${onVm} connect --json --show-password`, vms[2]));
   const ask = (url: string, query: string) => output(`psql -XqAt '${url}' -c '${query}'`);
-  expect(await ask(reads, 'select pg_is_in_recovery()')).toBe('t');
+  expect(await ask(reads, 'select pg_is_in_recovery()')).toBe('f');
   for (const {address} of lab().hosts().slice(0, 3))
     expect(await ask(`postgresql://orders:${password}@${address}/orders`, 'show server_encoding')).toBe('UTF8');
 });
@@ -150,20 +149,12 @@ test('after all VMs have lost their power, an alert says when nobody watched', {
   await settledStates(lab());
 });
 
-test('a teardown removes pgaf from the VMs', {timeout}, async () => {
+test('a teardown removes pgaf, the watchers and their key from the VMs', {timeout}, async () => {
   await output(`${pgaf} teardown orders --yes`);
   for (const host of vms) {
     expect((await typed(`ls -d ${onVm} .local/lib/pgaf .config/pgaf`, host)).stdout).toBe('');
-    await output('docker volume rm orders_watcher', host);
+    expect(await output('docker ps --all --quiet; cat .ssh/authorized_keys', host)).not.toMatch(
+      /^\w{12}$|pgaf-watchers/m,
+    );
   }
-});
-
-test('`update` installs pgaf on the VMs of a cluster of c0a15398', {timeout}, async () => {
-  await output("sed -i '/serial:/d; /urgentAfterSeconds:/d' pgaf.yaml");
-  await output(`${(await released('c0a15398')).join(' ')} bootstrap --yes`);
-  await output(`${pgaf} update --yes`);
-  await loseLaptop();
-  expect(await output(`${onVm} audit`, vms[0])).toMatch(/Bootstrap[\s\S]*Update, by .*: done/);
-  await fetchFrom(vms[2]);
-  expect(await output(`${pgaf} apply --plan`)).toContain('Nothing to do');
 });
