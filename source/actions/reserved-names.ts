@@ -5,7 +5,7 @@
 export const reservedWords: readonly string[] = [
   ...['open', 'filter-nodes', 'all-nodes', 'filter', 'follow', 'wrap', 'left', 'right', 'node', 'prompt', 'redraw'],
   ...['down', 'up', 'page-down', 'page-up', 'top', 'bottom', 'back', 'retry', 'help', 'quit'],
-  ...['force', 'readonly', 'write', 'uri', 'scenario', 'fault', 'speed', 'pause', 'step', 'truth', 'diagnose', 'done'],
+  ...['force', 'readonly', 'write', 'scenario', 'fault', 'speed', 'pause', 'step', 'truth', 'diagnose', 'done'],
   ...['status', 'events', 'logs', 'triage', 'report', 'audit', 'exec', 'shell', 'psql', 'autoctl', 'bootstrap'],
   ...['demo', 'drill', 'scenarios', 'config', 'complete', 'completion'],
   ...['switchover', 'promote', 'failover', 'maintenance', 'set', 'restart', 'reload', 'container', 'drop', 'rejoin'],

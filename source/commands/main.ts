@@ -1,6 +1,7 @@
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {Outcome} from '../outcome/outcome.ts';
 import {safeLine} from '../text/safe-line.ts';
+import type {ChangeEnvironment} from './bootstrap/propose-change.ts';
 import type {VerbFlags} from './bootstrap/verb-request.ts';
 import {type CommandFlags, type CommandLine, flagsOf, unknownCommand} from './command-line/arguments.ts';
 import {mistakenBackupWord} from './command-line/backup-words.ts';
@@ -94,7 +95,13 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
     ),
   repair: (flags, [code]) =>
     withCluster(flags, 'act', async cluster =>
-      (await import('./act/repair.ts')).repair(cluster, code, flags, processIo(), await auditOf(cluster)),
+      (await import('./act/repair.ts')).repair(
+        cluster,
+        code,
+        await withEnvironment(flags),
+        processIo(),
+        await auditOf(cluster),
+      ),
     ),
   report: flags =>
     withIncident(flags, '24h', async (cluster, period) => {
@@ -193,15 +200,7 @@ const runners: {[Name in CommandName]: Runner<Name>} = {
       (await import('./import/import.ts')).importCommand(cluster, source, flags, processIo(), await auditOf(cluster)),
     );
   },
-  bootstrap: flags =>
-    withCluster(flags, 'act', async cluster =>
-      (await import('./bootstrap/bootstrap.ts')).bootstrap(
-        cluster,
-        {...flags, plan: flags.dryRun},
-        processIo(),
-        await auditOf(cluster),
-      ),
-    ),
+  bootstrap: change('bootstrap'),
   apply: change('apply'),
   update: change('update'),
   upgrade: flags =>
@@ -316,13 +315,18 @@ function change(
   verb: ChangeVerb,
 ): (flags: CommandFlags<'teardown'> & VerbFlags, operands: readonly string[]) => Promise<number> {
   return async (flags, operands) => {
-    const order = (await import('./bootstrap/verb-request.ts')).requestOfVerb(verb, operands, flags);
-    if (!order.ok) return reportProblem(order.problem, usageStatus);
-    const options = {...flags, ...order.value, plan: flags.dryRun};
+    const request = (await import('./bootstrap/verb-request.ts')).requestOfVerb(verb, operands, flags);
+    if (!request.ok) return reportProblem(request.problem, usageStatus);
+    const {changeCommand} = await import('./bootstrap/change-command.ts');
     return withCluster(flags, 'act', async cluster =>
-      (await import('./bootstrap/bootstrap.ts')).bootstrap(cluster, options, processIo(), await auditOf(cluster)),
+      changeCommand(cluster, request.value, await withEnvironment(flags), processIo(), await auditOf(cluster)),
     );
   };
+}
+
+async function withEnvironment<Flags extends CommandFlags>(flags: Flags): Promise<Flags & ChangeEnvironment> {
+  const {isDemoFile, demoProgram} = await import('./demo/demo-access.ts');
+  return {...flags, file: flags.config, ...(isDemoFile(flags.config ?? '') && demoProgram)};
 }
 
 function session(

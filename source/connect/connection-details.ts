@@ -48,7 +48,7 @@ const noHostRead: Problem = {
   remedy: 'try again, or type `pgaf config check`',
 };
 
-/** What an application needs to connect. `pgaf connect`, `:connect`, `:uri` and the end of a bootstrap all show this. */
+/** What an application needs to connect. `pgaf connect`, `:connect` and the end of a bootstrap all show this. */
 export function connectionDetailsOf(
   configuration: ClusterConfiguration,
   facts: ConnectionFacts,

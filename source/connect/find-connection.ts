@@ -7,7 +7,7 @@ import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {dockerExec} from '../docker/container-command.ts';
-import {connectionStrings} from '../monitor/connection/connection-strings.ts';
+import {readFormationUri} from '../monitor/connection/formation-uri.ts';
 import type {Problem} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {type ApplicationSettings, parseApplicationFile} from './application-settings.ts';
@@ -25,9 +25,8 @@ export type ConnectionFacts = {
   hosts: readonly HostFacts[];
   /** The last good reading of the monitor, also while the monitor is silent. */
   monitor: MonitorReading | undefined;
-  /** The output of `pg_autoctl show uri` for the formation, and for the monitor's own database. Undefined if the command did not answer. */
+  /** The output of `pg_autoctl show uri` for the formation. Undefined if the command did not answer. */
   formationUri: string | undefined;
-  monitorUri: string | undefined;
   certificate?: ClusterCertificate;
 };
 
@@ -69,7 +68,10 @@ export async function findConnection(
       ? {host: host.name, unreachable, application: undefined, hidden: undefined, storage: undefined}
       : hostFacts(configuration, host, connection, database, isReader);
   });
-  const [facts, uris] = await Promise.all([Promise.all(found), urisOf(configuration, hosts, connectionTo)]);
+  const [facts, formationUri] = await Promise.all([
+    Promise.all(found),
+    formationUriOf(configuration, hosts, connectionTo),
+  ]);
   const withPorts = facts.map(each => {
     const host = hosts.find(({name}) => name === each.host);
     const hasRouter = host !== undefined && containerOfRouter(host)?.state === 'running';
@@ -79,7 +81,7 @@ export async function findConnection(
     facts.flatMap(each => each.certificate ?? []),
     Date.now(),
   );
-  return {hosts: withPorts, monitor: latest(monitor)?.value, ...uris, certificate};
+  return {hosts: withPorts, monitor: latest(monitor)?.value, formationUri, certificate};
 }
 
 function publishedPort(host: HostSnapshot | undefined): Pick<HostFacts, 'published'> {
@@ -138,16 +140,15 @@ async function hostFacts(
   };
 }
 
-async function urisOf(
+async function formationUriOf(
   {hosts, formation}: ClusterConfiguration,
   seen: readonly HostSnapshot[],
   connectionTo: (host: string) => HostConnection | undefined,
-): Promise<Pick<ConnectionFacts, 'formationUri' | 'monitorUri'>> {
+): Promise<string | undefined> {
   const host = hosts.find(({monitor}) => monitor !== undefined);
   const connection = host && connectionTo(host.name);
-  const nothing = {formationUri: undefined, monitorUri: undefined};
   const isAway = problemOf(seen.find(({name}) => name === host?.name)?.link) !== undefined;
-  if (host?.monitor === undefined || connection === undefined || isAway) return nothing;
-  const read = await connectionStrings(connection, host.docker, host.monitor.container, formation);
-  return read.ok ? {formationUri: read.value.application, monitorUri: read.value.monitor} : nothing;
+  if (host?.monitor === undefined || connection === undefined || isAway) return undefined;
+  const read = await readFormationUri(connection, host.docker, host.monitor.container, formation);
+  return read.ok ? read.value : undefined;
 }

@@ -120,11 +120,11 @@ test(
     expect([tried.exitCode, tried.stderr]).toEqual([0, expect.stringContaining('has passed its test restore')]);
     await lab.fault('load', 0);
 
-    expect(await pgaf('bootstrap', '--yes', '--teardown', name)).toMatchObject({exitCode: 0});
+    expect(await pgaf('teardown', name, '--yes')).toMatchObject({exitCode: 0});
     // The new cluster has an archive from its start, so the next tests need not recreate its containers.
     await mountSharedFolder(lab);
     configure({backup: {archive: {folder: '/mnt/archive'}}});
-    const restored = await pgaf('bootstrap', '--yes', '--restore', backup.folder);
+    const restored = await pgaf('restore', backup.folder, '--yes');
     expect([restored.exitCode, restored.stderr]).toEqual([
       0,
       expect.stringContaining('3 nodes and their monitor are up'),

@@ -9,7 +9,6 @@ import {backupLines} from '../../source/backup/tasks/backup-text.ts';
 import {everyBackup, newestAnywhere} from '../../source/backup/tasks/every-backup.ts';
 import {newestKnown} from '../../source/backup/tasks/newest-backup.ts';
 import type {TestRestore} from '../../source/backup/test-restore.ts';
-import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {bootstrapContextFor} from '../../source/commands/bootstrap/bootstrap-context.ts';
 import {mistakenBackupWord} from '../../source/commands/command-line/backup-words.ts';
 import {bad} from '../../source/outcome/outcome.ts';
@@ -121,11 +120,11 @@ describe('the newest backup is in the archive', () => {
     const {cluster, list} = dayNinety({laptop: [{days: 1}]});
     const [, row = ''] = backupLines((await list()).backups, now, {window: stanza, trial: undefined});
     const archived = {...cluster, backup: {...cluster.backup, archive: {folder: '/mnt/archive'}}};
-    for (const [restore, name] of [
+    for (const [restore = '', name] of [
       ['latest', undefined],
       [row.split(' ')[0], stanza.name],
     ]) {
-      const work = await bootstrapContextFor(archived, {...noChoices, restore}, assert.fail);
+      const work = await bootstrapContextFor(archived, {verb: 'restore', backup: restore}, assert.fail);
       expect(work).toMatchObject({value: {backup: {id: expect.stringContaining('archive'), stanza: name}}});
     }
   });

@@ -239,7 +239,7 @@ export function archivesInS3(suite: SuiteName): void {
             `it has ${before.stanza} from ${before.since.slice(0, 19).replace('T', ' ')} UTC to `,
           ),
         });
-      await done('bootstrap', '--restore', 'latest', '--at', time, '--yes');
+      await done('restore', 'latest', '--at', time, '--yes');
       await settledStates(lab);
       expect(await sold()).toBe('old new hanging unarchived failed-over');
       const after = await listed();

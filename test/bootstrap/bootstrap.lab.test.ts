@@ -34,12 +34,12 @@ beforeAll(async () => {
 afterAll(() => removeLab(name));
 
 function start(...more: readonly string[]) {
-  return spawnPgaf(temporaryFolder(), '--config', configFile, 'bootstrap', ...more);
+  return spawnPgaf(temporaryFolder(), '--config', configFile, ...more);
 }
 
 describe('`bootstrap` on three empty machines', () => {
   test('--plan changes nothing, and lists what would be created', async () => {
-    const {exitCode, stdout} = await ended(start('--plan', '--details'));
+    const {exitCode, stdout} = await ended(start('bootstrap', '--plan', '--details'));
     expect(exitCode).toBe(0);
     expect(stdout).toContain('vm1: start pg_node1');
     const containers = await lab.exec('vm1', ['docker', 'ps', '--all', '--quiet']);
@@ -66,16 +66,16 @@ describe('`bootstrap` on three empty machines', () => {
       const {clusters} = parse(readFileSync(configFile, 'utf8'));
       writeFileSync(file, stringify({clusters: clusters.map((each: object) => ({...each, image}))}));
       const run = (...more: readonly string[]) =>
-        ended(spawnPgaf(temporaryFolder(), '--config', file, 'bootstrap', '--yes', ...more));
+        ended(spawnPgaf(temporaryFolder(), '--config', file, '--yes', ...more));
       try {
-        const {exitCode, stderr} = await run();
+        const {exitCode, stderr} = await run('bootstrap');
         // The image contains no program.
         expect([exitCode, stderr]).toEqual([1, expect.stringContaining(`sh cannot be started in the image ${image}`)]);
         const ids = lab.hosts().map(({name: host}) => lab.exec(host, ['docker', 'image', 'ls', '--quiet', image]));
         expect((await Promise.all(ids)).map(({stdout}) => stdout)).toEqual([expect.stringMatching(/^\w+\n$/), '', '']);
       } finally {
         await stop();
-        await run('--teardown', name);
+        await run('teardown', name);
         for (const host of lab.hosts()) await lab.exec(host.name, ['docker', 'image', 'rm', image]);
       }
     },
@@ -92,7 +92,7 @@ describe('`bootstrap` on three empty machines', () => {
       await says(first, ' s  vm2: start pg_node2');
       // The first bootstrap holds its lock, and cannot finish before the second one asks for it.
       first.kill('SIGSTOP');
-      const beside = await ended(start('--yes')).finally(() => first.kill('SIGCONT'));
+      const beside = await ended(start('bootstrap', '--yes')).finally(() => first.kill('SIGCONT'));
       expect([beside.exitCode, beside.stderr]).toEqual([
         4,
         expect.stringMatching(
@@ -114,7 +114,7 @@ describe('`bootstrap` on three empty machines', () => {
       expect(made.stderr).toMatch(/get the setting for your application: pgaf connect/);
       expect(made.stderr).toContain(`vm2: copy ${lab.image} from vm`);
       expect(isSettled(await lab.showState())).toBe(true);
-      const again = await ended(start('--yes'));
+      const again = await ended(start('bootstrap', '--yes'));
       expect([again.exitCode, again.stderr]).toEqual([0, expect.stringContaining('Nothing to do')]);
       expect(await lab.monitorQuery('select number_sync_standbys from pgautofailover.formation')).toEqual([
         {number_sync_standbys: 1},
@@ -158,7 +158,7 @@ describe('`bootstrap` on three empty machines', () => {
     } = clusters[0];
     expect(taken).toBe('8MB');
     writeFileSync(configFile, stringify({clusters: [{...cluster, bootstrap: {...bootstrap, parameters}}]}));
-    expect((await ended(start('--yes'))).exitCode).toBe(0);
+    expect((await ended(start('bootstrap', '--yes'))).exitCode).toBe(0);
     const set = "select string_agg(name, ' ' order by name) from pg_file_settings where sourcefile like '%auto.conf'";
     for (const host of lab.hosts()) {
       const own = `pg_node${host.name.slice(2)}`;
@@ -167,7 +167,7 @@ describe('`bootstrap` on three empty machines', () => {
       expect(stdout).not.toContain(' work_mem');
       expect(stdout.includes('maintenance_work_mem')).toBe(own === 'pg_node1');
     }
-    expect((await ended(start('--plan'))).stdout).toContain('is as the configuration describes it');
+    expect((await ended(start('bootstrap', '--plan'))).stdout).toContain('is as the configuration describes it');
   });
 
   test(
@@ -175,9 +175,9 @@ describe('`bootstrap` on three empty machines', () => {
     async () => {
       const lowered = readFileSync(configFile, 'utf8').replace('max_connections: 120', 'max_connections: 110');
       writeFileSync(configFile, lowered);
-      const plain = await ended(start('--yes'));
+      const plain = await ended(start('bootstrap', '--yes'));
       expect([plain.exitCode, plain.stderr]).toEqual([0, expect.stringContaining('so the primary gets it first')]);
-      const {exitCode, stderr} = await ended(start('--yes', '--rolling'));
+      const {exitCode, stderr} = await ended(start('apply', '--yes', '--rolling'));
       expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/^done after .*pg_node2, pg_node3: recreated$/m)]);
       for (const host of lab.hosts()) {
         const asked = ['psql', '-X', '-A', '-t', '-d', 'postgres', '-c', 'show max_connections'];
@@ -186,7 +186,7 @@ describe('`bootstrap` on three empty machines', () => {
       expect((await lab.showState()).map(({nodename, reported_tli}) => [nodename, reported_tli])).toEqual(
         ['pg_node1', 'pg_node2', 'pg_node3'].map(node => [node, 1]),
       );
-      expect((await ended(start('--plan'))).stdout).toContain('is as the configuration describes it');
+      expect((await ended(start('bootstrap', '--plan'))).stdout).toContain('is as the configuration describes it');
     },
     4 * minutes,
   );
@@ -203,13 +203,13 @@ describe('`bootstrap` on three empty machines', () => {
         );
       const before = await files();
       const events = await newestEvent();
-      const first = start('--yes', '--rotate-passwords');
+      const first = start('change-passwords', '--yes');
       await says(first, 'done: the new password of autoctl_node');
       first.kill('SIGKILL');
       await ended(first);
-      const other = await ended(start('--yes'));
+      const other = await ended(start('bootstrap', '--yes'));
       expect([other.exitCode, other.stderr]).toEqual([4, expect.stringContaining('change-passwords` resumes it')]);
-      const second = await ended(start('--yes', '--rotate-passwords'));
+      const second = await ended(start('change-passwords', '--yes'));
       expect([second.exitCode, second.stderr]).toEqual([0, expect.stringContaining('use the new passwords')]);
       const after = await files();
       expect(new Set(after).size).toBe(1);
@@ -237,7 +237,7 @@ describe('`bootstrap` on three empty machines', () => {
       const {clusters} = parse(readFileSync(configFile, 'utf8'));
       for (const host of lab.hosts()) await lab.exec(host.name, ['docker', 'tag', clusters[0].image, image]);
       writeFileSync(configFile, stringify({clusters: clusters.map((each: object) => ({...each, image}))}));
-      const {exitCode, stderr} = await ended(start('--yes', '--rolling'));
+      const {exitCode, stderr} = await ended(start('apply', '--yes', '--rolling'));
       expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/^done after .*recreated$/m)]);
       for (const host of lab.hosts()) {
         const {stdout} = await lab.exec(host.name, ['docker', 'ps', '--format', '{{.Image}}']);
@@ -248,7 +248,7 @@ describe('`bootstrap` on three empty machines', () => {
         const own = `pg_node${host.name.slice(2)}`;
         await waitUntil(`all rows on ${own}`, minutes, async () => (await lostRows(lab, host.name, own)) === 0);
       }
-      expect((await ended(start('--plan'))).stdout).toContain('is as the configuration describes it');
+      expect((await ended(start('bootstrap', '--plan'))).stdout).toContain('is as the configuration describes it');
       await lab.fault('load', 0);
     },
     8 * minutes,
@@ -257,13 +257,13 @@ describe('`bootstrap` on three empty machines', () => {
   test(
     'is removed completely by `teardown`',
     async () => {
-      expect((await ended(start('--yes', '--teardown', 'another'))).exitCode).toBe(64);
-      expect((await ended(start('--yes', '--teardown', name))).exitCode).toBe(0);
+      expect((await ended(start('teardown', '--yes', 'another'))).exitCode).toBe(64);
+      expect((await ended(start('teardown', '--yes', name))).exitCode).toBe(0);
       for (const host of lab.hosts()) {
         const look = ['sh', '-c', 'docker ps -aq; docker volume ls -q; ls /opt/pgaf 2>/dev/null'];
         expect((await lab.exec(host.name, look)).stdout).toBe('');
       }
-      const again = await ended(start('--yes', '--teardown', name));
+      const again = await ended(start('teardown', '--yes', name));
       expect([again.exitCode, again.stderr]).toEqual([0, expect.stringContaining('Nothing to do')]);
     },
     2 * minutes,

@@ -122,7 +122,7 @@ describe('an interrupted bootstrap', () => {
     async () => {
       let rows = 0;
       const interrupted = await interruptEach(
-        () => bare.start('--yes', '--resume'),
+        () => bare.start('--yes'),
         async (title, program, before) => {
           const [host = '', what = ''] = title.split(': ');
           if (before.includes(title) || !machines.some(name => name === host)) return undefined;
@@ -176,7 +176,7 @@ describe('an interrupted bootstrap', () => {
       const steps = planned.parse(JSON.parse(stdout)).plan.steps;
       const watch = await watchArgv(bare.lab);
       const interrupted = await interruptEach(
-        () => bare.start('--yes', '--resume'),
+        () => bare.start('--yes'),
         async (title, program, before) => {
           if (before.includes(title)) return undefined;
           if (title === cutOff) {

@@ -89,7 +89,7 @@ describe('a cluster under continuous writes', () => {
       const before = broken();
       const made = await containers();
       const primarySince = await ask('vm1', 'pg_node1', 'select pg_postmaster_start_time()');
-      const first = spawnPgaf(temporaryFolder(), '--config', encrypted, 'bootstrap', '--ssl', '--yes');
+      const first = spawnPgaf(temporaryFolder(), '--config', encrypted, 'enable-tls', '--yes');
       await says(first, 'done: pg_node2 connects only with sslmode=require');
       await killed(first);
       const {exitCode, stderr} = await pgaf(encrypted, 'enable-tls', '--yes');
@@ -183,7 +183,7 @@ describe('a cluster under continuous writes', () => {
       expect((await pgaf(moved, 'bootstrap', '--plan')).stdout).toMatch(
         new RegExp(`${nodename} is registered at ${before}.*${after}: .pgaf apply --change-addresses`),
       );
-      const {exitCode, stderr} = await pgaf(moved, 'bootstrap', '--yes', '--change-addresses');
+      const {exitCode, stderr} = await pgaf(moved, 'apply', '--yes', '--change-addresses');
       expect([exitCode, stderr]).toEqual([0, expect.stringContaining('4 nodes and their monitor are up')]);
       expect((await lab.showState()).find(isPrimary)).toMatchObject({nodename, nodehost: after, reported_tli});
       const psql = (sql: string) =>

@@ -13,7 +13,7 @@ import {type ConnectionDetails, connectionDetailsOf} from '../../source/connect/
 import {frameworkNamed, frameworks} from '../../source/connect/frameworks.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
 
-const facts = {hosts: [], monitor: undefined, formationUri: undefined, monitorUri: undefined};
+const facts = {hosts: [], monitor: undefined, formationUri: undefined};
 const handover = {
   ...connectionDetailsOf(clusterOf({}), facts),
   user: 'shop',

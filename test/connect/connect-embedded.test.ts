@@ -1,12 +1,12 @@
 import {expect, onTestFinished, test} from 'vitest';
 import {connectCommand} from '../../source/commands/connect.ts';
-import {connectPage, uriCommand} from '../../source/console/prompt/uri-command.ts';
+import {connectPage} from '../../source/console/prompt/connect-page.ts';
 import {askNobody} from '../../source/ssh/ask.ts';
 import {collect} from '../../source/watch/collect.ts';
 import {currentSituation} from '../../source/watch/situation.ts';
 import {startEmbedded} from '../simulator/embedded/start-embedded.ts';
 
-test('`pgaf connect`, `:connect` and `:uri` give the same URLs of a cluster that pgaf did not create', async () => {
+test('`pgaf connect` and `:connect` give the same URLs of a cluster that pgaf did not create', async () => {
   const {configuration, close} = await startEmbedded();
   onTestFinished(close);
   const written: string[] = [];
@@ -30,25 +30,18 @@ test('`pgaf connect`, `:connect` and `:uri` give the same URLs of a cluster that
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: askNobody, readOnly: true});
   onTestFinished(collector.close);
   await collector.settled(60_000);
-  const copied: string[] = [];
   const backup = {at: Date.now() - 7_200_000, place: '/backups/demo/yesterday'};
   const context = {
     ...{cluster: configuration, host: collector.host, now: Date.now},
     situation: currentSituation(configuration, collector),
     environment: {newestBackup: () => Promise.resolve(backup)},
-    copy: (text: string) => void copied.push(text),
   };
   const linesOf = async (answer: ReturnType<typeof connectPage>) => {
     const {ok, ...rest} = await answer;
     return ok && 'value' in rest ? (rest.value.page?.lines.join('\n') ?? '') : '';
   };
-  const uri = uriCommand(context);
-  await uri.run(['copy'], 'copy');
-  expect(copied).toEqual([document.writes]);
   const connection = await linesOf(connectPage(context));
   expect(connection).toMatch(/^Last backup +2 h ago, .* in \/backups\/demo\/yesterday$/m);
-  for (const page of [connection, await linesOf(Promise.resolve(uri.run([], '')))]) {
-    expect(page).toContain(document.writes);
-    expect(page).toContain(document.reads);
-  }
+  expect(connection).toContain(document.writes);
+  expect(connection).toContain(document.reads);
 });

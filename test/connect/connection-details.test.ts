@@ -29,7 +29,7 @@ function factsOf(host: Partial<HostFacts>, more: Partial<ConnectionFacts> = {}):
     storage: {pgdata: '/var/lib/postgres/pgaf', place: {volume: `orders_pg_node${id}`}, isOwn: true},
     ...host,
   }));
-  return {hosts, monitor: monitorReading(), formationUri: undefined, monitorUri: undefined, ...more};
+  return {hosts, monitor: monitorReading(), formationUri: undefined, ...more};
 }
 
 const textOf = (configuration: ClusterConfiguration, facts: ConnectionFacts) =>

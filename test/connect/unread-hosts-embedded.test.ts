@@ -42,7 +42,7 @@ test('`:connect node` refuses, and copies no setting, when every SSH login is re
     copy: () => expect.fail('a setting was copied'),
     addresses: () => expect.fail('the page of --all was shown'),
   };
-  const request = {framework: 'node', reader: false, tunnel: false, isSimulated: true};
+  const request = {framework: 'node', reader: false, tunnel: false};
   expect(await connectionPage(request, context, {})).toMatchObject({
     ok: false,
     problem: {detail: expect.stringMatching(errorOfEachHost)},

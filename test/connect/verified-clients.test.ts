@@ -30,7 +30,7 @@ function fileFor(port: number, ssl: 'self-signed' | 'none' = 'self-signed'): str
 function detailsOf(file: string | undefined, formationUri?: string) {
   const application = parseApplicationFile(file ?? '');
   const hosts = [{host: 'vm1', unreachable: undefined, hidden: undefined, storage: undefined, application}];
-  return connectionDetailsOf(clusterOf({}), {hosts, monitor: undefined, formationUri, monitorUri: undefined});
+  return connectionDetailsOf(clusterOf({}), {hosts, monitor: undefined, formationUri});
 }
 
 async function statusOf([command = '', ...words]: readonly string[]): Promise<number> {

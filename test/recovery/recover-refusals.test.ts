@@ -53,8 +53,7 @@ function withoutVm3(first: Survivor, second: Survivor) {
     cluster: orders,
     configuration: clusterOf({}),
     fresh: {monitorPassword: '', replicationPassword: '', applicationPassword: ''},
-    choices: {changeAddresses: false, rolling: false, removeAccess: false},
-    applicationPassword: 'kept',
+    choices: {verb: 'recover'},
     adapters: {
       host: name => connections.find(each => each.name === name),
       snapshot: () => seen,
@@ -219,14 +218,26 @@ describe('two VMs are lost', () => {
   });
 });
 
+test('recover takes over with the steps that it has shown', async () => {
+  const {recover, plan, seen} = withoutVm3({}, {});
+  const action = await recover(true);
+  const parts: Action[] = [];
+  const perform = async (part: Action) => ({kind: 'failed', message: `part ${parts.push(part)}`}) as const;
+  await action.conduct?.({perform, situation: () => situationOf(seen), waitFor: () => undefined, signal});
+  const commandsOf = (each: Action) => plan(each).steps.flatMap(({host, argv}) => (argv ? [{host, argv}] : []));
+  expect(commandsOf(action)).not.toEqual([]);
+  expect(parts.map(commandsOf)).toEqual([commandsOf(action)]);
+});
+
+const tools = {note: () => undefined, signal};
 const recovered: ClusterNote = {...emptyNote, serial: 3, lost: [{node: 'pg_node3', address: '', at, isCleared: false}]};
 
 test('replace-node does not end the fencing of a VM that it cannot clear', async () => {
-  const action = await proposeReadmission(withoutVm3({postgres: {note: recovered}}, {}).work, 'pg_node3');
+  const action = await proposeReadmission(withoutVm3({postgres: {note: recovered}}, {}).work, 'pg_node3', tools);
   expect(action && forcedRefusal(action, snapshot())).toContain('vm3 is not connected');
 });
 
 test('replace-node does not readmit a VM during a recovery', async () => {
   const {work} = withoutVm3({postgres: {note: {...recovered, isRecovering: true}}}, {});
-  expect(await proposeReadmission(work, 'pg_node3')).toBeUndefined();
+  expect(await proposeReadmission(work, 'pg_node3', tools)).toBeUndefined();
 });

@@ -109,8 +109,7 @@ describe('rebuild-monitor', () => {
       cluster: orders,
       configuration: clusterOf({}),
       fresh: {monitorPassword: '', replicationPassword: '', applicationPassword: ''},
-      choices: {changeAddresses: false, rolling: false, removeAccess: false},
-      applicationPassword: 'kept',
+      choices: {verb: 'rebuild-monitor'},
       adapters: {
         host: name =>
           name === unconnected ? undefined : mockHost(name, command => answerOf(name, command)).connection,
@@ -121,7 +120,7 @@ describe('rebuild-monitor', () => {
         random: Buffer.alloc,
       },
     };
-    return proposeMonitorRenewal(work, new AbortController().signal);
+    return proposeMonitorRenewal(work, {note: () => undefined, signal: new AbortController().signal});
   }
 
   test('leaves a monitor alone that knows the primary', async () => {

@@ -13,7 +13,7 @@ const configuration = clusterOf({});
 
 function made(monitor = monitorReading(), more: Partial<ConnectionDetails> = {}) {
   const handover = {
-    ...connectionDetailsOf(configuration, {hosts: [], monitor, formationUri: undefined, monitorUri: undefined}),
+    ...connectionDetailsOf(configuration, {hosts: [], monitor, formationUri: undefined}),
     ...more,
   };
   return {handover, outcome: applicationRouter(configuration, handover, monitor)};

@@ -25,7 +25,7 @@ export function routedLab(lab: Lab) {
   };
   const bootstrap = async (more: object, ...options: string[]) => {
     configure(more);
-    const {exitCode, stderr} = await pgaf('bootstrap', '--yes', ...options);
+    const {exitCode, stderr} = await pgaf('apply', '--yes', ...options);
     expect(exitCode, stderr).toBe(0);
     return stderr;
   };

@@ -3,7 +3,6 @@ import {describe, expect, test} from 'vitest';
 import {buildFix} from '../../source/bootstrap/apply/build-image.ts';
 import {accessChecks} from '../../source/bootstrap/checks/access-checks.ts';
 import {routerChecks} from '../../source/bootstrap/checks/router-checks.ts';
-import {noChoices} from '../../source/bootstrap/files/choices.ts';
 import {composeFile, routerLabel} from '../../source/bootstrap/files/compose-file.ts';
 import {serviceIn} from '../../source/bootstrap/files/compose-services.ts';
 import {hbaBlock, hbaLines} from '../../source/bootstrap/files/pg-hba.ts';
@@ -35,7 +34,7 @@ const without = hosts.map(host => ({
 
 function described(more: Partial<BootstrapSettings> = {}, surveys: readonly HostSurvey[] = without, choices = {}) {
   const cluster = withSettings({authentication: 'scram-sha-256', database, router, ...more});
-  return withRequiredHbaEntries(cluster, surveys, undefined, {...noChoices, ...choices});
+  return withRequiredHbaEntries(cluster, surveys, undefined, {verb: 'apply', ...choices});
 }
 
 /** The hosts after a bootstrap with routers. */

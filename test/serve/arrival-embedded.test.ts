@@ -134,7 +134,7 @@ test('a first bootstrap and a teardown are one quiet alert each', async () => {
   const cluster = await startEmbedded({scenario, speed: 3});
   onTestFinished(() => cluster.close());
   const {file} = writeAccess(cluster.folder, cluster.configuration, pathToFileURL(consoleProgram.bundle));
-  const told = await workTold(file, 'nothing is created yet', ['bootstrap', 'bootstrap --teardown demo']);
+  const told = await workTold(file, 'nothing is created yet', ['bootstrap', 'teardown demo']);
   expect(told).toEqual(['Bootstrap', 'Teardown of demo']);
 });
 

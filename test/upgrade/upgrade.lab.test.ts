@@ -148,7 +148,7 @@ test(
     const lost = await on.lostRows();
     expect([await on.major(), await on.checksum(), lost.filter(id => id <= lastRowOf15)]).toEqual(['15', checksum, []]);
     expect(readFileSync(on.file, 'utf8')).toContain('image: pgaf-postgres:15');
-    await on.done('upgrade', '--confirm', '--yes');
+    await on.done('upgrade', '--delete-old', '--yes');
     for (const {host, container} of [...on.lab.nodes, on.lab.monitor])
       expect((await on.lab.dockerExec(host, container, ['sh', '-c', 'ls ~'])).stdout).not.toContain('upgrade');
   },

@@ -149,10 +149,7 @@ function stepsOfGroup(
   const primary = primaryOf(reading, group);
   const restartOf = (node: MonitorNode) => restarts.filter(each => each.name === node.name);
   const standbys = standbysOf(reading, primary).filter(node => node.group === group);
-  // A standby in maintenance is back before the switchover.
-  const returns = (node: MonitorNode) => isInMaintenance(node) && standbys.includes(node) && restartOf(node).length > 0;
-  const expected = {...reading, nodes: reading.nodes.map(node => (returns(node) ? inState(node, 'secondary') : node))};
-  const successor = primary && successorOf(situation, expected, primary);
+  const successor = primary && expectedSuccessor(situation, reading, primary, restarts);
   const last = primary === undefined ? [] : restartOf(primary);
   return [
     ...standbys.flatMap(restartOf).flatMap(each => restartSteps(situation, each)),
@@ -166,6 +163,26 @@ function stepsOfGroup(
         : [],
     ),
   ];
+}
+
+/** A standby in maintenance is back before the switchover. */
+function expectedSuccessor(
+  situation: Situation,
+  reading: MonitorReading,
+  primary: MonitorNode,
+  restarts: readonly NodeRestart[],
+): MonitorNode | undefined {
+  const returns = (node: MonitorNode) =>
+    isInMaintenance(node) && node !== primary && restarts.some(({name}) => name === node.name);
+  const nodes = reading.nodes.map(node => (returns(node) ? inState(node, 'secondary') : node));
+  return successorOf(situation, {...reading, nodes}, primary);
+}
+
+/** Whether the restart of the primary takes a second switchover, because the first one leads to the monitor's VM. */
+export function switchesBack(situation: Situation, reading: MonitorReading, restarts: readonly NodeRestart[]): boolean {
+  const primary = primaryOf(reading);
+  const successor = primary && expectedSuccessor(situation, reading, primary, restarts);
+  return primary !== undefined && successor !== undefined && movesToMonitor(situation, reading, primary, successor);
 }
 
 function inState(node: MonitorNode, state: 'primary' | 'secondary'): MonitorNode {

@@ -1,6 +1,6 @@
 import type {StepTools} from '../../actions/action.ts';
 import type {StoredBackup} from '../../backup/stored-backup.ts';
-import {unfinishedWork, type WorkCommand} from '../../cluster/readings/notes/work-note.ts';
+import {unfinishedWork} from '../../cluster/readings/notes/work-note.ts';
 import {current} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
@@ -12,7 +12,8 @@ import {backupCheck, hasNoData} from '../checks/backup-check.ts';
 import {copySourceChecks} from '../checks/copy-source-check.ts';
 import {growthLines} from '../checks/wal-sizes.ts';
 import type {DesiredArchive} from '../files/archive-files.ts';
-import {type BootstrapChoices, noChoices} from '../files/choices.ts';
+import {isRolling, keepsPassword} from '../files/change-request.ts';
+import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {RecoveryTarget} from '../plan/archive-restore.ts';
@@ -38,22 +39,12 @@ export type BootstrapContext = {
   configuration: ClusterConfiguration;
   /** Passwords for a cluster that has none yet, or that gets new ones. */
   fresh: FreshSecrets;
-  /** The options that apply to every survey of the hosts, also to those after the first plan. */
-  choices: Pick<
-    BootstrapChoices,
-    'changeAddresses' | 'rolling' | 'removeAccess' | 'purpose' | 'isUpgrading' | 'isRecovering' | 'lostAddresses'
-  > & {
-    isPullRefused?: boolean;
-    /** The hosts had the note of unfinished work before this one began. */
-    isResumed?: boolean;
-  };
+  choices: BootstrapChoices;
   /** The backup that `pgaf restore` names. */
   backup?: StoredBackup | RecoveryTarget | undefined;
   archive?: DesiredArchive | undefined;
   /** Absent if the configuration says nothing about watchers. */
   supplies?: WatcherInputs | undefined;
-  /** The command that continues this work after an interruption, and its operator. Absent if the work has a note of its own. */
-  noted?: (WorkCommand & {by: string}) | undefined;
   adapters: TaskAdapters;
 };
 
@@ -82,28 +73,26 @@ export type HostInspection = CheckedPlan & {
 };
 
 /** Surveys the hosts, and plans the bootstrap from the results. */
-export async function inspectHosts(
-  {
-    cluster: configured,
-    configuration,
-    fresh,
-    choices: lasting,
-    backup: restored,
-    archive,
-    supplies,
-    adapters,
-  }: BootstrapContext,
-  options: BootstrapChoices = noChoices,
-): Promise<HostInspection> {
-  const choices = {...options, ...lasting};
+export async function inspectHosts({
+  cluster: configured,
+  configuration,
+  fresh,
+  choices,
+  backup: restored,
+  archive,
+  supplies,
+  adapters,
+}: BootstrapContext): Promise<HostInspection> {
+  const rolling = isRolling(choices);
+  const restores = choices.verb === 'restore' && choices.hasBegun !== true;
   const before = current(adapters.snapshot().monitor);
   const {cluster: surveyed, surveys} = await surveyAll(configured, configuration, before, choices, adapters);
-  const cluster = withArchive(surveyed, archive, {surveys, rolling: choices.rolling, now: adapters.now()});
+  const cluster = withArchive(surveyed, archive, {surveys, rolling, now: adapters.now()});
   const {monitor, hosts} = adapters.snapshot();
   const facts = {surveys, monitor: current(monitor), hosts};
   const docker = dockerByHost(configuration);
   const reach = {host: adapters.host, docker, surveys};
-  const {lacksBackup, isArchiveMoved} = await surveyArchive(cluster, reach, choices.rolling);
+  const {lacksBackup, isArchiveMoved} = await surveyArchive(cluster, reach, rolling);
   const planned = checksAndPlan(cluster, facts, choices, docker, fresh);
   // The watchers keep running through an upgrade. While a VM is lost, a new key would lock its watcher out.
   const isWhole = choices.lostAddresses === undefined;
@@ -127,7 +116,7 @@ export async function inspectHosts(
     ...(await checkArchiveMounts(cluster, reach)),
     ...(watchers?.checks ?? []),
     // A restore or a repair must not wait for a download.
-    ...(watchers?.kind === 'start' && supplies !== undefined && hasNoData(surveys) && options.restore === undefined
+    ...(watchers?.kind === 'start' && supplies !== undefined && hasNoData(surveys) && !restores
       ? await watcherProgramChecks(surveys, supplies, `${process.platform}-${process.arch}`)
       : []),
   ];
@@ -135,7 +124,7 @@ export async function inspectHosts(
   const kept = why ? [`the watchers stay as they are: ${why}`] : [];
   const plan = kept.length === 0 ? planned.plan : {...planned.plan, notes: [...(planned.plan.notes ?? []), ...kept]};
   const continued =
-    choices.rolling && choices.isResumed ? withNodesInMaintenance(plan, planned.cluster, surveys, facts.monitor) : plan;
+    rolling && choices.isResumed ? withNodesInMaintenance(plan, planned.cluster, surveys, facts.monitor) : plan;
   const found = {
     surveys,
     lacksBackup,
@@ -152,21 +141,20 @@ export async function inspectHosts(
   };
   const misuse = purposeChecks(choices, found);
   if (misuse.length > 0) return {...found, checks: misuse};
-  if (options.restore !== undefined && restored !== undefined && found.misfit === undefined) {
+  if (restores && restored !== undefined && found.misfit === undefined) {
     const restoredFrom = await readRestoredFrom(found.cluster, adapters.host, docker);
-    const {keepPassword} = options;
     const chosen = 'id' in restored ? await momentInArchive(cluster, reach, restored) : undefined;
     const isUnfinished = unfinishedWork({hosts})?.verb === 'restore';
     return withRestore(found, found.cluster, restored, {
       ...facts,
       docker,
       restoredFrom,
-      keepPassword,
+      keepPassword: keepsPassword(choices),
       chosen,
       isUnfinished,
     });
   }
-  const isEmpty = options.restore === undefined && hasNoData(surveys);
+  const isEmpty = !restores && hasNoData(surveys);
   const backup = isEmpty ? ((await lastInArchive(cluster, reach)) ?? (await adapters.lastBackup?.())) : undefined;
   // Without the image, no host can read the archive.
   const mayBeArchived = archive !== undefined && configuration.source?.serial !== undefined;
@@ -179,10 +167,9 @@ export async function inspectHosts(
 export function inspectWithProgress(
   work: BootstrapContext,
   tools: Pick<StepTools, 'note' | 'signal'>,
-  options?: BootstrapChoices,
 ): Promise<Outcome<HostInspection>> {
   const {adapters} = work;
-  return followSurvey(host => inspectHosts({...work, adapters: {...adapters, host}}, options), adapters.host, tools);
+  return followSurvey(host => inspectHosts({...work, adapters: {...adapters, host}}), adapters.host, tools);
 }
 
 /** The same between two changes, where no check stops the plan. An unread host would look empty, so it gets a second try, and then is a failure. */
@@ -190,9 +177,10 @@ export async function inspectEveryHost(
   work: BootstrapContext,
   tools: Pick<StepTools, 'note' | 'signal'>,
 ): Promise<Outcome<HostInspection>> {
-  const first = await inspectWithProgress(work, tools);
+  const begun = {...work, choices: {...work.choices, hasBegun: true}};
+  const first = await inspectWithProgress(begun, tools);
   if (unreadHost(first) === undefined) return first;
-  const second = await inspectWithProgress(work, tools);
+  const second = await inspectWithProgress(begun, tools);
   return unreadHost(second) ?? second;
 }
 

@@ -156,6 +156,7 @@ export function imageUpdate(work: BootstrapContext, {cluster, surveys, plan}: Ho
         meaning: [
           `${own === undefined ? 'pulls' : 'builds'} ${image} afresh on ${first}, and shows what is new${plan.renewals.length === 0 ? '; if nothing is, nothing restarts' : ''}`,
           ...rolling.plan(situation).meaning,
+          'a standby that does not start with the new image gets its old one back',
         ],
       }),
       verify(_before, _now, results) {

@@ -3,6 +3,7 @@ import {missingParts} from '../../cluster/analysis/hosts/missing-parts.ts';
 import {
   lastWork,
   unfinishedWork,
+  type WorkCommand,
   type WorkNote,
   workNoteName,
   workNoteText,
@@ -11,11 +12,24 @@ import {current} from '../../cluster/sample.ts';
 import {holdWorkNote, type NoteHolder} from '../../docker/machine/hold-work-note.ts';
 import type {BootstrapContext, HostInspection} from '../apply/inspect-hosts.ts';
 import {hasNoData} from '../checks/backup-check.ts';
+import {commandOf} from '../files/change-request.ts';
 import {folderOn, hostsOf} from '../files/desired-cluster.ts';
 
 /** The work as a continuation, if the hosts have the note of an interrupted one. Call it before the work writes its own note. */
 export function resuming<Work extends BootstrapContext>(work: Work): Work {
   return {...work, choices: {...work.choices, isResumed: unfinishedWork(work.adapters.snapshot()) !== undefined}};
+}
+
+/** The command that continues a request; undefined if none may. It names the backup that was chosen, because `latest` may mean another one by then. */
+export function workCommandOf({
+  choices,
+  backup,
+}: Pick<BootstrapContext, 'choices' | 'backup'>): WorkCommand | undefined {
+  const {verb} = choices;
+  if (verb === 'change-application-password' || verb === 'recover' || verb === 'teardown') return undefined;
+  const command = {...commandOf(choices), verb: verb === 'move-monitor' ? 'rebuild-monitor' : verb} as const;
+  if (backup === undefined || !('name' in backup)) return command;
+  return {...command, operand: command.operand?.includes('/') ? backup.folder : backup.name};
 }
 
 /** Runs a bootstrap. It calls `finishing` when the servers are as the configuration says. */
@@ -28,8 +42,10 @@ export async function withWorkNote(
   parts: SubActionRunner,
   conduct: Conduct,
 ): Promise<ActionOutcome> {
-  const {noted, adapters} = work;
-  if (noted === undefined) return conduct(parts, async () => undefined);
+  const {adapters} = work;
+  const command = workCommandOf(work);
+  if (command === undefined) return conduct(parts, async () => undefined);
+  const noted = {...command, by: parts.situation().operator ?? 'somebody'};
   const earlier = unfinishedWork(adapters.snapshot());
   const isNew = hasNoData(found.surveys) || noted.verb === 'restore' || earlier?.phase === 'creating';
   const notes = notesOn(work, found);

@@ -30,15 +30,15 @@ export type PlanAction = {
 };
 
 /** Decides about the steps that could be planned only once the nodes were running. */
-export type LateStepApproval = (rest: BootstrapPlan) => Promise<Outcome<unknown>>;
+type LateStepApproval = (rest: BootstrapPlan) => Promise<Outcome<unknown>>;
 
 const lateKinds: readonly BootstrapStep['kind'][] = ['setting', 'server', 'application', 'database', 'router', 'guard'];
 
-/** Carries out a plan in two passes, because the settings of a node can be read only after the node exists. `options` are those of the command line. */
+/** Carries out a plan in two passes, because the settings of a node can be read only after the node exists. */
 export function planAction(
   work: BootstrapContext,
   {cluster, plan, checks, surveys}: HostInspection,
-  options: readonly string[],
+  title: string,
   agrees: LateStepApproval,
 ): PlanAction {
   let left = plan;
@@ -101,17 +101,13 @@ export function planAction(
       },
       identity: () => '',
     },
-    bootstrapTitle(options),
+    title,
   );
   return {
-    action: {...action, request: {options}},
+    action,
     left: () => ({...left, notes: plan.notes ?? []}),
     isPullRefused: () => isPullRefused,
   };
-}
-
-export function bootstrapTitle(options: readonly string[]): string {
-  return ['Bootstrap', ...options].join(' --');
 }
 
 /** The average of a default bootstrap on the lab. */

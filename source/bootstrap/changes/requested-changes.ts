@@ -3,7 +3,7 @@ import {monitorOf} from '../../actions/checks/cluster-facts.ts';
 import {drop} from '../../actions/members/drop.ts';
 import {current} from '../../cluster/sample.ts';
 import type {BootstrapContext, HostInspection} from '../apply/inspect-hosts.ts';
-import type {BootstrapChoices} from '../files/choices.ts';
+import {type ChangeRequest, isRolling, keepsPassword} from '../files/change-request.ts';
 import {asEncryptedNow} from '../survey/encryption.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {lostNodes} from '../survey/membership.ts';
@@ -17,8 +17,8 @@ import {isFinishing, rotation} from './rotation.ts';
 import {storeConfigurationAction} from './store-configuration.ts';
 import {watchersChange} from './watchers-change.ts';
 
-/** A bootstrap that may change passwords. `rotated`: those of the applications change if all passwords do. */
-export type PasswordChangeContext = BootstrapContext & {applicationPassword: 'rotated' | 'kept' | NewPassword};
+/** A bootstrap that may give one application a new password. */
+export type PasswordChangeContext = BootstrapContext & {newPassword?: NewPassword | undefined};
 
 /** Changes of a running cluster. Each is an action, with its checks and its entry in the audit log. */
 export type BootstrapChange =
@@ -33,23 +33,18 @@ export type BootstrapChange =
   | 'watchers'
   | 'new watchers';
 
-/** The changes that the options ask for. Encryption comes after new containers, because it needs the certificates that they mount. */
-export function requestedChanges({
-  update,
-  rolling,
-  rotatePasswords,
-  applicationPassword,
-  ssl,
-}: BootstrapChoices): readonly BootstrapChange[] {
+/** The changes that a request asks for. Encryption comes after new containers, because it needs the certificates that they mount. */
+export function requestedChanges(request: ChangeRequest): readonly BootstrapChange[] {
+  const {verb} = request;
   return [
-    ...(rotatePasswords ? (['rotation'] as const) : []),
-    ...(applicationPassword === undefined ? [] : (['password'] as const)),
-    ...(update ? (['update'] as const) : []),
-    ...(rolling ? (['lowering', 'rolling'] as const) : []),
-    ...(ssl ? (['encryption'] as const) : []),
+    ...(verb === 'change-passwords' ? (['rotation'] as const) : []),
+    ...(verb === 'change-application-password' ? (['password'] as const) : []),
+    ...(verb === 'update' ? (['update'] as const) : []),
+    ...(isRolling(request) ? (['lowering', 'rolling'] as const) : []),
+    ...(verb === 'enable-tls' ? (['encryption'] as const) : []),
     'first backup',
     'storing',
-    update ? 'new watchers' : 'watchers',
+    verb === 'update' ? 'new watchers' : 'watchers',
   ];
 }
 
@@ -59,7 +54,7 @@ export function changeAction(
   found: HostInspection,
   change: BootstrapChange,
 ): Action | undefined {
-  const {adapters, fresh, applicationPassword} = work;
+  const {adapters, fresh, newPassword} = work;
   const {cluster, surveys, plan, lacksBackup} = found;
   const {snapshot, random} = adapters;
   const now = asEncryptedNow(cluster, surveys);
@@ -73,11 +68,9 @@ export function changeAction(
     case 'rotation':
       return isFinishing(surveys)
         ? undefined
-        : rotation(now, surveys, fresh, random, {keepsApplications: applicationPassword !== 'rotated'});
+        : rotation(now, surveys, fresh, random, {keepsApplications: keepsPassword(work.choices)});
     case 'password':
-      return typeof applicationPassword === 'string'
-        ? undefined
-        : applicationPasswordChange(now, applicationPassword, random);
+      return newPassword && applicationPasswordChange(now, newPassword, random);
     case 'update':
       return imageUpdate(work, found);
     case 'first backup':

@@ -18,7 +18,13 @@ import {containerRestart} from '../../actions/containers/container-restart.ts';
 import {monitorIsBack} from '../../actions/containers/container-target.ts';
 import {containerAtLocation} from '../../actions/members/leaving.ts';
 import {bothDone} from '../../actions/procedures/procedure.ts';
-import {type NodeRestart, rollingGuards, rollingProgress, rollingSteps} from '../../actions/procedures/rolling.ts';
+import {
+  type NodeRestart,
+  rollingGuards,
+  rollingProgress,
+  rollingSteps,
+  switchesBack,
+} from '../../actions/procedures/rolling.ts';
 import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
 import {formatMonitorRestart} from '../../cluster/analysis/failover/timeouts.ts';
 import {describeSwitchoverCost} from '../../cluster/writes/usual-switchover.ts';
@@ -48,7 +54,7 @@ export function rollingChange(
     {
       available: situation => allOf(mayChange(situation), monitorAnswers(situation)),
       preflight: situation => guards(situation, cluster, renewals),
-      plan: situation => plan(situation, partsOf(situation, cluster, renewals, surveys)),
+      plan: situation => plan(situation, partsOf(situation, cluster, renewals, surveys), renewals),
       verify: (before, now) => verify(before, now, partsOf(before, cluster, renewals, surveys)),
       identity: formationIdentity,
     },
@@ -123,7 +129,11 @@ function guards(
   ]);
 }
 
-function plan(situation: Situation, {monitor, nodes, isForImage}: Parts): Plan {
+function plan(
+  situation: Situation,
+  {monitor, nodes, isForImage}: Parts,
+  renewals: readonly ContainerRecreation[],
+): Plan {
   const reading = monitorOf(situation);
   const primary = reading === undefined ? undefined : primaryOf(reading)?.name;
   const switches = nodes.some(({name}) => reading === undefined || name === primary);
@@ -131,8 +141,12 @@ function plan(situation: Situation, {monitor, nodes, isForImage}: Parts): Plan {
     reading === undefined ? [] : rollingSteps(situation, reading, restarts);
   // If an image does not start, a standby is the container that the cluster misses least.
   const early = isForImage ? nodes.filter(({name}) => name !== primary) : [];
+  const returns = switches && reading !== undefined && switchesBack(situation, reading, nodes);
   return {
     meaning: [
+      ...[...Map.groupBy(renewals, ({reason}) => reason)].map(
+        ([reason, all]) => `recreates ${all.map(({container}) => container).join(', ')}: ${reason}`,
+      ),
       ...(early.length === 0 ? [] : ['first each standby is recreated while it is in maintenance']),
       ...(monitor === undefined
         ? []
@@ -143,6 +157,7 @@ function plan(situation: Situation, {monitor, nodes, isForImage}: Parts): Plan {
       ...(switches
         ? [
             'then another node becomes the primary, and the old one follows it',
+            ...(returns ? [`a second switchover returns to ${primary}, away from the monitor's VM`] : []),
             ...describeSwitchoverCost(situation, 'open transactions are lost then'),
           ]
         : ['no switchover is needed: writes continue']),

@@ -3,29 +3,32 @@ import {checkSentence} from '../../actions/checks/check.ts';
 import {fixToResume, nothingChanged} from '../../actions/run/early-end.ts';
 import {closingBackup, watchersBackup} from '../../backup/tasks/backup-action.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
+import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
-import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
+import {bad, good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import type {SshPrompter} from '../../ssh/ask.ts';
 import {type HostInspection, inspectEveryHost, inspectWithProgress} from '../apply/inspect-hosts.ts';
 import {lostRuleSentences} from '../apply/lost-hba-rules.ts';
 import {rotationIsUnfinished} from '../checks/rotation-checks.ts';
-import {type BootstrapChoices, givenOptions} from '../files/choices.ts';
 import type {DesiredNode} from '../files/desired-cluster.ts';
-import {laterSentences} from '../plan/plan-sentences.ts';
+import type {BootstrapPlan} from '../plan/plan.ts';
+import {laterSentences, planSentences} from '../plan/plan-sentences.ts';
 import {titleOf} from '../plan/step.ts';
+import {unconfirmedRenewals, unconfirmedSteps} from '../plan/unconfirmed-steps.ts';
 import {hasNoContainers, withOwnImage} from '../survey/image/chosen-image.ts';
 import {notServing} from '../survey/membership.ts';
 import {imageRollback} from './image-rollback.ts';
-import {type LateStepApproval, planAction} from './plan-action.ts';
+import {planAction} from './plan-action.ts';
 import {switchoverTo} from './primary-off-monitor-host.ts';
 import {type BootstrapChange, changeAction, leftAfter, type PasswordChangeContext} from './requested-changes.ts';
 
 /** A bootstrap as the user has confirmed it. */
 export type ConfirmedBootstrap = {
   work: PasswordChangeContext;
-  options: BootstrapChoices;
   found: HostInspection;
+  /** The monitor's reading from which the plan was shown. */
+  monitor?: MonitorReading | undefined;
   /** Removes the registration of a lost node. */
   forgetting: Action | undefined;
   asked: readonly BootstrapChange[];
@@ -35,11 +38,12 @@ export type ConfirmedBootstrap = {
   forced: boolean;
   /** A person has read the plan, so the hosts may have changed since. */
   wasRead: boolean;
-  agrees: LateStepApproval;
+  /** Asks for steps that could be planned only once the nodes were up. Without it, they end the run. */
+  confirmMore?: ((more: Pick<BootstrapPlan, 'steps'>) => Promise<boolean>) | undefined;
   /** The name of the work that the bootstrap is a part of, such as `Update`. */
-  title?: string | undefined;
+  title: string;
   /** Set if the bootstrap ends with a backup, which has connections of its own. */
-  backupAsks?: SshPrompter;
+  backupAsks?: SshPrompter | undefined;
   /** Called when only the backup, the stored configuration and the watchers are left. */
   onFinishing?(): Promise<void>;
 };
@@ -52,11 +56,16 @@ export async function runBootstrap(
   confirmed: ConfirmedBootstrap,
   {perform, waitFor, signal}: SubActionRunner,
 ): Promise<ActionOutcome> {
-  const {work, options, found, forgetting, asked, forced, agrees} = confirmed;
+  const {work, found, forgetting, asked, forced} = confirmed;
+  const {verb} = work.choices;
+  const rolling = asked.includes('rolling');
+  // An update and an extension that needs two rounds announce new containers for the whole cluster.
+  const renewsAll = verb === 'update' || found.plan.waitingExtensions !== undefined;
   /** The messages of the parts that are done. One of them may say that the application needs a new password. */
   const done: string[] = [];
   let later: readonly string[] = [];
-  const stillToDo = () => later.map(sentence => `Still to do: ${sentence}`);
+  let notRenewed: readonly string[] = [];
+  const stillToDo = () => [...later, ...notRenewed].map(sentence => `Still to do: ${sentence}`);
 
   function announceSurvey(): Pick<StepTools, 'note' | 'signal'> {
     const what = 'the hosts to be checked again';
@@ -74,26 +83,43 @@ export async function runBootstrap(
   }
 
   async function checkAgain(): Promise<Stop> {
-    const again = confirmed.wasRead ? await inspectWithProgress(work, announceSurvey(), options) : good(found);
+    const again = confirmed.wasRead ? await inspectWithProgress(work, announceSurvey()) : good(found);
     const reason = again.ok ? differenceOf(found, again.value) : again.problem.message;
     return reason === undefined ? undefined : {kind: 'refused', message: `${reason}; ${nothingChanged}`};
   }
 
+  async function agrees(rest: BootstrapPlan): Promise<Outcome<undefined>> {
+    const steps = unconfirmedSteps(found.plan, rest);
+    if (steps.length === 0 || (await confirmed.confirmMore?.({steps}))) return good(undefined);
+    const unseen = planSentences({steps}).join(' ').replace(/\.$/, '');
+    return bad('cancelled', `the nodes are up, but the plan did not show this: ${unseen}`);
+  }
+
+  /** The hosts as they are now, without the new containers that nobody has confirmed. The outcome names those. */
+  function asConfirmed(now: HostInspection): HostInspection {
+    const shown = {plan: found.plan, monitor: confirmed.monitor};
+    const monitor = current(work.adapters.snapshot().monitor);
+    const unseen = renewsAll ? [] : unconfirmedRenewals(shown, {plan: now.plan, monitor});
+    notRenewed = laterSentences({renewals: unseen, drift: []});
+    return {...now, plan: {...now.plan, renewals: now.plan.renewals.filter(each => !unseen.includes(each))}};
+  }
+
   async function change(
     which: BootstrapChange,
-    mayGoBack = options.update === true,
+    mayGoBack = verb === 'update',
     known?: Outcome<HostInspection>,
   ): Promise<Stop> {
     const now = known ?? (await inspect());
     if (!now.ok) return failure(problemLine(now.problem));
+    const hosts = which === 'rolling' ? asConfirmed(now.value) : now.value;
     // Once the settings are written, the hosts no longer show that the archive has moved.
-    const action = changeAction(work, which === 'first backup' && found.isArchiveMoved ? found : now.value, which);
+    const action = changeAction(work, which === 'first backup' && found.isArchiveMoved ? found : hosts, which);
     const stop = action && (await run(action));
     if (stop !== undefined && which === 'rolling' && mayGoBack && !signal.aborted) return goBack(stop);
     if (action === undefined || stop !== undefined || (which !== 'rolling' && which !== 'encryption')) return stop;
     const after = await inspect();
     if (!after.ok) return failure(problemLine(after.problem));
-    const left = leftAfter(which, after.value);
+    const left = leftAfter(which, which === 'rolling' ? asConfirmed(after.value) : after.value);
     return left.length === 0 ? undefined : failure(`still different from the configuration: ${left.join(', ')}`);
   }
 
@@ -109,13 +135,13 @@ export async function runBootstrap(
   async function apply(inspected: Outcome<HostInspection>, of = work): Promise<Stop> {
     if (!inspected.ok) return failure(problemLine(inspected.problem));
     const {cluster, plan, surveys} = inspected.value;
-    const {action, left, isPullRefused} = planAction(of, inspected.value, givenOptions(options), agrees);
+    const {action, left, isPullRefused} = planAction(of, inspected.value, confirmed.title, agrees);
     const isIdle = plan.steps.length === 0 && notServing(cluster, current(of.adapters.snapshot().monitor)).length === 0;
-    const stop = isIdle ? undefined : await run({...action, title: confirmed.title ?? action.title}, forced);
+    const stop = isIdle ? undefined : await run(action, forced);
     // With --rolling, outdated containers are recreated next.
-    later = laterSentences(options.rolling ? {...left(), renewals: [], drift: []} : left());
+    later = laterSentences(rolling ? {...left(), renewals: [], drift: []} : left());
     if (stop === undefined || stop.kind === 'refused') return stop;
-    const mayBuild = isPullRefused() && !signal.aborted && options.restore === undefined && hasNoContainers(surveys);
+    const mayBuild = isPullRefused() && !signal.aborted && verb !== 'restore' && hasNoContainers(surveys);
     if (!mayBuild || withOwnImage(cluster) === undefined) return failure(whyStopped(stop, of, signal));
     // The checks have announced that pgaf's own image replaces one that cannot be pulled.
     const withOwn = {...of, choices: {...of.choices, isPullRefused: true}};
@@ -154,14 +180,14 @@ export async function runBootstrap(
     ...first.map(each => () => change(each)),
     async () => apply(first.length === 0 ? good(found) : await inspect()),
     ...asked.filter(each => !first.includes(each) && !last.includes(each)).map(each => () => change(each)),
-    ...(options.rolling && (found.plan.waitingExtensions ?? found.plan.waitingSettings) ? [applyWhatWaited] : []),
+    ...(rolling && (found.plan.waitingExtensions ?? found.plan.waitingSettings) ? [applyWhatWaited] : []),
     movePrimary,
   ];
   for (const stage of stages) {
     const stop = signal.aborted && done.length > 0 ? failure('it was interrupted') : await stage();
     if (stop !== undefined) return {...stop, message: lastFirst([...done, stop.message]).join('\n')};
   }
-  const [restored] = options.restore === undefined ? [] : found.cluster.nodes;
+  const [restored] = verb === 'restore' ? found.cluster.nodes : [];
   if (restored !== undefined) {
     const {host, container} = restored;
     const node = {host: work.adapters.host(host), docker: dockerOn(dockerByHost(work.configuration), host), container};
@@ -184,10 +210,10 @@ export async function runBootstrap(
   }
   // After a restore, a schedule takes a backup automatically, and an archive already has one.
   const {schedule, archive} = work.configuration.backup ?? {};
-  if (options.restore !== undefined && (schedule ?? archive) === undefined)
+  if (verb === 'restore' && (schedule ?? archive) === undefined)
     later = [...later, 'take a backup, so that undo works: `pgaf backup`'];
   const isOnWatchers = schedule !== undefined && archive === undefined && work.configuration.bootstrap.watch === true;
-  if (options.restore !== undefined && isOnWatchers && !signal.aborted)
+  if (verb === 'restore' && isOnWatchers && !signal.aborted)
     done.push(await watchersBackup(work.configuration, work.adapters.snapshot, perform));
   const lines = [...messages, ...backup, ...done];
   const all = lines.length === 0 ? ['nothing had to be changed'] : lines;

@@ -45,9 +45,10 @@ export function teardown(
       plan: situation => plan(situation, cluster, remains, copies, removeTimer),
       verify(_before, _now, steps) {
         const progress = byExitStatus(steps);
-        return progress.state === 'done'
-          ? {...progress, message: `${cluster.name} was deleted from every host that answered`}
-          : progress;
+        if (progress.state !== 'done') return progress;
+        const message = [`${cluster.name} was deleted from every host that answered`, ...leftLines(cluster, remains)];
+        const isWhole = remains.every(({unreachable}) => unreachable === undefined);
+        return {state: isWhole ? 'done' : 'unchanged', message: message.join('\n')};
       },
       identity: containersIdentity,
       lockName: lockNames.teardown(cluster.name),
@@ -168,6 +169,7 @@ function plan(
             {kind: 'function', host: '', title: 'remove the timer of the daily copy', work: removeTimer} satisfies Step,
           ]),
     ],
+    later: leftLines(cluster, remains),
     confirmation: 'teardown',
     usualSeconds: 10,
     budgetSeconds: 600,

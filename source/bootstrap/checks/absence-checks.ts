@@ -3,7 +3,7 @@ import {primaryUnknownToMonitor} from '../../cluster/analysis/monitor/outdated-m
 import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
 import {typedWord} from '../../text/quoting.ts';
-import type {BootstrapChoices} from '../files/choices.ts';
+import {type BootstrapChoices, rebuildsMonitor} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {failedCheck, type HostCheck, warnedCheck} from './host-check.ts';
 
@@ -11,10 +11,10 @@ import {failedCheck, type HostCheck, warnedCheck} from './host-check.ts';
 export function absenceChecks(
   {monitor, nodes}: DesiredCluster,
   snapshot: Pick<Snapshot, 'hosts' | 'monitor'>,
-  {isRecovering, isUpgrading, rebuildMonitor, replace}: BootstrapChoices,
+  choices: BootstrapChoices,
   now: number,
 ): readonly HostCheck[] {
-  if (isRecovering || isUpgrading) return [];
+  if (choices.isRecovering || choices.isUpgrading) return [];
   if (clusterNoteOf(snapshot).isRecovering)
     return [
       failedCheck(
@@ -37,7 +37,7 @@ export function absenceChecks(
       ),
     ];
   // These two may be what ends an outage that has gone wrong.
-  const isRepair = rebuildMonitor || replace !== undefined;
+  const isRepair = rebuildsMonitor(choices) || choices.verb === 'replace-node';
   return outagesInForce(snapshot).map(outage => {
     const {host} = nodes.find(({container}) => container === outage.server) ?? monitor;
     return (isRepair ? warnedCheck : failedCheck)(

@@ -1,4 +1,4 @@
-import type {BootstrapChoices} from '../files/choices.ts';
+import {type ChangeRequest, isRolling} from '../files/change-request.ts';
 import {composeFile} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
 import {encryptingLess, encryptionNow, sslOf, strengthOf} from '../survey/encryption.ts';
@@ -10,7 +10,7 @@ export function encryptionChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   survey: HostSurvey,
-  choices: Pick<BootstrapChoices, 'ssl' | 'rolling'>,
+  request: ChangeRequest,
 ): readonly HostCheck[] {
   const {host} = survey;
   const {ssl} = cluster.settings;
@@ -47,7 +47,8 @@ export function encryptionChecks(
       'write the old value in the configuration, create the container, then change `ssl`',
     );
   const bare = cluster.certificates.has(host) && known.some(each => !each.hasCertificates);
-  if (choices.ssl && (choices.rolling || !bare)) return [passedCheck(host, 'ssl', title, `it becomes ${ssl}`)];
+  if (request.verb === 'enable-tls' && (isRolling(request) || !bare))
+    return [passedCheck(host, 'ssl', title, `it becomes ${ssl}`)];
   return bare
     ? no(
         `${has}, and its containers have no certificates`,

@@ -29,7 +29,7 @@ export function hostChecks(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  choices: Pick<BootstrapChoices, 'ssl' | 'rolling'> = noChoices,
+  choices: BootstrapChoices = noChoices,
 ): readonly HostCheck[] {
   const architectures = new Set(surveys.flatMap(survey => survey.architecture ?? []));
   const lost = passwordsAreLost(cluster, surveys);

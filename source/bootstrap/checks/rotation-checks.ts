@@ -1,3 +1,4 @@
+import {type BootstrapChoices, rebuildsMonitor} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {keptSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -10,12 +11,13 @@ import {failedCheck, type HostCheck} from './host-check.ts';
 export function rotationChecks(
   {settings, monitor}: DesiredCluster,
   surveys: readonly HostSurvey[],
-  {rotatePasswords, rebuildMonitor}: {rotatePasswords: boolean; rebuildMonitor: boolean},
+  choices: BootstrapChoices,
   monitorIsLost: boolean,
 ): readonly HostCheck[] {
   const refuse = (title: string, fault: string, fix: string) => [
     failedCheck(monitor.host, 'rotation', title, fault, fix),
   ];
+  const rotatePasswords = choices.verb === 'change-passwords';
   const isUnderWay = rotationIsUnfinished(surveys);
   const first = `\`pgaf rebuild-monitor\` first${isUnderWay ? ', which restores the passwords that the nodes had' : ''}; then \`pgaf change-passwords\``;
   if (rotatePasswords && settings.authentication === 'trust')
@@ -30,7 +32,7 @@ export function rotationChecks(
       'the monitor is lost: the passwords cannot be changed without it',
       first,
     );
-  if (!isUnderWay || rotatePasswords || (rebuildMonitor && monitorIsLost)) return [];
+  if (!isUnderWay || rotatePasswords || (rebuildsMonitor(choices) && monitorIsLost)) return [];
   return refuse(
     'a change of the passwords is not finished',
     'a change of the passwords was interrupted',

@@ -1,4 +1,5 @@
 import {isLeftBehind, isUpgradeRunning, newestNote} from '../../cluster/readings/notes/upgrade-note.ts';
+import {changesAddresses} from '../files/change-request.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {recordsOn} from '../files/upgrade-record.ts';
@@ -25,9 +26,9 @@ export function upgradeChecks(
     );
   const [behind] = [...read.value].find(([, each]) => isLeftBehind(each, record)) ?? [];
   if (behind !== undefined) return refuse(`${behind} has missed the end of an upgrade`, '`pgaf upgrade` brings it in');
-  const {rotatePasswords, applicationPassword, ssl, changeAddresses} = choices;
+  const changesLogins = ['change-passwords', 'change-application-password', 'enable-tls'].includes(choices.verb);
   const hasWayBack = record.phase === 'upgraded' && record.isOver !== true;
-  return hasWayBack && (rotatePasswords || applicationPassword !== undefined || ssl || changeAddresses)
+  return hasWayBack && (changesLogins || changesAddresses(choices))
     ? refuse(
         `this change would prevent a rollback to PostgreSQL ${record.old.major}`,
         'first type `pgaf upgrade --delete-old`',

@@ -12,7 +12,8 @@ import {ownAddressChecks} from '../checks/peers-check.ts';
 import {hostChecks} from '../checks/preflight.ts';
 import {rotationChecks} from '../checks/rotation-checks.ts';
 import {upgradeChecks} from '../checks/upgrade-checks.ts';
-import type {BootstrapChoices} from '../files/choices.ts';
+import {changesAddresses, isRolling} from '../files/change-request.ts';
+import {type BootstrapChoices, rebuildsMonitor, replacedNode} from '../files/choices.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -56,7 +57,7 @@ export function checksAndPlan(
   docker: ReadonlyMap<string, readonly string[]>,
   fresh: FreshSecrets,
 ): CheckedPlan {
-  const {replace, rebuildMonitor} = choices;
+  const rebuildMonitor = rebuildsMonitor(choices);
   const {cluster: registered, others} = asRegistered(withPreloads(configured, surveys), {surveys, monitor}, choices);
   const cluster = withRequiredHbaEntries(withMonitorNumber(registered, surveys, monitor), surveys, monitor, choices);
   const foreign = foreignContainers(cluster, surveys, monitor);
@@ -69,13 +70,22 @@ export function checksAndPlan(
     };
   const withoutMonitor = nodesWithoutMonitor(cluster, surveys, monitor, hosts);
   const down = downNodeChecks(cluster, surveys, monitor);
-  const plan = planBootstrap(cluster, surveys, monitor, docker, fresh, rebuildMonitor ? withoutMonitor : []);
+  const lowersFirst = isRolling(choices) && choices.hasBegun !== true;
+  const plan = planBootstrap(
+    cluster,
+    surveys,
+    monitor,
+    docker,
+    fresh,
+    rebuildMonitor ? withoutMonitor : [],
+    lowersFirst,
+  );
   const stuck = neverStarted(cluster, surveys, monitor);
   /** The address of a host where a server will be created, or may move. Behind a bridge, no container has this address on an interface. */
   const newAddresses = ({host, containers}: HostSurvey) =>
     [cluster.monitor, ...cluster.nodes]
       .filter(each => each.host === host && cluster.settings.network === 'host')
-      .filter(({container}) => choices.changeAddresses || !containers.has(container) || stuck.includes(container))
+      .filter(({container}) => changesAddresses(choices) || !containers.has(container) || stuck.includes(container))
       .slice(0, 1)
       .map(({address}) => address);
   return {
@@ -100,7 +110,7 @@ export function checksAndPlan(
       ...archiveChecks(cluster, surveys),
       ...memberChecks(cluster, {hosts, surveys, monitor}),
       ...rotationChecks(cluster, surveys, choices, withoutMonitor.length + down.length > 0),
-      ...lostNodeChecks(cluster, surveys, monitor, replace),
+      ...lostNodeChecks(cluster, surveys, monitor, replacedNode(choices)),
       ...down,
       ...rebuildChecks(cluster, surveys, withoutMonitor, rebuildMonitor, choices.isRecovering),
     ],

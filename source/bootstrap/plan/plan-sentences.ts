@@ -32,8 +32,8 @@ function isRoutine(step: BootstrapStep): boolean {
   return ['secrets', 'pgpass', 'password', 'application', 'guard'].includes(step.kind);
 }
 
-/** One sentence for each thing that the steps remove or replace, with all containers that it affects. */
-function lossSentences(steps: readonly BootstrapStep[]): readonly string[] {
+/** One sentence for each value that the steps change, with all containers that it affects. */
+export function lossSentences(steps: readonly BootstrapStep[]): readonly string[] {
   const losses = steps.flatMap(step =>
     step.kind === 'server'
       ? (step.losses ?? []).map(loss => ({loss, container: partOf(step.what).container ?? step.host}))
@@ -160,7 +160,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
       return first.summary.replace('HOSTS', hosts);
     case 'setting':
       if (first.timeouts !== undefined) return `${timeoutsSentence(steps)} ${first.timeouts.effect}`;
-      return `Set ${fewNames(each(step => (step.kind === 'setting' ? [`${step.what} to ${step.to}${step.from === unknownValue ? '' : ` (was ${step.from})`}`] : [])))}.`;
+      return `Set ${each(step => (step.kind === 'setting' ? [`${step.what} to ${step.to}${step.from === unknownValue ? '' : ` (was ${step.from})`}`] : [])).join(', ')}.`;
   }
 }
 

@@ -62,6 +62,7 @@ export function planBootstrap(
   docker: ReadonlyMap<string, readonly string[]>,
   fresh: FreshSecrets,
   withoutMonitor: readonly CreatedNode[] = [],
+  lowersFirst = false,
 ): BootstrapPlan {
   const cluster = asEncryptedNow(wanted, surveys);
   const exists: string[] = [];
@@ -202,7 +203,7 @@ export function planBootstrap(
     exists,
     // The application keeps a lost VM in its list of hosts, because that VM will join again.
     steps: steps.filter(step => !(cluster.access?.lost && step.kind === 'application' && step.keepsPassword)),
-    renewals: renewalsOf(wanted, surveys, monitor).filter(({container}) => !stuck.includes(container)),
+    renewals: renewalsOf(wanted, surveys, monitor, lowersFirst).filter(({container}) => !stuck.includes(container)),
     drift: [...driftOf(cluster, surveys, monitor), ...routers.drift, ...(extensions?.drift ?? [])],
     ...(extensions !== undefined && extensions.waiting.length > 0 && {waitingExtensions: extensions.waiting}),
     ...(waitingSettings.length > 0 && {waitingSettings}),

@@ -8,21 +8,25 @@ import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts
 import {passwordMount} from '../files/password-file.ts';
 import type {ContainerSurvey, HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
+import {restartingParameters} from './server-parameters.ts';
 
 /** A container that has to be recreated to match the configuration, with the reason. `id` is the id of the present container. */
 export type ContainerRecreation = {host: string; container: string; id: string; reason: string; isForImage?: true};
 
 const otherImage = 'it runs';
 
-/** The containers that have to be recreated: the monitor, the standbys, the primary. */
+/**
+ * The containers that have to be recreated: the monitor, the standbys, the primary. A standby does not start with a lower limit than its primary has, so
+ * a lowered parameter counts only for a plan that `lowersFirst` on the primary.
+ */
 export function renewalsOf(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
+  lowersFirst = false,
 ): readonly ContainerRecreation[] {
   const primary = monitor === undefined ? undefined : primaryOf(monitor)?.name;
   const nodes = cluster.nodes.toSorted((a, b) => Number(a.container === primary) - Number(b.container === primary));
-  // Lowered parameters are left out. The primary has to get them first, and the bootstrap plans again after that.
   const lowered = loweredParameters(cluster, surveys, monitor).map(({name}) => name);
   return [cluster.monitor, ...nodes].flatMap(wanted => {
     const survey = surveys.find(each => each.host === wanted.host);
@@ -30,7 +34,7 @@ export function renewalsOf(
     const reason =
       survey === undefined || found === undefined || !isCreatedByBootstrap(cluster, found)
         ? undefined
-        : reasonOf(cluster, wanted, survey, found, monitor, lowered);
+        : reasonOf(cluster, wanted, survey, found, monitor, lowersFirst && wanted.container !== primary ? [] : lowered);
     return reason === undefined || found === undefined
       ? []
       : [
@@ -73,10 +77,8 @@ function reasonOf(
   if (isOutdatedStartScript(found.software?.gateRevision)) return 'its start script is outdated';
   // The only node of a cluster needs no new container for a pending restart, because the plan itself restarts its PostgreSQL.
   if ((monitor?.nodes.length ?? 0) < 2) return undefined;
-  const server = survey.servers.get(container);
-  const waiting = (server?.waiting ?? []).filter(
-    name => (name in cluster.settings.parameters || server?.noted.get(name) === null) && !lowered.includes(name),
-  );
+  const restarting = restartingParameters(cluster.settings.parameters, survey.servers.get(container), false);
+  const waiting = restarting.filter(name => !lowered.includes(name));
   return waiting.length === 0 ? undefined : `PostgreSQL has to be restarted for ${waiting.join(', ')}`;
 }
 

@@ -30,6 +30,19 @@ export function abandonedParameters(
   });
 }
 
+/** The parameters for which a server has to restart: those that wait for it, and those that will once the plan has set or reset them. */
+export function restartingParameters(
+  wanted: Readonly<Record<string, string>>,
+  server: ServerSurvey | undefined,
+  isAlone: boolean,
+): readonly string[] {
+  if (server === undefined) return [];
+  const waiting = server.waiting.filter(name => name in wanted || server.noted.get(name) === null);
+  const reset = abandonedParameters(wanted, server, isAlone).filter(({stays}) => !stays);
+  const planned = [...changedParameters(wanted, server), ...reset].map(({name}) => name);
+  return [...new Set([...waiting, ...planned.filter(name => server.readAtStart?.includes(name))])];
+}
+
 /** The SQL that sets a parameter. ALTER SYSTEM also works on a standby, overrides pg_auto_failover's files, and is copied by a base backup. */
 export function alterSystem(name: string, value: string): string {
   const words = (parameterWords(name, value) ?? [value]).map(literal);

@@ -4,14 +4,20 @@ import {firstWalParameters} from '../checks/wal-sizes.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {firstParameterStatements} from '../files/first-parameters.ts';
-import {hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '../files/pg-hba.ts';
+import {accessIn, hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '../files/pg-hba.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
 import {lockOutSentences} from '../survey/removed-access.ts';
 import type {ServerSurvey} from '../survey/server.ts';
 import {parameterLines} from '../survey/validate-parameters.ts';
-import {abandonedParameters, alterSystem, changedParameters, restartForParametersScript} from './server-parameters.ts';
+import {
+  abandonedParameters,
+  alterSystem,
+  changedParameters,
+  restartForParametersScript,
+  restartingParameters,
+} from './server-parameters.ts';
 import type {BootstrapStep} from './step.ts';
 import {serverParts} from './step-text.ts';
 import {budgetChanges, firstBudgetStatements} from './wal-budget.ts';
@@ -80,8 +86,13 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
     return {exists: [`${what} has its ${lines.length} lines`], steps: []};
   const written = writeHba(cluster, container, closes ? loopbackChange(cluster) : '');
   const {networks = []} = found.surveys.find(({host}) => host === container.host) ?? {};
+  // The lines between the servers follow from the hosts, and are left to the details.
+  const isConfigured = (line: string) =>
+    accessIn(line) !== undefined || cluster.settings.hba.some(each => each.trim() === line);
+  const added = before.length === 0 ? [] : lines.filter(line => isConfigured(line) && !before.includes(line));
   const losses = [
     ...before.filter(line => !lines.includes(line) && !wideHealthCheck.test(line)).map(line => `remove \`${line}\``),
+    ...added.map(line => `add \`${line}\``),
     ...lockOutSentences(before, lines, networks),
     ...(isOpen || before.some(line => wideHealthCheck.test(line))
       ? ["let the monitor's health check reach only the database postgres, without a password"]
@@ -135,7 +146,9 @@ export function parameterSteps(
     host: node.host,
     what: was.length === 0 ? what : `${what} (${was.join(', ')})`,
     losses: [
-      ...changed.flatMap(({name, from, to}) => (from === undefined ? [] : [`change ${name} to ${to} (was ${from})`])),
+      ...(server === undefined ? [] : changed).map(({name, from, to}) =>
+        from === undefined ? `set ${name} to ${to}` : `change ${name} to ${to} (was ${from})`,
+      ),
       ...reset.map(({name, from}) => `reset ${name} (was ${from})`),
       ...sentences,
     ],
@@ -161,11 +174,13 @@ export function parameterSteps(
   const waits =
     [changed, reset, first].some(({length}) => length > 0) ||
     (server?.waiting ?? []).some(name => names.includes(name));
+  const restarting = restartingParameters(parameters, server, alone);
   const restart: BootstrapStep = {
     kind: 'server',
     host: node.host,
     what: `restart PostgreSQL of ${node.container} if they need it`,
     input: '',
+    losses: restarting.length === 0 ? [] : [`writes stop during the restart for ${restarting.join(', ')}`],
     argv: fedIn(found, node, ['sh', '-c', restartForParametersScript, 'restart', String(node.port), ...names]),
   };
   return {

@@ -30,7 +30,7 @@ export type BootstrapStep =
   | RestoreStep
   /** A command for the archive. `summary` and `secret` are as for a router. */
   | {kind: 'archive'; host: string; summary: string; title: string; argv: readonly string[]; secret?: string}
-  /** Changes the PostgreSQL of a container. `input` is shown to the user. `losses`: what the step removes or replaces, with the old value. */
+  /** Changes the PostgreSQL of a container. `input` is shown to the user. `losses`: each value that it changes in a running server, and a pause of writes. */
   | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string; losses?: readonly string[]}
   /** Installs or updates the election guard on the monitor. The command reads its SQL from standard input. */
   | {kind: 'guard'; host: string; container: string; argv: readonly string[]}

@@ -1,4 +1,4 @@
-import type {Action, ActionOutcome, SubActionRunner} from '../../actions/action.ts';
+import type {Action, ActionOutcome, StepTools, SubActionRunner} from '../../actions/action.ts';
 import {allOf, mayChange, monitorAnswers} from '../../actions/checks/availability.ts';
 import {check} from '../../actions/checks/check.ts';
 import {firstHostAnswers} from '../../actions/checks/step-host.ts';
@@ -18,12 +18,13 @@ import {
   recoveryKind,
   recoveryPart,
 } from './recovery-steps.ts';
-import {completeMembers, survivingMembers} from './surviving-members.ts';
+import {completeMembers, previewCompletion, survivingMembers} from './surviving-members.ts';
 
 /** `pgaf replace-node` for a VM that a recovery has given up, whether it has its old data or is empty. Undefined for any other node. */
 export async function proposeReadmission(
   whole: PasswordChangeContext,
-  name: string | undefined,
+  name: string,
+  tools: Pick<StepTools, 'note' | 'signal'>,
 ): Promise<Action | undefined> {
   const presentNote = () => clusterNoteOf(whole.adapters.snapshot());
   const node = whole.cluster.nodes.find(({container}) => container === name);
@@ -37,15 +38,18 @@ export async function proposeReadmission(
   const {steps = [], keepsData = false} = clearing.ok ? clearing.value : {};
   const members = () => survivingMembers(whole).cluster.nodes;
   const others = () => presentNote().lost.filter(each => each.node !== name);
+  const clearedNote = () => ({...presentNote(), lost: [...others(), {...machine, isCleared: true}]});
+  const {checks = [], values = []} = clearing.ok
+    ? await previewCompletion(survivingMembers(whole, clearedNote()), steps.length > 0, tools)
+    : {};
 
   const conduct = async (parts: SubActionRunner): Promise<ActionOutcome> => {
     if (!machine.isCleared) {
-      const note = {...presentNote(), lost: [...others(), {...machine, isCleared: true}]};
-      const all = [...steps, ...noteSteps(whole, members(), `note that ${host} may join`, note)];
+      const all = [...steps, ...noteSteps(whole, members(), `note that ${host} may join`, clearedNote())];
       const cleared = await parts.perform(recoveryPart(title, all, () => `${host} may join`));
       if (cleared.kind !== 'done') return cleared;
     }
-    const joined = await completeMembers(whole, {title, rebuildMonitor: false, asked: ['storing', 'watchers']}, parts);
+    const joined = await completeMembers(whole, {title, asked: ['storing', 'watchers']}, parts);
     if (joined.kind !== 'done') return {kind: 'failed', message: joined.message};
     const lines = [joined.message, ...(keepsData ? [keptDataLine(node, machine.at)] : [])];
     const end = noteSteps(whole, members(), `note that ${host} is a member`, {...presentNote(), lost: others()});
@@ -56,6 +60,7 @@ export async function proposeReadmission(
     ...(steps.length > 0 ? [`Remove the old containers of the node and the monitor on ${host}.`] : []),
     ...(keepsData ? [`Keep the old data of ${container} in its volume, as ${keptFolder(machine.at)}.`] : []),
     `Create ${container} with a copy of the primary's data, and restore the replication settings. Writes continue.`,
+    ...values,
     ...(whole.cluster.settings.router === undefined
       ? []
       : ['Recreate the routers, which closes their connections once.']),
@@ -71,10 +76,12 @@ export async function proposeReadmission(
       preflight(situation) {
         // The runner itself refuses a first host that it cannot reach.
         const ofHost = firstHostAnswers(situation, planned).length > 0 ? [] : [isReady];
-        return [...ofHost, hasPrimaryToFollow(situation, undefined), ...primaryCanBeCopied(situation)].map(each => ({
-          ...each,
-          absolute: true,
-        }));
+        return [...ofHost, ...checks, hasPrimaryToFollow(situation, undefined), ...primaryCanBeCopied(situation)].map(
+          each => ({
+            ...each,
+            absolute: true,
+          }),
+        );
       },
       plan: situation => ({
         ...stepwisePlan(situation, whole.cluster.name, planned),

@@ -53,7 +53,7 @@ export async function proposeRecovery(
       return taken.message.includes(fixToResume) ? taken : {...taken, message: `${taken.message}; ${fixToResume}`};
     const {monitor, nodes} = survivingMembers(whole).cluster;
     const configured = await order.configureMonitor(monitor.host);
-    const built = await completeMembers(whole, {title, rebuildMonitor: true, asked: ['storing']}, parts);
+    const built = await completeMembers(whole, {title, asked: ['storing']}, parts);
     if (built.kind !== 'done') return {kind: 'failed', message: built.message};
     const note = clusterNoteOf(whole.adapters.snapshot());
     const lost = note.lost.filter(({node}) => node !== undefined);
@@ -82,7 +82,7 @@ export async function proposeRecovery(
     ...(shown?.steps ?? []),
     laterStep(cluster.monitor.host, 'create the monitor, and register the nodes'),
   ];
-  const action = bootstrapAction(
+  return bootstrapAction(
     {...recoveryKind, tier: 'destructive'},
     {
       available: mayChange,
@@ -94,7 +94,6 @@ export async function proposeRecovery(
     },
     shown === undefined ? 'Recovery' : `Recovery without ${shown.hosts}`,
   );
-  return {...action, request: {options: order.vmIsOff ? ['vm-is-off'] : []}};
 }
 
 /** Undefined if an interrupted run has done the takeover. */

@@ -1,4 +1,4 @@
-import type {Action, ActionOutcome, Check, Situation, SubActionRunner} from '../../actions/action.ts';
+import type {Action, ActionOutcome, Check, Situation, StepTools, SubActionRunner} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
 import {check} from '../../actions/checks/check.ts';
 import {isReceivingWal} from '../../cluster/analysis/failover/machine-loss.ts';
@@ -9,10 +9,10 @@ import {bootstrapKind, stepwisePlan} from '../changes/plan-action.ts';
 import type {PasswordChangeContext} from '../changes/requested-changes.ts';
 import type {DesiredNode} from '../files/desired-cluster.ts';
 import {clearingSteps, keptDataLine, keptFolder, laterStep, readingOf, recoveryPart} from './recovery-steps.ts';
-import {completeMembers, survivingMembers} from './surviving-members.ts';
+import {completeMembers, previewCompletion, survivingMembers} from './surviving-members.ts';
 import {surveySurvivor} from './survivors.ts';
 import {runningPrimaries, withoutMonitorSteps} from './takeover.ts';
-import {staleFileChecks, survivorChecks} from './takeover-checks.ts';
+import {survivorChecks} from './takeover-checks.ts';
 
 const title = 'New monitor';
 const renewalKind = {...bootstrapKind, help: ''};
@@ -23,7 +23,7 @@ const renewalKind = {...bootstrapKind, help: ''};
  */
 export async function proposeMonitorRenewal(
   whole: PasswordChangeContext,
-  signal: AbortSignal,
+  tools: Pick<StepTools, 'note' | 'signal'>,
 ): Promise<Action | undefined> {
   const work = survivingMembers(whole);
   const {cluster, adapters} = work;
@@ -38,12 +38,12 @@ export async function proposeMonitorRenewal(
   // A snapshot of the VM has turned back its node too. That may now be an old primary, or need WAL that is gone.
   const outdated = cluster.nodes.find(node => node.host === host && node !== primary && !follows(node));
   const at = adapters.now();
-  const [clearing, staleFile, ...surveyed] = await Promise.all([
+  const [clearing, preview, ...surveyed] = await Promise.all([
     clearingSteps(work, host, outdated, at),
-    staleFileChecks(work.configuration, adapters),
+    previewCompletion(work, true, tools),
     ...cluster.nodes
       .filter(node => node !== outdated)
-      .map(async node => ({node, found: await surveySurvivor(work, node, [], signal)})),
+      .map(async node => ({node, found: await surveySurvivor(work, node, [], tools.signal)})),
   ]);
   const survivors = surveyed.flatMap(({found}) => (found.ok ? found.value : []));
   const {steps: clear = [], keepsData = false} = clearing.ok ? clearing.value : {};
@@ -58,7 +58,6 @@ export async function proposeMonitorRenewal(
   );
 
   const preflight = ({snapshot}: Situation): readonly Check[] => [
-    ...staleFile.map((each): Check => ({...each, result: 'fail', remedy: '`pgaf config init` fetches the newer one'})),
     ...ofSurvivors,
     check('host', clearing.ok, `${host} answers`, '', {
       fault: clearing.ok ? '' : `${host}: ${problemLine(clearing.problem)}`,
@@ -70,6 +69,7 @@ export async function proposeMonitorRenewal(
       primary.container,
       {fault: `it is no longer certain that ${primary.container} is the primary`, remedy: 'repeat this command'},
     ),
+    ...preview.checks,
   ];
 
   async function conduct(parts: SubActionRunner): Promise<ActionOutcome> {
@@ -77,7 +77,7 @@ export async function proposeMonitorRenewal(
       recoveryPart(title, steps, () => 'the outdated monitor is removed', renewalKind),
     );
     if (removed.kind !== 'done') return removed;
-    const built = await completeMembers(whole, {title, rebuildMonitor: true, asked: ['storing', 'watchers']}, parts);
+    const built = await completeMembers(whole, {title, asked: ['storing', 'watchers']}, parts);
     if (built.kind !== 'done') return {kind: 'failed', message: built.message};
     const kept = outdated !== undefined && keepsData ? [keptDataLine(outdated, at)] : [];
     return {kind: 'done', message: [built.message, ...kept].join('\n')};
@@ -90,6 +90,7 @@ export async function proposeMonitorRenewal(
       : [
           `${outdated.container} does not follow it, and gets a new copy of the data. Its old data stays as ${keptFolder(at)}.`,
         ]),
+    ...preview.values,
     'Until the nodes have registered again, there is no failover, and commits may be on one VM only.',
   ];
   return bootstrapAction(

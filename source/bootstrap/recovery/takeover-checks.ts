@@ -4,6 +4,8 @@ import {isOutdatedStartScript} from '../../cluster/readings/containers/start-scr
 import type {VmPort} from '../../cluster/readings/machine/closed-port.ts';
 import {current} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import {differingKeys, sharedConfigurationOf} from '../../config/shared/shared-configuration.ts';
+import {isReadable, type StoredConfiguration} from '../../config/shared/stored-configuration.ts';
 import {closedPorts} from '../../docker/machine/closed-ports.ts';
 import type {Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
@@ -154,9 +156,18 @@ export async function staleFileChecks(
   );
   const newest = newestStored(surveys.flatMap(each => (each?.ok === true ? each.value : [])));
   const fault = whyStale(configuration, newest, adapters.now());
-  if (fault === undefined) return [];
+  if (fault === undefined) return editWarnings(configuration, newest);
   const fix = 'the recovery would use its older settings: run `pgaf recover` on a VM instead';
   return [warning('serial', false, 'this file is based on the newest configuration', '', {fault, remedy: fix})];
+}
+
+/** A recovery applies the whole file, and is too urgent to plan that first. */
+function editWarnings(configuration: ClusterConfiguration, newest: StoredConfiguration | undefined): readonly Check[] {
+  const own = sharedConfigurationOf(configuration);
+  if (own === undefined || newest === undefined || !isReadable(newest)) return [];
+  const keys = differingKeys({bootstrap: newest.shared.bootstrap}, {bootstrap: own.bootstrap});
+  const fault = `the recovery also applies your edit of ${keys.map(path => path.join('.')).join(', ')}`;
+  return keys.length === 0 ? [] : [warning('edited', false, 'this file has no edit', '', {fault})];
 }
 
 /**

@@ -33,7 +33,7 @@ export async function surveyAll(
   configured: DesiredCluster,
   file: ClusterConfiguration,
   monitor: MonitorReading | undefined,
-  choices: BootstrapChoices & {isPullRefused?: boolean},
+  choices: BootstrapChoices,
   adapters: SurveyAdapters,
 ): Promise<ClusterSurvey> {
   const hosts = file.hosts.filter(host => hostsOf(configured).includes(host.name));

@@ -1,7 +1,8 @@
 import {isIP} from 'node:net';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {isLoopback} from '../../cluster/setup/network.ts';
-import type {BootstrapChoices} from '../files/choices.ts';
+import {changesAddresses} from '../files/change-request.ts';
+import {type BootstrapChoices, rebuildsMonitor} from '../files/choices.ts';
 import {recordOf, serviceIn} from '../files/compose-services.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
@@ -22,9 +23,10 @@ type AddressInput = {surveys: readonly HostSurvey[]; monitor: MonitorReading | u
 export function asRegistered(
   cluster: DesiredCluster,
   found: AddressInput,
-  {changeAddresses, rebuildMonitor}: Pick<BootstrapChoices, 'changeAddresses' | 'rebuildMonitor'>,
+  choices: BootstrapChoices,
 ): {cluster: DesiredCluster; others: readonly OtherAddress[]} {
   const {surveys, monitor} = found;
+  const changeAddresses = changesAddresses(choices);
   const others: OtherAddress[] = [];
   const unregistered = neverStarted(cluster, surveys, monitor);
   const resolve = ({host, container, address}: DesiredContainer, registered: string | undefined): string => {
@@ -49,7 +51,7 @@ export function asRegistered(
   const moves =
     registered !== undefined &&
     !isAt(surveys, here, registered) &&
-    (rebuildMonitor || surveys.some(survey => isAt(surveys, survey, registered)));
+    (rebuildsMonitor(choices) || surveys.some(survey => isAt(surveys, survey, registered)));
   const address = moves ? cluster.monitor.address : resolve(cluster.monitor, registered);
   return {cluster: {...cluster, nodes, monitor: {...cluster.monitor, address}}, others};
 }

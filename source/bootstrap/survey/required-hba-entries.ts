@@ -1,6 +1,7 @@
 import {isIP, isIPv4} from 'node:net';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {isInNetwork} from '../../cluster/setup/network.ts';
+import {isRolling, removesAccess} from '../files/change-request.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import type {DesiredCluster, RemovedRule, RequiredHbaEntries} from '../files/desired-cluster.ts';
 import type {HostSurvey} from './host/facts.ts';
@@ -14,13 +15,9 @@ export function withRequiredHbaEntries(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   monitor: MonitorReading | undefined,
-  choices: Pick<
-    BootstrapChoices,
-    'rolling' | 'removeAccess' | 'isUpgrading' | 'isRecovering' | 'lostAddresses' | 'purpose'
-  >,
+  choices: BootstrapChoices,
 ): DesiredCluster {
   const {nodes} = cluster;
-  const {rolling, removeAccess} = choices;
   const isOlder = surveys.some(({containers}) => [...containers.values()].some(({isCurrent}) => isCurrent === false));
   const access: RequiredHbaEntries = {
     networks: otherNetworks(
@@ -39,16 +36,16 @@ export function withRequiredHbaEntries(
       .map(({host}) => host),
     ...(choices.lostAddresses && {lost: choices.lostAddresses}),
     kept: [],
-    keepsLoopback: isOlder && !rolling,
+    keepsLoopback: isOlder && !isRolling(choices),
   };
   const withRouters = (found: RequiredHbaEntries): DesiredCluster => ({
     ...cluster,
     access: {...found, ...routerAccess(cluster, found, surveys, choices)},
   });
   const removed = removedRules({...cluster, access}, surveys);
-  if (removeAccess === true) return withRouters({...access, removed});
+  if (removesAccess(choices)) return withRouters({...access, removed});
   // Another command may run with an old file, and while a node is down, its clients are not connected.
-  const isApplying = choices.purpose === undefined && choices.isUpgrading !== true && choices.isRecovering !== true;
+  const isApplying = ['bootstrap', 'apply', 'restore'].includes(choices.verb) && choices.isUpgrading !== true;
   if (!isApplying || nodeServers(cluster, surveys).includes(undefined))
     return withRouters({...access, kept: asDatabases(removed)});
   const routers = surveys.flatMap(({router}) => router?.container ?? []);

@@ -1,6 +1,7 @@
 import {isIP, isIPv6} from 'node:net';
 import {isInNetwork} from '../../cluster/setup/network.ts';
 import {parseAddress} from '../../config/address.ts';
+import {isRolling, removesAccess} from '../files/change-request.ts';
 import type {BootstrapChoices} from '../files/choices.ts';
 import {type DesiredCluster, databasesOf, type RequiredHbaEntries} from '../files/desired-cluster.ts';
 import {isRouterLine, linesIn} from '../files/pg-hba.ts';
@@ -13,17 +14,11 @@ export function routerAccess(
   cluster: DesiredCluster,
   {kept}: RequiredHbaEntries,
   surveys: readonly HostSurvey[],
-  {
-    rolling,
-    removeAccess = false,
-    isUpgrading,
-    isRecovering = false,
-    purpose,
-  }: Pick<BootstrapChoices, 'rolling' | 'removeAccess' | 'isUpgrading' | 'isRecovering' | 'purpose'>,
+  choices: BootstrapChoices,
 ): Pick<RequiredHbaEntries, 'routed' | 'hostsWithIPv6' | 'routerLines' | 'mayStopRouters'> {
   const {router} = cluster.settings;
   if (router === undefined) {
-    if (removeAccess || surveys.every(survey => survey.router === undefined)) return {};
+    if (removesAccess(choices) || surveys.every(survey => survey.router === undefined)) return {};
     const lines = surveys.flatMap(({servers}) => [...servers.values()].flatMap(({hba}) => linesIn(hba)));
     return {routerLines: [...new Set(lines.filter(isRouterLine))]};
   }
@@ -51,11 +46,11 @@ export function routerAccess(
     hostsWithIPv6: surveys.filter(({addresses}) => addresses.some(isRoutedIPv6)).map(({host}) => host),
     // An upgrade moves the monitor only while writes are stopped anyway.
     mayStopRouters:
-      rolling ||
-      removeAccess ||
-      isRecovering ||
-      purpose?.verb === 'change-passwords' ||
-      (isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
+      isRolling(choices) ||
+      removesAccess(choices) ||
+      choices.isRecovering === true ||
+      choices.verb === 'change-passwords' ||
+      (choices.isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
   };
 }
 

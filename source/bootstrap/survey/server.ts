@@ -30,6 +30,8 @@ export type ServerSurvey = {
   definitions?: readonly ParameterDefinition[];
   /** Parameters that wait for a restart of PostgreSQL. */
   waiting: readonly string[];
+  /** All parameters that take effect only at a restart. */
+  readAtStart?: readonly string[];
   /** The owner of each database, and whether that is a superuser. */
   databases: ReadonlyMap<string, {owner: string; isSuperuser: boolean; locale?: string}>;
   roles: readonly string[];
@@ -72,6 +74,7 @@ export const serverSurveyQuery = `select json_build_object(
   'required', (select json_object_agg(name, setting::int) from pg_settings where name in (${requiredParameters.map(literal).join(', ')})),
   'definitions', (${definitionsQuery}),
   'waiting', (select coalesce(json_agg(name), '[]') from pg_settings where pending_restart),
+  'readAtStart', (select json_agg(lower(name)) from pg_settings where context = 'postmaster'),
   'databases', (select json_object_agg(datname, json_build_array(rolname, rolsuper, datcollate)) from pg_database join pg_authid on pg_authid.oid = datdba),
   'follows', case when pg_is_in_recovery() then substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)') end,
   'walSender', (select setting::int from pg_settings where name = 'wal_sender_timeout'),
@@ -112,6 +115,7 @@ function parseServerSurvey(output: string): ServerSurvey | undefined {
     ),
     definitions: records(value.definitions).map(parseDefinition),
     waiting: texts(waiting),
+    readAtStart: texts(value.readAtStart),
     databases: new Map(owners),
     roles: texts(roles),
     clients: records(value.clients).map(({datname, usename, host}) => ({

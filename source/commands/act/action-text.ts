@@ -50,12 +50,15 @@ export function shownPlanLines(run: ActionRun, situation: Situation, hasDetails:
     : [...planLines(run, situation), '  --details shows every check and command'];
 }
 
-function effectLines({action, plan: {change, meaning}}: ActionRun, {snapshot}: Situation): readonly string[] {
+function effectLines(
+  {action, plan: {change, meaning, later = []}}: ActionRun,
+  {snapshot}: Situation,
+): readonly string[] {
   const {name, formation, environment} = snapshot.cluster;
   return [
     `${action.title} in ${name}/${formation}${environment === undefined ? '' : `, ${environment}`}`,
     ...(change === undefined ? [] : [`  ${change.what}: ${change.from} -> ${change.to}`]),
-    ...meaning.map(line => `  ${line}`),
+    ...[...meaning, ...later].map(line => `  ${line}`),
   ];
 }
 

@@ -12,6 +12,7 @@ import {continuationOf, fixOffer} from '../../triage/fix-action.ts';
 import {verifiedRepair} from '../../triage/verified-repair.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {takeSingleSnapshot} from '../../watch/single-snapshot.ts';
+import type {ChangeEnvironment} from '../bootstrap/propose-change.ts';
 import {requestOfFixStep} from '../bootstrap/verb-request.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
 import {explain} from '../explain.ts';
@@ -31,7 +32,7 @@ const timelineMs = 45_000;
 export async function repair(
   cluster: ClusterConfiguration,
   code: string | undefined,
-  options: ActOptions & {config?: string | undefined},
+  options: ActOptions & ChangeEnvironment,
   io: CommandIo,
   record: ActRecord,
 ): Promise<number> {
@@ -53,10 +54,9 @@ export async function repair(
   };
   const status = await act(cluster, {choose}, options, io, record);
   if (continuation === undefined) return status;
-  const order = requestOfFixStep(continuation);
-  if (!order.ok) return reportProblem(order.problem, usageStatus, io);
-  const {bootstrap} = await import('../bootstrap/bootstrap.ts');
-  return bootstrap(cluster, {...options, ...order.value, plan: options.dryRun}, io, record);
+  const request = requestOfFixStep(continuation);
+  if (!request.ok) return reportProblem(request.problem, usageStatus, io);
+  return (await import('../bootstrap/change-command.ts')).changeCommand(cluster, request.value, options, io, record);
 }
 
 /** `continuation` is a command that has its own checks, plan and confirmation. */

@@ -7,7 +7,7 @@ import {folderOf} from '../../backup/tasks/newest-backup.ts';
 import type {TaskAdapters} from '../../bootstrap/apply/inspect-hosts.ts';
 import type {PasswordChangeContext} from '../../bootstrap/changes/requested-changes.ts';
 import {desiredArchive, isStanzaOf} from '../../bootstrap/files/archive-files.ts';
-import type {BootstrapChoices} from '../../bootstrap/files/choices.ts';
+import type {ChangeRequest} from '../../bootstrap/files/change-request.ts';
 import {desiredCluster} from '../../bootstrap/files/desired-cluster.ts';
 import {makeSecrets} from '../../bootstrap/files/secrets.ts';
 import type {WatcherInputs} from '../../bootstrap/watchers/watcher-files.ts';
@@ -24,29 +24,13 @@ import {askNobody} from '../../ssh/ask.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
 import {readNewPassword} from './new-password.ts';
-import {workCommandOf} from './work-command.ts';
-
-/** What a bootstrap is asked to do. */
-export type BootstrapRequest = BootstrapChoices & {
-  /** The name of the cluster to delete. */
-  teardown?: string | undefined;
-  /** The database of the application whose password changes. */
-  database?: string | undefined;
-  /** A node that the configuration has to describe. */
-  addedNode?: string | undefined;
-  /** The cluster continues without its lost VMs. `vmIsOff`: the user states that they are off. */
-  recover?: boolean;
-  vmIsOff?: boolean;
-  /** The name of the work in its dialog and in the lock. */
-  title?: string | undefined;
-};
 
 /** The request with the node to replace as the configuration writes it. */
-export function withConfiguredNode<T extends BootstrapRequest>(order: T, {hosts}: ClusterConfiguration): T {
-  if (order.replace === undefined) return order;
+function withConfiguredNode(request: ChangeRequest, {hosts}: ClusterConfiguration): ChangeRequest {
+  if (request.verb !== 'replace-node') return request;
   const containers = [...new Set(hosts.flatMap(({node}) => node?.container ?? []))];
-  const [replace, ...others] = namedBy(order.replace, containers, name => [name]);
-  return replace === undefined || others.length > 0 ? order : {...order, replace};
+  const [node, ...others] = namedBy(request.node, containers, name => [name]);
+  return node === undefined || others.length > 0 ? request : {...request, node};
 }
 
 /** A bootstrap before it connects to its hosts. */
@@ -60,52 +44,50 @@ type Unfit = {ok: false; problem: Problem; status: number};
 /** Reads all that a bootstrap needs from this machine: the configured cluster, a new password, and the backup to restore. */
 export async function bootstrapContextFor(
   configuration: ClusterConfiguration,
-  order: BootstrapRequest,
+  request: ChangeRequest,
   warn: (line: string) => void,
   asking: PromptOptions = {ask: askNobody, signal: new AbortController().signal},
 ): Promise<{ok: true; value: UnconnectedBootstrap} | Unfit> {
   const unfit = (problem: Problem, status: number): Unfit => ({ok: false, problem, status});
-  const mistake = orderMistake(order);
-  if (mistake !== undefined) return unfit({kind: 'configuration', message: mistake}, usageStatus);
   const desired = desiredCluster(configuration);
   if (!desired.ok) return unfit(desired.problem, configurationStatus);
   const cluster = desired.value;
-  const {teardown, addedNode, applicationPassword: source, database, restore} = order;
-  if (cluster.misfit !== undefined && teardown !== undefined) return unfit(cluster.misfit, configurationStatus);
-  if (teardown !== undefined && teardown !== cluster.name) {
-    const message = `the configuration describes ${cluster.name}, not ${teardown}: nothing was changed`;
+  if (request.verb === 'teardown' && cluster.misfit !== undefined) return unfit(cluster.misfit, configurationStatus);
+  if (request.verb === 'teardown' && request.cluster !== cluster.name) {
+    const message = `the configuration describes ${cluster.name}, not ${request.cluster}: nothing was changed`;
     return unfit({kind: 'configuration', message}, usageStatus);
   }
   if (
-    addedNode !== undefined &&
-    namedBy(addedNode, cluster.nodes, ({host, container}) => [host, container]).length === 0
+    request.verb === 'add-node' &&
+    namedBy(request.node, cluster.nodes, ({host, container}) => [host, container]).length === 0
   ) {
+    const message = `the configuration has no node ${request.node}`;
     const fix = 'first add its VM to `hosts` of the configuration, with a `node`';
-    return unfit(
-      {kind: 'configuration', message: `the configuration has no node ${addedNode}`, remedy: fix},
-      configurationStatus,
-    );
+    return unfit({kind: 'configuration', message, remedy: fix}, configurationStatus);
   }
-  const password: Outcome<PasswordChangeContext['applicationPassword']> =
-    source === undefined
-      ? good(order.keepPassword === true ? 'kept' : 'rotated')
-      : await readNewPassword(cluster.settings, {source, database}, makeSecrets(randomBytes).applicationPassword);
+  const password =
+    request.verb === 'change-application-password'
+      ? await readNewPassword(
+          cluster.settings,
+          {source: request.source, database: request.database},
+          makeSecrets(randomBytes).applicationPassword,
+        )
+      : good(undefined);
   if (!password.ok) return unfit(password.problem, usageStatus);
   const backup =
-    restore === undefined ? good(undefined) : await backupToRestore(configuration, restore, order.at, warn, asking);
+    request.verb === 'restore'
+      ? await backupToRestore(configuration, request.backup, request.at, warn, asking)
+      : good(undefined);
   if (!backup.ok) return unfit(backup.problem, configurationStatus);
-  const {changeAddresses, rolling, removeAccess = false, purpose} = order;
-  const command = workCommandOf(order, backup.value && 'name' in backup.value ? backup.value : undefined);
   const value: UnconnectedBootstrap = {
-    noted: command && {...command, by: operatorName(thisOperator(process.env))},
     cluster,
     configuration,
     fresh: makeSecrets(randomBytes),
-    applicationPassword: password.value,
+    newPassword: password.value,
     backup: backup.value,
     archive: await desiredArchive(configuration, process.env),
     supplies: configuration.bootstrap.watch === undefined ? undefined : await watcherSupplies(configuration),
-    choices: {changeAddresses, rolling, removeAccess, purpose},
+    choices: withConfiguredNode(request, configuration),
   };
   return {ok: true, value};
 }
@@ -153,27 +135,6 @@ async function backupToRestore(
   if (!moment.ok) return moment;
   const {at: time, shown} = moment.value ?? {};
   return good({id: `archive ${word} ${at ?? 'whole'}`, stanza: word === 'latest' ? undefined : word, time, shown});
-}
-
-function orderMistake({
-  update = false,
-  rolling,
-  at,
-  keepPassword = false,
-  restore,
-  rotatePasswords,
-  applicationPassword,
-  database,
-}: BootstrapRequest): string | undefined {
-  if (update && !rolling) return '--update needs --rolling';
-  if (at !== undefined && restore === undefined) return '--at needs --restore latest';
-  if (keepPassword && applicationPassword !== undefined)
-    return '--keep-password and --application-password contradict each other';
-  if (keepPassword && restore === undefined && !rotatePasswords)
-    return '--keep-password needs --restore BACKUP or --rotate-passwords';
-  return database !== undefined && applicationPassword === undefined
-    ? '--database needs --application-password'
-    : undefined;
 }
 
 /** The adapters of a bootstrap that works over the connections of a collector. */

@@ -19,11 +19,12 @@ import {detailedPlanLines, planLines} from '../act/action-text.ts';
 type PlanSummary = Pick<HostInspection, 'cluster' | 'checks' | 'plan'> & {
   forgetting: ActionRun | undefined;
   changes: readonly ActionRun[];
+  closing: readonly string[];
 };
 
 /** What a bootstrap prints before its question: what will happen, the warnings, and then the proof. The caller prints failed checks at the end. */
 export function bootstrapLines(
-  {cluster, checks, plan, forgetting, changes}: PlanSummary,
+  {cluster, checks, plan, forgetting, changes, closing}: PlanSummary,
   situation: Situation,
   hasDetails: boolean,
   columns: number | undefined,
@@ -35,7 +36,7 @@ export function bootstrapLines(
   const isBrief = (run: ActionRun) => !hasDetails && run.action.tier === 'reversible' && run.checks.length === 0;
   const after = [
     ...changes.filter(run => !isBrief(run)).map(linesOf),
-    changes.filter(isBrief).flatMap(run => run.plan.meaning),
+    [...changes.filter(isBrief).flatMap(run => run.plan.meaning), ...closing],
   ];
   const warnings = wrongLines(checks.filter(({result}) => result === 'warn'));
   const unknown = unknownPlan(checks);

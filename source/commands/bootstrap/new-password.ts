@@ -7,7 +7,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {type LineDialog, openControllingTerminal} from '../../terminal/line-dialog.ts';
 
 /**
- * The user and the password that `--application-password SOURCE` means. `source` is never printed, because somebody may have typed the password
+ * The user and the password that `change-application-password SOURCE` means. `source` is never printed, because somebody may have typed the password
  * itself. `random` is the password for the source `new`.
  */
 export async function readNewPassword(

@@ -1,84 +1,57 @@
-import {type ChangePurpose, noChoices} from '../../bootstrap/files/choices.ts';
+import type {ChangeRequest} from '../../bootstrap/files/change-request.ts';
 import type {ActionFixStep} from '../../cluster/fixes/fix.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
-import {typedWord} from '../../text/quoting.ts';
 import {type ChangeVerb, changeVerbs, isChangeVerb} from '../command-line/change-verbs.ts';
 import {wrongUsage} from '../command-line/options.ts';
-import type {BootstrapRequest} from './bootstrap-context.ts';
 
 /** The options that only some verbs take. */
 export type VerbFlags = Partial<
-  Pick<
-    BootstrapRequest,
-    'rolling' | 'changeAddresses' | 'removeAccess' | 'keepPassword' | 'database' | 'at' | 'vmIsOff'
-  >
+  Record<'rolling' | 'changeAddresses' | 'removeAccess' | 'keepPassword' | 'vmIsOff', boolean> &
+    Record<'database' | 'at', string | undefined>
 >;
 
-const requestByVerb: Readonly<Record<ChangeVerb, (operand: string) => Partial<BootstrapRequest>>> = {
-  apply: () => ({title: 'Apply the configuration'}),
-  update: () => ({title: 'Update', update: true, rolling: true}),
-  restore: backup => ({restore: backup}),
-  'change-passwords': () => ({title: 'New passwords', rotatePasswords: true}),
-  'change-application-password': source => ({title: 'New password of the application', applicationPassword: source}),
-  'enable-tls': () => ({title: 'Encryption', ssl: true}),
-  'add-node': node => ({title: `New node ${node}`, addedNode: node}),
-  'replace-node': node => ({title: `Replacement of ${node}`, replace: node}),
-  'move-monitor': () => ({title: 'Move of the monitor', rebuildMonitor: true}),
-  'rebuild-monitor': () => ({title: 'New monitor', rebuildMonitor: true}),
-  recover: () => ({recover: true}),
-  teardown: cluster => ({teardown: cluster}),
-};
-
-/** A new monitor may be on an empty VM, whose node cannot join before it. */
-const ofMonitor = {keys: ['hosts'], creates: 'any', together: '--rebuild-monitor'} as const;
-
-/** `apply` and `restore` are meant to apply the whole file. `recover` is too urgent to stop for an edit, and `teardown` applies none. */
-const purposes: Readonly<Record<ChangeVerb, (operand: string) => Omit<ChangePurpose, 'verb'> | undefined>> = {
-  apply: () => undefined,
-  update: () => ({keys: ['image']}),
-  restore: () => undefined,
-  'change-passwords': () => ({keys: []}),
-  'change-application-password': () => ({keys: []}),
-  'enable-tls': () => ({keys: ['bootstrap.ssl', 'bootstrap.certificates', 'hosts'], together: '--ssl'}),
-  'add-node': node => ({keys: ['hosts'], creates: {node}}),
-  'replace-node': node => ({keys: ['hosts'], creates: {node}, together: `--replace ${typedWord(node)}`}),
-  'move-monitor': () => ofMonitor,
-  'rebuild-monitor': () => ofMonitor,
-  recover: () => undefined,
-  teardown: () => undefined,
-};
-
-/** What a verb asks of a bootstrap. `before` is what the user types before the verb. */
+/** The request of a command line. `before` is what the user types before the verb. */
 export function requestOfVerb(
   verb: ChangeVerb,
-  [operand]: readonly string[],
+  [operand = '']: readonly string[],
   flags: VerbFlags,
   before = 'pgaf ',
-): Outcome<BootstrapRequest> {
+): Outcome<ChangeRequest> {
   const {usage} = changeVerbs[verb];
   const [placeholder] = / [A-Z]+/.exec(usage.split(' [')[0] ?? '') ?? [];
-  if (placeholder !== undefined && (operand ?? '') === '')
+  if (placeholder !== undefined && operand === '')
     return wrongUsage(`${before}${verb} needs${placeholder}`, `usage: ${before}${usage}`);
-  const {rolling = false, changeAddresses = false, removeAccess = false, keepPassword = false, database, at} = flags;
-  const purpose = purposes[verb](operand ?? '');
-  return good({
-    ...noChoices,
-    purpose: purpose && {...purpose, verb},
-    rolling,
-    changeAddresses,
-    removeAccess,
-    keepPassword,
-    database,
-    at,
-    ...(flags.vmIsOff && {vmIsOff: true}),
-    ...requestByVerb[verb](operand ?? ''),
-  });
+  const {rolling = false, changeAddresses = false, removeAccess = false, keepPassword = false, vmIsOff = false} = flags;
+  switch (verb) {
+    case 'bootstrap':
+    case 'update':
+      return good({verb});
+    case 'apply':
+      return good({verb, rolling, changeAddresses, removeAccess});
+    case 'restore':
+      return good({verb, backup: operand, at: flags.at, keepPassword});
+    case 'change-passwords':
+      return good({verb, keepPassword});
+    case 'change-application-password':
+      return good({verb, source: operand, database: flags.database});
+    case 'enable-tls':
+    case 'move-monitor':
+    case 'rebuild-monitor':
+      return good({verb, rolling});
+    case 'add-node':
+      return good({verb, node: operand, rolling});
+    case 'replace-node':
+      return good({verb, node: operand});
+    case 'recover':
+      return good({verb, vmIsOff});
+    case 'teardown':
+      return good({verb, cluster: operand});
+  }
 }
 
-/** The order of the fix that continues unfinished work. */
-export function requestOfFixStep({action, node, options = [], at}: ActionFixStep): Outcome<BootstrapRequest> {
-  if (!isChangeVerb(action)) return good(noChoices);
-  return requestOfVerb(action, node === undefined ? [] : [node], {
+/** The request of the fix that continues unfinished work. */
+export function requestOfFixStep({action, node, options = [], at}: ActionFixStep): Outcome<ChangeRequest> {
+  return requestOfVerb(isChangeVerb(action) ? action : 'bootstrap', node === undefined ? [] : [node], {
     rolling: options.includes('rolling'),
     changeAddresses: options.includes('change-addresses'),
     removeAccess: options.includes('remove-access'),

@@ -29,7 +29,7 @@ export function readCommandLine(all: readonly string[]): Outcome<CommandLine> {
   const end = all.indexOf('--');
   const known: OptionValues = Object.assign({}, commonOptions, ...commandList.map(({options}) => options));
   try {
-    const argv = withDashValues(end < 0 ? all : all.slice(0, end), known);
+    const argv = end < 0 ? all : all.slice(0, end);
     const {input: words, flags: values, unnormalizedFlags: flags} = parse(argv, known);
     const given = [];
     for (const [key, value] of Object.entries(values)) {
@@ -45,15 +45,6 @@ export function readCommandLine(all: readonly string[]): Outcome<CommandLine> {
   } catch (error) {
     return wrongUsage(errorText(error));
   }
-}
-
-/** A lone `-` after an option that reads standard input is its value, which meow reads only in the form `--option=-`. */
-function withDashValues(argv: readonly string[], known: OptionValues): readonly string[] {
-  const readers = Object.entries(known).flatMap(each =>
-    each[1].type === 'string' && each[1].readsInput === true ? [typedAs(each)] : [],
-  );
-  const isFollowed = (index: number) => readers.includes(argv[index] ?? '') && argv[index + 1] === '-';
-  return argv.flatMap((word, index) => (isFollowed(index) ? [`${word}=-`] : isFollowed(index - 1) ? [] : [word]));
 }
 
 /** The flags of a command, parsed with its own options. Refuses the words and options that it does not take. */

@@ -1,10 +1,15 @@
 import {exitMeanings} from './exit-status.ts';
-import {actionOptions, bootstrapOptions, type OptionValues, toggle} from './options.ts';
-
-const {rolling, changeAddresses, removeAccess, keepPassword, database, at} = bootstrapOptions;
+import {actionOptions, type OptionValues, text, toggle} from './options.ts';
 
 /** The options of every verb. */
-export const verbOptions = {...actionOptions, force: bootstrapOptions.force};
+export const verbOptions = {
+  ...actionOptions,
+  force: toggle(
+    'accept a loss that the plan names, or else override the lock of another console; run without the audit log if it fails',
+  ),
+};
+
+const rolling = toggle('recreate running containers one after the other, where a change needs it');
 
 function verb<Own extends OptionValues>(
   usage: string,
@@ -15,14 +20,25 @@ function verb<Own extends OptionValues>(
   return {usage, help, options: {...own, ...verbOptions}, examples, exits: exitMeanings.bootstrap};
 }
 
-const keeps = {keepPassword: {...keepPassword, help: 'the application keeps its password'}};
+const keeps = {keepPassword: toggle('the application keeps its password')};
 
-/** The changes of a cluster, each under its own name. Every one is a command of the console, and most are an option of `pgaf bootstrap`. */
+/** The changes of a cluster, each under its own name. Every one is a command of the console too. */
 export const changeVerbs = {
+  bootstrap: verb(
+    'bootstrap',
+    'create the cluster that the configuration describes',
+    {},
+    ['pgaf bootstrap --plan', 'see what it would do, and change nothing'],
+    ['pgaf bootstrap'],
+  ),
   apply: verb(
     'apply [--rolling] [--change-addresses] [--remove-access]',
     'bring the cluster in line with the configuration',
-    {rolling, changeAddresses, removeAccess},
+    {
+      rolling,
+      changeAddresses: toggle('register the nodes and the monitor at the addresses in the configuration'),
+      removeAccess: toggle('lock out connected clients and routers that are no longer in the configuration'),
+    },
     ['pgaf apply --dry-run', 'see what differs, and change nothing'],
     ['pgaf apply --rolling', 'also what needs new containers, such as another image'],
   ),
@@ -34,7 +50,7 @@ export const changeVerbs = {
     'create the cluster again with the data of a backup',
     {
       ...keeps,
-      at: {...at, help: 'point-in-time recovery: restore the archive to this time, such as "2026-12-20 03:00"'},
+      at: text('TIME', 'point-in-time recovery: restore the archive to this time, such as "2026-12-20 03:00"'),
     },
     ['pgaf restore latest'],
     ['pgaf restore 2026-12-20T104120Z', 'a name of `pgaf backup list`, or a directory'],
@@ -50,7 +66,7 @@ export const changeVerbs = {
   'change-application-password': verb(
     'change-application-password SOURCE [--database NAME]',
     'change only the password of the application; SOURCE is new, ask, or a file that has it',
-    {database: {...database, help: 'the database of that application, if there are several'}},
+    {database: text('NAME', 'the database of that application, if there are several')},
     ['pgaf change-application-password new', 'pgaf chooses one'],
     ['pgaf change-application-password ask', 'you type it'],
   ),

@@ -4,7 +4,6 @@ import {changeVerbs} from './change-verbs.ts';
 import {type ExitMeaning, exitMeanings} from './exit-status.ts';
 import {
   actionOptions,
-  bootstrapOptions,
   count,
   follow,
   json,
@@ -183,7 +182,7 @@ export const commands = {
       reader: toggle("the database's read-only login, instead of the application's"),
       tunnel: toggle('open a port on this machine that leads to the primary over SSH, until ctrl-C'),
       all: toggle('show every URL, the variables, and where the data is'),
-      showPassword: toggle("show all that, with the password of the application's user"),
+      showPassword: toggle("show what --all shows, with the password of the application's user"),
       router: toggle("write a router for the application's machine into the directory CLUSTER-router"),
       pool: toggle('write that router with a pool, and print the setting for it: no error in a switchover'),
       json,
@@ -289,7 +288,7 @@ export const commands = {
       database: text('NAME', 'the database of that table'),
       table: text('NAME', 'the table; with an ID: only this one'),
       newName: toggle('change nothing that exists: create the tables as they were, under new names'),
-      newDatabase: toggle('the same for the whole database'),
+      newDatabase: toggle('change nothing that exists: create the database as it was, under a new name'),
       ...actionOptions,
     },
     examples: [
@@ -312,13 +311,6 @@ export const commands = {
       ['pgaf import shop.sql.gz --dry-run', 'rehearse it, and change nothing'],
     ],
     exits: exitMeanings.import,
-  },
-  bootstrap: {
-    usage: 'bootstrap [--plan]',
-    help: 'create the cluster that the configuration describes',
-    options: bootstrapOptions,
-    examples: [['pgaf bootstrap --plan', 'see what it would do, and change nothing'], ['pgaf bootstrap']],
-    exits: exitMeanings.bootstrap,
   },
   ...changeVerbs,
   upgrade: upgradeCommand,

@@ -1,7 +1,7 @@
 import {defaultListen, listenForms, parseListen} from '../../config/listen-address.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 
-/** A flag in the format of the meow parser, plus its texts for help and completion. With `readsInput`, the value `-` means standard input. */
+/** A flag in the format of the meow parser, plus its texts for help and completion. */
 export type CommandOption = {
   /** The placeholder for the option's value, such as FILE. */
   takes?: string;
@@ -11,7 +11,7 @@ export type CommandOption = {
   help: string;
 } & (
   | {type: 'boolean'; default: boolean}
-  | {type: 'string'; default?: never; form?: Form; readsInput?: boolean}
+  | {type: 'string'; default?: never; form?: Form}
   | {type: 'number'; default?: number; range?: Range}
 );
 
@@ -79,7 +79,6 @@ export const actionOptions = {
 
 export const sessionOptions = {
   tty: {...toggle('give the program a terminal, even if pgaf has none'), shortFlag: 't'},
-  interactive: {...toggle('has no effect: standard input is always passed on'), shortFlag: 'i'},
   timeout,
 };
 
@@ -92,37 +91,6 @@ export const logOptions = {
   json,
   secrets: toggle('show passwords that are in the logs'),
   encoding: text('ENCODING', 'encoding of the logs, such as windows-1251; default: UTF-8'),
-};
-
-export const bootstrapOptions = {
-  dryRun,
-  details,
-  resume: toggle('has no effect: a bootstrap always resumes'),
-  rolling: toggle('recreate running containers one after the other, where a change needs it'),
-  update: toggle('with --rolling: build or pull the image afresh first'),
-  rotatePasswords: toggle('change all passwords; the application then needs its new one'),
-  applicationPassword: {
-    ...text('SOURCE', 'change only the password of the application: new, ask, or a file that has it'),
-    readsInput: true,
-  },
-  database: text('NAME', 'with --application-password: the database of that application, if there are several'),
-  ssl: toggle('turn on or strengthen TLS without downtime'),
-  replace: text('NODE', 'register this node again after its machine has lost its data'),
-  rebuildMonitor: toggle('recreate a lost monitor, or move it to another host'),
-  changeAddresses: toggle('register the nodes and the monitor at the addresses in the configuration'),
-  removeAccess: toggle('lock out connected clients and routers that are no longer in the configuration'),
-  restore: text(
-    'BACKUP',
-    'create the cluster with the data of a backup: latest, a name that `pgaf backup list` shows, or a directory',
-  ),
-  at: text('TIME', 'with --restore and an archive: the target of a point-in-time recovery, such as "2026-12-20 03:00"'),
-  keepPassword: toggle('with --restore or --rotate-passwords: the application keeps its password'),
-  teardown: text('CLUSTER', 'delete that cluster with its data, passwords and files'),
-  yes,
-  force: toggle(
-    'accept a loss that the plan names, or else override the lock of another console; run without the audit log if it fails',
-  ),
-  json,
 };
 
 /** The highest `--speed`, in simulated seconds per real second. A higher speed would only keep the machine busy. */

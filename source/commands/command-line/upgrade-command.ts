@@ -11,7 +11,6 @@ export const upgradeCommand = {
     image: text('IMAGE', "an image of that version; default: pgaf's own"),
     back: toggle('return to the old version, and lose the commits since the upgrade'),
     deleteOld: toggle('delete the data of the version that does not run; no rollback is possible afterwards'),
-    confirm: toggle('the same as --delete-old'),
     ...actionOptions,
   },
   examples: [

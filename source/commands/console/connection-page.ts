@@ -1,5 +1,3 @@
-import {usualPool, usualRouterPorts} from '../../config/router-settings.ts';
-import {directSnippet, routedSnippet} from '../../connect/application-snippet.ts';
 import {frameworkNamed} from '../../connect/frameworks.ts';
 import type {PageContext} from '../../console/prompt/page-command.ts';
 import type {PromptAnswer} from '../../console/prompt/prompt.ts';
@@ -7,6 +5,7 @@ import {good} from '../../outcome/outcome.ts';
 import {currentHandover, readerProblem, unknownFramework} from '../connect.ts';
 import {printSetting} from '../connect-application.ts';
 import {startTunnel} from '../connect-tunnel.ts';
+import type {ChangeProgram} from './prepare-change.ts';
 import {captureOutput} from './printed-page.ts';
 
 type ConnectRequest = {
@@ -15,7 +14,6 @@ type ConnectRequest = {
   reader: boolean;
   pool?: boolean;
   tunnel: boolean;
-  isSimulated: boolean;
 };
 
 /** `:connect` with a framework or `--tunnel`. `tunnel` holds the one that is open, which the same command closes. */
@@ -23,6 +21,7 @@ export async function connectionPage(
   request: ConnectRequest,
   {cluster: configuration, collector, ask, signal, copy}: PageContext,
   tunnel: {closing?: AbortController | undefined},
+  print: ChangeProgram['printSetting'] = async (...given) => printSetting(...given),
 ): Promise<PromptAnswer> {
   if (request.tunnel && tunnel.closing !== undefined) {
     tunnel.closing.abort();
@@ -44,17 +43,9 @@ export async function connectionPage(
     const opened = await startTunnel({configuration, collector, handover}, chosen, output.io, howToClose);
     if (!opened.ok) return opened;
     tunnel.closing = closing;
-  } else if (request.isSimulated) {
-    // A demo leaves no router in the user's directory.
-    const {lines} = request.pool
-      ? routedSnippet(framework, handover, {port: usualPool.port, isPool: true})
-      : (directSnippet(framework, handover) ?? routedSnippet(framework, handover, usualRouterPorts));
-    output.io.stderr(`${framework.instruction}:\n\n`);
-    output.io.stdout(`${lines.join('\n')}\n`);
-    output.io.stderr('\nFor a real cluster, pgaf also writes the router that this setting may name.\n');
   } else {
     const found = {configuration, handover, snapshot: collector.snapshot()};
-    const printed = printSetting({framework, wantsRouter: false, wantsPool: request.pool === true}, found, output.io);
+    const printed = await print({framework, wantsRouter: false, wantsPool: request.pool === true}, found, output.io);
     if (!printed.ok) return printed;
   }
   copy(output.stdout().trimEnd());

@@ -25,7 +25,7 @@ import {lastLoginIn} from '../../watch/last-login.ts';
 import {keepLastReading, readLastReading} from '../../watch/last-reading.ts';
 import {fetchWatcherRecordings} from '../../watch/watcher-recordings.ts';
 import {usageStatus} from '../command-line/exit-status.ts';
-import {isDemoFile, unsimulatedProgram} from '../demo/demo-access.ts';
+import {demoProgram, inDemo, isDemoFile, unsimulatedProgram} from '../demo/demo-access.ts';
 import {openPager} from './open-pager.ts';
 import {pageCommands} from './page-commands.ts';
 import type {ChangeProgram} from './prepare-change.ts';
@@ -172,13 +172,13 @@ export async function openConsole(
   const program: ChangeProgram = {
     readAgain: options.readAgain,
     file: options.file,
-    isSimulated,
+    ...(isSimulated && demoProgram),
     audit: options.audit,
     runOnTerminal: (command, words) => runOnTerminal(terminal, command, words),
   };
   const ofHosts: Partial<ConsoleEnvironment> = {
-    prepared: preparedCommands(program),
-    pages: pageCommands(program),
+    prepared: isSimulated ? preparedCommands(program).map(inDemo) : preparedCommands(program),
+    pages: isSimulated ? pageCommands(program).map(inDemo) : pageCommands(program),
     readAgain: options.readAgain,
     ...(recordings !== undefined && {sizeHistory: savedSizes(recordings)}),
     ...(recordings !== undefined && {lastLogin: lastLoginIn(recordings)}),

@@ -2,7 +2,6 @@ import type {PageCommand} from '../../console/prompt/page-command.ts';
 import type {PromptAnswer} from '../../console/prompt/prompt.ts';
 import {bad, good} from '../../outcome/outcome.ts';
 import {commands} from '../command-line/command-table.ts';
-import {needsRealCluster} from '../demo/demo-access.ts';
 import type {ChangeProgram} from './prepare-change.ts';
 import {readWords} from './prepared-commands.ts';
 import {printedPage} from './printed-page.ts';
@@ -11,11 +10,7 @@ const auditEntries = 200;
 
 /** The commands of the console that only read, and answer with a page. Their code is loaded on first use. */
 export function pageCommands(program: ChangeProgram): readonly PageCommand[] {
-  const real = (usage: string, help: string, run: PageCommand['run']): PageCommand => ({
-    usage,
-    help,
-    run: async (words, context) => (program.isSimulated ? needsRealCluster(`:${usage}`) : run(words, context)),
-  });
+  const page = (usage: string, help: string, run: PageCommand['run']): PageCommand => ({usage, help, run});
   const tunnel: {closing?: AbortController | undefined} = {};
   return [
     {
@@ -33,8 +28,8 @@ export function pageCommands(program: ChangeProgram): readonly PageCommand[] {
         if (!read.ok) return read;
         if (words.length === 0 || read.value.flags.all) return context.addresses();
         const {connectionPage} = await import('./connection-page.ts');
-        const request = {...read.value.flags, framework: read.value.operands[0], isSimulated: program.isSimulated};
-        return connectionPage(request, context, tunnel);
+        const request = {...read.value.flags, framework: read.value.operands[0]};
+        return connectionPage(request, context, tunnel, program.printSetting);
       },
     },
     {
@@ -61,17 +56,17 @@ export function pageCommands(program: ChangeProgram): readonly PageCommand[] {
         return printedPage('Connections', context, io => checkCluster(cluster.value, io, connectionAdapters(io.ask)));
       },
     },
-    real('backup list', commands['backup list'].help, async (_words, context) => {
+    page('backup list', commands['backup list'].help, async (_words, context) => {
       const {listCommand} = await import('../backup/backup.ts');
       return printedPage('Backups', context, io =>
         listCommand(context.cluster, {directory: undefined, json: false}, io),
       );
     }),
-    real('archive list', commands['archive list'].help, async (_words, context) => {
+    page('archive list', commands['archive list'].help, async (_words, context) => {
       const {archiveList} = await import('../backup/archive.ts');
       return printedPage('Archive', context, io => archiveList(context.cluster, false, io));
     }),
-    real('replay', commands.replay.help, async (_words, {cluster}): Promise<PromptAnswer> => {
+    page('replay', commands.replay.help, async (_words, {cluster}): Promise<PromptAnswer> => {
       const file = program.file === undefined ? [] : ['--config', program.file];
       const pgaf = [process.execPath, ...process.argv.slice(1, 2)];
       const status = await program.runOnTerminal?.('env', [...pgaf, 'replay', ...file, '--cluster', cluster.name]);

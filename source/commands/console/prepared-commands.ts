@@ -1,7 +1,6 @@
-import {noChoices} from '../../bootstrap/files/choices.ts';
-import type {PreparedCommand} from '../../console/actions/prepared-command.ts';
-import {bad, good, type Outcome} from '../../outcome/outcome.ts';
-import type {BootstrapRequest} from '../bootstrap/bootstrap-context.ts';
+import type {ChangeRequest} from '../../bootstrap/files/change-request.ts';
+import type {PreparationContext, PreparedCommand} from '../../console/actions/prepared-command.ts';
+import {bad, good} from '../../outcome/outcome.ts';
 import {requestOfVerb} from '../bootstrap/verb-request.ts';
 import {flagsOf, readCommandLine} from '../command-line/arguments.ts';
 import {mistakenBackupWord} from '../command-line/backup-words.ts';
@@ -9,28 +8,22 @@ import {changeVerbs, isChangeVerb, verbOptions} from '../command-line/change-ver
 import {commands} from '../command-line/command-table.ts';
 import {commonOptions, type OptionValues} from '../command-line/options.ts';
 import {upgradeCommand} from '../command-line/upgrade-command.ts';
-import {needsRealCluster} from '../demo/demo-access.ts';
 import type {ChangeProgram} from './prepare-change.ts';
 import type * as safetyTasks from './safety-tasks.ts';
 
 /** The commands of the console that look at the hosts before they ask: the bootstrap, its changes, and the backup. Their code is loaded on first use. */
 export function preparedCommands(program: ChangeProgram): readonly PreparedCommand[] {
-  const change =
-    (order: (words: readonly string[]) => Outcome<BootstrapRequest>): PreparedCommand['prepare'] =>
-    async (words, preparing) => {
-      const ordered = order(words);
-      return ordered.ok
-        ? (await import('./prepare-change.ts')).prepareChange(ordered.value, preparing, program)
-        : ordered;
-    };
+  const change = async (request: ChangeRequest, preparing: PreparationContext) =>
+    (await import('./prepare-change.ts')).prepareChange(request, preparing, program);
   const verbs = Object.keys(changeVerbs)
     .filter(isChangeVerb)
     .map((verb): PreparedCommand => {
       const entry = changeVerbs[verb];
-      const prepare = change(words => {
+      const prepare: PreparedCommand['prepare'] = async (words, preparing) => {
         const read = readWords([verb, ...words], {usage: entry.usage, options: everyOption}, entry.options);
-        return read.ok ? requestOfVerb(verb, read.value.operands, read.value.flags, ':') : read;
-      });
+        const request = read.ok ? requestOfVerb(verb, read.value.operands, read.value.flags, ':') : read;
+        return request.ok ? change(request.value, preparing) : request;
+      };
       return {usage: entry.usage, help: entry.help, prepare};
     });
   const task = (usage: string, help: string, activity: string, name: keyof typeof safetyTasks): PreparedCommand => ({
@@ -38,7 +31,6 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
     help,
     activity,
     async prepare(words, preparing) {
-      if (program.isSimulated) return needsRealCluster(`:${usage.replace(/ \[.*/, '')}`);
       const cluster = (await program.readAgain?.()) ?? good(preparing.cluster);
       return cluster.ok
         ? (await import('./safety-tasks.ts'))[name](words, {...preparing, cluster: cluster.value})
@@ -46,17 +38,11 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
     },
   });
   return [
-    {
-      usage: 'bootstrap',
-      help: 'create the cluster that the configuration describes',
-      prepare: change(() => good(noChoices)),
-    },
     ...verbs,
     {
       usage: upgradeCommand.usage,
       help: 'move the cluster to a newer major version of PostgreSQL',
       async prepare(words, preparing) {
-        if (program.isSimulated) return needsRealCluster(':upgrade');
         const read = readWords(['upgrade', ...words], upgradeCommand, upgradeCommand.options);
         const order = read.ok
           ? (await import('../upgrade/upgrade-request.ts')).upgradeRequestOf(read.value.flags)
@@ -74,7 +60,6 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       async prepare(words, {cluster, ask}) {
         const problem = mistakenBackupWord(words[0]);
         if (problem !== undefined) return {ok: false, problem};
-        if (program.isSimulated) return needsRealCluster(':backup');
         const read = readWords(['backup', ...words], commands.backup, commands.backup.options);
         if (!read.ok) return read;
         const {backupInConsole} = await import('../../backup/tasks/backup-action.ts');
@@ -86,7 +71,6 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       help: commands.import.help,
       activity: 'Rehearsing the import',
       async prepare(words, preparing) {
-        if (program.isSimulated) return needsRealCluster(':import');
         const read = readWords(['import', ...words], commands.import, commands.import.options);
         if (!read.ok) return read;
         const {findSource, proposeImport} = await import('../import/propose-import.ts');
@@ -103,9 +87,8 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       usage: 'edit',
       help: 'open the configuration in $EDITOR, and then show what `apply` would change',
       async prepare(_words, preparing) {
-        if (program.isSimulated) return needsRealCluster(':edit');
         const edited = await (await import('./edit-configuration.ts')).editInEditor(program, process.env);
-        return edited.ok ? change(() => requestOfVerb('apply', [], {rolling: true}, ':'))([], preparing) : edited;
+        return edited.ok ? change({verb: 'apply'}, preparing) : edited;
       },
     },
   ];

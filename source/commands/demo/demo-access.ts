@@ -3,11 +3,13 @@ import {basename, dirname, join, resolve} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
 import {hasEnded, isKeyFolder} from '../../config/demo-folder.ts';
+import {nameOf, type PreparedCommand} from '../../console/actions/prepared-command.ts';
+import type {PageCommand} from '../../console/prompt/page-command.ts';
 import type {ExecProgram} from '../../exec/container-exec.ts';
 import {bad, type Problem} from '../../outcome/outcome.ts';
 import {lastingPath} from '../../serve/systemd-unit.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
-import type {BootstrapRequest} from '../bootstrap/bootstrap-context.ts';
+import type {ChangeProgram} from '../console/prepare-change.ts';
 
 /** How a second terminal reaches a simulated cluster. */
 export type DemoAccess = {
@@ -34,32 +36,32 @@ export function writeAccess(folder: string, cluster: ClusterConfiguration, progr
 /** The commands that need the files of PostgreSQL, recordings or a real shell. */
 const needReal: readonly string[] = [
   ...['undo', 'upgrade', 'backup', 'backup list', 'backup try', 'archive list', 'archive backup', 'archive try'],
-  ...['backup fetch', 'replay', 'install-on', 'connect --tunnel', 'shell', 'psql', 'exec'],
+  ...['backup fetch', 'replay', 'install-on', 'connect --tunnel', 'shell', 'psql', 'exec', 'import', 'restore'],
+  ...['recover', 'update', 'change-passwords', 'enable-tls', 'replace-node', 'move-monitor', 'rebuild-monitor'],
 ];
 
 export function needsRealCluster(command: string): {ok: false; problem: Problem} {
   return bad('configuration', `${command} needs a real cluster: a simulated one has no data and no real programs`);
 }
 
-/** Refuses a change whose scripts the simulated VMs cannot run. `before` is what the user types before a command. */
-export function unsimulatedChange(order: BootstrapRequest, before: string): Problem | undefined {
-  const verbs = {
-    recover: order.recover,
-    update: order.update,
-    restore: order.restore,
-    'change-passwords': order.rotatePasswords,
-    'enable-tls': order.ssl,
-    'replace-node': order.replace,
-    'rebuild-monitor': order.rebuildMonitor,
-  };
-  const [verb] = Object.entries(verbs).find(([, isAsked]) => isAsked) ?? [];
-  return verb === undefined ? undefined : needsRealCluster(`${before}${order.purpose?.verb ?? verb}`).problem;
+/** A command of the console as the demo has it. Its file is not the user's to edit, and has no receivers. */
+export function inDemo<Command extends PreparedCommand | PageCommand>(command: Command): Command {
+  const name = nameOf(command);
+  if (![...needReal, 'edit', 'serve'].includes(name)) return command;
+  const refuse = async () => needsRealCluster(`:${name}`);
+  return {...command, prepare: refuse, run: refuse};
 }
 
 /** Of the programs in a container, the simulated cluster has only pg_autoctl. */
 export function unsimulatedProgram({kind}: ExecProgram): Problem | undefined {
   return kind === 'autoctl' ? undefined : needsRealCluster(`:${kind}`).problem;
 }
+
+/** A simulated cluster has no data for a backup, and no router should be written for it. */
+export const demoProgram: ChangeProgram = {
+  skipsFirstBackup: true,
+  printSetting: async (...given) => (await import('./demo-setting.ts')).printDemoSetting(...given),
+};
 
 /** Whether `pgaf demo` or `pgaf drill` has written a configuration file. */
 export function isDemoFile(file: string): boolean {
@@ -123,12 +125,4 @@ function hostLines({name, ssh, node, monitor}: HostConfiguration): readonly stri
     ...place('node', node),
     ...place('monitor', monitor),
   ];
-}
-
-/** pgaf did not create the cluster that a demo starts with. Only the empty VMs have a database in their configuration. */
-export function unsimulatedBootstrap({bootstrap}: ClusterConfiguration, order: BootstrapRequest): Problem | undefined {
-  return bootstrap.database === undefined && order.teardown === undefined
-    ? bad('configuration', `this command needs a real cluster, or the empty VMs of \`pgaf demo --scenario bare\``)
-        .problem
-    : undefined;
 }

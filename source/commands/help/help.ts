@@ -1,8 +1,8 @@
 import {wrapAfter} from '../../terminal/width.ts';
+import {fewNames} from '../../text/words.ts';
 import {commandList, fixedWords} from '../command-line/command-list.ts';
-import {commands} from '../command-line/command-table.ts';
 import {commonExits, type ExitMeaning, exitMeanings} from '../command-line/exit-status.ts';
-import {actionOptions, type CommandOption, commonOptions, type OptionValues, typedAs} from '../command-line/options.ts';
+import {type CommandOption, commonOptions, typedAs} from '../command-line/options.ts';
 
 /** One section of the help. Each row has what the user types on the left, and its meaning on the right. */
 export type HelpSection = {title: string; rows: readonly HelpRow[]; note?: string};
@@ -22,34 +22,32 @@ export function sectionText({title, rows, note}: HelpSection, columns = Number.P
 
 /** The content of --help, for other forms such as the manual page. */
 export function commandHelpSections(exits: readonly HelpRow[]): readonly HelpSection[] {
-  const all = [commonOptions, ...commandList.map(({options}) => options)].flatMap((options: OptionValues) =>
-    Object.entries(options),
-  );
-  const grouped = {...actionOptions, ...commands.demo.options};
-  const ofActions = new Set(
-    commandList.flatMap(({action, options}) => (action === undefined ? [] : Object.keys(options))),
-  );
-  const rows = (options: OptionValues) =>
-    Object.entries(options).map((each): HelpRow => [typedOption(each), each[1].help]);
-  const others = (isOfAction: boolean) =>
-    Object.fromEntries(all.filter(([key]) => !(key in grouped) && ofActions.has(key) === isOfAction));
   return [
     {
       title: 'Usage',
       rows: commandList.map(({usage, help}): HelpRow => [`pgaf ${usage}`.trimEnd(), help]),
       note: noteOnActions,
     },
-    {title: 'Options', rows: rows(others(false))},
-    {title: 'Options of actions', rows: [...rows(actionOptions), ...Object.entries(others(true)).map(consumersRow)]},
-    {title: 'Options of demo and drill', rows: rows(commands.demo.options)},
+    {
+      title: 'Options',
+      rows: Object.entries(commonOptions).map(each => [typedOption(each), each[1].help]),
+    },
+    {title: 'Options of some commands', rows: ownOptionRows()},
     {title: 'Exit status', rows: exits},
   ];
 }
 
-/** The help row for an option whose meaning depends on the command. The row only lists the commands that accept the option. */
-function consumersRow(named: readonly [string, CommandOption]): HelpRow {
-  const consumers = commandList.filter(({options}) => named[0] in options).map(({usage}) => usage.split(' [')[0]);
-  return [typedOption(named), `of ${consumers.join(', ')}`];
+/** A row for each meaning of each option, which names the commands in which the option has that meaning. */
+function ownOptionRows(): readonly HelpRow[] {
+  const uses = commandList.flatMap(({usage, options}) =>
+    Object.entries(options).map(each => ({typed: typedOption(each), help: each[1].help, usage})),
+  );
+  return [...Map.groupBy(uses, ({typed}) => typed)].flatMap(([typed, all]) =>
+    [...Map.groupBy(all, ({help}) => help)].map(([help, same]): HelpRow => {
+      const names = new Set(same.map(({usage}) => fixedWords(usage).join(' ')));
+      return [typed, `${fewNames([...names])}: ${help}`];
+    }),
+  );
 }
 
 export const noteOnActions = 'Every action shows its checks and its commands, and asks before it runs them.';

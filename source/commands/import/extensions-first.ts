@@ -9,7 +9,6 @@ import {importKind} from '../../import/import-action.ts';
 import {good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {record} from '../../text/json.ts';
 import {fewNames} from '../../text/words.ts';
-import {requestOfVerb} from '../bootstrap/verb-request.ts';
 import {type ChangeProgram, prepareChange, presentConfiguration} from '../console/prepare-change.ts';
 
 type ExtensionNeed = {missing: readonly string[]; database: string; request: Request};
@@ -25,10 +24,8 @@ export async function withExtensionsFirst(
     findConfiguration(locationsOfProcess(program.file)),
     presentConfiguration(preparing, program),
   ]);
-  const rolling = requestOfVerb('apply', [], {rolling: true});
   if (!file.ok) return file;
   if (!present.ok) return present;
-  if (!rolling.ok) return rolling;
   const {name, bootstrap, source} = present.value;
   const listed = (bootstrap.extensions ?? []).map(each => (typeof each === 'string' ? each : each.name));
   const added = missing.filter(each => !listed.includes(each)).map(each => ({name: each, databases: [database]}));
@@ -39,7 +36,10 @@ export async function withExtensionsFirst(
     bootstrap: {...bootstrap, extensions},
     ...(source && {source: {...source, entry: {...entry, bootstrap: {...record(entry.bootstrap), extensions}}}}),
   };
-  const applying = await prepareChange(rolling.value, preparing, {...program, readAgain: async () => good(changed)});
+  const applying = await prepareChange({verb: 'apply', rolling: true}, preparing, {
+    ...program,
+    readAgain: async () => good(changed),
+  });
   if (!applying.ok) return applying;
   const apply = applying.value;
   const action: Action = {

@@ -27,7 +27,7 @@ export async function importCommand(
   const source = await findSource(typed);
   if (!source.ok) return reportProblem(source.problem, usageStatus, io);
   const tools = printingTools(io);
-  const program = {file: options.config, isSimulated: false, readAgain: () => loadConfiguredCluster(options)};
+  const program = {file: options.config, readAgain: () => loadConfiguredCluster(options)};
   const choose = async (situation: () => Situation, collector: Collector): Promise<ActionChoice> => {
     await untilAborted(collector.settled(answerMs), io.signal);
     const preparing = {...tools, cluster, collector, situation, ask: io.ask, warn: tools.note};

@@ -10,28 +10,18 @@ export type UpgradeFlags = {
   rehearse: boolean;
   back: boolean;
   deleteOld: boolean;
-  /** The older spelling of `deleteOld`. */
-  confirm: boolean;
 };
 
 /** pg_upgrade carries the locale of a cluster over from this version on. */
 const leastMajor = 16;
 
-export function upgradeRequestOf({
-  to,
-  image,
-  rehearse,
-  back,
-  deleteOld,
-  confirm,
-}: UpgradeFlags): Outcome<UpgradeRequest> {
-  const deletes = deleteOld || confirm;
+export function upgradeRequestOf({to, image, rehearse, back, deleteOld}: UpgradeFlags): Outcome<UpgradeRequest> {
   const usage = `usage: ${upgradeCommand.usage}`;
-  if ([to !== undefined, back, deletes].filter(Boolean).length > 1)
+  if ([to !== undefined, back, deleteOld].filter(Boolean).length > 1)
     return wrongUsage('give only one of --to, --back and --delete-old', usage);
   if (to === undefined) {
     if (rehearse || image !== undefined) return wrongUsage(`--${rehearse ? 'rehearse' : 'image'} needs --to`, usage);
-    return good({kind: back ? 'back' : deletes ? 'delete-old' : 'continue'});
+    return good({kind: back ? 'back' : deleteOld ? 'delete-old' : 'continue'});
   }
   const major = Number(to);
   if (!/^\d\d$/.test(to) || major < leastMajor)

@@ -4,7 +4,6 @@ import type {ConsoleParts} from '../console-parts.ts';
 import {accessCommands} from './access-commands.ts';
 import type {PromptCommand} from './prompt.ts';
 import {ownCommands} from './prompt-commands.ts';
-import {uriCommand} from './uri-command.ts';
 
 /** The commands that the `:` prompt offers now. `run` runs a key by its id. `typed` is the text so far, which may name an action's node. */
 export function consoleCommands(
@@ -33,7 +32,6 @@ export function consoleCommands(
       ...parts.prepared.commands,
       ...execs.commands,
       ...accessCommands(context),
-      uriCommand(context),
       ...parts.pages.commands,
       ...incident.commands,
       ...logs.commands(),

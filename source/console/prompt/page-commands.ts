@@ -2,8 +2,8 @@ import {bad, errorText, good} from '../../outcome/outcome.ts';
 import {nameOf} from '../actions/prepared-command.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {hostPage} from '../incident/host-page.ts';
+import {connectPage} from './connect-page.ts';
 import type {PromptCommand} from './prompt.ts';
-import {connectPage} from './uri-command.ts';
 
 export type PageCommands = {commands: readonly PromptCommand[]; close(): void};
 

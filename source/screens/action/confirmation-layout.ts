@@ -53,11 +53,9 @@ function commandRows({host, argv = [], title}: Step, columns: number): readonly 
   ];
 }
 
-/** A bootstrap moves the primary only in a rolling change. Its request does not have the words that were typed. */
+/** The request of an upgrade does not have the words that were typed. */
 function typedAction({kind, request}: Action): string {
-  if (kind.id !== 'upgrade' && !kind.id.startsWith('bootstrap')) return formatRequest(kind, request);
-  if (request.options?.includes('update') === true) return 'update';
-  return request.options?.join() === 'rolling' ? 'apply --rolling' : 'before the same command';
+  return kind.id === 'upgrade' ? 'before the same command' : formatRequest(kind, request);
 }
 
 function formatRefusal({checks, action}: ActionRun): string {

@@ -12,10 +12,9 @@ export function Confirmation({run, windowRows}: {run: ActionRun; windowRows: num
   const expected = useConsole(state => confirmationOf(run, state.snapshot.cluster));
   const hasDetails = useConsole(state => dialogScreen(state)?.hasDetails);
   const {action, forced, typed, armed} = run;
-  // The command line has no equivalent of a host command from a finding. The request of a changing bootstrap does not have its words.
+  // The command line has no equivalent of a host command from a finding.
   const command =
-    action.kind.id === 'host-command' ||
-    (action.kind.id.startsWith('bootstrap') && (action.request.options?.length ?? 1) > 0)
+    action.kind.id === 'host-command'
       ? undefined
       : `pgaf ${formatRequest(action.kind, action.request)}${forced ? ' --force' : ''}`;
   return (

@@ -5,12 +5,11 @@ import {inspectWithProgress} from '../../bootstrap/apply/inspect-hosts.ts';
 import {runBootstrap} from '../../bootstrap/changes/run-bootstrap.ts';
 import {proposeBootstrap} from '../../bootstrap/changes/whole-bootstrap.ts';
 import {withPackages} from '../../bootstrap/files/built-image.ts';
-import {noChoices} from '../../bootstrap/files/choices.ts';
 import {extensionsInFile} from '../../bootstrap/files/extensions.ts';
 import type {UpgradeRecord} from '../../bootstrap/files/upgrade-record.ts';
 import {nodeOf, serves} from '../../bootstrap/survey/membership.ts';
 import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
-import {good, problemLine} from '../../outcome/outcome.ts';
+import {problemLine} from '../../outcome/outcome.ts';
 import {tidyScript} from '../scripts/exchange.ts';
 import {firstStatisticsScript} from '../scripts/post-upgrade.ts';
 import {upgradePart} from '../upgrade-context.ts';
@@ -126,8 +125,8 @@ export async function completeCluster(
   parts.waitFor('the hosts to be checked again');
   const found = await inspectWithProgress(bootstrap, {note: () => undefined, signal: parts.signal});
   if (!found.ok) return {kind: 'failed', message: problemLine(found.problem)};
-  const proposed = proposeBootstrap(bootstrap, noChoices, found.value, work.situation());
+  const proposed = proposeBootstrap(bootstrap, found.value, work.situation());
   const title = `${to === 'new' ? 'Upgrade' : 'Return'} to PostgreSQL ${record[to].major}`;
-  const confirmed = {...proposed, title, forced: true, wasRead: false, agrees: async () => good(undefined)};
+  const confirmed = {...proposed, title, forced: true, wasRead: false, confirmMore: async () => true};
   return withQuickCheckpoints(site, record, () => runBootstrap(confirmed, parts));
 }

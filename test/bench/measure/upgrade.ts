@@ -81,5 +81,5 @@ async function goBack(on: UpgradeLab): Promise<void> {
   edit(document => document.setIn(['clusters', 0, 'backup', 'folder'], '/dev/null/backups'));
   await on.done('upgrade', '--back', '--yes');
   edit(document => document.deleteIn(['clusters', 0, 'backup']));
-  await on.done('upgrade', '--confirm', '--yes');
+  await on.done('upgrade', '--delete-old', '--yes');
 }

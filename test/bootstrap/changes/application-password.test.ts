@@ -8,8 +8,8 @@ import {openAction} from '../../../source/actions/run/action-run.ts';
 import {applicationPasswordChange} from '../../../source/bootstrap/changes/application-password.ts';
 import {rotation} from '../../../source/bootstrap/changes/rotation.ts';
 import {applicationFile, applicationPassword, passwordFault} from '../../../source/bootstrap/files/application.ts';
-import {givenOptions, noChoices} from '../../../source/bootstrap/files/choices.ts';
 import {readNewPassword} from '../../../source/commands/bootstrap/new-password.ts';
+import {auditedRequest} from '../../../source/commands/bootstrap/propose-change.ts';
 import {cluster, situationOf} from '../../actions/situation.ts';
 import {hosts, madeHost, orders} from '../fixtures.ts';
 
@@ -65,7 +65,7 @@ test('the password of the application changes alone: first in its files, then on
   expect(ending(run)).toMatchObject({message: expect.stringContaining('Give the application the new one now')});
 });
 
-describe('--application-password', () => {
+describe('the source of change-application-password', () => {
   const read = (source: string, settings = shop.settings, name?: string) =>
     readNewPassword(settings, {source, database: name}, 'randomRandomRandom', () => undefined);
 
@@ -94,8 +94,11 @@ describe('--application-password', () => {
   });
 
   test('never shows a password that was typed in place of a file', async () => {
-    const shown = [await read('Sup3rSecret'), givenOptions({...noChoices, applicationPassword: 'Sup3rSecret'})];
-    expect(shown).toMatchObject([{ok: false}, ['application-password']]);
+    const shown = [
+      await read('Sup3rSecret'),
+      auditedRequest({verb: 'change-application-password', source: 'Sup3rSecret'}),
+    ];
+    expect(shown).toMatchObject([{ok: false}, {words: ['change-application-password', 'SOURCE']}]);
     expect(JSON.stringify(shown)).not.toContain('Sup3r');
   });
 

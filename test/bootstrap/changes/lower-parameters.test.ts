@@ -3,6 +3,7 @@ import {openAction} from '../../../source/actions/run/action-run.ts';
 import {parameterLowering} from '../../../source/bootstrap/changes/lower-parameters.ts';
 import {hbaBlock, hbaLines} from '../../../source/bootstrap/files/pg-hba.ts';
 import {planBootstrap} from '../../../source/bootstrap/plan/plan.ts';
+import {renewalsOf} from '../../../source/bootstrap/plan/renewals.ts';
 import {titleOf} from '../../../source/bootstrap/plan/step.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {loweredParameters} from '../../../source/bootstrap/survey/lowered-parameters.ts';
@@ -57,6 +58,11 @@ describe('lowering max_connections, which a standby needs as high as its primary
     const alone = monitorReading([monitorNode(1, {reportedState: 'single', assignedState: 'single'})]);
     expect(loweredParameters(described, running({}), alone)).toEqual([]);
     expect(loweredParameters(described, running({pg_node1: 120, pg_node2: 120}), undefined)).toHaveLength(1);
+  });
+
+  test('names the restarts of the standbys in the plan that lowers it on the primary first', () => {
+    const renewals = renewalsOf(described, running({}, {readAtStart: ['max_connections']}), three, true);
+    expect(renewals.map(({container}) => container)).toEqual(['pg_node2', 'pg_node3']);
   });
 
   test('is left out of a plain plan, even if a restart is pending, and the plan names --rolling', () => {

@@ -28,13 +28,13 @@ test.each<[string, Case, RegExp | undefined]>([
   ],
 ])('the checks of `change-passwords`: %s', (_, {rotating, lost, rotate = false, rebuild = false}, fix) => {
   const surveys = hosts.map(host => ({...madeHost(host), secrets: rotating ? {...old, next} : old}));
-  const choices = {rotatePasswords: rotate, rebuildMonitor: rebuild};
+  const choices = {verb: rotate ? 'change-passwords' : rebuild ? 'rebuild-monitor' : 'bootstrap'} as const;
   const checks = rotationChecks(asking, surveys, choices, lost);
   expect(checks.map(check => check.remedy)).toEqual(fix === undefined ? [] : [expect.stringMatching(fix)]);
 });
 
 test('`change-passwords` gives no passwords to a cluster without any', () => {
-  const choices = {rotatePasswords: true, rebuildMonitor: false};
+  const choices = {verb: 'change-passwords'} as const;
   expect(rotationChecks(orders, hosts.map(madeHost), choices, false).map(check => check.remedy)).toEqual([
     'nothing has to be done',
   ]);

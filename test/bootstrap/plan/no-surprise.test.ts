@@ -61,16 +61,12 @@ function made(cluster: DesiredCluster, rest = '', isCurrent = true): readonly Ho
   });
 }
 
-function planOf(cluster: DesiredCluster, surveys: readonly HostSurvey[], choices: Partial<BootstrapChoices> = {}) {
-  return checksAndPlan(cluster, {surveys, monitor, hosts: []}, {...noChoices, ...choices}, new Map(), fresh).plan;
+function planOf(cluster: DesiredCluster, surveys: readonly HostSurvey[], choices: BootstrapChoices = noChoices) {
+  return checksAndPlan(cluster, {surveys, monitor, hosts: []}, choices, new Map(), fresh).plan;
 }
 
-function accessFaults(
-  cluster: DesiredCluster,
-  surveys: readonly HostSurvey[],
-  choices: Partial<BootstrapChoices> = {},
-) {
-  const {checks} = checksAndPlan(cluster, {surveys, monitor, hosts: []}, {...noChoices, ...choices}, new Map(), fresh);
+function accessFaults(cluster: DesiredCluster, surveys: readonly HostSurvey[], choices: BootstrapChoices = noChoices) {
+  const {checks} = checksAndPlan(cluster, {surveys, monitor, hosts: []}, choices, new Map(), fresh);
   return checks.filter(({id, result}) => id.startsWith('access-') && result === 'fail').map(({fault}) => fault);
 }
 
@@ -130,15 +126,15 @@ describe('a plan', () => {
   test('removes the access of an address that has left the configuration, but not as a part of another command', () => {
     const moved = changed({database: {...shop, from: ['10.7.0.0/16']}});
     expect(textOf(moved, made(everything))).toContain('remove `hostssl "shop" "shopper" 10.8.0.0/16');
-    expect(textOf(moved, made(everything), {isRecovering: true})).not.toContain('remove `');
+    expect(textOf(moved, made(everything), {verb: 'recover', isRecovering: true})).not.toContain('remove `');
   });
 
   test('locks out and disconnects a connected client only with --remove-access', () => {
     const moved = changed({database: {...shop, from: ['10.7.0.0/16']}});
     const surveys = withClient(made(everything), {database: 'shop', user: 'shopper', address: '10.8.0.5'});
     expect(accessFaults(moved, surveys)).toEqual([expect.stringContaining('connected to shop from 10.8.0.5')]);
-    expect(accessFaults(moved, surveys, {removeAccess: true})).toEqual([]);
-    expect(JSON.stringify(planOf(moved, surveys, {removeAccess: true}).steps)).toMatch(
+    expect(accessFaults(moved, surveys, {verb: 'apply', removeAccess: true})).toEqual([]);
+    expect(JSON.stringify(planOf(moved, surveys, {verb: 'apply', removeAccess: true}).steps)).toMatch(
       /pg_terminate_backend.*'shop', 'shopper', '10\.8\.0\.5'/,
     );
   });
@@ -199,7 +195,7 @@ describe('a plan', () => {
       false,
     );
     expect(planOf(everything, older)).toMatchObject({steps: [], drift: [expect.stringContaining('on loopback')]});
-    expect(textOf(everything, older, {rolling: true})).toContain(
+    expect(textOf(everything, older, {verb: 'apply', rolling: true})).toContain(
       'ask for a password on loopback (was `host all all 127.0.0.1/32 trust`)',
     );
   });

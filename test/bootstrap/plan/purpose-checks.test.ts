@@ -20,15 +20,16 @@ function refusalOf(line: string, more: Partial<Parameters<typeof purposeChecks>[
   return purposeChecks(order.value, found).map(checkWithFix).join();
 }
 
+const [first, later] = ['first type `pgaf apply`', 'undo the edit for now, and `pgaf apply` it afterwards'];
 const verbs = [
-  ['update', 'image', 'pgaf apply'],
-  ['change-passwords', undefined, 'pgaf apply'],
-  ['change-application-password new', undefined, 'pgaf apply'],
-  ['enable-tls', 'bootstrap.certificates.key', 'pgaf bootstrap --ssl'],
-  ['add-node pg_node2', 'hosts', 'pgaf apply'],
-  ['replace-node pg_node2', 'hosts', 'pgaf bootstrap --replace pg_node2'],
-  ['move-monitor', 'hosts', 'pgaf bootstrap --rebuild-monitor'],
-  ['rebuild-monitor', 'hosts', 'pgaf bootstrap --rebuild-monitor'],
+  ['update', 'image', first],
+  ['change-passwords', undefined, first],
+  ['change-application-password new', undefined, first],
+  ['enable-tls', 'bootstrap.certificates.key', later],
+  ['add-node pg_node2', 'hosts', first],
+  ['replace-node pg_node2', 'hosts', later],
+  ['move-monitor', 'hosts', later],
+  ['rebuild-monitor', 'hosts', later],
 ] as const;
 
 test.each(verbs)('%s creates no cluster, and applies only its own edit', (line, own, right) => {
@@ -37,7 +38,7 @@ test.each(verbs)('%s creates no cluster, and applies only its own edit', (line, 
   expect(refusalOf(line, {storing: {edited}})).toBe('');
   const refusal = refusalOf(line, {storing: {edited: [...edited, 'bootstrap.parameters.work_mem']}});
   expect(refusal).toContain('would also apply the edit of bootstrap.parameters.work_mem');
-  expect(refusal).toContain(`\`${right}\``);
+  expect(refusal).toContain(right);
 });
 
 test.each(['apply', 'restore latest', 'recover'])('%s takes the whole file', line => {

@@ -57,7 +57,7 @@ describe('three nodes with `failover: quick`', () => {
       await expectTimeouts(lab(), 'quick');
       await lab().exec('vm3', ['docker', 'rm', '--force', 'pg_monitor']);
       await lab().exec('vm3', ['docker', 'volume', 'rm', `${lab().name}_pg_monitor`]);
-      await pgaf(lab(), 'bootstrap', '--rebuild-monitor', '--yes');
+      await pgaf(lab(), 'rebuild-monitor', '--yes');
       await expectTimeouts(lab(), 'quick');
       await setFailover(lab(), 'quick');
     },

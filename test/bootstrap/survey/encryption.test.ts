@@ -82,17 +82,23 @@ describe('a cluster whose configuration asks for TLS', () => {
     ['as it does', 'self-signed', 'self-signed', {}, ''],
     ['without, as it does', 'none', 'none', {}, ''],
     ['without being asked for', 'self-signed', 'none', {}, '`pgaf enable-tls` changes the cluster'],
-    ['when it is asked for', 'self-signed', 'none', {ssl: true}, ''],
-    ['less than it does', 'none', 'self-signed', {ssl: true}, 'in the configuration: pgaf does not weaken TLS'],
+    ['when it is asked for', 'self-signed', 'none', {verb: 'enable-tls'}, ''],
+    [
+      'less than it does',
+      'none',
+      'self-signed',
+      {verb: 'enable-tls'},
+      'in the configuration: pgaf does not weaken TLS',
+    ],
     [
       'less well than it does',
       'self-signed',
       'verify-ca',
-      {ssl: true},
+      {verb: 'enable-tls'},
       'in the configuration: pgaf does not weaken TLS',
     ],
-    ['with certificates that no container has', 'verify-ca', 'none', {ssl: true}, 'enable-tls --rolling'],
-    ['with certificates that they are made anew with', 'verify-ca', 'none', {ssl: true, rolling: true}, ''],
+    ['with certificates that no container has', 'verify-ca', 'none', {verb: 'enable-tls'}, 'enable-tls --rolling'],
+    ['with certificates that they are made anew with', 'verify-ca', 'none', {verb: 'enable-tls', rolling: true}, ''],
     ['better than with its own certificate', 'verify-full', 'self-signed', {}, 'enable-tls --rolling'],
     [
       'better, with the certificates that it has',
@@ -124,7 +130,7 @@ describe('a cluster whose configuration asks for TLS', () => {
     const surveys = encryptingHosts(() => encrypting('none')).map(survey =>
       survey.host === 'vm2' ? {...survey, containers: new Map()} : survey,
     );
-    const choices = {...noChoices, ssl: true};
+    const choices = {verb: 'enable-tls'} as const;
     const failed = hostChecks(withSsl('self-signed'), surveys, monitorReading(), choices).filter(
       check => check.id === 'ssl' && check.result === 'fail',
     );

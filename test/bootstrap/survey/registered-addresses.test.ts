@@ -86,7 +86,7 @@ describe('the addresses of a registered cluster', () => {
     expect(plan.drift).toEqual([
       'pg_node2 is registered at 10.0.0.12, which is no address of vm2 now; the configuration says 10.0.0.99: `pgaf apply --change-addresses` registers it there',
     ]);
-    const asked = look(moved, atNewAddress, {...noChoices, changeAddresses: true});
+    const asked = look(moved, atNewAddress, {verb: 'apply', changeAddresses: true});
     const titles = asked.plan.steps.flatMap(step => (step.kind === 'command' ? [step.title] : []));
     expect(titles[0]).toBe('pg_node2 is at 10.0.0.99, no longer at 10.0.0.12');
   });
@@ -95,13 +95,13 @@ describe('the addresses of a registered cluster', () => {
     const {cluster} = asRegistered(
       byName,
       {surveys: surveys(), monitor: monitorReading()},
-      {...noChoices, changeAddresses: true},
+      {verb: 'apply', changeAddresses: true},
     );
     expect(addressesOf(cluster)).toEqual(addresses);
   });
 
   test('that no VM can resolve are refused when they are asked for', () => {
-    const {checks} = look(byName, surveys([]), {...noChoices, changeAddresses: true});
+    const {checks} = look(byName, surveys([]), {verb: 'apply', changeAddresses: true});
     expect(checks.filter(({id, result}) => id === 'peers' && result === 'fail').map(({evidence}) => evidence)).toEqual([
       'vm3 cannot resolve vm1 and vm2',
       'vm1 cannot resolve vm3 and vm2',

@@ -120,9 +120,9 @@ test.each([
   },
 );
 
-test('a recovery warns of a file that is older than the copy on a surviving VM', async () => {
-  const configuration = await clusterOf(based);
-  function checksWith(stored: ReadableConfiguration) {
+test('a recovery warns of a file that is older than the copy on a surviving VM, or has an edit', async () => {
+  async function checksWith(stored: ReadableConfiguration, source = based) {
+    const configuration = await clusterOf(source);
     const survivor = {
       link: () => host(1).link,
       async run(argv: readonly string[]) {
@@ -133,6 +133,9 @@ test('a recovery warns of a file that is older than the copy on a surviving VM',
     return staleFileChecks(configuration, {host: name => (name === 'vm1' ? survivor : undefined), now: () => 0});
   }
   expect(await checksWith(first)).toEqual([]);
+  expect(await checksWith(first, based.replace('8MB', '9MB'))).toMatchObject([
+    {result: 'warn', fault: 'the recovery also applies your edit of bootstrap.parameters.work_mem'},
+  ]);
   expect(await checksWith(await applied(based.replace('8MB', '9MB'), [first, first]))).toMatchObject([
     {result: 'warn', fault: expect.stringContaining('oncall@laptop changed bootstrap.parameters.work_mem')},
   ]);

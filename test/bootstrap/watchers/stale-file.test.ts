@@ -56,8 +56,8 @@ async function apply(serial: number | false, workMem: string, stored = '') {
     },
   };
   const [found, situation] = [await inspectHosts(work), situationOf(snapshot())];
-  const proposed = proposeBootstrap(work, noChoices, found, situation);
-  const start = {forced: true, wasRead: true, agrees: () => assert.fail(), warn: assert.fail, ask: undefined};
+  const proposed = proposeBootstrap(work, found, situation);
+  const start = {forced: true, wasRead: true, warn: assert.fail};
   return {
     checks: wholeBootstrap(proposed, start).preflight(situation),
     changes: proposed.changes.map(({kind}) => kind.id),

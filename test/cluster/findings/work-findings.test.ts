@@ -1,11 +1,10 @@
 import {expect, test} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
-import {noChoices} from '../../../source/bootstrap/files/choices.ts';
+import {workCommandOf} from '../../../source/bootstrap/changes/noted-work.ts';
 import {parseWorkNote, type WorkNote, workNoteText} from '../../../source/cluster/readings/notes/work-note.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import {chooseRepair} from '../../../source/commands/act/repair.ts';
 import {requestOfFixStep, requestOfVerb} from '../../../source/commands/bootstrap/verb-request.ts';
-import {workCommandOf} from '../../../source/commands/bootstrap/work-command.ts';
 import {fixOffer} from '../../../source/triage/fix-action.ts';
 import {cluster, situationOf, withoutMonitor} from '../../actions/situation.ts';
 import {description} from '../../backup/description.ts';
@@ -98,7 +97,7 @@ test.each([
   ['restore', ['latest'], {keepPassword: true, at: '10:41'}],
 ] as const)('pgaf repair continues a killed %s with the same options', (verb, operands, flags) => {
   const order = requestOfVerb(verb, operands, flags);
-  const command = order.ok ? workCommandOf(order.value, undefined) : undefined;
+  const command = order.ok ? workCommandOf({choices: order.value}) : undefined;
   const stored = parseWorkNote(workNoteText(leftWork({...command, phase: 'changing'})), false);
   const {continuation} = chooseRepair(withNotes(cluster(), stored ?? leftWork()), undefined, true);
   expect(continuation && requestOfFixStep(continuation)).toEqual(order);
@@ -106,7 +105,7 @@ test.each([
 
 test('a restore of latest is continued with the backup that it has chosen', () => {
   const backup = {name: '2026-12-20T104120Z', folder: '/backups/2026-12-20T104120Z', description};
-  const operandOf = (restore: string) => workCommandOf({...noChoices, restore}, backup)?.operand;
+  const operandOf = (restore: string) => workCommandOf({choices: {verb: 'restore', backup: restore}, backup})?.operand;
   expect(['latest', './copy'].map(operandOf)).toEqual([backup.name, backup.folder]);
 });
 

@@ -37,10 +37,7 @@ function filledIn(usage: string): string {
     .join(' ');
 }
 
-test('a lone dash is the value of an option that reads standard input, and of no other', () => {
-  expect(parsed('bootstrap --application-password - --yes')).toMatchObject({
-    value: {applicationPassword: '-', yes: true},
-  });
+test('a lone dash is an operand, and not the value of an option', () => {
   expect(parsed('report --output -')).toMatchObject({problem: {message: '--output needs a value'}});
   expect(readCommandLine(['logs', '--json', '-'])).toMatchObject({value: {words: ['logs', '-']}});
 });
@@ -73,7 +70,7 @@ test.each([
   ['events -n 5 -f', {count: 5, follow: true, json: false, timeout: 15}],
   ['-n 5 --json --cluster=orders events', {count: 5, json: true, cluster: 'orders'}],
   ['--no-color report --no-redact --at 3h', {color: false, redact: false, at: '3h'}],
-  ['exec pg_node1 -it -- ls --json', {tty: true, interactive: true}],
+  ['exec pg_node1 -t -- ls --json', {tty: true}],
   ['audit --timeout 15 --no-watch', {count: 10}],
 ])('%s has its flags', (line, value) => {
   expect(parsed(line)).toMatchObject({ok: true, value});

@@ -25,7 +25,7 @@ async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWi
   onTestFinished(() => cluster.close());
   const file: {now: ClusterConfiguration} = {now: cluster.configuration};
   const records: ActionRun[] = [];
-  const program = {isSimulated: true, adaptersOn, readAgain: async () => good(file.now)};
+  const program = {skipsFirstBackup: true, adaptersOn, readAgain: async () => good(file.now)};
   const running = startConsole(cluster.configuration, {
     now: Date.now,
     random: Math.random,
@@ -62,7 +62,7 @@ async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWi
     return state().action?.outcome;
   }
 
-  return {cluster, file, program, records, state, press, type, confirm};
+  return {cluster, file, records, state, press, type, confirm};
 }
 
 test('B creates a cluster on three bare machines and continues while its screen is left; :teardown deletes it', async () => {
@@ -94,14 +94,12 @@ test('B creates a cluster on three bare machines and continues while its screen 
 });
 
 test('a command other than bootstrap creates no cluster on empty VMs, and a new password applies no other edit', async () => {
-  const {file, program, type, confirm} = await consoleOn('bare');
-  program.isSimulated = false;
+  const {file, type, confirm} = await consoleOn('bare');
   for (const verb of ['update', 'replace-node pg_node2', 'rebuild-monitor']) {
     const shown = await type(verb);
     expect(shown).toMatch(/no VM has a node of demo[\s\S]*`pgaf bootstrap` creates it empty/);
     expect(shown).not.toContain('Start');
   }
-  program.isSimulated = true;
   await type('bootstrap');
   await confirm();
   expect(await type('change-application-password new')).toContain('gets a new password');
@@ -172,19 +170,14 @@ test('a plan is refused if the hosts have changed since it was shown', async () 
 });
 
 test('the console changes nothing in a cluster that pgaf did not create, and names what it cannot do', async () => {
-  const {type, press, state, program} = await consoleOn('healthy');
-  program.isSimulated = false;
-  expect(await type('apply')).toMatch(/pgaf did not create .*pg_node1 on vm1.*, so it changes nothing here/);
-  program.isSimulated = true;
-  expect(await type('bootstrap')).toMatch(/needs a real cluster, or the empty VMs of `pgaf demo --scenario bare`/);
+  const {type, press, state} = await consoleOn('healthy');
+  expect(await type('apply')).toContain('pgaf did not create the containers of demo, so it changes nothing here');
   expect(await type('apply --yes')).toBe('usage: :apply [--rolling] [--change-addresses] [--remove-access]');
   expect(await type('apply --keep-password')).toMatch(/^usage: :apply/);
   press(':', ...'replace-node', 'enter');
   expect(state().prompt?.asking?.title).toBe('Which node?');
   press('escape');
   expect(await type('change-application-password ask')).toMatch(/^the console cannot ask for the new password/);
-  expect(await type('backup')).toMatch(/^:backup needs a real cluster/);
-  expect(await type('change-passwords')).toMatch(/^:change-passwords needs a real cluster/);
 });
 
 test('a read-only console shows the plan, and starts nothing', async () => {

@@ -2,9 +2,11 @@ import {mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} f
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {enterDemo, isDemoFile, writeAccess} from '../../../source/commands/demo/demo-access.ts';
+import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';
+import {enterDemo, inDemo, isDemoFile, writeAccess} from '../../../source/commands/demo/demo-access.ts';
 import {hasEnded, writeKeys} from '../../../source/config/demo-folder.ts';
 import {loadConfiguration, locationsOfProcess} from '../../../source/config/load-configuration.ts';
+import {nameOf} from '../../../source/console/actions/prepared-command.ts';
 import {demoConfiguration} from '../../../source/simulator/embedded/demo-configuration.ts';
 
 const hosts = [
@@ -97,4 +99,9 @@ test('a configuration that no demo wrote is left alone, also when it does not ex
   for (const file of ['pgaf.yaml', 'pgaf-demo-notes/pgaf.yaml', 'missing/pgaf.yaml'])
     expect(enterDemo(join(folder, file), environment)).toBeUndefined();
   expect(environment).toEqual({});
+});
+
+test("the demo's console keeps only the changes that its VMs can run", () => {
+  const kept = preparedCommands({}).filter(command => inDemo(command) === command);
+  expect(kept.map(nameOf)).toEqual(['bootstrap', 'apply', 'change-application-password', 'add-node', 'teardown']);
 });

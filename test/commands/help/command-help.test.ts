@@ -264,3 +264,11 @@ test.each([
 ])('pgaf %s suggests %s', (typed, meant) => {
   expect(unknownCommand(typed.split(' ')).remedy).toBe(`did you mean ${meant}?`);
 });
+
+test('help all gives each meaning of an option, with its commands', () => {
+  expect(
+    helpText()
+      .match(/^ {2}--at TIME +\w+: \w+/gm)
+      ?.map(row => row.replace(/ +--at TIME +/, '')),
+  ).toEqual(['report: report', 'undo: take', 'restore: point']);
+});

@@ -17,11 +17,11 @@ function withCommands(options: Parameters<typeof consoleOnSnapshots>[0] = {}) {
   const started: string[] = [];
   const note = (command: {usage: string}, words: readonly string[]) =>
     started.push([nameOf(command), ...words].join(' '));
-  const prepared = preparedCommands({isSimulated: false}).map(command => ({
+  const prepared = preparedCommands({}).map(command => ({
     ...command,
     prepare: async (words: readonly string[]) => bad('cancelled', `noted ${note(command, words)}`),
   }));
-  const pages = pageCommands({isSimulated: false}).map(command => ({
+  const pages = pageCommands({}).map(command => ({
     ...command,
     run: async (words: readonly string[]) => good({text: `noted ${note(command, words)}`}),
   }));
