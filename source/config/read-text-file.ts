@@ -1,5 +1,6 @@
 import {createReadStream} from 'node:fs';
 import {stat} from 'node:fs/promises';
+import {buffer} from 'node:stream/consumers';
 import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {undecodable} from '../text/safe-line.ts';
@@ -12,7 +13,8 @@ export async function readTextFile(file: string, shown: string): Promise<Outcome
   try {
     const {size} = await stat(file);
     if (size > mostBytes) return tooLarge(shown, `${(size / mostBytes).toFixed(1)} MB`);
-    const content = await readStart(file);
+    // A pipe or a device reports no size, so this reads one byte more than the limit.
+    const content = await buffer(createReadStream(file, {end: mostBytes}));
     if (content.length > mostBytes) return tooLarge(shown, 'more than 1 MB');
     const text = legacyHookDecode(content).replaceAll(/\r(?!\n)/g, '\n');
     const index = text.search(undecodable);
@@ -25,13 +27,6 @@ export async function readTextFile(file: string, shown: string): Promise<Outcome
       remedy: 'check the path and its permissions',
     });
   }
-}
-
-/** Reads up to one byte more than the limit, to detect too much input. A pipe or a device does not report its size. */
-async function readStart(file: string): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of createReadStream(file, {end: mostBytes})) chunks.push(chunk);
-  return Buffer.concat(chunks);
 }
 
 function tooLarge(shown: string, size: string): Outcome<never> {

@@ -1,7 +1,7 @@
 import {execFile} from 'node:child_process';
 import {createHash} from 'node:crypto';
 import {createReadStream} from 'node:fs';
-import {mkdtemp, readFile, rm} from 'node:fs/promises';
+import {mkdtempDisposable, readFile} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
@@ -42,7 +42,8 @@ export async function pinnedNode(packageFolder: string, system: string): Promise
 
 async function download(pin: Pin): Promise<Outcome<NodeFiles>> {
   const name = `${pin.package}@${pin.version}`;
-  const folder = await mkdtemp(join(tmpdir(), 'pgaf-node-'));
+  await using temporary = await mkdtempDisposable(join(tmpdir(), 'pgaf-node-'));
+  const folder = temporary.path;
   const run = (program: string, ...words: readonly string[]) =>
     promisify(execFile)(program, words, {cwd: folder, timeout: downloadMs});
   try {
@@ -58,8 +59,6 @@ async function download(pin: Pin): Promise<Outcome<NodeFiles>> {
       remedy: `make \`npm pack ${name}\` work on this machine, and run the command again`,
       detail: errorText(error),
     });
-  } finally {
-    await rm(folder, {recursive: true, force: true});
   }
 }
 

@@ -35,10 +35,12 @@ export function zoneCalled(written: string, at: number, own: Zone): Zone | undef
   return Number.isNaN(offset) || isOutOfSeason ? undefined : () => offset;
 }
 
-function regionZone(timeZone: string): Zone | undefined {
+function regionZone(region: string): Zone | undefined {
+  const zone: Zone = at =>
+    Temporal.Instant.fromEpochMilliseconds(Math.floor(at)).toZonedDateTimeISO(region).offsetNanoseconds / 1e6;
   try {
-    const format = new Intl.DateTimeFormat('en', {timeZone, timeZoneName: 'longOffset'});
-    return at => zoneCalled(/GMT.*/.exec(format.format(at))?.[0] ?? '', at, utc)?.(at) ?? Number.NaN;
+    zone(0);
+    return zone;
   } catch {
     return undefined;
   }

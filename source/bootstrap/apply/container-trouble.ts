@@ -38,8 +38,7 @@ export function containerDiagnoser(adapters: {
     const [count, status, startedAt] = facts?.trim().split(' ') ?? [];
     if (startedAt === undefined) return undefined;
     // Read the log since the first start that pgaf saw. Right after a restart, only the lines of earlier runs show why the container exited.
-    const {restarts, since} = first.get(container) ?? {restarts: Number(count), since: startedAt};
-    first.set(container, {restarts, since});
+    const {restarts, since} = first.getOrInsert(container, {restarts: Number(count), since: startedAt});
     const log = (await docker('logs', '--tail', '300', '--since', since)) ?? '';
     const line = fatalLogLine(log);
     const state =

@@ -104,9 +104,8 @@ export function sumOf(tallies: readonly LoadTotals[], firstWeight = 1): LoadTota
     const weight = index === 0 ? firstWeight : 1;
     for (const name of serverSums) server[name] += tally.server[name] * weight;
     for (const [key, sums] of tally.statements) {
-      const total = statements.get(key) ?? {...noStatementSums};
+      const total = statements.getOrInsert(key, {...noStatementSums});
       for (const name of statementSums) total[name] += sums[name] * weight;
-      statements.set(key, total);
     }
   }
   return {server, statements};

@@ -1,4 +1,4 @@
-import {appendFile, mkdtemp, rm} from 'node:fs/promises';
+import {appendFile, mkdtempDisposable} from 'node:fs/promises';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import type {LogChunk} from '../../console/log/log-texts.ts';
@@ -13,16 +13,13 @@ export async function openPager(
   environment: Readonly<Record<string, string | undefined>>,
 ): Promise<Outcome<void>> {
   const pager = environment.PAGER?.trim() || 'less';
-  let folder: string | undefined;
   try {
-    folder = await mkdtemp(join(tmpdir(), 'pgaf-'));
-    const file = join(folder, 'log');
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'pgaf-'));
+    const file = join(folder.path, 'log');
     for (const {text} of pieces) await appendFile(file, text, {mode: 0o600});
     const status = await runOnTerminal(terminal, pager, [file]);
     return status === 127 ? bad('configuration', `there is no ${pager} on this machine: set PAGER`) : good(undefined);
   } catch (error) {
     return bad('configuration', `the pager could not be opened: ${errorText(error)}`);
-  } finally {
-    if (folder !== undefined) await rm(folder, {recursive: true, force: true});
   }
 }

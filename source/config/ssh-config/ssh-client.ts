@@ -114,7 +114,7 @@ function readLines(text: string): Lines {
     const space = line.indexOf(' ');
     if (space < 0) continue;
     const keyword = line.slice(0, space).toLowerCase();
-    lines.set(keyword, [...(lines.get(keyword) ?? []), line.slice(space + 1)]);
+    lines.getOrInsert(keyword, []).push(line.slice(space + 1));
   }
   return lines;
 }

@@ -15,9 +15,7 @@ const known = new WeakMap<EventTimeline, readonly TimelineItem[]>();
 
 /** The items of the timeline, oldest first. A failover is placed at its end; a failover in progress comes last. */
 export function timelineItems(story: EventTimeline, filter?: TypedFilter): readonly TimelineItem[] {
-  const all = known.get(story) ?? itemsOf(story);
-  known.set(story, all);
-  return fittingLines(all, filter, searchableText);
+  return fittingLines(known.getOrInsertComputed(story, itemsOf), filter, searchableText);
 }
 
 function itemsOf({lines, failovers}: EventTimeline): readonly TimelineItem[] {

@@ -27,7 +27,7 @@ export async function presentName(
   if (!outcome.ok) return outcome;
   const {exitCode, stdout, stderr} = outcome.value;
   if (exitCode !== 0) return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker})};
-  const parts = container.split('*').map(part => part.replaceAll('.', String.raw`\.`));
+  const parts = container.split('*').map(part => RegExp.escape(part));
   const wanted = container.includes('=') ? /./ : new RegExp(`^${parts.join('.*')}$`);
   const found = stdout.split('\n').flatMap(line => {
     const [name = '', status = '', ...labels] = line.split('|');

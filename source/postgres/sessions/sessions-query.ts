@@ -1,6 +1,6 @@
 import {maskPasswords} from '../../cluster/secrets/mask-passwords.ts';
 import {kindOf, type ServerSession, type SessionsReading} from '../../cluster/sessions/session.ts';
-import {number, text} from '../../text/json.ts';
+import {number, parseJson, text} from '../../text/json.ts';
 
 const epoch = (time: string) => `date_part('epoch', ${time})`;
 
@@ -48,11 +48,7 @@ export function parseSessions(
   const ago = (time: unknown) => (typeof time === 'number' ? Math.max(0, now - time) : null);
   // Mask each distinct text only once, because hundreds of sessions may have the same one.
   const known = new Map<unknown, string>();
-  const masked = (value: unknown) => {
-    const shown = known.get(value) ?? maskPasswords(text(value) ?? '');
-    known.set(value, shown);
-    return shown;
-  };
+  const masked = (value: unknown) => known.getOrInsertComputed(value, () => maskPasswords(text(value) ?? ''));
   const sessions = rows.map((row): ServerSession => {
     const [
       pid,
@@ -99,14 +95,7 @@ export function parseSessions(
 
 /** Parses the lines that are JSON arrays, and skips all others. */
 export function jsonRows(lines: readonly string[]): readonly (readonly unknown[])[] {
-  return lines.flatMap(line => {
-    try {
-      const row: unknown = JSON.parse(line);
-      return Array.isArray(row) ? [row] : [];
-    } catch {
-      return [];
-    }
-  });
+  return lines.map(parseJson).filter(row => Array.isArray(row));
 }
 
 function microseconds(seconds: unknown): number | null {

@@ -70,9 +70,7 @@ function tableNames(options: PostgresOptions, psql: Pick<PostgresWatch, 'owner'>
     nameOf(database: string, oid: number): string {
       const key = `${oid} ${database}`;
       if (!names.has(key) && database !== '') wanted.push({database, oid});
-      const name = names.get(key) ?? `oid ${oid}`;
-      names.set(key, name);
-      return name;
+      return names.getOrInsert(key, `oid ${oid}`);
     },
     /** Queries the missing table names. Resolves with true if any were missing. */
     async lookUp(): Promise<boolean> {

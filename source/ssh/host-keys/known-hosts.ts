@@ -67,11 +67,8 @@ const foundBefore = new WeakMap<readonly KnownHostLine[], Map<string, readonly K
 
 /** The lines for one host. The result is cached, because every hashed name costs an HMAC and each connection asks several times. */
 function linesOfHost(lines: readonly KnownHostLine[], name: string): readonly KnownHostLine[] {
-  const found = foundBefore.get(lines) ?? new Map<string, readonly KnownHostLine[]>();
-  foundBefore.set(lines, found);
-  const own = found.get(name) ?? lines.filter(line => matchesHost(line.hosts, name));
-  found.set(name, own);
-  return own;
+  const found = foundBefore.getOrInsert(lines, new Map());
+  return found.getOrInsertComputed(name, () => lines.filter(line => matchesHost(line.hosts, name)));
 }
 
 /** The line that ssh itself would add for a host's key. */

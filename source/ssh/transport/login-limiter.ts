@@ -49,8 +49,7 @@ export class LoginLimiter {
     isUnasked = false,
   ): Promise<Outcome<T>> {
     const place = JSON.stringify([settings.address, settings.port, via?.address, via?.port, settings.proxyCommand]);
-    const server: Server = this.#servers.get(place) ?? {freeAt: 0, refusals: new Map()};
-    this.#servers.set(place, server);
+    const server = this.#servers.getOrInsert(place, {freeAt: 0, refusals: new Map()});
     const own = JSON.stringify(settings);
     const isProven = () => server.proven?.settings === own && performance.now() < server.proven.until;
     while (server.running !== undefined && !isProven()) {

@@ -29,7 +29,7 @@ export function watchBatches(): {
           followers.set(batch, own.set(kind, commit));
       }
       if (sizeOf(commit) >= bulkRows && commit.changes.length > 0)
-        newest.set(step, (newest.get(step) ?? new Map<string, SeenCommit>()).set(kind, commit));
+        newest.getOrInsert(step, new Map()).set(kind, commit);
     },
     after: batch => [...(followers.get(batch)?.values() ?? [])],
   };

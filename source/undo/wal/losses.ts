@@ -34,9 +34,7 @@ export function lossReader(catalogs: CatalogTracker, segmentBytes: number, from:
       const record = parseRecord(Buffer.from(hex, 'hex'), lsn, segmentBytes);
       const change = catalogs.readRecord(record);
       if (change === undefined) return;
-      const changes = open.get(`${record.transaction}`) ?? [];
-      changes.push({lsn, change});
-      open.set(`${record.transaction}`, changes);
+      open.getOrInsert(`${record.transaction}`, []).push({lsn, change});
     } catch {
       // The list says that it may lack something.
       unread += 1;

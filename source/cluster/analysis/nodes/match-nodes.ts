@@ -97,7 +97,7 @@ function matchIdentities(
     if (identity?.nodeId === undefined) continue;
     const row = byId.get(identity.nodeId)?.find(each => isNode(identity, each));
     if (row === undefined) found.set(host, undefined);
-    else claims.set(row, [...(claims.get(row) ?? []), host]);
+    else claims.getOrInsert(row, []).push(host);
   }
   for (const [row, claimants] of claims) {
     const atHome = claimants.filter(host => byAddress.ofHost(host).includes(row.host));
