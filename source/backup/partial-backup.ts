@@ -1,7 +1,8 @@
 import {mkdir, open, readdir, readFile, rename, rm, statfs, writeFile} from 'node:fs/promises';
 import {join} from 'node:path';
 import * as z from 'zod';
-import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
+import {bad, errorCode, errorText, good, type Outcome} from '../outcome/outcome.ts';
+import {parseJson} from '../text/json.ts';
 import {size} from '../text/size.ts';
 import {type BackupWriter, partialSuffix, writerFile} from './backups-folder.ts';
 import {type BackupDescription, descriptionFile, descriptionText} from './description.ts';
@@ -97,11 +98,7 @@ async function removeLeftover(folder: string): Promise<string | undefined> {
 
 /** Reads which process writes or uses a backup from a file. Returns undefined if the file cannot be read or parsed. */
 export async function writerIn(file: string): Promise<BackupWriter | undefined> {
-  try {
-    return writerSchema.parse(JSON.parse(await readFile(file, 'utf8')));
-  } catch {
-    return undefined;
-  }
+  return writerSchema.safeParse(parseJson(await readFile(file, 'utf8').catch(() => ''))).data;
 }
 
 /** Whether a process runs on this machine. A process of another user counts too. */
@@ -110,7 +107,7 @@ export function processRuns(id: number): boolean {
     process.kill(id, 0);
     return true;
   } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
+    return errorCode(error) === 'EPERM';
   }
 }
 

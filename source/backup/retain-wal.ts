@@ -1,8 +1,9 @@
 import * as z from 'zod';
-import {keepErrorTail, type NodeContainer, openConnected} from '../exec/node-session.ts';
+import {type NodeContainer, openConnected} from '../exec/node-session.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {postgresProblem} from '../postgres/postgres-problem.ts';
 import {psqlArgv} from '../postgres/psql-command.ts';
+import {keepErrorTail} from '../ssh/error-tail.ts';
 import {LineSplitter} from '../ssh/line-splitter.ts';
 
 /** The timeout of a query. Adding up the sizes of very many databases takes a while, and so does waiting for a lagging standby. */

@@ -1,7 +1,7 @@
 import {chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {routerLoginFile} from '../bootstrap/files/router/router-service.ts';
-import {syncFolder} from '../config/state-files.ts';
+import {syncFolder, textOfFile} from '../config/state-files.ts';
 import {type ApplicationRouter, applicationRouterMark, dockerHost} from '../connect/application-router.ts';
 import {poolLines} from '../connect/application-snippet.ts';
 import {type ConnectionDetails, otherDriversNote, poolAdvice, routerUrl} from '../connect/connection-details.ts';
@@ -9,11 +9,7 @@ import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 
 /** Whether the router in this folder has a pool, which other clients may depend on. */
 export function hasPool(folder: string): boolean {
-  try {
-    return readFileSync(join(folder, 'docker-compose.yml'), 'utf8').includes('PGAF_POOL_PORT');
-  } catch {
-    return false;
-  }
+  return textOfFile(join(folder, 'docker-compose.yml')).includes('PGAF_POOL_PORT');
 }
 
 /** Writes the files for a router on the application's machine, and returns instructions for the user. A login that the user entered is kept. */

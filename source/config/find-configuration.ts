@@ -1,6 +1,6 @@
 import {access, lstat} from 'node:fs/promises';
 import path from 'node:path';
-import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
+import {bad, errorText, good, isMissing, type Outcome} from '../outcome/outcome.ts';
 import {typedWord} from '../text/quoting.ts';
 
 /** The places in which pgaf searches for the configuration. `file` is the value of --config. */
@@ -80,8 +80,7 @@ async function present(file: string): Promise<Outcome<boolean>> {
     await access(file);
     return good(true);
   } catch (error) {
-    if (error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ENOTDIR'))
-      return good(false);
+    if (isMissing(error)) return good(false);
     return bad('configuration', `${file} cannot be read: ${errorText(error)}`, {remedy: 'check its permissions'});
   }
 }

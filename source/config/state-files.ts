@@ -1,4 +1,4 @@
-import {closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync} from 'node:fs';
+import {closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs';
 import {homedir} from 'node:os';
 import {dirname, isAbsolute, join} from 'node:path';
 import {errorText} from '../outcome/outcome.ts';
@@ -13,6 +13,15 @@ export function stateFolder(environment: Variables): string {
 /** The XDG specification says to ignore a relative path. */
 function ownFolder(given: string | undefined, inHome: string): string {
   return join(given !== undefined && isAbsolute(given) ? given : join(homedir(), inHome), 'pgaf');
+}
+
+/** The text of a small file that may be absent. Empty if it cannot be read. */
+export function textOfFile(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
 }
 
 /**

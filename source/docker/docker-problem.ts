@@ -1,4 +1,5 @@
-import type {Problem} from '../outcome/outcome.ts';
+import {good, type Outcome, type Problem} from '../outcome/outcome.ts';
+import type {CommandResult} from '../ssh/host-connection.ts';
 
 /** The result of a failed docker (or podman) command, with its host and container. */
 type DockerFailure = {
@@ -92,6 +93,17 @@ export function dockerProblem(failure: DockerFailure): Problem {
     `${name} on ${host} ${ending}${firstLine === '' ? '' : `: ${firstLine}`}`,
     `run it manually on ${host}`,
   );
+}
+
+/** The standard output of a docker command that has succeeded, or else its problem. */
+export function dockerOutput(
+  ran: Outcome<CommandResult>,
+  place: Pick<DockerFailure, 'host' | 'docker' | 'container'>,
+): Outcome<string> {
+  if (!ran.ok) return ran;
+  return ran.value.exitCode === 0
+    ? good(ran.value.stdout)
+    : {ok: false, problem: dockerProblem({...ran.value, ...place})};
 }
 
 /** The problem for a Docker daemon that accepted a command and did not answer before the deadline. */

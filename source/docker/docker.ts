@@ -5,7 +5,7 @@ import type {AdapterClock} from '../scheduling/back-off.ts';
 import type {CommandResult, HostConnection} from '../ssh/host-connection.ts';
 import {byName, inspectionFormat, parseInspection} from './containers/inspection.ts';
 import {searchReasons} from './containers/restart-reason.ts';
-import {dockerProblem, dockerSilent, isNotFoundError} from './docker-problem.ts';
+import {dockerOutput, dockerProblem, dockerSilent, isNotFoundError} from './docker-problem.ts';
 import {pollSamples} from './poll-samples.ts';
 import {superviseProcess} from './supervise-process.ts';
 
@@ -18,10 +18,12 @@ export async function containers(
   docker: readonly string[],
   options: {deadlineMs?: number; signal?: AbortSignal} = {},
 ): Promise<Outcome<Container[]>> {
-  const list = await runDocker(host, docker, ['ps', '--all', '--quiet', '--no-trunc'], options);
+  const list = dockerOutput(await runDocker(host, docker, ['ps', '--all', '--quiet', '--no-trunc'], options), {
+    host: host.name,
+    docker,
+  });
   if (!list.ok) return list;
-  if (list.value.exitCode !== 0) return {ok: false, problem: dockerProblem({...list.value, host: host.name, docker})};
-  const ids = list.value.stdout.split(/\s+/).filter(id => /^[0-9a-f]{12,}$/i.test(id));
+  const ids = list.value.split(/\s+/).filter(id => /^[0-9a-f]{12,}$/i.test(id));
   const found: Container[] = [];
   for (let at = 0; at < ids.length; at += inspectedAtOnce) {
     const some = await inspectContainers(host, docker, ids.slice(at, at + inspectedAtOnce), options);
@@ -57,11 +59,8 @@ export async function containerRuns(
   container: string,
 ): Promise<Outcome<boolean>> {
   const outcome = await runDocker(host, docker, ['inspect', '--format', '{{.State.Running}}', container], {});
-  if (!outcome.ok) return outcome;
-  const {exitCode, stderr, stdout} = outcome.value;
-  if (exitCode !== 0)
-    return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
-  return good(stdout.trim() === 'true');
+  const output = dockerOutput(outcome, {host: host.name, docker, container});
+  return output.ok ? good(output.value.trim() === 'true') : output;
 }
 
 /** The events after which the list of containers is read again. `died` and `remove` are podman's names. */

@@ -83,12 +83,3 @@ export function openMarked(
     afterLoss: dockerExec(place.docker, place.node.container, endOrphans(mark), {owner: {user: place.owner.user}}),
   });
 }
-
-/** Keeps reading a stream. The returned function gives its last 4000 characters. */
-export function keepErrorTail(stream: SshSession['stderr']): () => string {
-  let text = '';
-  stream.on('data', chunk => {
-    text = (text + String(chunk)).slice(-4000);
-  });
-  return () => text.trim();
-}

@@ -1,9 +1,9 @@
 import {maskPasswords} from '../cluster/secrets/mask-passwords.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
+import {keepErrorTail} from '../ssh/error-tail.ts';
 import type {HostConnection, SshSession} from '../ssh/host-connection.ts';
 import {LineSplitter} from '../ssh/line-splitter.ts';
 import {lastErrorMessage} from '../text/last-error.ts';
-import {keepErrorTail} from './node-session.ts';
 
 export const interrupted = bad('cancelled', 'it was interrupted');
 

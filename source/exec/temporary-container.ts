@@ -1,6 +1,6 @@
 import {freeParts} from '../cluster/disk-budget.ts';
 import {dockerRun} from '../docker/container-command.ts';
-import {dockerProblem} from '../docker/docker-problem.ts';
+import {dockerOutput} from '../docker/docker-problem.ts';
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {size} from '../text/size.ts';
@@ -21,10 +21,8 @@ async function askDocker(
   signal: AbortSignal,
 ): Promise<Outcome<string>> {
   const ran = await host.run([...docker, ...argv], {deadlineMs: shortDeadlineMs, signal});
-  if (!ran.ok) return ran;
-  const {exitCode, stdout, stderr} = ran.value;
-  if (exitCode === 0) return good(stdout.trim());
-  return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
+  const output = dockerOutput(ran, {host: host.name, docker, container});
+  return output.ok ? good(output.value.trim()) : output;
 }
 
 export function imageOf(place: ContainerPlace, signal: AbortSignal): Promise<Outcome<string>> {

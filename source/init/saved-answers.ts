@@ -1,6 +1,7 @@
 import {readFile} from 'node:fs/promises';
 import * as z from 'zod';
 import {replaceFile} from '../config/state-files.ts';
+import {parseJson} from '../text/json.ts';
 import {isPort, type Questionnaire} from './questions.ts';
 
 /** The answers of a dialog, keyed by question. Passwords are asked elsewhere and are never stored here. */
@@ -10,12 +11,7 @@ const schema = z.array(z.tuple([z.string(), z.string()]));
 
 /** Reads the answers that an interrupted dialog saved. Returns no answers when the file cannot be read. */
 export async function readAnswers(file: string): Promise<WizardAnswers> {
-  try {
-    const parsed = schema.safeParse(JSON.parse(await readFile(file, 'utf8')));
-    return new Map(parsed.success ? parsed.data : []);
-  } catch {
-    return new Map();
-  }
+  return new Map(schema.safeParse(parseJson(await readFile(file, 'utf8').catch(() => ''))).data);
 }
 
 /** Saves the answers in a file that only its owner can read. Returns false when that fails. */

@@ -1,6 +1,7 @@
 import {Readable} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
+import {keepErrorTail} from '../ssh/error-tail.ts';
 import type {HostConnection} from '../ssh/host-connection.ts';
 import {
   type Installation,
@@ -62,11 +63,8 @@ async function copy(
   const session = await host.session(argv, {deadlineMs, signal: ending, afterLoss: ['rm', '-f', file]});
   if (!session.ok) return session;
   const {stdin, stdout, stderr, ended} = session.value;
-  let complaint = '';
   stdout.resume();
-  stderr.on('data', chunk => {
-    complaint = (complaint + String(chunk)).slice(-1000);
-  });
+  const complaint = keepErrorTail(stderr);
   try {
     await pipeline(Readable.from(pieces(archive, copied)), stdin);
   } catch (error) {
@@ -75,7 +73,7 @@ async function copy(
   }
   const {exitCode, problem} = await ended;
   if (problem !== undefined) return {ok: false, problem};
-  return exitCode === 0 ? good(undefined) : failed(host, complaint);
+  return exitCode === 0 ? good(undefined) : failed(host, complaint());
 }
 
 async function* pieces(archive: Tarball, copied: (bytes: number) => void): AsyncGenerator<Buffer> {

@@ -7,6 +7,7 @@ import type {ContainerOwner} from '../docker/containers/owner.ts';
 import {diskProblem, diskScript, parseDisk} from '../docker/data/container-disk.ts';
 import {parseIdentity} from '../docker/pg-autoctl/node-identity.ts';
 import {machineTimer, type Timer} from '../scheduling/timer.ts';
+import {keepErrorTail} from '../ssh/error-tail.ts';
 import type {ProcessEnd} from '../ssh/host-connection.ts';
 import {LineSplitter} from '../ssh/line-splitter.ts';
 import {askInfrequent, parseInfrequent} from './infrequent-reading.ts';
@@ -154,15 +155,12 @@ async function run(
   const {stdout, stderr, ended, write, close} = started.value;
   signal.addEventListener('abort', close);
   if (signal.aborted) close();
-  let words = '';
   const splitter = new LineSplitter(lines => lines.forEach(onLine), {maxLineLength: 1024 * 1024});
   stdout.on('data', (chunk: Buffer) => splitter.push(chunk));
-  stderr.on('data', (chunk: Buffer) => {
-    words = (words + chunk.toString('utf8')).slice(-4096);
-  });
+  const words = keepErrorTail(stderr);
   write(`${setupInput}${prepareStatement}${executeStatement(1)}${askInfrequent(false)}\\q\n`);
   const end = await ended;
   signal.removeEventListener('abort', close);
   splitter.end();
-  return {...end, stderr: words};
+  return {...end, stderr: words()};
 }

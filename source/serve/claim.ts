@@ -8,6 +8,7 @@ import * as z from 'zod';
 import type {AlertingSetup} from '../cluster/snapshot.ts';
 import {errorText} from '../outcome/outcome.ts';
 import {withinMs} from '../scheduling/timer.ts';
+import {parseJson} from '../text/json.ts';
 
 /** The result of claiming a cluster for this `pgaf serve`. `unknown` means that the state folder allows no claim, so the watch runs without one. */
 export type ClusterClaim =
@@ -66,11 +67,7 @@ const alertingSchema = z.object({
 /** What the process that watches a cluster says about its receivers. Undefined if there is no such process, or if it says nothing. */
 export async function alertingOfClaimant(stateFolder: string, cluster: string): Promise<AlertingSetup | undefined> {
   const line = (await answerOfClaimant(stateFolder, cluster))?.split('\n')[1];
-  try {
-    return line === undefined ? undefined : alertingSchema.parse(JSON.parse(line));
-  } catch {
-    return undefined;
-  }
+  return alertingSchema.safeParse(parseJson(line ?? '')).data;
 }
 
 async function answerOfClaimant(stateFolder: string, cluster: string): Promise<string | undefined> {

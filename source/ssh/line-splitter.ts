@@ -6,9 +6,6 @@ import {StringDecoder} from 'node:string_decoder';
  * `plain` says that a batch holds nothing but printable ASCII.
  */
 export class LineSplitter {
-  /** The number of lines that were cut because they were too long. */
-  truncated = 0;
-
   readonly #onLines: (lines: string[], plain: boolean) => void;
   readonly #maxLineLength: number;
   readonly #cutMark: string;
@@ -79,7 +76,6 @@ export class LineSplitter {
 
   #cut(line: string): string {
     if (line.length <= this.#maxLineLength) return line;
-    this.truncated += 1;
     return line.slice(0, this.#maxLineLength).toWellFormed() + this.#cutMark;
   }
 }

@@ -1,7 +1,7 @@
-import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {replaceFile} from '../config/state-files.ts';
+import {replaceFile, textOfFile} from '../config/state-files.ts';
 import type {LoginMemory, PasswordSource} from '../monitor/connection/login-memory.ts';
+import {parseJsonObject} from '../text/json.ts';
 
 /** Remembers how the last login to the monitor worked, in the folder with the recordings of the cluster. */
 export function lastLoginIn(folder: string): LoginMemory {
@@ -19,11 +19,6 @@ export function lastLoginIn(folder: string): LoginMemory {
 }
 
 function readPlace(file: string): PasswordSource | undefined {
-  try {
-    const place: unknown = JSON.parse(readFileSync(file, 'utf8')).passwordPlace;
-    return place === 'host' || place === 'container' ? place : undefined;
-  } catch {
-    // No login has been saved yet, or the file is damaged.
-    return undefined;
-  }
+  const place = parseJsonObject(textOfFile(file))?.passwordPlace;
+  return place === 'host' || place === 'container' ? place : undefined;
 }

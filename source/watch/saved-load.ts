@@ -1,9 +1,8 @@
-import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {noServerSums, noStatementSums, serverSums, statementSums} from '../cluster/load/load-totals.ts';
 import type {SlowTimes, SuspectChange} from '../cluster/load/node-load.ts';
 import {emptyBaseline, type UsualLoad} from '../cluster/load/usual-load.ts';
-import {replaceFile} from '../config/state-files.ts';
+import {replaceFile, textOfFile} from '../config/state-files.ts';
 import {type JsonObject, number, parseJsonObject, record, records, text, texts} from '../text/json.ts';
 
 /** What is usual for each server of a cluster, by a key that names its group and its role. */
@@ -27,7 +26,7 @@ export function savedLoads(folder: string | undefined, now: () => number): Usual
   let loads: Map<string, UsualLoad> | undefined;
   let savedAt = now();
   const all = () => {
-    loads ??= file === undefined ? new Map() : readLoads(file, now());
+    loads ??= file === undefined ? new Map() : parseLoads(textOfFile(file), now());
     return loads;
   };
   return {
@@ -70,15 +69,6 @@ export function parseLoads(source: string, now: number): Map<string, UsualLoad> 
   const file = parseJsonObject(source.trim());
   const isCurrent = file?.format === 1 && now - (number(file.at) ?? 0) < forgottenMs;
   return new Map(records(isCurrent ? file.servers : []).map(row => [text(row.key) ?? '', parseUsual(row)]));
-}
-
-function readLoads(file: string, now: number): Map<string, UsualLoad> {
-  try {
-    return parseLoads(readFileSync(file, 'utf8'), now);
-  } catch {
-    // No pgaf has watched this cluster yet.
-    return new Map();
-  }
 }
 
 function parseUsual(row: JsonObject): UsualLoad {

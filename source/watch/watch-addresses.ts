@@ -1,10 +1,9 @@
-import {readFileSync} from 'node:fs';
 import {connect} from 'node:net';
 import {networkInterfaces} from 'node:os';
 import {join} from 'node:path';
 import type {ClosedAddress} from '../cluster/application/attempts.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
-import {replaceFile} from '../config/state-files.ts';
+import {replaceFile, textOfFile} from '../config/state-files.ts';
 import {poll} from '../scheduling/poller.ts';
 import {number, parseJsonObject, record, text} from '../text/json.ts';
 
@@ -98,13 +97,8 @@ function knock({address, port}: WriteAddress, signal: AbortSignal): Promise<{fro
 }
 
 function readWorked(file: string): WorkingAddresses {
-  try {
-    const entries = Object.entries(record(parseJsonObject(readFileSync(file, 'utf8'))?.worked));
-    return Object.fromEntries(
-      entries.map(([key, each]) => [key, {at: number(record(each).at) ?? 0, from: text(record(each).from) ?? ''}]),
-    );
-  } catch {
-    // No address has worked yet.
-    return {};
-  }
+  const entries = Object.entries(record(parseJsonObject(textOfFile(file))?.worked));
+  return Object.fromEntries(
+    entries.map(([key, each]) => [key, {at: number(record(each).at) ?? 0, from: text(record(each).from) ?? ''}]),
+  );
 }

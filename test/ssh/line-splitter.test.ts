@@ -2,10 +2,7 @@ import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {LineSplitter} from '../../source/ssh/line-splitter.ts';
 
-function split(
-  chunks: readonly Buffer[],
-  maxLineLength?: number,
-): {lines: string[]; truncated: number; plain: boolean[]} {
+function split(chunks: readonly Buffer[], maxLineLength?: number): {lines: string[]; plain: boolean[]} {
   const lines: string[] = [];
   const plain: boolean[] = [];
   const splitter = new LineSplitter(
@@ -17,7 +14,7 @@ function split(
   );
   for (const chunk of chunks) splitter.push(chunk);
   splitter.end();
-  return {lines, truncated: splitter.truncated, plain};
+  return {lines, plain};
 }
 
 /** Cuts bytes at arbitrary places. */
@@ -39,7 +36,6 @@ describe('the lines of a stream', () => {
         const bytes = Buffer.from(text, 'utf8');
         expect(split(cut(bytes, places), maxLineLength)).toMatchObject({
           lines: split([bytes], maxLineLength).lines,
-          truncated: split([bytes], maxLineLength).truncated,
         });
       }),
     );
@@ -50,25 +46,23 @@ describe('the lines of a stream', () => {
       fc.property(logText, fc.array(fc.nat(5000)), (text, places) => {
         const expected = Buffer.from(text, 'utf8').toString('utf8').split('\n');
         if (expected.at(-1) === '') expected.pop();
-        const {lines, truncated} = split(cut(Buffer.from(text, 'utf8'), places), 100_000);
+        const {lines} = split(cut(Buffer.from(text, 'utf8'), places), 100_000);
         expect(lines).toEqual(expected.map(line => line.replace(/\r$/, '')));
-        expect(truncated).toBe(0);
       }),
     );
   });
 
-  test('that just fit before their \\r\\n are whole, and nothing of them is counted as cut', () => {
-    const whole = {lines: ['', 'sixsix'], truncated: 0};
+  test('that just fit before their \\r\\n are whole', () => {
+    const whole = {lines: ['', 'sixsix']};
     expect(split([Buffer.from('\nsixsix\r\n')], 6)).toMatchObject(whole);
     expect(split([Buffer.from('\nsix'), Buffer.from('six\r'), Buffer.from('\n')], 6)).toMatchObject(whole);
   });
 
-  test('that are too long are cut and counted, and the next line is whole', () => {
+  test('that are too long are cut, and the next line is whole', () => {
     expect(split([Buffer.from(`${'x'.repeat(50)}\nnext\n${'y'.repeat(50)}`)], 10)).toMatchObject({
       lines: ['x'.repeat(10), 'next', 'y'.repeat(10)],
-      truncated: 2,
     });
-    expect(split([Buffer.from('0123456789\r\n')], 10)).toMatchObject({lines: ['0123456789'], truncated: 0});
+    expect(split([Buffer.from('0123456789\r\n')], 10)).toMatchObject({lines: ['0123456789']});
   });
 
   test('bytes that are no UTF-8 become a mark and hurt nothing else', () => {

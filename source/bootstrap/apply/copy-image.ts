@@ -6,6 +6,7 @@ import {fixToResume} from '../../actions/run/early-end.ts';
 import type {ImageOutput, LocalDocker} from '../../docker/local-docker.ts';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
+import {keepErrorTail} from '../../ssh/error-tail.ts';
 import type {HostConnection, SshSession} from '../../ssh/host-connection.ts';
 import {fewNames} from '../../text/words.ts';
 
@@ -108,12 +109,9 @@ async function send(
 
 /** With the containerd store, `docker load` ends with status 0 although it could not unpack the image, as on a full disk. */
 async function endOfLoad(session: SshSession, host: string): Promise<Outcome<undefined>> {
-  let output = '';
-  session.stdout.on('data', chunk => {
-    output = (output + String(chunk)).slice(-2000);
-  });
+  const output = keepErrorTail(session.stdout);
   const ended = await endOf(session, `docker load on ${host}`);
-  const [fault] = /^Error unpacking image .*/m.exec(output) ?? [];
+  const [fault] = /^Error unpacking image .*/m.exec(output()) ?? [];
   if (!ended.ok || fault === undefined) return ended;
   return bad('command-failed', `docker load on ${host} failed: ${fault}`, {
     remedy: `check the disk space on ${host}: df -h /var/lib/containerd; ${fixToResume}`,
@@ -121,12 +119,9 @@ async function endOfLoad(session: SshSession, host: string): Promise<Outcome<und
 }
 
 async function endOf({ended, stderr}: Pick<SshSession, 'ended' | 'stderr'>, what: string): Promise<Outcome<undefined>> {
-  let words = '';
-  stderr.on('data', chunk => {
-    words = (words + String(chunk)).slice(-2000);
-  });
+  const words = keepErrorTail(stderr);
   const {exitCode, problem} = await ended;
   if (problem !== undefined) return {ok: false, problem};
   if (exitCode === 0) return good(undefined);
-  return bad('command-failed', `${what} ended with status ${exitCode ?? '?'}: ${words.trim()}`);
+  return bad('command-failed', `${what} ended with status ${exitCode ?? '?'}: ${words()}`);
 }

@@ -41,12 +41,12 @@ export function namedObject({
   if (current(postgres) === undefined && hasOtherOwner(known) && !hasWorkedSince)
     return {kind: 'file', name: known.name};
   const errors = (current(postgres) && current(seldom)?.clients?.errors) ?? [];
-  const keepErrorTail = current(postgres)
+  const loggedTexts = current(postgres)
     ? []
     : (current(containers)?.find(({name}) => name === node?.container)?.lastWords ?? []);
   const ofServer = [
     ...(current(serverErrors) ?? []),
-    ...keepErrorTail,
+    ...loggedTexts,
     ...errors.filter(isOfServer).map(({text}) => text),
     problemOf(postgres)?.message ?? '',
   ].join('\n');

@@ -1,7 +1,7 @@
-import {readFileSync, rmSync} from 'node:fs';
+import {rmSync} from 'node:fs';
 import {dirname, isAbsolute, join} from 'node:path';
 import {personalConfiguration} from '../../config/find-configuration.ts';
-import {replaceFileDurably, stateFolder} from '../../config/state-files.ts';
+import {replaceFileDurably, stateFolder, textOfFile} from '../../config/state-files.ts';
 import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {enableLingering, scopeOptions} from '../../serve/start-unit.ts';
 import {unitWord} from '../../serve/systemd-unit.ts';
@@ -89,7 +89,7 @@ export function fetchTimerRemoval(
   const {files, stop} = installationOf(name, {argv: [], variables: {}}, machine);
   const paths = files.map(([path]) => path);
   const word = machine.launchdDomain === undefined ? ` ${unitWord(file)} ` : element('string', file);
-  if (!paths.slice(0, 1).some(path => textOf(path).includes(word))) return undefined;
+  if (!paths.slice(0, 1).some(path => textOfFile(path).includes(word))) return undefined;
   return async () => {
     // This fails for a timer that is stopped already.
     await machine.run(stop);
@@ -100,14 +100,6 @@ export function fetchTimerRemoval(
       return bad('command-failed', `the timer cannot be removed: ${errorText(error)}`);
     }
   };
-}
-
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }
 
 function installationOf(cluster: string, command: Omit<ScheduledJob, 'name'>, machine: ServiceMachine): Installation {

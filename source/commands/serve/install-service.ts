@@ -1,5 +1,5 @@
 import {spawn} from 'node:child_process';
-import {existsSync, readFileSync} from 'node:fs';
+import {existsSync} from 'node:fs';
 import {homedir, userInfo} from 'node:os';
 import {delimiter, dirname, join, resolve} from 'node:path';
 import {fileURLToPath} from 'node:url';
@@ -7,7 +7,7 @@ import {isVariableName} from '../../cluster/secrets/pasted-key.ts';
 import type {Configuration} from '../../config/configuration.ts';
 import {personalConfiguration} from '../../config/find-configuration.ts';
 import type {EnvironmentVariables} from '../../config/receivers.ts';
-import {replaceFileDurably, stateFolder} from '../../config/state-files.ts';
+import {replaceFileDurably, stateFolder, textOfFile} from '../../config/state-files.ts';
 import {bad, type Outcome} from '../../outcome/outcome.ts';
 import {networkVariables} from '../../serve/alerts/delivery/proxy.ts';
 import {claimant} from '../../serve/claim.ts';
@@ -106,7 +106,7 @@ export async function installService(
     const fix = 'use a directory whose name has no control character, and no blank or backslash at its end';
     return reportProblem(bad('configuration', message, {remedy: fix}).problem, refusedStatus, io);
   }
-  const before = textOf(unitFile);
+  const before = textOfFile(unitFile);
   if (before !== '' && !before.startsWith(ownMark)) {
     const foreign = bad('configuration', `${unitFile} was not written by pgaf`, {remedy: 'delete or rename it'});
     return reportProblem(foreign.problem, refusedStatus, io);
@@ -115,7 +115,7 @@ export async function installService(
     const value = machine.variables[name];
     return value === undefined ? [] : [[name, lastingValue(name, value)] as const];
   });
-  const variables = {...parseVariables(textOf(variablesFile)), HOME: machine.home, ...Object.fromEntries(named)};
+  const variables = {...parseVariables(textOfFile(variablesFile)), HOME: machine.home, ...Object.fromEntries(named)};
   const canWork = await checkAsService(loaded.value, flags, {variables, variablesFile}, machine, io);
   if (!canWork && !flags.force) {
     const fix = 'correct this and type the command again, or add --force to install it as it is';
@@ -175,15 +175,6 @@ async function checkAsService(
   io.stdout('sending a test alert to each receiver, with the variables of the service\n');
   const variablesAdvice = `Of this shell, the service gets the variables for proxies and certificates, and those that the configuration names. It also gets those in ${variablesFile}.`;
   return passes(['serve', '--test'], variablesAdvice);
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // Ignore a read error. If the file exists and cannot be read, writing it fails too, and that error is reported.
-    return '';
-  }
 }
 
 function write(file: string, text: string, mode?: number): Outcome<never> | undefined {

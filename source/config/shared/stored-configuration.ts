@@ -11,7 +11,6 @@ const revisionSchema = z.object({
 });
 
 /** Who has changed which keys, and when. */
-export type ConfigurationRevision = z.infer<typeof revisionSchema>;
 
 const storedSchema = z.object({
   format: z.number(),

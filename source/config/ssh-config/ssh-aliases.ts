@@ -1,5 +1,6 @@
-import {globSync, readFileSync} from 'node:fs';
+import {globSync} from 'node:fs';
 import path from 'node:path';
+import {textOfFile} from '../state-files.ts';
 
 /** The names in the `Host` lines of a user's ssh_config and the files that it includes, without patterns. `ssh -G` cannot list them. */
 export function sshAliases(homeDirectory: string): string[] {
@@ -8,7 +9,7 @@ export function sshAliases(homeDirectory: string): string[] {
   const namesIn = (file: string): string[] => {
     if (seen.has(file)) return [];
     seen.add(file);
-    return [...textOf(file).matchAll(/^[ \t]*(host|include)[ \t=]+([^#\n]*)/gim)].flatMap(
+    return [...textOfFile(file).matchAll(/^[ \t]*(host|include)[ \t=]+([^#\n]*)/gim)].flatMap(
       ([, keyword = '', rest = '']) => {
         const words = (rest.match(/"[^"]*"|'[^']*'|\S+/g) ?? []).map(word => word.replaceAll(/["']/g, ''));
         if (keyword.toLowerCase() === 'host') return words.filter(word => !/[*?!]/.test(word));
@@ -23,13 +24,4 @@ export function sshAliases(homeDirectory: string): string[] {
     );
   };
   return [...new Set(namesIn(path.join(folder, 'config')))];
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // The names are only suggestions. ssh reports an unreadable file when a host is resolved.
-    return '';
-  }
 }

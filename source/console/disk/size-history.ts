@@ -1,7 +1,7 @@
-import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import * as z from 'zod';
-import {replaceFile} from '../../config/state-files.ts';
+import {replaceFile, textOfFile} from '../../config/state-files.ts';
+import {parseJson} from '../../text/json.ts';
 
 const schema = z.array(
   z.object({
@@ -37,13 +37,7 @@ export function withRecord(records: readonly SizeRecord[], record: SizeRecord): 
 export function savedSizes(folder: string): SizeHistory {
   const file = join(folder, 'sizes.json');
   return {
-    read() {
-      try {
-        return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
-      } catch {
-        return [];
-      }
-    },
+    read: () => schema.safeParse(parseJson(textOfFile(file))).data ?? [],
     keep: records => void replaceFile(file, `${JSON.stringify(records)}\n`),
   };
 }

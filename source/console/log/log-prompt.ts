@@ -5,7 +5,7 @@ import type {HostConfiguration} from '../../config/configuration.ts';
 import {enteredTime} from '../../config/entered-time.ts';
 import {containerNames} from '../../exec/find-container.ts';
 import {codeNamed} from '../../explanations/explained-codes.ts';
-import {bad, errorText, good} from '../../outcome/outcome.ts';
+import {bad, errorCode, errorText, good} from '../../outcome/outcome.ts';
 import {machineZone, utc} from '../../text/zone.ts';
 import type {PromptAnswer, PromptCommand} from '../prompt/prompt.ts';
 import {logCommandHelp} from './log-command-help.ts';
@@ -137,7 +137,7 @@ async function saveLog(
     }
     return good({text: `saved to ${path}`});
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'EEXIST')
+    if (errorCode(error) === 'EEXIST')
       return bad('configuration', `${path} exists already`, {remedy: 'name another file'});
     return bad('configuration', `${path} could not be written: ${errorText(error)}`);
   }

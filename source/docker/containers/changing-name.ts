@@ -1,6 +1,7 @@
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {dockerProblem} from '../docker-problem.ts';
+import {parseJson, record} from '../../text/json.ts';
+import {dockerOutput} from '../docker-problem.ts';
 
 const deadlineMs = 8000;
 /** The labels that distinguish the containers of different clusters. */
@@ -23,13 +24,11 @@ export async function presentName(
 ): Promise<Outcome<string>> {
   const filter = container.includes('=') ? ['--filter', `label=${container}`] : [];
   const argv = [...docker, 'ps', '--all', ...filter, '--format', '{{.Names}}|{{.Status}}|{{json .Labels}}'];
-  const outcome = await host.run(argv, {deadlineMs});
-  if (!outcome.ok) return outcome;
-  const {exitCode, stdout, stderr} = outcome.value;
-  if (exitCode !== 0) return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker})};
+  const listed = dockerOutput(await host.run(argv, {deadlineMs}), {host: host.name, docker});
+  if (!listed.ok) return listed;
   const parts = container.split('*').map(part => RegExp.escape(part));
   const wanted = container.includes('=') ? /./ : new RegExp(`^${parts.join('.*')}$`);
-  const found = stdout.split('\n').flatMap(line => {
+  const found = listed.value.split('\n').flatMap(line => {
     const [name = '', status = '', ...labels] = line.split('|');
     return wanted.test(name) ? [{name, runs: status.startsWith('Up'), owner: ownerOf(labels.join('|'))}] : [];
   });
@@ -50,23 +49,14 @@ export async function presentName(
 
 /** The Swarm service or Compose project in the labels of a container, as JSON: `NAME=VALUE,…` from docker, an object from podman. */
 function ownerOf(json: string): string | undefined {
-  const labels = parsed(json);
+  const labels = parseJson(json);
   const texts =
     typeof labels === 'string'
       ? labels.split(',')
-      : Object.entries(labels ?? {}).map(([name, value]) => `${name}=${String(value)}`);
+      : Object.entries(record(labels)).map(([name, value]) => `${name}=${String(value)}`);
   for (const label of owningLabels) {
     const text = texts.find(each => each.startsWith(`${label}=`));
     if (text !== undefined) return text.slice(label.length + 1);
   }
   return undefined;
-}
-
-function parsed(json: string): string | object | undefined {
-  try {
-    const value: unknown = JSON.parse(json);
-    return typeof value === 'string' || (typeof value === 'object' && value !== null) ? value : undefined;
-  } catch {
-    return undefined;
-  }
 }

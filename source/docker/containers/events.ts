@@ -2,7 +2,7 @@ import type {Container} from '../../cluster/snapshot.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {parseJson} from '../../text/json.ts';
-import {dockerProblem} from '../docker-problem.ts';
+import {dockerOutput} from '../docker-problem.ts';
 
 /** A Docker event of a container. `at` is in milliseconds since 1970, by the clock of the container's host. */
 export type ContainerEvent = {
@@ -71,8 +71,6 @@ export async function readContainerEvents(
   const filters = ['type=container', ...wanted.map(name => `event=${name}`)].flatMap(each => ['--filter', each]);
   const times = ['--since', `${Math.ceil(seconds)}s`, '--until', '0s'];
   const outcome = await host.run([...docker, 'events', ...times, ...filters, '--format', '{{json .}}'], options);
-  if (!outcome.ok) return outcome;
-  const {exitCode, stdout, stderr} = outcome.value;
-  if (exitCode !== 0) return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker})};
-  return good(stdout.split('\n').flatMap(line => parseContainerEvent(line) ?? []));
+  const output = dockerOutput(outcome, {host: host.name, docker});
+  return output.ok ? good(output.value.split('\n').flatMap(line => parseContainerEvent(line) ?? [])) : output;
 }

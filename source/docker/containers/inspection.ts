@@ -1,7 +1,7 @@
 import {startScriptPath} from '../../cluster/readings/containers/start-script-revision.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import {shownCommand} from '../../ssh/quote.ts';
-import {isJsonObject, number, parseJson, record, text} from '../../text/json.ts';
+import {isJsonObject, number, parseJson, record, records, text} from '../../text/json.ts';
 
 /** The labels that Compose puts on a container: version of Compose, project, the project's folder and files, and service. */
 const composeLabels = ['version', 'project', 'project.working_dir', 'project.config_files', 'service'].map(
@@ -25,7 +25,7 @@ export const inspectionFormat = [
 /** Containers from `docker inspect` (or podman's): one JSON object a line, or the JSON array of the plain command. Sorted by name. */
 export function parseInspection(output: string): Container[] {
   const trimmed = output.trim();
-  const values = trimmed.startsWith('[') ? parseArray(trimmed) : trimmed.split('\n').map(parseJson);
+  const values = trimmed.startsWith('[') ? records(parseJson(trimmed)) : trimmed.split('\n').map(parseJson);
   const containers = values.map(parseContainer).filter(container => container !== undefined);
   return containers.sort(byName);
 }
@@ -192,11 +192,6 @@ function parseHealth(status: string | undefined): Container['health'] {
 function time(value: unknown): number | undefined {
   const parsed = Date.parse(text(value) ?? '');
   return Number.isFinite(parsed) && parsed > 0 ? parsed : undefined;
-}
-
-function parseArray(source: string): unknown[] {
-  const value = parseJson(source);
-  return Array.isArray(value) ? value : [];
 }
 
 function strings(value: unknown): readonly string[] {

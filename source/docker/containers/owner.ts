@@ -2,7 +2,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {runInContainer} from '../container-command.ts';
 import {dataScript} from '../data/data-directory.ts';
-import {dockerProblem} from '../docker-problem.ts';
+import {dockerOutput} from '../docker-problem.ts';
 
 /** The user that should run pg_autoctl and psql in a container. `user` is undefined if that is the container's default user. */
 export type ContainerOwner = {
@@ -39,10 +39,9 @@ export async function containerOwner(
     owner: {pgdata: configured},
     deadlineMs,
   });
-  if (!outcome.ok) return outcome;
-  const {exitCode, stdout, stderr} = outcome.value;
-  if (exitCode !== 0)
-    return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
+  const output = dockerOutput(outcome, {host: host.name, docker, container});
+  if (!output.ok) return output;
+  const stdout = output.value;
   const match = /^(\d+) (\d+|-) (.*)$/m.exec(stdout);
   if (match === null)
     return bad('command-failed', `${container} on ${host.name} did not report who owns PGDATA`, {detail: stdout});

@@ -1,4 +1,5 @@
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {parseJsonObject, records} from '../../text/json.ts';
 
 /** The host port that is published for a container. `none`: no port is published, so whatever listens on that port is something else. */
 export type HostPort = number | 'none';
@@ -28,31 +29,16 @@ export async function askHostPort(
 /** The port of the host that leads to a container's server, from the output of `docker inspect`. */
 export function hostPort(inspected: string, port: number): HostPort | undefined {
   const [network = '', ...parts] = inspected.trim().split('|');
-  const [wanted, present, networks] = parts.map(parseObject);
+  // Go prints null for an empty map.
+  const [wanted, present, networks] = parts.map(part => (part === 'null' ? {} : parseJsonObject(part)));
   if (wanted === undefined || present === undefined || networks === undefined) return undefined;
   // The container uses the ports of the host, of another container, or of a Swarm service.
   if (/^(host$|container:|ns:)/.test(network) || 'ingress' in networks) return undefined;
   const bindings = [...Object.entries(present), ...Object.entries(wanted)].flatMap(([name, outside]) =>
-    portsOf(outside).map(each => ({inside: Number.parseInt(name, 10), outside: each})),
+    records(outside)
+      .map(each => ({inside: Number.parseInt(name, 10), outside: Number(each.HostPort)}))
+      .filter(each => each.outside > 0),
   );
   const binding = bindings.find(each => each.outside === port) ?? bindings.find(each => each.inside === port);
   return binding?.outside ?? 'none';
-}
-
-function portsOf(bindings: unknown): readonly number[] {
-  if (!Array.isArray(bindings)) return [];
-  return bindings.map((each: unknown) => Number(parsedRecord(each)?.HostPort)).filter(port => port > 0);
-}
-
-/** Parses a JSON object from `docker inspect`. Go prints null for an empty map. */
-function parseObject(text: string): Record<string, unknown> | undefined {
-  try {
-    return text === 'null' ? {} : parsedRecord(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-}
-
-function parsedRecord(value: unknown): Record<string, unknown> | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? {...value} : undefined;
 }

@@ -1,7 +1,7 @@
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {dockerExec, dockerRun} from '../container-command.ts';
-import {dockerProblem} from '../docker-problem.ts';
+import {dockerOutput} from '../docker-problem.ts';
 
 /** A watcher keeps everything in one volume, which is the home of the image's user. */
 export const watcherHome = '/var/lib/postgres';
@@ -49,10 +49,8 @@ export async function reachWatcherVolume(
 ): Promise<Outcome<readonly string[] | undefined>> {
   const ask = async (...words: readonly string[]): Promise<Outcome<readonly string[]>> => {
     const ran = await host.run([...docker, ...words], {deadlineMs: 10_000, signal});
-    if (!ran.ok) return ran;
-    return ran.value.exitCode === 0
-      ? good(ran.value.stdout.split('\n'))
-      : {ok: false, problem: dockerProblem({...ran.value, host: host.name, docker})};
+    const output = dockerOutput(ran, {host: host.name, docker});
+    return output.ok ? good(output.value.split('\n')) : output;
   };
   const running = await ask('ps', '--filter', 'status=running', '--format', '{{.Names}}');
   if (!running.ok) return running;

@@ -67,11 +67,6 @@ export class LogView {
     this.#hasNewer = end < this.#ring.end;
   }
 
-  /** Tests older entries until the one with this sequence number has been tested. */
-  scanBackTo(sequence: number): void {
-    while (this.hasOlder && this.#begin > sequence) this.scanBack();
-  }
-
   /** The number of visible entries. */
   get count(): number {
     const {first, end, copies} = this.#ring;

@@ -1,4 +1,4 @@
-import {isJsonObject} from '../../text/json.ts';
+import {parseJsonObject} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import {cutMark} from '../log-entry.ts';
 import {TimestampReader} from './timestamp.ts';
@@ -89,13 +89,7 @@ const nine = 57;
 const openingBrace = 123;
 
 export function parseObject(text: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(text.endsWith(cutMark) ? closed(text) : text);
-    return isJsonObject(value) ? value : undefined;
-  } catch {
-    // A line that only begins like JSON, or that was cut off, is treated as plain text.
-    return undefined;
-  }
+  return parseJsonObject(text.endsWith(cutMark) ? closed(text) : text);
 }
 
 /** Completes a JSON object that pgaf has cut inside a string, possibly in the middle of an escape sequence. */

@@ -3,7 +3,7 @@ import {stat} from 'node:fs/promises';
 import {Socket} from 'node:net';
 import type {Readable} from 'node:stream';
 import {getBOMEncoding} from '@exodus/bytes/encoding-lite.js';
-import {bad, errorText, type Problem} from '../../outcome/outcome.ts';
+import {bad, errorCode, errorText, type Problem} from '../../outcome/outcome.ts';
 import {LineDecoder} from '../encoding/line-decoder.ts';
 import {type LogInput, type RunningInput, remark} from '../log-input.ts';
 import {EntryReader} from '../parsing/entry-reader.ts';
@@ -158,7 +158,7 @@ function openLog(path: string): Readable {
 
 function unreadable(path: string, error: unknown): Problem {
   if (error instanceof UnpackError) return bad('configuration', error.message, {remedy: error.remedy}).problem;
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = errorCode(error);
   if (code === 'ENOENT') return bad('configuration', `there is no file ${path}`).problem;
   if (code === 'EISDIR') return bad('configuration', `${path} is a directory`, {remedy: 'name its files'}).problem;
   if (code === 'EACCES') return bad('configuration', `you may not read ${path}`).problem;

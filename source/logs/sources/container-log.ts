@@ -52,8 +52,6 @@ export type ContainerLog = {
   /** Stops reading until `resume`. The unread lines stay on the host. */
   pause(): void;
   resume(): void;
-  /** How many lines were too long and were cut. */
-  truncated(): number;
 };
 
 /**
@@ -178,7 +176,6 @@ export function followContainerLog(options: ContainerLogOptions, listener: Conta
       process?.stdout.resume();
       process?.stderr.resume();
     },
-    truncated: () => stdout.splitter.truncated + stderr.splitter.truncated,
   };
 }
 

@@ -1,6 +1,7 @@
 import {inspectionFormat, parseInspection} from '../../docker/containers/inspection.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {keepErrorTail} from '../../ssh/error-tail.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {copyMarks} from '../scripts/postgres-files.ts';
 import {filesInTarball, type TarballFile} from './tarball.ts';
@@ -155,16 +156,14 @@ async function copied(
   const started = await host.stream(argv, {deadlineMs, signal: AbortSignal.any([signal, deadline])});
   if (!started.ok) return started;
   const chunks: Buffer[] = [];
-  let stderr = '';
   started.value.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
-  started.value.stderr.on('data', (chunk: Buffer) => {
-    stderr = (stderr + chunk.toString()).slice(-4096);
-  });
+  const errorTail = keepErrorTail(started.value.stderr);
   const {problem} = await started.value.ended;
   if (deadline.aborted) return {ok: false, problem: tooSlow(host.name, container)};
   if (problem !== undefined) return {ok: false, problem};
   const files = filesInTarball(Buffer.concat(chunks));
-  if (files.length > 0 || stderr.trim() === '' || isMissing.test(stderr)) return good(files);
+  const stderr = errorTail();
+  if (files.length > 0 || stderr === '' || isMissing.test(stderr)) return good(files);
   // The pipeline's exit status is that of head or tail, so assume the status 1 for Docker.
   return {ok: false, problem: dockerProblem({exitCode: 1, stderr, host: host.name, docker, container})};
 }

@@ -5,6 +5,7 @@ import {serverPlaceScript} from '../../docker/data/data-directory.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
+import {keepErrorTail} from '../../ssh/error-tail.ts';
 import type {HostConnection, SshSession} from '../../ssh/host-connection.ts';
 
 /** The container of a PostgreSQL server to connect to. `port` is used only if the server's pid file names none. */
@@ -65,19 +66,16 @@ export async function streamIntoContainer(server: ServerContainer, deadlineMs: n
   const started = await host.session(argv, {deadlineMs, afterLoss: undefined});
   if (!started.ok) return started;
   const session = started.value;
-  let words = '';
-  session.stderr.on('data', (chunk: Buffer) => {
-    words = (words + chunk.toString('utf8')).slice(-4096);
-  });
+  const words = keepErrorTail(session.stderr);
   const isOpen = await withinMs(readMark(session.stdout), deadlineMs);
   if (isOpen === true) return good(new ProcessStream(session));
   session.close();
   if (isOpen === undefined) return bad('timeout', `${container} on ${host.name} does not answer`);
   const {exitCode, problem} = await session.ended;
   if (problem !== undefined) return {ok: false, problem};
-  const failure = dockerProblem({exitCode, stderr: words, host: host.name, docker, container});
+  const failure = dockerProblem({exitCode, stderr: words(), host: host.name, docker, container});
   return failure.kind === 'command-failed'
-    ? bad('monitor-refused', `PostgreSQL does not listen in ${container} on ${host.name}`, {detail: words})
+    ? bad('monitor-refused', `PostgreSQL does not listen in ${container} on ${host.name}`, {detail: words()})
     : {ok: false, problem: failure};
 }
 

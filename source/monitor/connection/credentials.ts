@@ -1,8 +1,9 @@
 import {runInContainer} from '../../docker/container-command.ts';
 import {containerOwner} from '../../docker/containers/owner.ts';
-import {dockerProblem} from '../../docker/docker-problem.ts';
+import {dockerOutput} from '../../docker/docker-problem.ts';
 import {bad, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
+import {parseJson} from '../../text/json.ts';
 import {type ConnectionTarget, parseConnectionString} from './connection-string.ts';
 
 const deadlineMs = 8000;
@@ -19,11 +20,9 @@ export async function credentialsOfContainer(
   // With `--formation monitor`, pg_autoctl only reads its configuration file. Otherwise it calls a function of the monitor's extension.
   const words = ['pg_autoctl', 'show', 'uri', '--formation', 'monitor', '--json'];
   const outcome = await runInContainer({host, docker, container}, words, {owner: owner.value});
-  if (!outcome.ok) return outcome;
-  const {exitCode, stdout, stderr} = outcome.value;
-  if (exitCode !== 0)
-    return {ok: false, problem: dockerProblem({exitCode, stderr, host: host.name, docker, container})};
-  const uri = monitorUri(stdout);
+  const output = dockerOutput(outcome, {host: host.name, docker, container});
+  if (!output.ok) return output;
+  const uri = monitorUri(output.value);
   if (uri === undefined) {
     return bad(
       'monitor-unknown',
@@ -88,12 +87,7 @@ export async function passwordsOnHost(
 export function monitorUri(output: string): string | undefined {
   const text = output.trim();
   if (/^postgres(ql)?:\/\/\S+$/.test(text)) return text;
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text);
   const entries: unknown[] = Array.isArray(value) ? value : [value];
   for (const entry of entries) {
     if (typeof entry === 'string') return entry;

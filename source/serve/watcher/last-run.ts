@@ -1,5 +1,4 @@
-import {readFileSync} from 'node:fs';
-import {replaceFile} from '../../config/state-files.ts';
+import {replaceFile, textOfFile} from '../../config/state-files.ts';
 import {syncSoon} from '../alerts/stored-state.ts';
 
 const everyMs = 1900;
@@ -8,7 +7,7 @@ const everyMs = 1900;
 export function openLastRun(file: string, now: () => number): {endedAt: number; note(): void} {
   let notedAt = 0;
   return {
-    endedAt: readTime(file),
+    endedAt: Number(textOfFile(file)) || 0,
     note() {
       if (Math.abs(now() - notedAt) < everyMs) return;
       notedAt = now();
@@ -17,12 +16,4 @@ export function openLastRun(file: string, now: () => number): {endedAt: number; 
       syncSoon(file);
     },
   };
-}
-
-function readTime(file: string): number {
-  try {
-    return Number(readFileSync(file, 'utf8')) || 0;
-  } catch {
-    return 0;
-  }
 }

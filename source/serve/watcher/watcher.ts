@@ -1,5 +1,4 @@
 import {createHash} from 'node:crypto';
-import {readFileSync} from 'node:fs';
 import {uptime} from 'node:os';
 import {
   inOrderOfLead,
@@ -8,7 +7,7 @@ import {
 } from '../../cluster/readings/containers/watcher-reading.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {parseStored} from '../../config/shared/stored-configuration.ts';
-import {replaceFile} from '../../config/state-files.ts';
+import {replaceFile, textOfFile} from '../../config/state-files.ts';
 import {watcherFiles} from '../../docker/watcher/watcher-status.ts';
 import {storedConfigurationFile, untestedFile} from '../../docker/watcher/watcher-volume.ts';
 import {poll} from '../../scheduling/poller.ts';
@@ -59,7 +58,7 @@ export function startWatcher(
     const [since, continuesFrom] = [environment.now(), handOver.savedAt()];
     handOver.takeOver();
     // The operators may be unable to reach the address that the VMs use between them.
-    const login = parseStored(readText(storedConfigurationFile) ?? '')?.logins.find(({host}) => host === own);
+    const login = parseStored(textOfFile(storedConfigurationFile))?.logins.find(({host}) => host === own);
     const service = startService({
       ...environment,
       kept,
@@ -90,7 +89,7 @@ export function startWatcher(
       hasVerdict: present !== undefined,
       flaw: elapsed() - term.beganAt < settlingMs ? undefined : term.service.flaw(),
       failingReceivers: present?.snapshot.failingReceivers ?? [],
-      isUntested: Boolean(readText(untestedFile)) || undefined,
+      isUntested: Boolean(textOfFile(untestedFile)) || undefined,
       outages: present && served?.outages(),
       ...served?.report(),
     };
@@ -157,13 +156,4 @@ export function startWatcher(
       await Promise.all([term?.end(), backups.close(), handOver.close(), peers.close()]);
     },
   };
-}
-
-function readText(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // An older cluster has no stored configuration.
-    return undefined;
-  }
 }

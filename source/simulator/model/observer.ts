@@ -166,8 +166,8 @@ function withLastLogLines(world: World, container: ContainerView): Container {
   const hasFailed = state === 'exited' && exitCode > 0 && exitCode < 125;
   if (!hasFailed && !isInLoop(container, world.now())) return container;
   const log = world.lines(container.host, container.name).slice(-100);
-  const keepErrorTail = logErrorsIn(log.map(({text}) => text).join('\n'));
-  return keepErrorTail.length === 0 ? container : {...container, lastWords: keepErrorTail};
+  const lastWords = logErrorsIn(log.map(({text}) => text).join('\n'));
+  return lastWords.length === 0 ? container : {...container, lastWords};
 }
 
 function readPostgres(

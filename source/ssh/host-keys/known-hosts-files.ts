@@ -1,7 +1,7 @@
 import {appendFile, mkdir, open, readFile} from 'node:fs/promises';
 import path from 'node:path';
 import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
-import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
+import {bad, errorText, good, isMissing, type Outcome} from '../../outcome/outcome.ts';
 import {type KnownHostLine, knownHostsLine, parseKnownHosts} from './known-hosts.ts';
 
 /** Reads the known_hosts files. A missing file has no keys. An unreadable file makes pgaf refuse every host, because it may revoke a key. */
@@ -11,7 +11,7 @@ export async function readKnownHosts(files: readonly string[]): Promise<Outcome<
     try {
       parts.push(linesOf(file, legacyHookDecode(await readFile(file))));
     } catch (error) {
-      if (hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR')) continue;
+      if (isMissing(error)) continue;
       return bad('host-key-unknown', `${file} cannot be read, so no host key can be verified`, {
         remedy: `give yourself permission to read it, or name another file as UserKnownHostsFile in ssh_config`,
         detail: errorText(error),
@@ -71,8 +71,4 @@ async function endsInsideLine(file: string): Promise<boolean> {
   } finally {
     await handle.close();
   }
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
 }

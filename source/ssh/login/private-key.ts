@@ -1,7 +1,7 @@
 import {readFile, stat} from 'node:fs/promises';
 import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import ssh2, {type ParsedKey} from 'ssh2';
-import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
+import {bad, errorCode, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
 import {publicKeyIn} from './openssh-key.ts';
 import {type SshQuestions, withPromptLock} from './questions.ts';
@@ -102,11 +102,8 @@ function parse(content: Buffer | string, passphrase?: string): ParsedKey | Error
 }
 
 function reasonOf(error: unknown): string {
-  if (error instanceof Error && 'code' in error) {
-    if (error.code === 'ENOENT') return 'does not exist';
-    if (error.code === 'EACCES') return 'cannot be read: permission denied';
-  }
-  return `cannot be read: ${errorText(error)}`;
+  if (errorCode(error) === 'ENOENT') return 'does not exist';
+  return `cannot be read: ${errorCode(error) === 'EACCES' ? 'permission denied' : errorText(error)}`;
 }
 
 /** A warning if other users can read the user's private key. ssh ignores such a key, but pgaf uses it. */

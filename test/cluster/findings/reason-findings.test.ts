@@ -20,11 +20,9 @@ import {
 } from '../example-cluster.ts';
 import {both} from '../verdict/verdict-case.ts';
 
-const looping = (keepErrorTail: readonly string[], mounts: readonly string[] = []): HostSnapshot =>
+const looping = (lastWords: readonly string[], mounts: readonly string[] = []): HostSnapshot =>
   host(2, {
-    containers: sample([
-      container('pg_node2', {state: 'restarting', exitCode: 12, restarts: 7, lastWords: keepErrorTail, mounts}),
-    ]),
+    containers: sample([container('pg_node2', {state: 'restarting', exitCode: 12, restarts: 7, lastWords, mounts})]),
     postgres: failedSample('container-not-running', 'pg_node2 restarts'),
   });
 
@@ -70,11 +68,11 @@ describe('the last error of a container that restarts again and again names the 
 
 test('once the container has served for a while, its last error is no longer what is wrong', () => {
   const servingFor = (seconds: number) => {
-    const keepErrorTail = ['password authentication failed for user "autoctl_node"'];
+    const lastWords = ['password authentication failed for user "autoctl_node"'];
     const again = container('pg_node2', {
       restarts: 7,
       startedAt: serverTime - seconds * 1000,
-      lastWords: keepErrorTail,
+      lastWords,
     });
     const own = findingsOf(host(2, {containers: sample([again])})).filter(({node}) => node === 'pg_node2');
     return own.map(({code, severity}) => `${code} ${severity}`);
@@ -212,8 +210,8 @@ describe('a diverged standby that was demoted', () => {
       ...{assignedState: 'report_lsn' as const, timeline: 1, lsn: undefined, description: ''},
       ...{candidatePriority: 50, replicationQuorum: true},
     }));
-    const keepErrorTail = ["FATAL:  requested timeline 3 is not a child of this server's history"];
-    const hosts = [host(1), looping(keepErrorTail, mounts), host(3)];
+    const lastWords = ["FATAL:  requested timeline 3 is not a child of this server's history"];
+    const hosts = [host(1), looping(lastWords, mounts), host(3)];
     const second = monitorNode(2, {reportedState: later.at(-1) ?? 'demoted', stateAgeSeconds});
     const {findings} = assess({...cluster({hosts, nodes: [monitorNode(1), second, monitorNode(3)]}), events}, now);
     return findings.find(({code}) => code === 'R28');

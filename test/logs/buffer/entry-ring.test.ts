@@ -109,10 +109,10 @@ test('a filtered view of a long log has the newest matches at once, and the olde
   for (let index = 0; index < 25_000; index++) ring.push(anEntry(index), 0, false);
   view.setFilter(({order}) => order % 1000 === 0);
   expect([view.count, view.sequenceAt(0)]).toEqual([10, 15_000]);
-  view.scanBackTo(14_000);
+  view.scanBack();
   expect([view.count, view.positionOf(15_000), view.hasOlder]).toEqual([20, 10, true]);
   ring.push(anEntry(25_000), 0, false);
-  view.scanBackTo(0);
+  while (view.hasOlder) view.scanBack();
   expect([view.count, view.sequenceAt(0), view.sequenceAt(25), view.hasOlder]).toEqual([26, 0, 25_000, false]);
 });
 
@@ -123,7 +123,7 @@ test('a view around an older entry has what is near it at once', () => {
   view.setFilter(({order}) => order % 1000 === 0, {around: 20_000});
   expect([view.sequenceAt(0), view.count, view.hasOlder, view.hasNewer]).toEqual([15_000, 10, true, true]);
   while (view.hasNewer) view.scanForward();
-  view.scanBackTo(0);
+  while (view.hasOlder) view.scanBack();
   expect([view.count, view.positionOf(20_000)]).toEqual([50, 20]);
 });
 

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type {HostConfiguration} from '../../../config/configuration.ts';
 import type {Outcome} from '../../../outcome/outcome.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
+import {parseJson} from '../../../text/json.ts';
 import {architecturesIn, isLocalRegistry, type RegistryAnswer, refusedAnswer, registryOf} from './registry-answer.ts';
 
 /** The deadline for a request to a registry. Listing the architectures of an image takes dozens of round trips. */
@@ -31,7 +32,7 @@ export async function askRegistry(
     run('info', '--format', '{{json .}}'),
     run('version', '--format', '{{.Client.Version}}'),
   ]);
-  const daemon = daemonIn(outputOf(info));
+  const daemon = daemonInfo.safeParse(parseJson(outputOf(info) ?? '')).data;
   const registry = registryOf(image);
   const allowsPlain =
     registry !== undefined &&
@@ -54,13 +55,4 @@ function hasIt(manifests: string): RegistryAnswer {
 
 function outputOf(answer: Outcome<CommandResult>): string | undefined {
   return answer.ok && answer.value.exitCode === 0 ? answer.value.stdout : undefined;
-}
-
-function daemonIn(info: string | undefined): z.infer<typeof daemonInfo> | undefined {
-  if (info === undefined) return undefined;
-  try {
-    return daemonInfo.safeParse(JSON.parse(info)).data;
-  } catch {
-    return undefined;
-  }
 }

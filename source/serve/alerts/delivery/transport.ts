@@ -2,6 +2,7 @@ import {spawn} from 'node:child_process';
 import type {Agent, ClientRequest, IncomingMessage} from 'node:http';
 import type {RequestOptions} from 'node:https';
 import type {EnvironmentVariables} from '../../../config/receivers.ts';
+import {errorCode} from '../../../outcome/outcome.ts';
 import {type NamedProxy, proxyFor} from './proxy.ts';
 import {secretParts, withReason} from './refusal.ts';
 
@@ -66,7 +67,7 @@ export function runWith(
     return promise.finally(() => clearTimeout(deadline));
   } catch (error) {
     // Node throws some errors of a start instead of emitting them, such as ENOTDIR.
-    return Promise.resolve({why: `cannot be run: ${codeOf(error) ?? 'a word of it is not valid'}`});
+    return Promise.resolve({why: `cannot be run: ${errorCode(error) ?? 'a word of it is not valid'}`});
   }
 }
 
@@ -103,7 +104,7 @@ export async function call(
     if (error instanceof Error && 'statusCode' in error)
       return resolve({why: `${unreached}: the proxy answered with status ${error.statusCode}`});
     // The message of an error may name the host, which can be a secret too.
-    const code = codeOf(error) ?? 'the URL or the response is not valid';
+    const code = errorCode(error) ?? 'the URL or the response is not valid';
     const advice = /SELF_SIGNED|UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)/.test(code)
       ? '. For a private CA, set NODE_EXTRA_CA_CERTS to the file with its certificate'
       : '';
@@ -165,10 +166,6 @@ async function agentThrough({url: {href}}: NamedProxy, url: URL, signal: AbortSi
       return socket;
     }
   })({proxyEnv: {http_proxy: href, https_proxy: href}});
-}
-
-function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }
 
 function failureOf({statusCode: status = 0, headers}: IncomingMessage): DeliveryFailure | undefined {
