@@ -41,7 +41,7 @@ const rows: readonly Row[] = [
   ['bootstrap/apply/{container-scripts,host-scripts,write-file}', 'programs', 'test:slow'],
   ['bootstrap/{files/start-script,files/upgrade-record,survey/read-host-file}', 'programs', 'test:slow'],
   [
-    '{connect/verified-clients,monitor/verified-monitor,programs/{repairs,failover-statements,verified-nodes},docker/containers/checks,end-with-children}',
+    '{connect/verified-clients,monitor/verified-monitor,programs/{repairs,failover-statements,verified-nodes},docker/containers/checks,end-with-children,contributing}',
     'programs',
     'test:slow',
   ],
