@@ -8,7 +8,7 @@ import {bindings} from '../source/console/keys/bindings.ts';
 import {bindingName} from '../source/console/keys/key-map.ts';
 import {screenLabel} from '../source/console/screen.ts';
 import {configurationKeys} from './configuration-keys.ts';
-import {delaysTable, measuredTable, messagesTable} from './findings-tables.ts';
+import {measuredTable} from './findings-tables.ts';
 
 /** The pages with generated tables. `npm run generate` writes the tables; a test fails when they are not current. */
 export const pages: readonly {name: string; tables: Readonly<Record<string, () => readonly string[]>>}[] = [
@@ -16,7 +16,7 @@ export const pages: readonly {name: string; tables: Readonly<Record<string, () =
   {name: 'docs/console.md', tables: {keys: keysTable}},
   {name: 'docs/actions.md', tables: {actions: actionsTable}},
   {name: 'docs/configuration.md', tables: {keys: configurationKeys}},
-  {name: 'docs/findings.md', tables: {messages: messagesTable, delays: delaysTable, measured: measuredTable}},
+  {name: 'docs/findings.md', tables: {measured: measuredTable}},
 ];
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -36,9 +36,10 @@ function commandsTable(): readonly string[] {
 
 function exitsTable(): readonly string[] {
   const isCommand = (name: string) => name.startsWith('pgaf');
+  // The page says once that a missing terminal is wrong usage.
   const rows = exitRows().map(
     ({commands, exits}) =>
-      `| ${commands.map(name => (isCommand(name) ? `\`${name}\`` : name)).join(', ')} | ${exits} |`,
+      `| ${commands.map(name => (isCommand(name) ? `\`${name}\`` : name)).join(', ')} | ${exits.replace(/; 64 wrong usage, or [^;]*no terminal[^;]*/, '')} |`,
   );
   return ['| command | exit status |', '|---|---|', ...rows];
 }

@@ -40,7 +40,7 @@ function sections(text: string, start: RegExp): readonly PageSection[] {
 
 function parseCode({heading, body}: PageSection): ExplainedCode {
   const [, code = '', name = ''] = /^(\S+): (.*)/.exec(heading) ?? [];
-  const [, meaning = '', effect = ''] = /^\s*(.*)\s+Writes and data: (.*)/.exec(body) ?? [];
+  const [, meaning = '', effect = ''] = /^\s*(.*)\s+Effect: (.*)/.exec(body) ?? [];
   const steps = body.match(/(?<=^- ).*/gm) ?? [];
   const {whatToDo = [], avoid = []} = Object.groupBy(steps, step =>
     step.startsWith('Do not ') ? 'avoid' : 'whatToDo',

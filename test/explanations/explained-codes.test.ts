@@ -39,7 +39,7 @@ test('pgaf explain shows every line of the explanations in docs/findings.md', ()
   const read = explainedCodes().flatMap(({code, name, meaning, effect, whatToDo, avoid}) => [
     `### ${code}: ${name}`,
     meaning + (isRepairedByKey(code) ? repairMark : ''),
-    `Writes and data: ${effect}`,
+    `Effect: ${effect}`,
     ...[...whatToDo, ...avoid].map(step => `- ${step}`),
   ]);
   expect(read).toEqual(explainingPart(page).match(/^(?!## |<!--).+/gm));

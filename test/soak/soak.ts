@@ -7,6 +7,23 @@ import {describeStep, type Episode, hasUpgrade, inventEpisode} from './episode.t
 import {lastChecks, play} from './play.ts';
 import {type SoakCluster, soakCluster} from './soak-cluster.ts';
 
+/*
+ * With even seeds, a bulk write outruns the primary's link. With odd seeds, one standby has a slow link, and a report holds up the replay of the other. Some
+ * episodes add damaged pages or a read-only disk. The cluster gets 45 s to heal before `pgaf repair` runs, and finally one VM loses power. Twenty episodes
+ * share a cluster, and the last includes an update or a major upgrade. A client on every node, router and pool records which writes were acknowledged, and
+ * a webhook collects the alerts. The soak requires that:
+ *
+ * - no acknowledged row is lost, and there is no split-brain,
+ * - every statement about lost commits agrees with the clients' records,
+ * - all nodes are back within two minutes, without a reclone; with damaged pages, all are sound within eight,
+ * - there is no dead end: repeating `pgaf repair` heals the cluster, or it refuses and its advice works,
+ * - the cluster survives losing a VM whenever the verdict says so,
+ * - the verdict is never wrong for more than 15 s,
+ * - actions report their true result and leave nothing behind,
+ * - every 20 s outage has an alert; at most one from each side of a partition is urgent, and none after its end,
+ * - the last backup and the archive can be restored.
+ */
+
 /** `slowness` multiplies the time limits of the promises. A `standing` lab stays as the last episode has left it. `createdBy` is the commit of an older pgaf. */
 export type SoakOptions = {slowness?: number; standing?: string | undefined; createdBy?: string | undefined};
 
