@@ -1,6 +1,5 @@
 import type {Action, Situation, Step} from '../actions/action.ts';
 import {isNotReadOnly} from '../actions/checks/availability.ts';
-import {byExitStatus} from '../actions/run/by-exit-status.ts';
 import {chooseSource} from '../backup/choose-source.ts';
 import {bootstrapAction} from '../bootstrap/changes/bootstrap-action.ts';
 import {stepwisePlan} from '../bootstrap/changes/plan-action.ts';
@@ -67,13 +66,8 @@ export function upgradePart({name, title, steps, message, meaning = []}: Part): 
     },
     {
       available: isNotReadOnly,
-      preflight: () => [],
       plan: situation => ({...stepwisePlan(situation, name, steps), meaning}),
-      verify(_before, _now, results) {
-        const progress = byExitStatus(results);
-        return progress.state === 'done' ? {...progress, message} : progress;
-      },
-      identity: () => '',
+      done: () => message,
     },
     title,
   );

@@ -4,12 +4,17 @@ import {check, warning} from '../../actions/checks/check.ts';
 import {monitorOf, primaryOf} from '../../actions/checks/cluster-facts.ts';
 import {monitorIsFresh, withMonitor} from '../../actions/checks/guards.ts';
 import {formationIdentity} from '../../actions/checks/identity.ts';
-import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {psqlIn} from '../../postgres/psql-command.ts';
 import {applicationFileOf} from '../files/application.ts';
-import {type DesiredCluster, type DesiredContainer, databasesOf, loginsOf} from '../files/desired-cluster.ts';
+import {
+  type DesiredCluster,
+  type DesiredContainer,
+  type DesiredNode,
+  databasesOf,
+  loginsOf,
+} from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
 import {applicationFiles} from '../plan/application-steps.ts';
@@ -49,10 +54,7 @@ export function applicationPasswordChange(cluster: DesiredCluster, next: NewPass
           budgetSeconds: 120,
         };
       },
-      verify(_before, _now, steps) {
-        const progress = byExitStatus(steps);
-        return progress.state === 'done' ? {...progress, message: formatConnectionHint(cluster, databases)} : progress;
-      },
+      done: () => formatConnectionHint(cluster, databases),
       identity: formationIdentity,
     },
     `New password of ${next.user}`,
@@ -60,7 +62,7 @@ export function applicationPasswordChange(cluster: DesiredCluster, next: NewPass
 }
 
 /** The configured node that the monitor has as its primary. */
-export function primaryIn(situation: Situation, {nodes}: DesiredCluster): DesiredContainer | undefined {
+export function primaryIn(situation: Situation, {nodes}: DesiredCluster): DesiredNode | undefined {
   const reading = monitorOf(situation);
   const name = reading === undefined ? undefined : primaryOf(reading)?.name;
   return nodes.find(node => node.container === name);

@@ -2,7 +2,6 @@ import type {Action, Check, CommandStep, Plan, Progress, Situation, Step} from '
 import {isHealthyStandby, monitorOf, nodeNamed, primaryOf, standbysOf} from '../../actions/checks/cluster-facts.ts';
 import {primaryIsStable, quorumReports, withMonitor} from '../../actions/checks/guards.ts';
 import {allInAssignedState, bothDone} from '../../actions/procedures/procedure.ts';
-import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import {certificateInside, sslMode, sslOptions, sslParameters} from '../files/certificates.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
@@ -12,6 +11,7 @@ import {writeCommand} from '../files/write-file.ts';
 import {applicationFileSteps} from '../plan/application-steps.ts';
 import {asEncryptedNow, encryptingLess, encryptionNow, serverHas, sslOf} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
+import {primaryIn} from './application-password.ts';
 import {allReported, keeperChange} from './reconfigure-keepers.ts';
 
 /** The containers whose TLS setting is weaker than the configured one, or that accept connections without encryption. */
@@ -45,7 +45,7 @@ export function encryptionChange(cluster: DesiredCluster, surveys: readonly Host
 
 function plan(situation: Situation, cluster: DesiredCluster, surveys: readonly HostSurvey[]): Plan {
   const reading = monitorOf(situation);
-  const steps = reading === undefined ? [] : stepsOf(situation, cluster, surveys, reading);
+  const steps = stepsOf(situation, cluster, surveys);
   const alone = reading !== undefined && standbysOf(reading, primaryOf(reading)).length < 2;
   const {ssl} = cluster.settings;
   const was = asEncryptedNow(cluster, surveys).settings.ssl;
@@ -66,16 +66,10 @@ function plan(situation: Situation, cluster: DesiredCluster, surveys: readonly H
   };
 }
 
-function stepsOf(
-  situation: Situation,
-  cluster: DesiredCluster,
-  surveys: readonly HostSurvey[],
-  reading: MonitorReading,
-): readonly Step[] {
+function stepsOf(situation: Situation, cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly Step[] {
   const {monitor, settings} = cluster;
   const {ssl} = settings;
-  const primaryName = primaryOf(reading)?.name;
-  const primary = cluster.nodes.find(node => node.container === primaryName);
+  const primary = primaryIn(situation, cluster);
   if (primary === undefined) return [];
   const registered = cluster.nodes.filter(node => nodeNamed(situation, node.container) !== undefined);
   const standbysFirst = [...registered.filter(node => node !== primary), primary];

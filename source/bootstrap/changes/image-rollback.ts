@@ -2,7 +2,6 @@ import type {Action, CommandStep, Situation} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
 import {isSecondary, nodeNamed} from '../../actions/checks/cluster-facts.ts';
 import {repeatedRestartSteps} from '../../actions/procedures/rolling.ts';
-import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {current} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import type {BootstrapContext, HostInspection} from '../apply/inspect-hosts.ts';
@@ -59,15 +58,9 @@ export function imageRollback(
     },
     {
       available: mayChange,
-      preflight: () => [],
       plan: situation => ({...stepwisePlan(situation, cluster.name, stepsIn(situation)), budgetSeconds: 900}),
-      verify(_before, now, results) {
-        const progress = byExitStatus(results);
-        const state = nodeNamed(now, container)?.reportedState;
-        const message = `${container} did not start with the new image. It has its old one back, and is ${state}`;
-        return progress.state === 'done' ? {...progress, message} : progress;
-      },
-      identity: () => '',
+      done: now =>
+        `${container} did not start with the new image. It has its old one back, and is ${nodeNamed(now, container)?.reportedState}`,
     },
   );
 }

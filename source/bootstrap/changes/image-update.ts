@@ -1,5 +1,4 @@
 import type {Action, Step, StepTools} from '../../actions/action.ts';
-import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {dockerOn, dockerRun} from '../../docker/container-command.ts';
 import {dockerProblem} from '../../docker/docker-problem.ts';
@@ -159,11 +158,7 @@ export function imageUpdate(work: BootstrapContext, {cluster, surveys, plan}: Ho
           'a standby that does not start with the new image gets its old one back',
         ],
       }),
-      verify(_before, _now, results) {
-        const progress = byExitStatus(results);
-        return progress.state === 'done' ? {...progress, message} : progress;
-      },
-      identity: () => '',
+      done: () => message,
     },
   );
 }

@@ -1,6 +1,6 @@
 import type {Action, Plan, Progress, Situation, Step} from '../../actions/action.ts';
 import {worstChecksFirst} from '../../actions/checks/check.ts';
-import {monitorOf, nodeNamed, primaryOf} from '../../actions/checks/cluster-facts.ts';
+import {monitorOf, nodeNamed} from '../../actions/checks/cluster-facts.ts';
 import {bothDone, stepsOf as stepsOfAction} from '../../actions/procedures/procedure.ts';
 import {setPriority} from '../../actions/settings/set-priority.ts';
 import {wouldStart} from '../../actions/setup/setup-guards.ts';
@@ -9,6 +9,7 @@ import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
 import {parameterSteps} from '../plan/server-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
+import {primaryIn} from './application-password.ts';
 import {allReported, isSettled, keeperChange} from './reconfigure-keepers.ts';
 
 /**
@@ -51,8 +52,7 @@ function plan(situation: Situation, cluster: DesiredCluster, surveys: readonly H
 
 function stepsOf(situation: Situation, cluster: DesiredCluster, surveys: readonly HostSurvey[]): readonly Step[] {
   const monitor = monitorOf(situation);
-  const name = monitor && primaryOf(monitor)?.name;
-  const primary = cluster.nodes.find(node => node.container === name);
+  const primary = primaryIn(situation, cluster);
   if (primary === undefined) return [];
   const standbys = cluster.nodes.filter(node => node !== primary && nodeNamed(situation, node.container) !== undefined);
   const {docker} = situation;

@@ -1,6 +1,5 @@
 import type {Action, ActionKind, Check, FunctionStep, Plan, Situation, Step} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
-import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {fixToResume} from '../../actions/run/early-end.ts';
 import {isNothingCreated} from '../../cluster/verdict/nothing-created.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
@@ -93,13 +92,8 @@ export function planAction(
       available: mayChange,
       preflight: () => checks.map(withItsHost),
       plan: situation => stepwisePlan(situation, cluster.name, steps),
-      verify(_before, _now, results) {
-        const progress = byExitStatus(results);
-        const {length} = cluster.nodes;
-        const message = `${length === 1 ? '1 node and its' : `${length} nodes and their`} monitor are up`;
-        return progress.state === 'done' ? {...progress, message} : progress;
-      },
-      identity: () => '',
+      done: () =>
+        `${cluster.nodes.length === 1 ? '1 node and its' : `${cluster.nodes.length} nodes and their`} monitor are up`,
     },
     title,
   );

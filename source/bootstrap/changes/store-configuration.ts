@@ -1,6 +1,5 @@
 import type {Action, Step} from '../../actions/action.ts';
 import {isNotReadOnly} from '../../actions/checks/availability.ts';
-import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {watcherName} from '../../cluster/readings/containers/watcher-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {editConfiguration} from '../../config/edit-configuration.ts';
@@ -63,13 +62,8 @@ export function storeConfigurationAction(
     },
     {
       available: isNotReadOnly,
-      preflight: () => [],
       plan: situation => ({...stepwisePlan(situation, cluster.name, steps), meaning}),
-      verify(_before, _now, results) {
-        const progress = byExitStatus(results);
-        return progress.state === 'done' ? {...progress, message} : progress;
-      },
-      identity: () => '',
+      done: () => message,
     },
   );
 }

@@ -1,6 +1,5 @@
 import type {Action, Step} from '../../actions/action.ts';
 import {isNotReadOnly} from '../../actions/checks/availability.ts';
-import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {type ClusterConfiguration, dockerByHost} from '../../config/configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {fewNames} from '../../text/words.ts';
@@ -20,13 +19,8 @@ export function watchersChange(work: BootstrapContext, found: HostInspection, is
       {id: 'bootstrap-watchers', usage: 'apply', title: 'Watchers', help: 'monitoring on the VMs', tier: 'reversible'},
       {
         available: isNotReadOnly,
-        preflight: () => [],
         plan: situation => ({...stepwisePlan(situation, cluster.name, steps), meaning}),
-        verify(_before, _now, results) {
-          const progress = byExitStatus(results);
-          return progress.state === 'done' ? {...progress, message: message()} : progress;
-        },
-        identity: () => '',
+        done: message,
       },
     );
   if (watchers.kind === 'remove')

@@ -136,8 +136,6 @@ export function wholeBootstrap(proposed: BootstrapProposal, {warn, ...start}: St
       available: () => available,
       preflight: situation => checksAt(situation).map(check => (check.isLoss ? check : {...check, absolute: true})),
       plan: situation => wholePlan(proposed, situation, start.backupAsks !== undefined),
-      verify: () => ({state: 'pending', waitingFor: 'its parts'}),
-      identity: () => '',
       async conduct(tools) {
         // The schedule of backups must not delete the backup while it is restored.
         const restored = work.backup;

@@ -87,7 +87,6 @@ export async function proposeReadmission(
         ...stepwisePlan(situation, whole.cluster.name, planned),
         meaning,
       }),
-      verify: () => ({state: 'pending', waitingFor: 'its parts'}),
       // A colleague may have let the node join while the plan was shown.
       identity: () => String(presentNote().serial),
       conduct,

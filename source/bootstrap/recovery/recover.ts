@@ -88,8 +88,6 @@ export async function proposeRecovery(
       available: mayChange,
       preflight: () => [...(shown?.checks ?? []), ...others.flat()].map(check => ({...check, absolute: true})),
       plan: situation => ({...stepwisePlan(situation, cluster.name, steps), meaning}),
-      verify: () => ({state: 'pending', waitingFor: 'its parts'}),
-      identity: () => '',
       conduct,
     },
     shown === undefined ? 'Recovery' : `Recovery without ${shown.hosts}`,

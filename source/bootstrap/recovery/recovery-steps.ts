@@ -1,6 +1,5 @@
 import type {Action, CommandStep, Situation, Step} from '../../actions/action.ts';
 import {mayChange} from '../../actions/checks/availability.ts';
-import {byExitStatus} from '../../actions/run/by-exit-status.ts';
 import {parallelSteps} from '../../actions/run/parallel-steps.ts';
 import type {ClusterNote} from '../../cluster/readings/notes/cluster-note.ts';
 import {current} from '../../cluster/sample.ts';
@@ -33,13 +32,8 @@ export function recoveryPart(
     kind,
     {
       available: mayChange,
-      preflight: () => [],
       plan: situation => stepwisePlan(situation, situation.snapshot.cluster.name, steps),
-      verify(_before, _now, results) {
-        const progress = byExitStatus(results);
-        return progress.state === 'done' ? {...progress, message: message()} : progress;
-      },
-      identity: () => '',
+      done: message,
     },
     title,
   );

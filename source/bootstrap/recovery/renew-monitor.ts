@@ -105,8 +105,6 @@ export async function proposeMonitorRenewal(
         ]),
         meaning,
       }),
-      verify: () => ({state: 'pending', waitingFor: 'its parts'}),
-      identity: () => '',
       conduct,
     },
     title,

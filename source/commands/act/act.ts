@@ -6,6 +6,8 @@ import {withTarget} from '../../actions/target.ts';
 import {operatorName} from '../../audit/operator.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {ClusterConfiguration} from '../../config/configuration.ts';
+import type {PreparationContext} from '../../console/actions/prepared-command.ts';
+import type {Outcome} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
 import {jsonText} from '../../text/json.ts';
 import {safeLine} from '../../text/safe-line.ts';
@@ -16,6 +18,7 @@ import {currentSituation} from '../../watch/situation.ts';
 import {unreachableStatus, usageStatus} from '../command-line/exit-status.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {confirmOnTerminal} from '../io/confirm-on-terminal.ts';
+import {printingTools} from '../io/printing-tools.ts';
 import {problemLines} from '../io/problem-lines.ts';
 import {asTypedInShell} from '../io/shell-words.ts';
 import {actionDocument} from './action-document.ts';
@@ -103,6 +106,22 @@ export async function act(
     if ('choose' in asked) await asked.end?.();
     await collector.close();
   }
+}
+
+/** The request for an action that has to look at the hosts first, as a prepared command of the console does. */
+export function preparedBy(
+  prepare: (preparing: PreparationContext) => Promise<Outcome<Action>>,
+  cluster: ClusterConfiguration,
+  io: CommandIo,
+): ActRequest {
+  return {
+    async choose(situation, collector) {
+      await untilAborted(collector.settled(answerMs), io.signal);
+      const tools = printingTools(io);
+      const action = await prepare({...tools, cluster, collector, situation, ask: io.ask, warn: tools.note});
+      return action.ok ? {action: action.value} : {lines: problemLines(action.problem), status: actionStatus.refused};
+    },
+  };
 }
 
 /** Shows the checks and the plan of an action, asks, runs it, and returns the exit status. */

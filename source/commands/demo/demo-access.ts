@@ -38,6 +38,7 @@ const needReal: readonly string[] = [
   ...['undo', 'upgrade', 'backup', 'backup list', 'backup try', 'archive list', 'archive backup', 'archive try'],
   ...['backup fetch', 'replay', 'install-on', 'connect --tunnel', 'shell', 'psql', 'exec', 'import', 'restore'],
   ...['recover', 'update', 'change-passwords', 'enable-tls', 'replace-node', 'move-monitor', 'rebuild-monitor'],
+  'change-application-password',
 ];
 
 export function needsRealCluster(command: string): {ok: false; problem: Problem} {

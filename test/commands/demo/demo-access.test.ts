@@ -103,5 +103,5 @@ test('a configuration that no demo wrote is left alone, also when it does not ex
 
 test("the demo's console keeps only the changes that its VMs can run", () => {
   const kept = preparedCommands({}).filter(command => inDemo(command) === command);
-  expect(kept.map(nameOf)).toEqual(['bootstrap', 'apply', 'change-application-password', 'add-node', 'teardown']);
+  expect(kept.map(nameOf)).toEqual(['bootstrap', 'apply', 'add-node', 'teardown']);
 });

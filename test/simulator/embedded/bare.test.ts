@@ -26,7 +26,7 @@ test('pgaf bootstrap creates the cluster of the scenario bare, a second run has 
     status: 78,
     text: expect.stringContaining('has no node pg_node9'),
   });
-  expect(await pgaf('restore')).toMatchObject({status: 64, text: expect.stringContaining('pgaf restore needs BACKUP')});
+  expect(await pgaf('add-node')).toMatchObject({status: 64, text: expect.stringContaining('pgaf add-node needs NODE')});
   expect((await pgaf('teardown', 'other', '--yes')).status).toBe(64);
   expect((await pgaf('teardown', 'demo', '--yes')).status).toBe(0);
   expect((await pgaf('bootstrap', '--yes')).text).toContain(': 3 nodes and their monitor are up');
