@@ -55,7 +55,9 @@ function monitorLine(snapshot: Snapshot): string {
 /** The console's table, without its spare blanks. Its marks become ASCII, and a role that it would dim says `(old)`. */
 function nodeTable(snapshot: Snapshot, assessment: Assessment, width: number, now: number): readonly string[] {
   const {nodes} = assessment;
-  const columns = fittingColumns(nodes, width - 1);
+  // The load of a VM takes two readings, for which this text does not wait.
+  const unread = [nodeColumns.cpu.header, nodeColumns.memory.header];
+  const columns = fittingColumns(nodes, width - 1).filter(({header}) => !unread.includes(header));
   const rows = serverRows({snapshot, assessment, now, changes: new Map()}, nodes, undefined).map(row =>
     columns.map(column => {
       const text = column
