@@ -41,12 +41,13 @@ export async function openPlantedCluster(): Promise<PlantedCluster> {
       );
     }
   }
+  // Dated now, because a report omits lines that are newer than its start.
+  const at = world.now() - 1000;
   const planted: World = {
     ...world,
     lines(host, container) {
       readers.get(host)?.();
       readers.delete(host);
-      const at = world.now() - 1000;
       const lines = (logs.get(`${host} ${container}`) ?? []).flatMap(text => text.split('\n'));
       const time = new Date(at).toISOString().slice(11, 19);
       return [
