@@ -1,6 +1,6 @@
 import type {FailoverPreset} from '../../cluster/analysis/failover/timeouts.ts';
 import type {ReplicationState} from '../../cluster/replication-state.ts';
-import type {PostgresReading, ReplicationSlot} from '../../cluster/servers/postgres-reading.ts';
+import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import type {ServerSession} from '../../cluster/sessions/session.ts';
 import type {Container} from '../../cluster/snapshot.ts';
 import type {DockerEvent, SimulationEvent} from '../engine/simulation-event.ts';
@@ -141,12 +141,10 @@ export type PostgresView = PostgresReading & {
   /** Whether PostgreSQL runs but does not answer. */
   hangs: boolean;
   port: number;
-  dataDirectory: string;
   /** The sessions of the server's clients. */
   sessions: readonly ServerSession[];
   /** The roles and databases that SQL statements have created. */
   catalog: ServerCatalog;
-  replicationSlots: readonly (ReplicationSlot & {restartLsn: number; walStatus: string})[];
 };
 
 export type KeeperView = {

@@ -46,16 +46,7 @@ describe('the console on the simulated psql', () => {
     await vi.waitFor(() => expect(current(samples.at(-1))).toBeDefined(), soon);
     const view = world.postgres(host, container);
     if (!view.ok) throw new Error(view.error);
-    const {
-      port,
-      dataDirectory,
-      replicationSlots,
-      catalog: _,
-      sessions: _sessions,
-      withoutIndex: _index,
-      hangs,
-      ...reading
-    } = view.value;
+    const {port, catalog: _, sessions: _sessions, withoutIndex: _index, hangs, ...reading} = view.value;
     expect(current(samples.at(-1))).toEqual({
       ...withSilence(reading),
       ...(!reading.inRecovery && {
@@ -69,7 +60,7 @@ describe('the console on the simulated psql', () => {
       flushedAgoSeconds: expect.any(Map),
       owedSeconds: expect.any(Map),
     });
-    expect([hangs, port, dataDirectory, replicationSlots.length]).toEqual([false, 5432, '/var/lib/postgres/pgaf', 2]);
+    expect([hangs, port, reading.slots.length]).toEqual([false, 5432, 2]);
   });
 
   test('says when the server hangs, and reads again when it answers', async () => {
@@ -126,26 +117,12 @@ describe('the console on the simulated psql', () => {
       ] as const) {
         const view = world.postgres(host, container);
         if (!view.ok) continue;
-        const {
-          port,
-          dataDirectory,
-          replicationSlots,
-          catalog: _,
-          sessions: _sessions,
-          withoutIndex: _index,
-          hangs,
-          ...reading
-        } = view.value;
+        const {port, catalog: _, sessions: _sessions, withoutIndex: _index, hangs, ...reading} = view.value;
         expect(parseAnswer(`${answerMark} 7 ${JSON.stringify(nodeReading(view.value))}`)).toEqual({
           request: 7,
           reading: withSilence(reading),
         });
-        expect([hangs, port, dataDirectory, replicationSlots.length]).toEqual([
-          false,
-          5432,
-          '/var/lib/postgres/pgaf',
-          2,
-        ]);
+        expect([hangs, port, reading.slots.length]).toEqual([false, 5432, 2]);
       }
     }
   });

@@ -29,7 +29,6 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
     node.group.writesTo === node ? simulation.transactionsPerSecond : 0,
     now,
   );
-  const replicationSlots = slotsOf(simulation, node);
   return {
     inRecovery: postgres.standby,
     user: 'postgres',
@@ -60,10 +59,8 @@ export function postgresView(simulation: Simulation, node: DataNode): PostgresVi
     hangs: postgres.hangs,
     withoutIndex: postgres.withoutIndex,
     port: node.port,
-    dataDirectory: '/var/lib/postgres/pgaf',
     catalog: node.group.catalog,
-    slots: replicationSlots.map(({restartLsn, ...slot}) => slot),
-    replicationSlots,
+    slots: slotsOf(simulation, node),
   };
 }
 
@@ -84,7 +81,7 @@ function replicationRow(simulation: Simulation, node: DataNode, standby: DataNod
   const wire = stream?.stalledAt === undefined ? (simulation.engine.now() % 7) / 10_000 + 0.0004 : undefined;
   // As in PostgreSQL, the lag in seconds is unknown while the connection is idle.
   const seconds = (bytes: number) =>
-    rate === 0 || wire === undefined ? undefined : wire + host(standby) / 1000 + bytes / rate;
+    rate === 0 || wire === undefined ? undefined : wire + standby.host.delay / 1000 + bytes / rate;
   return {
     applicationName: `pgautofailover_standby_${id}`,
     clientAddress: standby.host.address,
@@ -102,18 +99,13 @@ function replicationRow(simulation: Simulation, node: DataNode, standby: DataNod
   };
 }
 
-function host(standby: DataNode): number {
-  return standby.host.delay;
-}
-
-function slotsOf(simulation: Simulation, node: DataNode): PostgresView['replicationSlots'] {
+function slotsOf(simulation: Simulation, node: DataNode): PostgresView['slots'] {
   const rows = simulation.monitor.database.group(node.formation, node.group.number);
   const others = [...node.postgres.otherSlots].map(([name, restartLsn]) => ({
     name,
     nodeId: undefined,
     type: 'physical' as const,
     active: false,
-    restartLsn,
     walStatus: 'extended',
     retainedBytes: Math.max(0, Math.floor(node.postgres.lsn) - restartLsn),
   }));
@@ -127,7 +119,6 @@ function slotsOf(simulation: Simulation, node: DataNode): PostgresView['replicat
         nodeId: row.nodeid,
         type: 'physical' as const,
         active: standby?.postgres.stream?.from === node && routeBetween(simulation, node, standby) === 'open',
-        restartLsn,
         walStatus: 'reserved',
         retainedBytes: Math.max(0, Math.floor(node.postgres.lsn) - restartLsn),
       };
