@@ -1,13 +1,12 @@
 import {expect, test} from 'vitest';
 import {upgradeRequestOf} from '../../../source/commands/upgrade/upgrade-request.ts';
 
-const none = {to: undefined, image: undefined, rehearse: false, back: false, deleteOld: false, confirm: false};
+const none = {to: undefined, image: undefined, rehearse: false, back: false, deleteOld: false};
 
 test.each([
   [{}, {kind: 'continue'}],
   [{back: true}, {kind: 'back'}],
   [{deleteOld: true}, {kind: 'delete-old'}],
-  [{confirm: true}, {kind: 'delete-old'}],
   [{to: '17'}, {kind: 'upgrade', target: {major: 17, image: 'pgaf-postgres:17'}}],
   [
     {to: '18', image: 'ours/postgres:18', rehearse: true},
