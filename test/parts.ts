@@ -133,7 +133,7 @@ export const parts: readonly Part[] = [
   {command: 'bench', name: 'slowdowns', minutes: 70, files: ['load/{invented,no-alarm}.lab']},
   {command: 'bench', name: 'small-disk', minutes: 40, files: ['backup/watchers/small-disk.lab']},
   {command: 'bench', name: 'failover-time', minutes: 20, files: ['journey/benchmarks/failovers.lab']},
-  {command: 'bench', name: 'patroni', minutes: 25, files: ['journey/benchmarks/patroni.lab']},
+  {command: 'bench', name: 'patroni', minutes: 20, files: ['journey/benchmarks/patroni.lab']},
   {command: 'bench', name: 'idle-cpu', minutes: 10, files: ['journey/benchmarks/idle-cpu.lab']},
   {command: 'bench', name: 'backup-cpu', minutes: 25, files: ['journey/benchmarks/backup-cpu.lab']},
   {command: 'bench', name: 'large-database', minutes: 55, files: ['journey/benchmarks/large-database.lab']},
