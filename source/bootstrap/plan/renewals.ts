@@ -75,8 +75,8 @@ function reasonOf(
   }
   if (found.isCurrent === false) return 'it was created from an older file';
   if (isOutdatedStartScript(found.software?.gateRevision)) return 'its start script is outdated';
-  // The only node of a cluster needs no new container for a pending restart, because the plan itself restarts its PostgreSQL.
-  if ((monitor?.nodes.length ?? 0) < 2) return undefined;
+  // The parameters are not for the monitor. The only node of a cluster needs no new container, because the plan itself restarts its PostgreSQL.
+  if (container === cluster.monitor.container || (monitor?.nodes.length ?? 0) < 2) return undefined;
   const restarting = restartingParameters(cluster.settings.parameters, survey.servers.get(container), false);
   const waiting = restarting.filter(name => !lowered.includes(name));
   return waiting.length === 0 ? undefined : `PostgreSQL has to be restarted for ${waiting.join(', ')}`;

@@ -65,6 +65,15 @@ describe('lowering max_connections, which a standby needs as high as its primary
     expect(renewals.map(({container}) => container)).toEqual(['pg_node2', 'pg_node3']);
   });
 
+  test('does not restart the monitor, which gets none of the parameters', () => {
+    const readAtStart = ['max_connections'];
+    const surveys = running({}, {readAtStart}).map(survey => ({
+      ...survey,
+      servers: new Map([...survey.servers, ['pg_monitor', {...bareServer, readAtStart}]]),
+    }));
+    expect(renewalsOf(described, surveys, three, true).map(({container}) => container)).not.toContain('pg_monitor');
+  });
+
   test('is left out of a plain plan, even if a restart is pending, and the plan names --rolling', () => {
     for (const surveys of [running({}), running({}, {waiting: ['max_connections']})]) {
       const plan = planOf(surveys);
