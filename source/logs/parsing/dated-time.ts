@@ -1,3 +1,4 @@
+import {machineZone, offsetCalled} from '../../text/zone.ts';
 import {severityWord} from '../severity.ts';
 
 /**
@@ -11,6 +12,8 @@ export class DatedTime {
   end = 0;
   /** Whether the timestamp had a zone. A timestamp without one counts as UTC. */
   hasZone: boolean = false;
+  /** The first abbreviation that had several meanings, with the offset that was assumed for it. */
+  guess: {zone: string; offset: number} | undefined;
 
   /** The last date and hour, such as `2025-08-13 01:`. `#hourMs` is that hour in milliseconds since 1970, in the zone `#zone`. */
   #hour = '';
@@ -49,14 +52,16 @@ export class DatedTime {
     if (match === null) return false;
     const [whole, date = '', hour = '', minute, second, fraction = '', word = ''] = match;
     const zone = severityWord(word.trim()) === undefined ? word : '';
-    const offset = zone === '' ? 0 : zoneOffset(zone.trim());
-    const hourMs = Date.parse(`${date}T${hour}:00:00Z`) - (offset ?? Number.NaN) * 60_000;
+    const shown = Date.parse(`${date}T${hour}:00:00Z`);
+    const named = offsetCalled(zone.trim() || 'UTC', shown, machineZone);
+    if (named?.isGuess === true) this.guess ??= {zone: zone.trim(), offset: named.offset};
+    const hourMs = shown - (named?.offset ?? Number.NaN);
     const thousandths = Number(fraction.slice(0, 3).padEnd(3, '0'));
     this.at = hourMs + Number(minute) * 60_000 + Number(second) * 1000 + thousandths;
     this.end = from + whole.length - (word.length - zone.length);
     this.hasZone = zone !== '';
-    if (Number.isNaN(Date.parse(`${date}T${hour}:00:00Z`))) return false;
-    if (zone !== '' && offset !== undefined && text.charCodeAt(from + 10) === space) {
+    if (Number.isNaN(shown)) return false;
+    if (zone !== '' && named !== undefined && text.charCodeAt(from + 10) === space) {
       this.#hour = text.slice(from, from + 14);
       this.#hourMs = hourMs;
       this.#zone = zone;
@@ -87,108 +92,4 @@ function digit(text: string, at: number): number {
 
 export function twoDigits(text: string, at: number): number {
   return digit(text, at) * 10 + digit(text, at + 1);
-}
-
-/** Minutes east of UTC for the zone abbreviations in PostgreSQL's log. An ambiguous abbreviation stands for the zone with more people. */
-const offsets: Readonly<Record<string, number>> = {
-  UTC: 0,
-  UCT: 0,
-  GMT: 0,
-  UT: 0,
-  Z: 0,
-  ZULU: 0,
-  WET: 0,
-  WEST: 60,
-  BST: 60,
-  CET: 60,
-  CEST: 120,
-  MET: 60,
-  MEST: 120,
-  MEZ: 60,
-  MESZ: 120,
-  EET: 120,
-  EEST: 180,
-  FET: 180,
-  TRT: 180,
-  MSK: 180,
-  MSD: 240,
-  SAMT: 240,
-  GST: 240,
-  WAT: 60,
-  CAT: 120,
-  SAST: 120,
-  EAT: 180,
-  IDT: 180,
-  AST: -240,
-  ADT: -180,
-  NST: -210,
-  NDT: -150,
-  EST: -300,
-  EDT: -240,
-  CST: -360,
-  CDT: -300,
-  MST: -420,
-  MDT: -360,
-  PST: -480,
-  PDT: -420,
-  AKST: -540,
-  AKDT: -480,
-  HST: -600,
-  SST: -660,
-  BRT: -180,
-  BRST: -120,
-  ART: -180,
-  CLT: -240,
-  CLST: -180,
-  COT: -300,
-  PET: -300,
-  UYT: -180,
-  VET: -240,
-  BOT: -240,
-  ECT: -300,
-  IRST: 210,
-  IRDT: 270,
-  AFT: 270,
-  PKT: 300,
-  UZT: 300,
-  YEKT: 300,
-  IST: 330,
-  NPT: 345,
-  BDT: 360,
-  ALMT: 360,
-  OMST: 360,
-  MMT: 390,
-  ICT: 420,
-  WIB: 420,
-  KRAT: 420,
-  NOVT: 420,
-  HKT: 480,
-  SGT: 480,
-  MYT: 480,
-  PHT: 480,
-  PHST: 480,
-  WITA: 480,
-  AWST: 480,
-  IRKT: 480,
-  JST: 540,
-  KST: 540,
-  WIT: 540,
-  YAKT: 540,
-  ACST: 570,
-  ACDT: 630,
-  AEST: 600,
-  AEDT: 660,
-  CHST: 600,
-  VLAT: 600,
-  MAGT: 660,
-  NZST: 720,
-  NZDT: 780,
-};
-
-/** Minutes east of UTC for a zone in a log, such as `PDT`, `+02`, `-0330` or `+05:30`; undefined for an unknown zone. */
-function zoneOffset(zone: string): number | undefined {
-  const match = /^([+-])(\d\d):?(\d\d)?/.exec(zone);
-  if (match === null) return Object.hasOwn(offsets, zone.toUpperCase()) ? offsets[zone.toUpperCase()] : undefined;
-  const minutes = Number(match[2]) * 60 + Number(match[3] ?? 0);
-  return match[1] === '-' ? -minutes : minutes;
 }

@@ -9,7 +9,7 @@ import {
 import {readAutoctlHeading} from './autoctl-line.ts';
 import {DatedTime, isDigit} from './dated-time.ts';
 import {cleanLine, LineUnwrapper, parseObject, withoutEnd} from './line-wrapping.ts';
-import {type PostgresHeading, readPostgresHeading} from './postgres-line.ts';
+import {type PostgresHeading, type PrefixLayout, readPostgresHeading} from './postgres-line.ts';
 import {beginsCsvRecord, hasOpenQuote, type PostgresRecord, readCsvRecord, readJsonRecord} from './postgres-record.ts';
 import {readProgramLine} from './program-line.ts';
 import {UndatedTime} from './undated-time.ts';
@@ -36,6 +36,7 @@ export class EntryReader {
   readonly #component: LogComponent;
   readonly #isCut: boolean;
   readonly #time = new DatedTime();
+  readonly #layout: PrefixLayout = {hasState: false};
   readonly #undated: UndatedTime;
   readonly #unwrapper: LineUnwrapper;
   /** The entry that further lines may belong to. */
@@ -57,6 +58,11 @@ export class EntryReader {
     this.#isCut = options.isCut === true;
     this.#undated = new UndatedTime(options);
     this.#unwrapper = new LineUnwrapper(options.now);
+  }
+
+  /** The abbreviation of a zone whose meaning had to be guessed, if there was one. */
+  get guessedZone(): DatedTime['guess'] {
+    return this.#time.guess;
   }
 
   /** Takes one raw line of the log. `isPlain` means that it contains only printable ASCII. */
@@ -110,14 +116,14 @@ export class EntryReader {
       // The line was a CSV record that a spreadsheet has saved, with quotes around every field.
       return;
     }
-    const heading = readPostgresHeading(text, 0, this.#time);
+    const heading = readPostgresHeading(text, 0, this.#time, this.#layout);
     if (heading === undefined) this.#plain(text, takenAt);
     else this.#postgres(text, heading, takenAt);
   }
 
   /** Parses a line that begins with a date. It comes from PostgreSQL's plain log or csvlog, or from pg_autoctl's log file. */
   #dated(text: string, takenAt: number): boolean {
-    const heading = readPostgresHeading(text, 0, this.#time);
+    const heading = readPostgresHeading(text, 0, this.#time, this.#layout);
     if (heading !== undefined && text.charCodeAt(this.#time.end) !== comma) {
       this.#postgres(text, heading, takenAt);
       return true;
@@ -136,7 +142,9 @@ export class EntryReader {
     const heading = readAutoctlHeading(text, from);
     if (heading === undefined) return false;
     const {timeOfDay, pid, severity, level, start} = heading;
-    const quoted = isDigit(text.charCodeAt(start)) ? readPostgresHeading(text, start, this.#time) : undefined;
+    const quoted = isDigit(text.charCodeAt(start))
+      ? readPostgresHeading(text, start, this.#time, this.#layout)
+      : undefined;
     if (quoted !== undefined && !Number.isNaN(quoted.at)) {
       // The quoted line may be much older, so the entry is ordered by the time at which pg_autoctl logged it.
       this.#postgres(text, quoted, Number.isNaN(takenAt) ? this.#undated.at(timeOfDay) : takenAt);

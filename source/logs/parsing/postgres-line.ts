@@ -11,21 +11,33 @@ export type PostgresHeading = {
   start: number;
 };
 
+/** What the earlier lines of a log have shown. `hasState`: the first number in brackets is an SQLSTATE, as with `[%e]`. */
+export type PrefixLayout = {hasState: boolean};
+
 /**
  * Reads the heading of a line with any log_line_prefix: `%m [%p] `, `%t [%p]: [%l-1] user=%u,db=%d `, `%t:%r:%u@%d:[%p]:`. What all have in
  * common is a severity with a colon and two spaces after the prefix. Undefined: it is no such line.
  */
-export function readPostgresHeading(text: string, from: number, time: DatedTime): PostgresHeading | undefined {
+export function readPostgresHeading(
+  text: string,
+  from: number,
+  time: DatedTime,
+  layout: PrefixLayout,
+): PostgresHeading | undefined {
   const isDated = time.read(text, from);
   const at = isDated ? time.at : Number.NaN;
   const after = isDated ? time.end : from;
-  return (isDated ? readUsual(text, at, after) : undefined) ?? readAny(text, {from, after, at, isDated, time});
+  return (
+    (isDated && !layout.hasState ? readUsual(text, at, after) : undefined) ??
+    readAny(text, {from, after, at, isDated, time}, layout)
+  );
 }
 
 /** The fast path for the rest of PostgreSQL's default prefix after the time: ` [123] LOG:  `. */
 function readUsual(text: string, at: number, after: number): PostgresHeading | undefined {
   if (text.charCodeAt(after) !== space || text.charCodeAt(after + 1) !== openingBracket) return undefined;
   let index = after + 2;
+  if (text.charCodeAt(index) === zero) return undefined;
   let pid = 0;
   for (let code = text.charCodeAt(index); isDigit(code); code = text.charCodeAt(++index)) pid = pid * 10 + code - 48;
   if (text.charCodeAt(index) !== closingBracket || text.charCodeAt(index + 1) !== space) return undefined;
@@ -55,25 +67,29 @@ function commonWord(text: string, at: number): readonly [string, SeverityWord] |
 
 type LinePrefix = {from: number; after: number; at: number; isDated: boolean; time: DatedTime};
 
-function readAny(text: string, {from, after, at, isDated, time}: LinePrefix): PostgresHeading | undefined {
+function readAny(
+  text: string,
+  {from, after, at, isDated, time}: LinePrefix,
+  layout: PrefixLayout,
+): PostgresHeading | undefined {
   const found = findSeverity(text, after);
   if (found === undefined) return undefined;
   const prefix = text.slice(from, found.wordAt);
   const {severity, meaning, start} = found;
-  if (isDated) return {at, pid: pidIn(text.slice(after, found.wordAt)), severity, meaning, start};
+  if (isDated) return {at, pid: pidIn(text.slice(after, found.wordAt), layout), severity, meaning, start};
   if (prefix === '') return {at, pid: null, severity, meaning, start};
   // Some prefixes have the time after the pid or in brackets. Others have no time, because syslog adds one.
   const [stamp] = /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/.exec(prefix) ?? [];
   if (stamp !== undefined && time.read(text, from + prefix.indexOf(stamp))) {
     const rest = prefix.replace(text.slice(from + prefix.indexOf(stamp), time.end), '');
-    return {at: time.at, pid: pidIn(rest), severity, meaning, start};
+    return {at: time.at, pid: pidIn(rest, layout), severity, meaning, start};
   }
   const seconds = /(?:^|[^\d.])(1\d{9})\.(\d{3})(?!\d)/.exec(prefix);
   if (seconds !== null) {
     const rest = prefix.replace(`${seconds[1]}.${seconds[2]}`, '');
-    return {at: Number(`${seconds[1]}${seconds[2]}`), pid: pidIn(rest), severity, meaning, start};
+    return {at: Number(`${seconds[1]}${seconds[2]}`), pid: pidIn(rest, layout), severity, meaning, start};
   }
-  return /\[\d+(?:-\d+)?\]/.test(prefix) ? {at, pid: pidIn(prefix), severity, meaning, start} : undefined;
+  return /\[\d+(?:-\d+)?\]/.test(prefix) ? {at, pid: pidIn(prefix, layout), severity, meaning, start} : undefined;
 }
 
 /** The most characters of a log_line_prefix in which pgaf looks for a severity. */
@@ -127,7 +143,8 @@ function findNarrowSeverity(text: string, from: number) {
 }
 
 /** The pid in a prefix: `[123]`, `[123-1]`, `pid=123`, the second half of a session ID `[64098c19.296f]`, or a number on its own. */
-function pidIn(prefix: string): number | null {
+function pidIn(whole: string, layout: PrefixLayout): number | null {
+  const prefix = withoutState(whole, layout);
   const session = /\b[0-9a-f]{8}\.([0-9a-f]+)\b/.exec(prefix)?.[1];
   const found =
     /\[(\d+)\]/.exec(prefix) ??
@@ -136,6 +153,18 @@ function pidIn(prefix: string): number | null {
     /(?:^|[\s:|<-])(\d+)(?=$|[\s:|>-])/.exec(session === undefined ? prefix : '');
   if (found !== null) return Number(found[1]);
   return session === undefined ? null : Number.parseInt(session, 16);
+}
+
+/** The SQLSTATEs that could also be a pid. */
+const numericState = /^(?:(?:2[0-8]|4[04]|5[4578])0[0-3]\d|235[01]\d|42[5-9][0-4]\d|53[0-4]00)$/;
+
+/** Removes an SQLSTATE in brackets. One such as 23505 is known only by the earlier lines, or by a pid after it. */
+function withoutState(prefix: string, layout: PrefixLayout): string {
+  const [bracket = '', value = ''] = /\[(\d+|\d\dP\d\d|(?:P0|XX)\d{3})\]/.exec(prefix) ?? [];
+  if (value.length !== 5) return prefix;
+  const rest = prefix.replace(bracket, '');
+  layout.hasState ||= /^0|\D/.test(value);
+  return layout.hasState || (numericState.test(value) && /\[[1-9]\d*\]/.test(rest)) ? rest : prefix;
 }
 
 function isBlank(code: number): boolean {
@@ -149,6 +178,7 @@ function isLetter(code: number): boolean {
 
 const space = 32;
 const apostrophe = 39;
+const zero = 48;
 const equalsSign = 61;
 const openingBracket = 91;
 const closingBracket = 93;

@@ -98,7 +98,14 @@ function startStream(
         return;
       }
       input = stream;
-      const begun = new EntryReader({now, firstDay, isCut}, entry => listener.entry(entry));
+      let hasWarned = false;
+      const begun: EntryReader = new EntryReader({now, firstDay, isCut}, entry => {
+        if (!hasWarned && begun.guessedZone !== undefined) {
+          hasWarned = true;
+          listener.entry(remark(entry.order, formatGuess(begun.guessedZone)));
+        }
+        listener.entry(entry);
+      });
       reader = begun;
       const take = (lines: readonly string[], isPlain: boolean) => {
         for (const line of lines) begun.line(line, isPlain);
@@ -128,6 +135,11 @@ function startStream(
       input?.destroy();
     },
   };
+}
+
+function formatGuess({zone, offset}: {zone: string; offset: number}): string {
+  const assumed = `UTC${offset < 0 ? '' : '+'}${offset / 3_600_000}`;
+  return `the zone ${zone} has several meanings, and is read as ${assumed}. For another one, name the server's region: TZ=REGION/CITY pgaf logs FILE`;
 }
 
 /** Whether a file can be read only once, such as `<(ssh vm1 docker logs pg_node1)` or /dev/stdin. */

@@ -105,6 +105,8 @@ describe("PostgreSQL's log", () => {
     ['%m [%p]: app=%a,db=%d', '2026-05-04 10:20:30.000 UTC [42]: app=,db='],
     ['%m [%p] db=%d', '2026-05-04 10:20:30.000 UTC [42] db=orders'],
     ['%m [%p] app=%a ', '2026-05-04 10:20:30.000 UTC [42] app=FATAL:  x '],
+    ['%m [%e] [%p] ', '2026-05-04 10:20:30.000 UTC [23505] [42] '],
+    ['%m %p [%e] ', '2026-05-04 10:20:30.000 UTC 42 [00000] '],
     ['%t [%p]', '2026-05-04 10:20:30 UTC [42]'],
   ])('is read with log_line_prefix %j', (_prefix, written) => {
     const lines = [`${written}ERROR:  duplicate key`, `${written}DETAIL:  Key (id)=(1)`, `${written}LOG:  next`];
@@ -112,6 +114,12 @@ describe("PostgreSQL's log", () => {
       `${at} ERROR=error 42 postgres: duplicate key\nDETAIL:  Key (id)=(1)`,
       `${at} LOG=info 42 postgres: next`,
     ]);
+  });
+
+  test('with the prefix %m [%e] has no pid, and with %m [%p] has one that looks like an SQLSTATE', () => {
+    const line = (number: string) => `2026-05-04 10:20:30.000 UTC [${number}] ERROR:  x`;
+    expect(read(['00000', '23505'].map(line).join('\n'))).toEqual(Array(2).fill(`${at} ERROR=error - postgres: x`));
+    expect(read(line('23505'))).toEqual([`${at} ERROR=error 23505 postgres: x`]);
   });
 
   test('without any prefix has neither time nor pid', () => {

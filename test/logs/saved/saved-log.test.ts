@@ -5,7 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {Readable} from 'node:stream';
 import {gzipSync} from 'node:zlib';
-import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
+import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 'vitest';
 import type {LogEntry} from '../../../source/logs/log-entry.ts';
 import {type LogInput, remark} from '../../../source/logs/log-input.ts';
 import {printLogs} from '../../../source/logs/print-logs.ts';
@@ -135,6 +135,18 @@ test('a file that cannot be read is reported in plain words', async () => {
     problem: ({message}) => said.push(message),
   });
   expect(new Set(said)).toEqual(new Set([`there is no file ${path}`, `${folder} is a directory`]));
+});
+
+test('a saved log says once how it reads a zone with several meanings', async () => {
+  vi.stubEnv('TZ', 'UTC');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeFileSync(path, '2026-07-04 10:20:30.000 PST [42] LOG:  hello\n'.repeat(2));
+  await print([fileInput(path, Date.now, false)]);
+  expect(printed.map(({message}) => message)).toEqual([
+    expect.stringMatching(/^the zone PST has several meanings, and is read as UTC-8\. .*TZ=/),
+    'hello',
+    'hello',
+  ]);
 });
 
 describe('a log that is not a plain file', () => {
