@@ -94,6 +94,7 @@ answer:
 
 test.each([
   ['name: a\ntitle: b\nsteps: [{at: soon, do: heal}]', 'friday.yaml: steps.0.at: a time such as 20s or 3min'],
+  ['name: a\ntitle: b\nsteps: [{at: 5s, do: heal, every: 0s}]', 'friday.yaml: steps.0.every: at least 0.1s'],
   ['name: a\ntitle: b\nsteps: [{at: 5s, do: explode vm1}]', 'friday.yaml: steps.0.do: no such command'],
 ])('a mistake in a scenario is named with its place', (text, message) => {
   const outcome = parseScenario(text, 'friday.yaml');

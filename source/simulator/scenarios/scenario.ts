@@ -27,7 +27,7 @@ const schema = z.strictObject({
       at: seconds,
       do: line,
       /** Repeats the step at this interval in seconds. `times` limits the number of runs. */
-      every: seconds.optional(),
+      every: seconds.refine(every => every >= 0.1, 'at least 0.1s').optional(),
       times: z.number().int().min(1).optional(),
     }),
   ),
