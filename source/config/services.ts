@@ -34,9 +34,12 @@ export const exampleAddresses = {
   email: 'smtp://USER:PASSWORD@SERVER:587?to=ADDRESS',
 };
 
-/** The addresses in a parameter of an smtp URL. A `+` in them is no blank. */
+/** The addresses in a parameter of an smtp URL, without their display names. A `+` in them is no blank. */
 export function mailboxesIn({searchParams}: URL, parameter: 'to' | 'from'): string[] {
-  return searchParams.getAll(parameter).flatMap(list => list.replaceAll(' ', '+').split(','));
+  return searchParams
+    .getAll(parameter)
+    .flatMap(list => list.replaceAll(/(?:"[^"]*"|[^",@<>])*<([^<>]*)> */g, '$1').split(/,(?: +(?=[a-z]))?/i))
+    .map(mailbox => mailbox.replaceAll(' ', '+'));
 }
 
 /** Why a service cannot accept messages at an address. It never quotes the address. */
@@ -46,7 +49,10 @@ export function addressFault(service: ChatService, url: URL): string | undefined
   if (service === 'telegram' && !(url.pathname.endsWith('/sendMessage') && url.searchParams.get('chat_id')))
     return `a URL without a chat: it should be like ${exampleAddresses.telegram}`;
   const recipients = mailboxesIn(url, 'to');
-  if (service === 'email' && (recipients.length === 0 || !recipients.every(each => /^[^\s@]+@[^\s@]+$/.test(each))))
+  if (
+    service === 'email' &&
+    (recipients.length === 0 || !recipients.every(each => /^[^\s@<>()";]+@[^\s@<>()";]+$/.test(each)))
+  )
     return `a URL without a valid recipient: it should be like ${exampleAddresses.email}`;
   return undefined;
 }

@@ -107,7 +107,7 @@ describe('e-mail', () => {
     const sendWith = (password: string, maySend?: () => boolean) =>
       sendTo(
         'email',
-        `${scheme}://db@example.com:${password}@127.0.0.1:${port}?to=on+call@example.com,b@example.com`,
+        `${scheme}://db@example.com:${password}@127.0.0.1:${port}?to=on+call@example.com,%22Ops,+night%22+%3Cb@example.com%3E`,
         maySend,
       );
     return {got, passwords, sendWith};

@@ -288,6 +288,7 @@ describe('`config check` of the receivers of alerts', () => {
     ['{slack: {file: value}}', '"https://hooks.example/S3cret"', 'has quotes or brackets around its value'],
     ['{telegram: {file: value}}', 'https://chat.example/botS3cret/sendMessage', 'without a chat'],
     ['{email: {file: value}}', 'smtp://me:S3cret@mail.example', 'without a valid recipient'],
+    ['{email: {file: value}}', 'smtp://me:S3cret@mail.example?to=a@example.com(Ops)', 'without a valid recipient'],
     ['{pagerduty: {file: value}}', 'S3cret', 'has no integration key in it'],
     [`{pagerduty: {environment: ${key}}}`, '', 'Its name looks like the secret itself'],
     [`{pagerduty: {file: ${key}}}`, '', 'Its name looks like the secret itself'],
