@@ -85,13 +85,21 @@ test('a backup is taken early when undo is about to end, but only once an hour',
   ]);
 });
 
-test('three nights without pgaf give one alert and one backup', async () => {
+test('a schedule that begins three nights after the last backup takes one, and has missed none', async () => {
   const {done, told} = start([backupAt(Date.parse('2026-01-12T02:30Z'))]);
   await vi.advanceTimersByTimeAsync(hour);
-  expect(done).toEqual(['15T12:00 take', 'delete']);
+  expect([done, told]).toEqual([['15T12:00 take', 'delete'], []]);
+});
+
+test('three nights on a suspended machine give one alert and one backup', async () => {
+  const {done, told} = start([lastNight()]);
+  await vi.advanceTimersByTimeAsync(0);
+  vi.setSystemTime(Date.parse('2026-01-18T12:00Z'));
+  await vi.advanceTimersByTimeAsync(hour);
+  expect(done).toEqual(['18T12:01 take', 'delete']);
   expect(told).toEqual([
-    '15T12:00 the backup that was due at 2026-01-13 02:30 UTC was missed',
-    '15T12:00 backup works',
+    '18T12:01 the backup that was due at 2026-01-16 02:30 UTC was missed',
+    '18T12:01 backup works',
   ]);
 });
 

@@ -52,6 +52,7 @@ const longMs = 60 * minute;
  */
 export async function runSchedule<Backup extends ScheduledBackup>(work: ScheduleTasks<Backup>): Promise<void> {
   const {signal, nextBackup = () => never} = work;
+  const began = work.now();
   const noPause = {failures: 0, until: 0};
   const pauses = {backup: noPause, trial: noPause};
   /** The backup that was just taken or tried. Older ones are deleted only after its test restore, if one is due. */
@@ -105,7 +106,8 @@ export async function runSchedule<Backup extends ScheduledBackup>(work: Schedule
     const backupAt = Math.max(backupDue, pauses.backup.until);
     const testRestoreAt = Math.max(testRestoreDue, pauses.trial.until);
     if (backupAt <= now && fresh === undefined) {
-      if (newest !== undefined && now - backupDue > lateMs && pauses.backup.failures === 0)
+      // The schedule may be new, so only its times since the start can be missed.
+      if (backupDue > began && now - backupDue > lateMs && pauses.backup.failures === 0)
         work.alarm(
           'backup',
           missed(`the backup that was due at ${minuteOf(backupDue)} was missed`, 'pgaf takes it now'),
