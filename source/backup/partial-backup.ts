@@ -29,7 +29,7 @@ export async function beginPartial(
     await writeFile(join(folder, writerFile), `${JSON.stringify(writer)}\n`, {mode: 0o600});
   } catch (error) {
     return bad('configuration', `${folder} cannot be created: ${errorText(error)}`, {
-      remedy: 'give a directory that you may write to: pgaf backup DIR',
+      remedy: `check the permissions of ${parent}, and its free disk space`,
     });
   }
   // A finished backup no longer has this folder. A folder that cannot be removed is reported by the next backup.
@@ -118,7 +118,7 @@ export async function diskSpaceFor(folder: string, databaseBytes: number): Promi
   const needed = backupBytes(databaseBytes);
   if (free >= needed) return good(undefined);
   return bad('configuration', `${folder} has ${size(free)} free, the backup needs about ${size(needed)}`, {
-    remedy: `free ${size(needed - free)} more there, or give another directory: pgaf backup DIR`,
+    remedy: `free ${size(needed - free)} more there, or use another directory`,
   });
 }
 

@@ -35,7 +35,8 @@ export type MachineAssessment = {
   diskPercent: number | null;
 };
 
-export type Level = 'healthy' | 'degraded' | 'changing' | 'blocked' | 'down' | 'unknown';
+export const verdictLevels = ['healthy', 'degraded', 'changing', 'blocked', 'down', 'unknown'] as const;
+export type Level = (typeof verdictLevels)[number];
 
 export type Verdict = {
   level: Level;

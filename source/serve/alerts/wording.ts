@@ -1,5 +1,5 @@
 import type {AssessedSnapshot} from '../../cluster/assess.ts';
-import type {Finding} from '../../cluster/assessment.ts';
+import {type Finding, verdictLevels} from '../../cluster/assessment.ts';
 import {current} from '../../cluster/sample.ts';
 import {boundOf, formatDowntime, type Outage, secondsOfOutages, type TimeBound} from '../../cluster/writes/outage.ts';
 import {codeNamed} from '../../explanations/explained-codes.ts';
@@ -19,6 +19,9 @@ export const partitionLines: readonly string[] = [
   'What to do: run `pgaf triage` on your laptop or on another VM.',
 ];
 
+/** Introduces the findings that remain after an improvement. They end the text of an alert. */
+export const remainingLabel = 'Still wrong';
+
 /** The verdict in one line, as the header of the console shows it. */
 export function verdictLine({assessment: {verdict}}: AssessedSnapshot): string {
   return `${verdict.level.toUpperCase()}: ${verdict.summary}`;
@@ -30,6 +33,15 @@ export function effectLine(assessed: AssessedSnapshot): string {
   return effect === undefined
     ? verdictLine(assessed)
     : `${assessed.assessment.verdict.level.toUpperCase()}: ${effect}.`;
+}
+
+/** The text of an earlier alert, without a verdict that is no longer true and the findings that remained with it. */
+export function withoutOldVerdict(text: string, {assessment: {verdict}}: AssessedSnapshot): string {
+  const lines = text.split('\n');
+  const old = lines.find(line => verdictLevels.some(level => line.startsWith(`${level.toUpperCase()}: `)));
+  if (old === undefined || old.startsWith(verdict.level.toUpperCase())) return text;
+  const remaining = lines.findIndex(line => line.startsWith(remainingLabel));
+  return lines.filter((line, index) => line !== old && (remaining === -1 || index < remaining)).join('\n');
 }
 
 function formatEffect({snapshot, assessment: {verdict, findings}}: AssessedSnapshot): string | undefined {

@@ -3,6 +3,9 @@ import {exactDuration} from '../../text/duration.ts';
 import {safeMessage} from '../../text/safe-line.ts';
 import {commandOf, type HostSettings, hostLabel} from '../host-settings.ts';
 
+/** An alert of a watcher quotes this too, so it assumes nothing about the machine that runs pgaf. */
+const checkNetwork = 'check that the host is up, and the network and the firewalls in between';
+
 /** The step of a connection that was under way when it failed. */
 export type ConnectStep = 'connect' | 'handshake' | 'authenticate' | 'session';
 
@@ -40,7 +43,7 @@ export function connectProblem(error: unknown, settings: HostSettings, step: Con
     case 'ENETUNREACH':
     case 'EADDRNOTAVAIL':
       return bad('unreachable', `${host} cannot be reached from this machine: ${text}`, {
-        remedy: 'check the network or VPN of this machine, and that the host is up',
+        remedy: checkNetwork,
         ...detail,
       }).problem;
     case 'EACCES':
@@ -93,7 +96,7 @@ export function timeoutProblem(settings: HostSettings, step: ConnectStep, millis
   switch (step) {
     case 'connect':
       return bad('timeout', `no answer from ${host} ${within}: packets are dropped or the host is down`, {
-        remedy: 'check that the host is up, and the firewalls and the VPN in between',
+        remedy: checkNetwork,
       }).problem;
     case 'handshake':
       return bad(

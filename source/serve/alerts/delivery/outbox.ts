@@ -4,7 +4,7 @@ import type {FormerLeaderStatus} from '../../../cluster/readings/containers/watc
 import {duration} from '../../../text/duration.ts';
 import {type Alert, type AlertDraft, alertSchema, consoleLabel, draftThread, plainLine, repeated} from '../alert.ts';
 import {isIsolated} from '../isolation.ts';
-import {verdictLine} from '../wording.ts';
+import {verdictLine, withoutOldVerdict} from '../wording.ts';
 
 /** The messages that some receiver still lacks, oldest first. Messages about ongoing problems stay too, for receivers that are added later. */
 export const outboxSchema = z.array(
@@ -135,7 +135,8 @@ export function asOfNow(
   const now = present === undefined ? '' : ` The cluster is now ${verdictLine(present)}`;
   const age = duration((at - decidedAt) / 1000);
   const late = `This alert is ${isRepeated ? `from ${age} ago` : `${age} late`}.${now}`;
-  return {...message, text: `${plainLine(late, 300)}\n${message.text}`.trimEnd()};
+  const text = present === undefined ? message.text : withoutOldVerdict(message.text, present);
+  return {...message, text: `${plainLine(late, 300)}\n${text}`.trimEnd()};
 }
 
 export type AlertSender = {host: string; command: string};

@@ -24,6 +24,7 @@ import {
   goneRouterLines,
   partitionLines,
   primaryLines,
+  remainingLabel,
 } from '../wording.ts';
 import {secondsOf, unreportedOutages, withOutagesReported, withoutSum} from '../write-gap.ts';
 import {formatPlannedWork, isExplainedByPlannedAction} from './planned-rule.ts';
@@ -348,7 +349,7 @@ function better(memory: AlertMemory, incident: AlertIncident, moment: AlertInput
       ...goneRouterLines(assessed),
       ...causeLines(
         alertableFindings(assessed.assessment).filter(({code, stops}) => code !== 'router-down' || stops !== undefined),
-        'Still wrong',
+        remainingLabel,
       ),
     ],
     secondsWithoutWrites: seconds,
@@ -379,7 +380,7 @@ function ended(memory: AlertMemory, incident: AlertIncident, moment: AlertInput)
       ...(gap.seconds > 0 ? [] : ['pgaf saw no time without writes.']),
       ...primaryLines(incident.primary, assessed),
       ...(incident.hindsight ?? others),
-      ...causeLines(alertableFindings(assessed.assessment), 'Still wrong'),
+      ...causeLines(alertableFindings(assessed.assessment), remainingLabel),
     ],
     secondsWithoutWrites: gap.seconds,
   };

@@ -8,7 +8,7 @@ import {alertableFindings, asReported, withoutGone} from '../alerted-findings.ts
 import {isReducedOnPurpose, isSteered} from '../conditions.ts';
 import {type AlertMemory, awaitsRecoveryAlert, type PlannedActionMemory} from '../memory.ts';
 import {outcomeMs, runsOf} from '../recorded-actions.ts';
-import {asLine, causeLines, effectLine, formatOutage} from '../wording.ts';
+import {asLine, causeLines, effectLine, formatOutage, remainingLabel} from '../wording.ts';
 import {unreportedOutages, withOutagesReported, withoutSum} from '../write-gap.ts';
 
 /** A planned action suppresses messages about a degraded cluster for at most this long. A hung console could otherwise silence them for ever. */
@@ -137,7 +137,7 @@ function afterFailure(
     ...failures.map(({line}) => `The action of ${by}: ${line.message?.split('\n', 1)[0] ?? unfinishedText}`),
     ...moved,
     ...words.map(asLine),
-    ...causeLines(alertableFindings(assessed.assessment), 'Still wrong'),
+    ...causeLines(alertableFindings(assessed.assessment), remainingLabel),
   ];
   const after = {...(isTold ? memory : withOutagesReported(memory)), planned: undefined};
   const draft = {
