@@ -199,6 +199,16 @@ export const serverRefusals: readonly ConnectionError[] = [
     whatToDo: [retry, 'If the address names only this node, use one that follows the primary: `pgaf connect`', triage],
   },
   {
+    name: 'a client has gone without closing its session',
+    words: [/could not (?:receive data from|send data to) client|connection to client lost|unexpected EOF on client/],
+    meaning:
+      'The server logs this when a client ends, gives up waiting, or loses its network. Its open transaction was rolled back. The server itself is not affected.',
+    whatToDo: [
+      'A few of these need nothing. For many, look in the log of the application for restarts and timeouts',
+      'If its statements take too long: `pgaf triage`',
+    ],
+  },
+  {
     name: 'an idle session has timed out',
     states: {'57P05': 'idle_session_timeout'},
     words: [/idle.session.timeout/, /client_idle_timeout/],

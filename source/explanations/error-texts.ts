@@ -5,6 +5,7 @@ import {type StatementError, statementErrors} from '../cluster/codes/statement-e
 import {type ConnectionError, driverErrors, serverRefusals} from './connection-errors.ts';
 import {codeNamed, explainedCodes} from './explained-codes.ts';
 import type {ExplainedCode} from './findings-page.ts';
+import {nodeErrors, unknownNodeError} from './node-errors.ts';
 
 type ErrorText = {message: string; code: FindingCode};
 
@@ -37,38 +38,50 @@ export type ErrorExplanation = ConnectionError | StatementError | ExplainedCode;
 /** The best one first. `isGuess`: pgaf does not know the message, and these only share its words. */
 export type ErrorAnswer = {explanations: readonly ErrorExplanation[]; isGuess: boolean};
 
-/** A node and an application can get the same refusal, but their fixes differ. */
-const ofCluster = /pgautofailover_|autoctl_node|pg_auto_failover|pg_autoctl|the primary server|replication connection/;
+/** The heading of a line of pg_autoctl, and the programs, roles and connections that only the nodes have. */
+const ofCluster =
+  /\d\d:\d\d:\d\d \d+ (?:FATAL|ERROR|WARN|INFO) |Monitor ERROR|pgautofailover[_.]|autoctl_node|pg_auto_failover|pg_autoctl|pg_rewind|pg_basebackup|the primary server|replication connection/;
 
-/** Explains a pasted error, with whatever a driver or a log has put around it. Its message decides, then its SQLSTATE, and then the driver's words. */
+/** Explains a pasted error, with whatever a driver or a log has put around it. A node and an application can get the same error, but their fixes differ. */
 export function explainError(pasted: string): ErrorAnswer {
   const text = pasted.slice(0, 20_000).replaceAll(/\\[nt]|\s+/g, ' ');
   const [messages, states] = [possibleMessages(pasted), possibleStates(text)];
-  const hasWords = ({words}: ConnectionError) => words.some(each => new RegExp(each, 'i').test(text));
-  const hasState = ({states: own = {}}: ConnectionError | StatementError) =>
-    Object.entries(own).some(([state, name]) => states.has(state) || states.has(name.replaceAll('_', '')));
-  const codes = (all: readonly {code: string}[]) => all.flatMap(({code}) => codeNamed(code) ?? []);
-  const refusals = serverRefusals.filter(hasWords);
-  const ofNodes = codes(
+  const reasons = codes(
     logReasons.filter(each => each.pattern.test(text) || each.messages.some(message => patternOf(message).test(text))),
   );
   const isFault =
     messages.some(message => serverFaultOf({text: message, severity: 'ERROR'}) !== undefined) ||
     [...states].some(sqlState => serverFaultOf({text: '', severity: 'ERROR', sqlState}) !== undefined);
+  const conditions = codes([
+    ...ofClients.filter(({message}) => patternOf(message).test(text)),
+    ...(isFault ? [{code: 'server-error'}] : []),
+  ]);
+  const ofNodes = codes(nodeErrors.flatMap(([code, words]) => (new RegExp(words, 'i').test(text) ? {code} : [])));
+  if (ofCluster.test(text) || ofNodes.length > 0) {
+    const all = [...new Set([...reasons, ...conditions, ...ofNodes])];
+    return {explanations: all.length > 0 ? all : [unknownNodeError], isGuess: false};
+  }
+  // For a client, the message decides, then its SQLSTATE, and then the driver's words.
+  const hasWords = ({words}: ConnectionError) => words.some(each => new RegExp(each, 'i').test(text));
+  const hasState = ({states: own = {}}: ConnectionError | StatementError) =>
+    Object.entries(own).some(([state, name]) => states.has(state) || states.has(name.replaceAll('_', '')));
+  const refusals = serverRefusals.filter(hasWords);
   const byMessage = [
-    ...(ofNodes.length > 0 && (ofCluster.test(text) || refusals.length === 0) ? ofNodes : refusals),
+    ...(refusals.length > 0 ? refusals : reasons),
     ...statementErrors.filter(({words}) => messages.some(message => words.test(message))),
-    ...codes(ofClients.filter(({message}) => patternOf(message).test(text))),
-    ...codes(isFault ? [{code: 'server-error'}] : []),
+    ...conditions,
   ];
   const byState = [...statementErrors, ...serverRefusals].filter(hasState);
-  const known = [
-    byMessage,
-    byState.filter(each => !isOneOfMany(each)),
-    driverErrors.filter(hasWords),
-    driverErrors.filter(hasState),
-  ].find(each => each.length > 0);
+  // A server sends no client a message of the severity LOG.
+  const ofDriver = /\bLOG: /.test(text)
+    ? [[unknownNodeError]]
+    : [driverErrors.filter(hasWords), driverErrors.filter(hasState)];
+  const known = [byMessage, byState.filter(each => !isOneOfMany(each)), ...ofDriver].find(each => each.length > 0);
   return {explanations: [...new Set(known ?? [...byState, ...guesses(text)])], isGuess: known === undefined};
+}
+
+function codes(all: readonly {code: string}[]): readonly ExplainedCode[] {
+  return all.flatMap(({code}) => codeNamed(code) ?? []);
 }
 
 /** These SQLSTATEs stand for many errors, and pgaf knows only one of each. */
@@ -124,7 +137,7 @@ function guesses(text: string): readonly ErrorExplanation[] {
   };
   return [
     ...[...serverRefusals, ...driverErrors].filter(each => each.words.some(({source}) => hasAll(source))),
-    ...errorTexts.filter(({message}) => hasAll(message)).flatMap(({code}) => codeNamed(code) ?? []),
+    ...codes(errorTexts.filter(({message}) => hasAll(message))),
     ...statementErrors.filter(each => hasAll(each.words.source)),
     ...explainedCodes().filter(({name, meaning, effect}) => hasAll(`${name} ${meaning} ${effect}`)),
     ...driverErrors.filter(({hint}) => hint?.test(text)),

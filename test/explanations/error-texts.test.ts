@@ -4,6 +4,8 @@ import {logReasons} from '../../source/cluster/analysis/nodes/log-reasons.ts';
 import {statementErrors} from '../../source/cluster/codes/statement-errors.ts';
 import {explain} from '../../source/commands/explain.ts';
 import {errorTexts, explainError} from '../../source/explanations/error-texts.ts';
+import {codeNamed} from '../../source/explanations/explained-codes.ts';
+import {nodeErrors} from '../../source/explanations/node-errors.ts';
 import {reportedErrors} from './reported-errors.ts';
 
 function page(...words: readonly string[]): string {
@@ -48,6 +50,23 @@ test.each([
   ['connect ECONNREFUSED 192.0.2.7:53300', /^nothing listens/],
 ])('pgaf explain "%s" knows the error, also without quotes', (text, title) => {
   for (const words of [[text], text.replaceAll('"', '').split(/ +/)]) expect(titleOf(...words)).toMatch(title);
+});
+
+test.each([
+  ['FATAL:  could not receive data from WAL stream: server closed the connection unexpectedly', /^not-streaming: /],
+  ['FATAL:  could not connect to the primary server: Connection refused', /^not-streaming: /],
+  ['LOG:  could not receive data from client: Connection reset by peer', /^a client has gone/],
+  ['LOG:  could not send data to the collector: Connection refused', /^a message of a node/],
+  ['10:00:01 22 ERROR Connection to database failed: timeout expired', /^a message of a node/],
+  ['10:00:01 22 WARN  Failed to connect to "postgres://autoctl_node@vm3:6000/pg_auto_failover?", retrying', /^R18: /],
+  ['10:00:01 22 ERROR Monitor ERROR:  node 2 does not belong to formation default', /^R40: /],
+  ['FATAL pg_autoctl does not know how to reach state "draining" from "wait_primary"', /^R41: /],
+  ['Failed to transition to state "primary", retrying... Failed to start Postgres', /^R34: /],
+  ['10:00:01 ERROR [orders] Connection refused', /^nothing listens/],
+])('who has written "%s" decides about the advice', (text, title) => expect(titleOf(text)).toMatch(title));
+
+test('each message of a node leads to a code that has an explanation', () => {
+  expect(nodeErrors.filter(([code]) => codeNamed(code) === undefined)).toEqual([]);
 });
 
 test('a wrong password of the application does not lead to those of the cluster', () => {
