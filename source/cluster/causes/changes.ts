@@ -2,7 +2,7 @@ import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import {marksOf} from '../charts/marks.ts';
 import {clusterClock} from '../cluster-clock.ts';
 import {loadOf, type SuspectChange} from '../load/node-load.ts';
-import {massCommands, namesTableOf, tablesIn} from '../load/statement-text.ts';
+import {massCommands, namesTableOf} from '../load/statement-text.ts';
 
 /** What a node has seen change, with its start and the changes of the primary. */
 export function changesOn(
@@ -29,14 +29,15 @@ export const harmlessCommands: readonly string[] = ['CREATE TABLE', 'CREATE INDE
 /** The parameters of the planner apply to every table. */
 const plannerChange = /^alter system (?:re)?set (?:enable_\w+|\w+_cost|work_mem|jit|plan_cache_mode)\b/i;
 
-/** The last command that may have changed the plan of a statement: it names one of its tables, or a parameter of the planner. */
+/** Whether a command may have changed the plan of a statement: it names one of its tables, or a parameter of the planner. */
+export function mayAffect({text = ''}: SuspectChange, statement: string): boolean {
+  return text !== statement && (plannerChange.test(text) || touchesTableOf(text, statement));
+}
+
+/** The last such command, unless it is harmless. */
 export function commandBehind(changes: readonly SuspectChange[], statement: string): string | undefined {
   return changes.findLast(
-    ({command, text = ''}) =>
-      command !== undefined &&
-      !harmlessCommands.includes(command) &&
-      text !== statement &&
-      (plannerChange.test(text) || touchesTableOf(text, statement)),
+    each => each.command && !harmlessCommands.includes(each.command) && mayAffect(each, statement),
   )?.command;
 }
 
@@ -46,32 +47,21 @@ export const [beforeMs, afterMs] = [300_000, 10_000];
 /** These change no table's rows, columns or privileges. */
 const maintenance: readonly string[] = ['ANALYZE', 'VACUUM', 'CLUSTER', 'REINDEX'];
 
-/** These concern only what they name. */
-const ofNamedObject = /^(?:\w+ (?:TABLE|INDEX)|TRUNCATE|DELETE|UPDATE)$/;
-
-/**
- * The last DDL or mass change before an error began. One that names an object of the error or of its statement is related, and is preferred. Another
- * one counts only if it may reach the statement in a way that its text does not show.
- */
+/** The last DDL or mass change before an error began that names an object of the error or of its statement. */
 export function commandBefore(
   changes: readonly SuspectChange[],
   beganAt: number,
   error: string,
   statement = '',
-): {change: SuspectChange | undefined; isRelated: boolean} {
+): SuspectChange | undefined {
   const before = changes.filter(
     ({at, command}) =>
       command !== undefined && !maintenance.includes(command) && at > beganAt - beforeMs && at < beganAt + afterMs,
   );
   const quoted = (error.match(/"[^"]+"/g) ?? []).map(name => ` from ${name}`).join('');
-  const related = before.findLast(
+  return before.findLast(
     ({text = ''}) => touchesTableOf(text, statement + quoted) || namesRoutineOrParameter(text, `${error} ${statement}`),
   );
-  const hasTables = tablesIn(statement).length > 0;
-  const possible = before.findLast(
-    ({command = ''}) => command !== 'ALTER SYSTEM' && !(hasTables && ofNamedObject.test(command)),
-  );
-  return {change: related ?? possible, isRelated: related !== undefined};
 }
 
 /** An error names a function with its arguments, and a parameter often in words, as `statement timeout`. */

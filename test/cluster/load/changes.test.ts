@@ -64,13 +64,12 @@ test.each([
   ['drop function if exists public.checkout', 'function checkout(integer) does not exist', call, 'related'],
   ['create or replace function checkout(id int) returns int as ?', 'division by zero', call, 'related'],
   ['alter system set statement_timeout = ?', 'canceling statement due to statement timeout', insert, 'related'],
-  ['create or replace function audit() returns trigger as ?', 'division by zero', insert, 'possible'],
-  ['alter table rates drop column tax', 'division by zero', call, 'possible'],
+  ['create or replace function audit() returns trigger as ?', 'division by zero', insert, 'left out'],
+  ['alter table rates drop column tax', 'division by zero', call, 'left out'],
   ['alter table rates drop column tax', 'division by zero', insert, 'left out'],
   ['create table log (at date)', 'division by zero', insert, 'left out'],
   ['alter system set work_mem = ?', 'division by zero', call, 'left out'],
 ])('`%s` before the error `%s` of `%s` is %s', (text, error, statement, relation) => {
   const changes = [{at: 0, words: '', command: changeCommand(text) ?? '', text}];
-  const {change, isRelated} = commandBefore(changes, 5000, error, statement);
-  expect(change === undefined ? 'left out' : isRelated ? 'related' : 'possible').toBe(relation);
+  expect(commandBefore(changes, 5000, error, statement) === undefined ? 'left out' : 'related').toBe(relation);
 });

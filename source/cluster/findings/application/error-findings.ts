@@ -101,13 +101,12 @@ function faultFinding(
 function unusualFinding(evidence: Evidence, served: NodeClients, error: LoggedError): RuleFinding {
   const {node} = served;
   const beganAt = (node.host?.seldom?.at ?? evidence.now) - 1000 * error.firstAgoSeconds;
-  const {change, isRelated} = commandBefore(
+  const change = commandBefore(
     changesOn(evidence, node),
     beganAt,
     `${error.text} ${error.detail ?? ''}`,
     error.statement,
   );
-  const [logged = '', ...more] = errorEvidence(node.name, error);
   const ran =
     change &&
     `${duration((evidence.now - change.at) / 1000)} ago, before the first of these errors, ${change.words}: ${change.text}`;
@@ -116,12 +115,9 @@ function unusualFinding(evidence: Evidence, served: NodeClients, error: LoggedEr
     ...(isDeadlock(error) && {kind: 'deadlocks'}),
     node: node.name,
     cause: error.shape,
-    ...failure(node, error, true, isRelated ? formatSince(change?.command) : ''),
-    evidence: [
-      ...(ran !== undefined && isRelated ? [ran, logged] : [logged, ...(ran === undefined ? [] : [ran])]),
-      ...more,
-    ],
-    remedy: clientFix(error, served, isRelated ? change?.command : undefined),
+    ...failure(node, error, true, formatSince(change?.command)),
+    evidence: [...(ran === undefined ? [] : [ran]), ...errorEvidence(node.name, error)],
+    remedy: clientFix(error, served, change?.command),
   };
 }
 

@@ -5,7 +5,7 @@ import type {GroupSituation} from '../../analysis/situation.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import {inPresentRole} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import {afterMs, beforeMs, changesOn, commandBehind, formatSince} from '../../causes/changes.ts';
+import {afterMs, beforeMs, changesOn, commandBehind, formatSince, mayAffect} from '../../causes/changes.ts';
 import {slowCause} from '../../causes/slow-cause.ts';
 import {consumersOnHost} from '../../causes/top-consumer.ts';
 import {type SlowdownEvidence, slowFix} from '../../fixes/slowdown-fix.ts';
@@ -40,11 +40,11 @@ export function slowdownFindings(evidence: Evidence, situation: GroupSituation):
       processor: consumersOnHost(node.host, 'processor', evidence.now),
       disk: consumersOnHost(node.host, 'disk', evidence.now),
     });
-    const changes = changesOf(evidence, node, load).filter(
-      ({at}) => at > slowdown.since - beforeMs && at < slowdown.since + afterMs,
-    );
-    const slow = {evidence, situation, node, load, slowdown, cause, changes};
     const statement = 'statement' in cause ? cause.statement : undefined;
+    const changes = changesOf(evidence, node, load)
+      .filter(({at}) => at > slowdown.since - beforeMs && at < slowdown.since + afterMs)
+      .filter(change => change.command === undefined || (statement && mayAffect(change, statement.text)));
+    const slow = {evidence, situation, node, load, slowdown, cause, changes};
     return [
       {
         code: 'slowdown',
