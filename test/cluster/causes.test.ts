@@ -36,7 +36,7 @@ describe('when PostgreSQL does not start', () => {
       'DETAIL: It has a detail.',
       'HINT: Try this.',
     ]);
-    expect(first?.remedy).toMatch(/^Correct what this error names/);
+    expect(first?.remedy).toMatch(/^A database administrator has to find the cause in the log of pg_node/);
   });
 
   test('a standby that cannot join a new primary is not advised to copy its data again', () => {
@@ -87,7 +87,11 @@ describe('when commits wait and the standbys run', () => {
   test.each([
     ['Connection timed out', 'R30', /^Repair the network between pg_node1 and pg_node2, pg_node3/],
     ['Connection refused', 'R30', /^The machine of pg_node1 answers, and refuses/],
-    ['FATAL:  number of requested standby connections exceeds max_wal_senders', 'R30', /^Correct what the error/],
+    [
+      'FATAL:  number of requested standby connections exceeds max_wal_senders',
+      'R30',
+      /To raise max_wal_senders.*restarts each node/,
+    ],
     ['FATAL:  password authentication failed for user "pgautofailover_replicator"', 'R43', /synchronous_commit=local/],
     ['FATAL:  no pg_hba.conf entry for replication connection from host "10.0.0.12"', 'R17', /^Add a line/],
   ])('their log decides what to repair: %s', (answer, code, fix) => {

@@ -5,6 +5,7 @@ import {reasonIn} from '../analysis/nodes/log-reasons.ts';
 import {ofWalReceiver} from '../application/logged-error.ts';
 import type {FindingCode} from '../codes/finding-code.ts';
 import type {Fix} from '../fixes/fix.ts';
+import {refusalFix} from '../fixes/resource-fixes.ts';
 import {errorsOf} from './node-errors.ts';
 
 /** The reason why running standbys receive no WAL from a running primary. `cause` is set if pgaf recognizes the error. */
@@ -18,6 +19,7 @@ const passing = /server closed the connection|closed unexpectedly|administrator 
 export function whyNoStream(evidence: Evidence, primary: string, standbys: readonly NodeEvidence[]): NoStream {
   const names = fewNames(standbys.map(({name}) => name));
   const network = `the network between ${primary} and ${names}`;
+  const server = evidence.nodes.find(({name}) => name === primary);
   const probed = standbys.flatMap(standby => networkFaultOf(evidence, standby) ?? [])[0];
   if (probed !== undefined) return {evidence: [formatProbe(probed)], remedy: sentence(networkFix(probed))};
   for (const standby of standbys) {
@@ -34,7 +36,7 @@ export function whyNoStream(evidence: Evidence, primary: string, standbys: reado
     if (unanswered.test(line)) return {evidence: quote, remedy: `Repair ${network}`};
     const fix = /Connection refused/.test(line)
       ? `The machine of ${primary} answers, and refuses the connection. Check listen_addresses, the port that its container publishes, and its firewall`
-      : `Correct what the error in the log of ${standby.name} names. It then connects again automatically`;
+      : refusalFix(line, server);
     return {evidence: quote, remedy: fix};
   }
   return {

@@ -7,6 +7,7 @@ import {current} from '../sample.ts';
 import {damageFix} from './damage-fixes.ts';
 import {formatPostgresLog} from './exec-command.ts';
 import {advice, asConditional, type Fix, fixAction, inspectionCommand, pgafCommand} from './fix.ts';
+import {resourceFix} from './resource-fixes.ts';
 import {rebuildIndex} from './sql-fixes.ts';
 
 /** The fix for a fault of the server. Each one is given only if its precondition holds. */
@@ -21,20 +22,8 @@ export function faultFix(fault: ServerFault, error: LoggedError, served: NodeCli
       return soundCopy(error, node, situation);
     case 'device':
       return advice`${soundCopy(error, node, situation)}. See what the kernel says of the disk, ${inspectionCommand(host, 'sudo dmesg | tail -n 30')}`;
-    case 'space':
-      return advice`A statement may have filled the disk with temporary files: temp_file_limit prevents that. Otherwise see which disk is full, ${inspectionCommand(host, 'df -h')}`;
-    case 'shared-memory':
-      return 'Give the container a larger /dev/shm: `shm_size` in its Compose file. Until then, the application can set max_parallel_workers_per_gather to 0';
-    case 'lock-table':
-      return 'Keep the application from locking that many tables in one transaction. Or raise the parameter that the hint names on every node, then: :rolling-restart';
-    case 'memory':
-      return advice`Find the statement that needs the memory: ${formatPostgresLog(node)}. Then lower work_mem, or give the machine more memory`;
-    case 'open-files':
-      return 'Raise the limit: `ulimits.nofile` in the Compose file of the container. Or lower max_files_per_process';
-    case 'processes':
-      return advice`End the sessions that nobody needs: :sessions. See whether the machine has too many processes, ${inspectionCommand(host, 'ps -eLf | wc -l')}`;
-    case 'other':
-      return unknownCause(error, node);
+    default:
+      return resourceFix(fault, node) ?? unknownCause(error, node);
   }
 }
 

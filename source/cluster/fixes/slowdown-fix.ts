@@ -5,12 +5,14 @@ import {nodeClientsOf, sqlOn} from '../application/node-clients.ts';
 import {commandBehind} from '../causes/changes.ts';
 import {objectInspectionOf} from '../causes/named-object.ts';
 import type {SlowCause} from '../causes/slow-cause.ts';
+import {formatFactor} from '../load/load-text.ts';
 import type {NodeLoad, Slowdown, StatementLoad, SuspectChange} from '../load/node-load.ts';
 import {clientName} from '../load/statement-loads.ts';
 import {tablesIn} from '../load/statement-text.ts';
 import {formatClient, protectionReason} from '../sessions/session.ts';
-import {advice, asConditional, type Fix, fixAction, inspectionCommand} from './fix.ts';
-import {indexForeignKey} from './sql-fixes.ts';
+import {containerWord} from './exec-command.ts';
+import {advice, asConditional, type Fix, fixAction, fixCommand, inspectionCommand, stepsOfFix} from './fix.ts';
+import {cancelReads, indexForeignKey} from './sql-fixes.ts';
 
 /** A slowdown with all that is known about it. `changes` are those just before it. */
 export type SlowdownEvidence = {
@@ -38,7 +40,7 @@ export function slowFix(slow: SlowdownEvidence): Fix {
     case 'client':
       return stopping(slow, cause.statement, 'it leaves transactions open between its statements');
     case 'statement':
-      return ofStatement(slow, cause.statement);
+      return withCancel(node, cause.statement, ofStatement(slow, cause.statement));
     case 'processor': {
       const own =
         cause.consumer === undefined ? 'See what else runs' : `Stop ${cause.consumer.who} if it is not needed. See`;
@@ -68,8 +70,11 @@ export function slowFix(slow: SlowdownEvidence): Fix {
         ? advice`${ask}. If the other VMs lose no packets between them: ${asConditional(fixAction('switchover'))}`
         : ask;
     }
-    case 'quota':
-      return 'Raise cpus in the Compose file, or remove that limit';
+    case 'quota': {
+      const limit = node.container?.cpuLimit ?? 1;
+      const update = `docker update --cpus ${Math.max(Math.ceil(limit), slow.load.cores ?? 1)} ${containerWord(node)}`;
+      return advice`If the VM can spare them, raise its limit of ${formatFactor(limit)} cores. Nothing restarts, ${asConditional(fixCommand(host, update))}. Write that into the Compose file too: cpus`;
+    }
     case 'standby-disk':
       return 'Ask the provider about the disks of the standbys. Do not switch over to one of them';
     case 'standby-late':
@@ -92,6 +97,14 @@ function orSwitchover(slow: SlowdownEvidence, staysBehind: boolean, otherwise: F
   return staysBehind && mayMove(slow)
     ? advice`Move the primary to another machine: ${fixAction('switchover')}. ${otherwise}`
     : otherwise;
+}
+
+/** Begins a fix with a cancel for all copies of a slow read, unless it stops their client already. That needs the query_id as its key. */
+function withCancel(node: NodeEvidence, {key, writes, now, session}: StatementLoad, fix: Fix): Fix {
+  const areMany = !writes && now.busy >= 1.5 && session?.isIdle === false && session.seconds >= lastingSeconds;
+  const isStopped = stepsOfFix(fix).some(({kind, use}) => kind === 'action' && use === 'now');
+  if (!areMany || isStopped || !/^-?\d+$/.test(key)) return fix;
+  return advice`Cancel all copies of this statement, ${cancelReads(node, key)}. Without a statement_timeout, they can pile up again. ${fix}`;
 }
 
 function ofStatement(slow: SlowdownEvidence, statement: StatementLoad): Fix {

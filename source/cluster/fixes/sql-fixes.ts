@@ -22,6 +22,12 @@ export function dropSlotStatement(name: string): string {
   return `select pg_drop_replication_slot(${slot}) from pg_replication_slots where slot_name = ${slot}`;
 }
 
+/** Spares a session whose transaction has written. */
+export function cancelReads(node: NodeEvidence, queryId: string): FixStep {
+  const copies = `query_id = ${queryId} and state = 'active' and backend_type = 'client backend' and backend_xid is null`;
+  return sqlOn(node, `select count(pg_cancel_backend(pid)) from pg_stat_activity where ${copies}`);
+}
+
 export function promoteServer(node: NodeEvidence): FixStep {
   return sqlOn(node, 'select pg_promote() where pg_is_in_recovery()');
 }

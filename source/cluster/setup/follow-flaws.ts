@@ -3,6 +3,7 @@ import {reasonIn} from '../analysis/nodes/log-reasons.ts';
 import {execCommand} from '../fixes/exec-command.ts';
 import {advice, type Fix, fixAction, fixCommand} from '../fixes/fix.ts';
 import {psqlCommand} from '../fixes/psql-command.ts';
+import {refusalFix} from '../fixes/resource-fixes.ts';
 import {requiredParameters} from './compared-parameters.ts';
 import {inFiles, nextValue, type ServerWithSetup, type SetupFlaw, setParameters} from './flaw.ts';
 import {startFlaw} from './start-flaws.ts';
@@ -125,7 +126,7 @@ export function refusedReplication(
 /** The fix for an unrecognized refusal of replication. Its ALTER ROLE commits locally, because no standby may be able to connect before. */
 function otherRefusal(message: string, primary: NodeEvidence | undefined): Fix {
   if (primary === undefined || !/not permitted to log in|replication role|WAL sender/.test(message))
-    return 'Correct what this message names, before the standby reconnects';
+    return refusalFix(message, primary);
   const statements = ['set synchronous_commit = local', 'alter role pgautofailover_replicator login replication'];
   return advice`Give the role its rights again, ${fixCommand(primary.host?.name, psqlCommand(primary, statements))}`;
 }

@@ -185,6 +185,25 @@ test('a client whose many new statements take the CPU is named before the machin
   ]);
 });
 
+test("many copies of a slow read of the application get a cancel for that statement, and a write's get none", () => {
+  const session = {pid: 7, seconds: 30, isIdle: false};
+  const search = {...stranger, application: 'orders-api', isOfNewClient: false, key: '-42', session};
+  expect(findingWith({}, [{...search, writes: false}])[1]).toMatch(/pg_cancel_backend.* query_id = -42 and/);
+  expect(findingWith({}, [{...search, writes: true}])[1]).toBeUndefined();
+});
+
+test('a DDL on another table is not listed as a cause', () => {
+  const hosts = snapshot.hosts.map((host): HostSnapshot => {
+    const load = current(host.load);
+    if (load === undefined) return host;
+    const changes = load.changes.map(change => ({...change, text: 'drop index rates_day'}));
+    return {...host, load: {at: now, source: 'test', value: {...load, changes}}};
+  });
+  const [first] = assess({...snapshot, hosts}, now).findings;
+  expect(first?.code).toBe('slowdown');
+  expect(first?.evidence.join()).not.toContain('DROP INDEX');
+});
+
 test('an import that fills the network is named before it, and its waiting commits get no signal', () => {
   const now = {...lone, perSecond: 0.3, walBytes: 3e6};
   expect(findingWith({...ofStandby, isLossy: true, walBytes: 9e5}, [{...stranger, waits: {standby: 1}, now}])).toEqual([

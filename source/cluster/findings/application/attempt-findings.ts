@@ -31,7 +31,7 @@ const attemptTexts: Readonly<Record<Exclude<LoginAttempt['result'], 'writable'>,
   },
   refused: {
     title: 'the login of the application is refused',
-    remedy: 'Correct what this error names. :explain logins-refused lists the usual causes',
+    remedy: 'Compare its login with that of `pgaf connect`. :explain logins-refused lists the usual causes',
   },
   closed: {
     title: 'nothing listens at the address of the application',

@@ -6,8 +6,8 @@ import type {NodeClients} from '../../application/node-clients.ts';
 import {obstructs} from '../../application/obstacle.ts';
 import {lagSeconds, type RoleRunner} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
-import {formatPostgresLog} from '../../fixes/exec-command.ts';
 import {advice, inspectionCommand} from '../../fixes/fix.ts';
+import {refusalFix} from '../../fixes/resource-fixes.ts';
 import {current} from '../../sample.ts';
 import {type CommitActivity, isCommitting} from '../../writes/commits.ts';
 
@@ -31,7 +31,7 @@ function newSessionFindings({node, clients}: NodeClients): readonly RuleFinding[
       ...obstructs('sessions', clients.sessions === undefined ? 'closed' : 'partial'),
       title: `no new session can start on ${node.name}: ${error}`,
       evidence: [`psql in its container failed ${failures} times in a row; open sessions work`],
-      remedy: advice`Correct what this error names. Do not restart the node: that would end the open sessions too. Its log may say more: ${formatPostgresLog(node)}`,
+      remedy: advice`${refusalFix(error, node)}. Do not restart the node: that would end the open sessions too`,
     },
   ];
 }

@@ -118,7 +118,7 @@ function refused(primary: NodeClients): readonly Struggle[] {
     obstacle: suspected,
     words: 'inserts fail',
     evidence: [formatLoggedMessage(primary, message)],
-    remedy: 'Correct what this error names',
+    remedy: 'Change the sequence and its column to bigint. :explain sequence-runs-out shows how',
   }));
 }
 

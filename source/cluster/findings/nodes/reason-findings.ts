@@ -9,6 +9,7 @@ import type {FindingCode} from '../../codes/finding-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import type {Fix} from '../../fixes/fix.ts';
 import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
+import {askAdministrator} from '../../fixes/resource-fixes.ts';
 import {disableLine, formatFilePosition} from '../../setup/flaw.ts';
 import {serverOf} from '../../setup/flaws.ts';
 import {reportLine} from '../../verdict/node-facts.ts';
@@ -71,7 +72,7 @@ function failedCopy(node: NodeEvidence, error: string): RuleFinding {
     severity: 'warning',
     title: `pg_basebackup has failed on ${name}, and starts again: ${error}`,
     evidence: [`log of ${containerWord(node)}: ${error}`, ...reportLine(node)],
-    remedy: 'Correct what this error names: the next copy then succeeds',
+    remedy: askAdministrator(node),
   };
 }
 
@@ -81,7 +82,7 @@ function correction(node: NodeEvidence, logged: readonly string[]): Fix {
   const entry = logged.find(each => /\bline \d+ of configuration file "|\bin file ".*" line \d+/.test(each)) ?? '';
   const [file, line] = [/file "([^"]+\.conf)"/.exec(entry)?.[1], Number(/\bline (\d+)/.exec(entry)?.[1])];
   const where = `in the container ${containerWord(node)} on ${node.host?.name ?? 'its host'}, or in its volume`;
-  if (file === undefined) return `Correct what this error names, ${where}`;
+  if (file === undefined) return askAdministrator(node);
   const correct = `Correct ${formatFilePosition({file, line})}`;
   return server === undefined
     ? `${correct}, ${where}`

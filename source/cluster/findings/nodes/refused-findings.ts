@@ -4,6 +4,7 @@ import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
 import {advice, type Fix, fixCommand, pgafCommand} from '../../fixes/fix.ts';
+import {refusalFix} from '../../fixes/resource-fixes.ts';
 import {current} from '../../sample.ts';
 import type {MonitorNode} from '../../servers/monitor-reading.ts';
 import type {Snapshot} from '../../snapshot.ts';
@@ -42,8 +43,7 @@ function fixFor(text: string | undefined, node: NodeEvidence, {host, port}: Moni
   }
   if (/Connection refused/.test(text))
     return `Its machine refuses connections to ${host}:${port}. Check listen_addresses, the port that the container publishes, and the firewall`;
-  if (!/timeout|timed out|No route|unreachable|translate host name/i.test(text))
-    return 'Correct what this error names. The monitor then connects again automatically';
+  if (!/timeout|timed out|No route|unreachable|translate host name/i.test(text)) return refusalFix(text, node);
   return `Repair the connection from the monitor to ${host}:${port}: the network, the firewall, or the port that the container publishes`;
 }
 

@@ -10,6 +10,7 @@ import type {RuleFinding} from '../../assessment.ts';
 import {lastErrorLine} from '../../causes/node-errors.ts';
 import {readLogFix} from '../../fixes/exec-command.ts';
 import {advice, asConditional, type Fix, fixAction, fixCommand, inspectionCommand} from '../../fixes/fix.ts';
+import {refusalFix} from '../../fixes/resource-fixes.ts';
 import {current} from '../../sample.ts';
 import type {HostSnapshot} from '../../snapshot.ts';
 import {lastSeen, problemDetailLines, reportLine} from '../../verdict/node-facts.ts';
@@ -37,7 +38,7 @@ export function silentPostgres(
       node: node.name,
       title: `no new session can start on ${node.name}: ${text}`,
       evidence: ['PostgreSQL has refused the psql of pgaf; open sessions may still work', ...reportLine(node)],
-      remedy: 'Correct what this error names. Do not restart the node: that would end the open sessions too',
+      remedy: advice`${refusalFix(text, node)}. Do not restart the node: that would end the open sessions too`,
     };
   return {
     code: problem.kind === 'postgres-down' ? 'postgres-down' : 'psql-failed',

@@ -151,16 +151,13 @@ function errorFindings(
           ? `The client on ${error.address ?? 'that address'} connects without TLS. ${requireTls}`
           : isOfLogin(error)
             ? advice`If this is the application, give it the name and the password of its role. The pool admits no superuser. The log names the client, ${log}`
-            : advice`${correction(error)}. Port ${host.router?.port ?? ''} works without the pool. The log names the clients, ${log}`,
+            : advice`${error.text.startsWith('unsupported startup parameter') ? removeParameter : ''}Port ${host.router?.port ?? ''} works without the pool. The log names the clients, ${log}`,
     },
   ];
 }
 
-function correction({text}: LoggedError): string {
-  return text.startsWith('unsupported startup parameter')
-    ? "Remove this parameter from the application's connection settings, and set it with ALTER ROLE … SET"
-    : 'Correct what this error names';
-}
+const removeParameter =
+  "Remove this parameter from the application's connection settings, and set it with ALTER ROLE … SET. ";
 
 function isOfLogin({text}: LoggedError): boolean {
   return /authentication failed|no such user|login rejected|SSL required/.test(text);

@@ -1,0 +1,50 @@
+import type {NodeEvidence} from '../analysis/evidence.ts';
+import {type ServerFault, serverFaultOf} from '../application/logged-error.ts';
+import {isCreatedByPgaf} from '../readings/containers/start-script-revision.ts';
+import {latest} from '../sample.ts';
+import {formatPostgresLog} from './exec-command.ts';
+import {advice, type Fix, inspectionCommand, pgafCommand} from './fix.ts';
+
+/** The fix for a server that lacks a resource. Undefined for any other fault. */
+export function resourceFix(fault: ServerFault | undefined, node: NodeEvidence): Fix | undefined {
+  const host = node.host?.name;
+  switch (fault) {
+    case 'space':
+      return advice`A statement may have filled the disk with temporary files: temp_file_limit prevents that. Otherwise see which disk is full, ${inspectionCommand(host, 'df -h')}`;
+    case 'shared-memory':
+      return 'Give the container a larger /dev/shm: `shm_size` in its Compose file. Until then, the application can set max_parallel_workers_per_gather to 0';
+    case 'lock-table':
+      return advice`The application's developers should lock fewer tables in one transaction. ${raiseParameter(node, 'max_locks_per_transaction')}`;
+    case 'memory':
+      return advice`Find the statement that needs the memory: ${formatPostgresLog(node)}. Then lower work_mem, or give the machine more memory`;
+    case 'open-files':
+      return 'Raise the limit: `ulimits.nofile` in the Compose file of the container. Or lower max_files_per_process';
+    case 'processes':
+      return advice`End the sessions that nobody needs: :sessions. See whether the machine has too many processes, ${inspectionCommand(host, 'ps -eLf | wc -l')}`;
+    default:
+      return undefined;
+  }
+}
+
+/** The fix for an error with which a server refuses a connection, and which no rule knows. */
+export function refusalFix(error: string, server: NodeEvidence | undefined): Fix {
+  if (server === undefined) return 'A database administrator has to find the cause';
+  if (error.includes('max_wal_senders'))
+    return advice`Stop a backup or another reader of WAL: :sessions. ${raiseParameter(server, 'max_wal_senders')}`;
+  const fault = serverFaultOf({text: error.replace(/^.*FATAL: +/, ''), severity: 'FATAL'});
+  return resourceFix(fault, server) ?? askAdministrator(server);
+}
+
+export function askAdministrator(node: NodeEvidence): Fix {
+  return `A database administrator has to find the cause in the log of ${node.name}: ${formatPostgresLog(node)}`;
+}
+
+/** Doubles a limit that PostgreSQL reads only at its start. */
+function raiseParameter({host, container}: NodeEvidence, name: string): Fix {
+  const value = latest(host?.nodeSetup)?.value.server?.parameters[name]?.now;
+  const higher = value === undefined ? 'VALUE' : 2 * Number(value);
+  const steps = isCreatedByPgaf(container)
+    ? advice`write \`${name}: ${higher}\` under \`bootstrap.parameters\`, then: ${pgafCommand('apply', '--rolling')}`
+    : advice`run \`alter system set ${name} = ${higher}\` on every node, then: :rolling-restart`;
+  return advice`To raise ${name}${value === undefined ? '' : ` from ${value}`}, ${steps}. That restarts each node, which ends its sessions and stops writes for some seconds`;
+}
