@@ -9,8 +9,8 @@ import {nodeErrors, unknownNodeError} from './node-errors.ts';
 
 type ErrorText = {message: string; code: FindingCode};
 
-/** What an application hears. The rules of these findings measure the condition, so they have no pattern. */
-const ofClients: readonly ErrorText[] = [
+/** What an application hears. The rules of these findings measure the condition, so they have no pattern. A word in capitals stands for a name. */
+export const ofClients: readonly ErrorText[] = [
   {message: 'sorry, too many clients already', code: 'connections'},
   {message: 'remaining connection slots are reserved', code: 'connections'},
   {message: 'cannot execute NAME in a read-only transaction', code: 'read-only'},
@@ -27,12 +27,6 @@ const ofClients: readonly ErrorText[] = [
   {message: 'query_wait_timeout', code: 'pool-stopped'},
 ];
 
-/** Messages of PostgreSQL and pg_autoctl, and the codes that explain them. A word in capitals stands for a name or a number. */
-export const errorTexts: readonly ErrorText[] = [
-  ...logReasons.flatMap(({code, messages}) => messages.map(message => ({message, code}))),
-  ...ofClients,
-];
-
 export type ErrorExplanation = ConnectionError | StatementError | ExplainedCode;
 
 /** The best one first. `isGuess`: pgaf does not know the message, and these only share its words. */
@@ -46,9 +40,7 @@ const ofCluster =
 export function explainError(pasted: string): ErrorAnswer {
   const text = pasted.slice(0, 20_000).replaceAll(/\\[nt]|\s+/g, ' ');
   const [messages, states] = [possibleMessages(pasted), possibleStates(text)];
-  const reasons = codes(
-    logReasons.filter(each => each.pattern.test(text) || each.messages.some(message => patternOf(message).test(text))),
-  );
+  const reasons = codes(logReasons.filter(({pattern}) => patternOf(pattern.source).test(text)));
   const isFault =
     messages.some(message => serverFaultOf({text: message, severity: 'ERROR'}) !== undefined) ||
     [...states].some(sqlState => serverFaultOf({text: '', severity: 'ERROR', sqlState}) !== undefined);
@@ -137,7 +129,8 @@ function guesses(text: string): readonly ErrorExplanation[] {
   };
   return [
     ...[...serverRefusals, ...driverErrors].filter(each => each.words.some(({source}) => hasAll(source))),
-    ...codes(errorTexts.filter(({message}) => hasAll(message))),
+    ...codes(logReasons.filter(({pattern}) => hasAll(pattern.source))),
+    ...codes(ofClients.filter(({message}) => hasAll(message))),
     ...statementErrors.filter(each => hasAll(each.words.source)),
     ...explainedCodes().filter(({name, meaning, effect}) => hasAll(`${name} ${meaning} ${effect}`)),
     ...driverErrors.filter(({hint}) => hint?.test(text)),

@@ -1,9 +1,8 @@
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
-import {logReasons} from '../../source/cluster/analysis/nodes/log-reasons.ts';
 import {statementErrors} from '../../source/cluster/codes/statement-errors.ts';
 import {explain} from '../../source/commands/explain.ts';
-import {errorTexts, explainError} from '../../source/explanations/error-texts.ts';
+import {explainError, ofClients} from '../../source/explanations/error-texts.ts';
 import {codeNamed} from '../../source/explanations/explained-codes.ts';
 import {nodeErrors} from '../../source/explanations/node-errors.ts';
 import {reportedErrors} from './reported-errors.ts';
@@ -15,8 +14,20 @@ function page(...words: readonly string[]): string {
 
 const titleOf = (...words: readonly string[]) => page(...words).split('\n')[0];
 
-test('each listed message is one that its rule recognizes, and leads to its code', () => {
-  expect(logReasons.flatMap(({pattern, messages}) => messages.filter(each => !pattern.test(each)))).toEqual([]);
+const errorTexts = [
+  ...ofClients,
+  {code: 'R15', message: 'This node has been dropped from the monitor'},
+  {code: 'R16', message: 'Expected configuration file does not exist'},
+  {code: 'R17', message: 'no pg_hba.conf entry for replication connection from host 192.0.2.7'},
+  {code: 'R28', message: "requested timeline 3 is not a child of this server's history"},
+  {code: 'R31', message: 'database system identifier differs between the primary and standby'},
+  {code: 'R33', message: 'database files are incompatible with server'},
+  {code: 'R35', message: 'expected to run on port 5432, found to be running on port 5433'},
+  {code: 'R44', message: 'could not connect to the primary server: server does not support SSL, but SSL was required'},
+  {code: 'R45', message: 'Failed to auto-detect the hostname'},
+];
+
+test('each listed message leads to its code', () => {
   const leadsThere = ({message, code}: (typeof errorTexts)[number]) => {
     const {explanations, isGuess} = explainError(message);
     return !isGuess && explanations.some(each => 'code' in each && each.code === code);

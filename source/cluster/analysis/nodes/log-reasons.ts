@@ -13,8 +13,6 @@ export const somePrimary = 'the primary';
 type LogReason = {
   code: FindingCode;
   pattern: RegExp;
-  /** Messages that the pattern matches, for people who search by text. */
-  messages: readonly string[];
   /** This error keeps a standby from following the primary. In the log of the primary, the same words mean something else. */
   ofStandby?: true;
   title(name: string, found: readonly (string | undefined)[]): string;
@@ -43,7 +41,6 @@ function passwordScript(node: NodeEvidence): string {
 export const logReasons: readonly LogReason[] = [
   {
     code: 'R15',
-    messages: ['This node has been dropped from the monitor'],
     pattern: /This node .*has been dropped from the monitor/,
     title: name => `${name} was dropped from the monitor, and Docker starts it again and again`,
     remedy: node => {
@@ -53,7 +50,6 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R16',
-    messages: ['Failed to read configuration file', 'Expected configuration file does not exist'],
     pattern:
       /Failed to read configuration file|Unrecognized configuration file|Expected configuration file does not exist|node_(?:formationid_nodename|nodehost_nodeport)_key/,
     title: name => `pg_autoctl of ${name} has lost its configuration, which was not on a volume`,
@@ -65,7 +61,6 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R17',
-    messages: ['no pg_hba.conf entry for replication connection from host "ADDRESS"'],
     pattern: /no pg_hba\.conf entry for .*?host "([^"]*)"(?:, user "([^"]*)")?/,
     title: (name, [address]) => `${name} is refused: pg_hba.conf has no line for ${address ?? 'its address'}`,
     remedy: ({name, row}, primary, [, user]) =>
@@ -73,7 +68,6 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R25',
-    messages: ['requested WAL segment NAME has already been removed'],
     pattern: /requested WAL segment \S+ has already been removed/,
     ofStandby: true,
     title: name => `${name} needs WAL that the primary no longer has`,
@@ -81,10 +75,6 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R28',
-    messages: [
-      "requested timeline N is not a child of this server's history",
-      'new timeline N forked off current database system timeline',
-    ],
     pattern:
       /is not (?:a child of|in) this server's history|does not contain minimum recovery point|is behind recovery timeline|forked off current database system/,
     ofStandby: true,
@@ -93,14 +83,12 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R31',
-    messages: ['database system identifier differs between the primary and standby'],
     pattern: /Unknown PostgreSQL system identifier|database system identifier differs/,
     title: name => `the data of ${name} belongs to another cluster`,
     remedy: wrongDataFix,
   },
   {
     code: 'R33',
-    messages: ['database files are incompatible with server', 'requires monitor extension version'],
     pattern:
       /requires monitor extension version|library version differs from|database files are incompatible with server|initialized by PostgreSQL version/,
     title: name => `the version of ${name} does not fit its data or the monitor`,
@@ -109,7 +97,6 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R35',
-    messages: ['expected to run on port 5432, found to be running on port 5433'],
     pattern: /expected to run on port (\d+), found to be running on port (\d+)/,
     title: (name, [expected, found]) => `PostgreSQL of ${name} uses port ${found}, and pg_autoctl expects ${expected}`,
     remedy: () =>
@@ -117,7 +104,6 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R43',
-    messages: [replicationUser, monitorUser].map(user => `password authentication failed for user "${user}"`),
     pattern: /password authentication failed for user "([^"]*)"|no password supplied/,
     title: (name, [user]) => `${name} is refused: wrong password${user === undefined ? '' : ` of ${user}`}`,
     remedy: (_node, primary, [user], {nodes}) => {
@@ -130,14 +116,12 @@ export const logReasons: readonly LogReason[] = [
   },
   {
     code: 'R44',
-    messages: ['could not connect to the primary server: server does not support SSL, but SSL was required'],
     pattern: /server does not support SSL, but SSL was required|SSL (?:connection|is) (?:is )?required/,
     title: name => `${name} is refused: one side requires TLS, and the other does not offer it`,
     remedy: () => 'Use the same TLS setting on the monitor and on every node. :explain R44 shows how',
   },
   {
     code: 'R45',
-    messages: ['Failed to auto-detect the hostname'],
     pattern: /auto-detect the hostname|discover this machine hostname|find IP address for hostname/,
     title: name => `pg_autoctl of ${name} does not find the address of its host`,
     remedy: node => `Add --hostname ${typedWord(node.host?.address ?? 'ADDRESS')} to the command of its container`,
