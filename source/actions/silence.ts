@@ -44,11 +44,20 @@ export const silence: ActionKind = {
   },
 };
 
-/** 0 for `off`. Undefined for anything but whole hours and minutes. */
+const typedDuration =
+  /^(?:(?<days>[\d.]+)d(?:ays?)?)?(?:(?<hours>[\d.]+)h(?:(?:ou)?rs?)?)?(?:(?<minutes>[\d.]+)(?:m(?:in(?:ute)?s?)?|(?<=[a-z]\d\d)))?$/;
+
+/** 0 for `off`. Undefined unless it is a time of at least a minute, such as `30 min`, `1.5 hours`, `1h30` or `for an hour`. */
 function millisecondsOf(typed: string): number | undefined {
-  if (typed === 'off') return 0;
-  const [, hours = 0, minutes = 0] = /^(?:(\d+)h)?(?:(\d+)m(?:in)?)?$/i.exec(typed) ?? [];
-  return (Number(hours) * 60 + Number(minutes)) * 60_000 || undefined;
+  const words = typed.toLowerCase();
+  if (words === 'off') return 0;
+  const compact = words
+    .replace(/\bhalf an? /, '0.5')
+    .replace(/\b(?:an?|one) /, '1')
+    .replaceAll(/^for |\band |,? (?<!\d )|,? (?!\d)/g, '');
+  const {days = 0, hours = 0, minutes = 0} = typedDuration.exec(compact)?.groups ?? {};
+  const total = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes);
+  return total >= 1 ? Math.round(total * 60) * 1000 : undefined;
 }
 
 function answeringNodes(situation: Situation): readonly ServerLocation[] {

@@ -110,7 +110,10 @@ function match(kind: ActionKind, words: readonly string[], selected: string | un
   return target === -1 ? undefined : matchParts(parts, words.toSpliced(target, 0, selected));
 }
 
-function matchParts(parts: readonly UsagePart[], words: readonly string[]): Request | undefined {
+function matchParts(parts: readonly UsagePart[], typed: readonly string[]): Request | undefined {
+  // A duration comes last, and may have several words.
+  const last = parts.findIndex(part => part.part === 'placeholder' && part.placeholder === 'DURATION');
+  const words = last === -1 || typed.length <= last ? typed : [...typed.slice(0, last), typed.slice(last).join(' ')];
   if (parts.length !== words.length) return undefined;
   let request: Request = {};
   for (const [index, part] of parts.entries()) {

@@ -2,6 +2,7 @@ import {expect, test} from 'vitest';
 import type {Situation} from '../../source/actions/action.ts';
 import {openAction, refusalReason} from '../../source/actions/run/action-run.ts';
 import {silence} from '../../source/actions/silence.ts';
+import {readRequest} from '../../source/actions/usage.ts';
 import {assess} from '../../source/cluster/assess.ts';
 import type {WatcherStatus} from '../../source/cluster/readings/containers/watcher-reading.ts';
 import {lastSilence, parseSilence, silenceLines} from '../../source/cluster/readings/notes/silence.ts';
@@ -36,6 +37,15 @@ test.each([
   ['90min', 90],
   ['1h30m', 90],
   ['24h', 1440],
+  ['30 min', 30],
+  ['45 Minutes', 45],
+  ['2 hrs', 120],
+  ['1.5 hours', 90],
+  ['1h30', 90],
+  ['1 hour and 15 minutes', 75],
+  ['for an hour', 60],
+  ['half an hour', 30],
+  ['1 day', 1440],
 ])('`silence %s` stores its operator and an end after %i minutes on every node', (typed, minutes) => {
   const stored = opened(typed).steps.map(({argv}) => /pgaf\.silence = '(\{.*\})'/.exec(argv.join(' '))?.[1]);
   expect(stored.map(text => parseSilence(text?.replaceAll("''", "'")))).toEqual(
@@ -43,12 +53,28 @@ test.each([
   );
 });
 
-test.each(['30', '0m', '25h', '2d', '-1h', 'forever', '', `${'9'.repeat(400)}h`])(
-  'not even --force lets `silence %s` run',
-  typed => {
-    expect(refusalReason({...opened(typed), forced: true})).toContain('such as 30m or 2h');
-  },
-);
+test('a duration may be typed as several words', () => {
+  const read = (...words: string[]) => readRequest(['silence', ...words], new Map(), [silence]);
+  expect(read('30', 'min')).toMatchObject({value: {request: {value: '30 min'}}});
+  expect(read()).toMatchObject({problem: {message: 'usage: silence DURATION'}});
+});
+
+test.each([
+  '30',
+  '1 2h',
+  '1,5h',
+  '1.2.3h',
+  '30 months',
+  '0m',
+  '25h',
+  '2d',
+  '-1h',
+  'forever',
+  '',
+  `${'9'.repeat(400)}h`,
+])('not even --force lets `silence %s` run', typed => {
+  expect(refusalReason({...opened(typed), forced: true})).toContain('such as 30m or 2h');
+});
 
 test('a silence is refused if no node can store it', () => {
   const down = {error: {kind: 'postgres-down', message: 'down'}, at: now, source: 'psql'} as const;
