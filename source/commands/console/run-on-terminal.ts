@@ -3,6 +3,20 @@ import {open} from 'node:fs/promises';
 import type {Terminal} from '../../terminal/terminal.ts';
 
 /**
+ * Shell text that continues a program which ctrl-z has stopped. Otherwise it would be killed with its unsaved work when its shell ends. This is
+ * a recursion, because bash leaves a loop when a job stops.
+ */
+const finish = `finish() {
+  [ "$1" -gt 128 ] && case $(kill -l "$1" 2>/dev/null) in TSTP | STOP) fg >/dev/null; finish $? ;; esac
+  exit "$1"
+}`;
+
+/** The arguments of `sh` that run `command` with these words, in a process group of its own. */
+export function terminalArguments(command: string, words: readonly string[]): readonly string[] {
+  return ['-m', '-c', `${finish}\n${command} "$@"; finish $?`, 'sh', ...words];
+}
+
+/**
  * Gives the terminal to a program of this machine, and resolves with its exit status. `command` is shell text, as in $PAGER. The program has its own
  * process group (`sh -m`), so that ctrl-c reaches only it.
  */
@@ -16,8 +30,9 @@ export async function runOnTerminal(
   terminal.suspend();
   try {
     return await new Promise((resolve, reject) => {
-      const argv = ['-m', '-c', `${command} "$@"; exit $?`, 'sh', ...words];
-      const child = spawn('sh', argv, {stdio: [keyboard?.fd ?? 'inherit', 'inherit', 'inherit']});
+      const child = spawn('sh', terminalArguments(command, words), {
+        stdio: [keyboard?.fd ?? 'inherit', 'inherit', 'inherit'],
+      });
       child.once('error', reject);
       child.once('close', resolve);
     });
