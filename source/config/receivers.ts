@@ -4,6 +4,7 @@ import {endsLikeKey, isLikeKey, shownVariable} from '../cluster/secrets/pasted-k
 import {bad, good, type Outcome} from '../outcome/outcome.ts';
 import type {ReceiverEntry} from './schema/notify-schema.ts';
 import {type ChatService, services} from './services.ts';
+import {textOfFile} from './state-files.ts';
 
 /** The place of a secret: an environment variable, or a file with an absolute path. */
 export type SecretLocation = {environment: string} | {file: string};
@@ -85,8 +86,15 @@ export function isPasted(secret: SecretLocation): boolean {
 export function receiverName(receiver: AlertReceiver): string {
   // Somebody may have written a whole command line as one word.
   if (receiver.kind === 'command') return `the command ${receiver.argv[0]?.replace(/\s.*/s, ' …')}`;
-  return `${receiver.kind} (${placeName(receiver.kind === 'pagerduty' ? receiver.key : receiver.address)})`;
+  const place = receiver.kind === 'pagerduty' ? receiver.key : receiver.address;
+  if (typeof place === 'string' || !('file' in place) || !watcherSecret.test(place.file))
+    return `${receiver.kind} (${placeName(place)})`;
+  const url = URL.parse(textOfFile(place.file));
+  return url?.host ? `${receiver.kind} (${url.protocol}//${url.host})` : receiver.kind;
 }
+
+/** A watcher has its secrets in numbered files, whose names tell the user nothing. */
+const watcherSecret = /\/secret-\d+$/;
 
 /** Reads a secret. It is read at each use, so that a new value in its file needs no restart. */
 export async function readSecret(secret: SecretLocation, variables: EnvironmentVariables): Promise<Outcome<string>> {
