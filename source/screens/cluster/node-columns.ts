@@ -11,6 +11,7 @@ import type {HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import {type Column, tableWidth} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
 import type {Tones} from '../../terminal/style.ts';
+import {truncateStart} from '../../terminal/width.ts';
 import {hostClock} from '../host-clock.ts';
 import {fittingRoles, isMoving, narrowestStates, widestStates} from '../node-states.ts';
 import {shortName} from '../short-name.ts';
@@ -82,6 +83,8 @@ type NodeColumn = {
 const freshReportSeconds = 5;
 const widestName = 24;
 const narrowestHost = 6;
+/** An ellipsis, and the last digits of an LSN. */
+const narrowestLsn = 7;
 /** pg_auto_failover promotes no standby that is further behind than this (the default of its own threshold). */
 const promotableLagBytes = defaultMonitorSettings.promoteWalLogThreshold;
 
@@ -155,8 +158,11 @@ export const nodeColumns = {
     // Reserve eight digits for the second half of an LSN, because its length varies from one to eight.
     width: nodes => widestOf(nodes.map(widestLsn), 10, 17),
     // The nodes are read at different moments, and a standby without lag is where its primary is.
-    value: ({node, primaryLsn}) => ({
-      text: lsnText(node.lagBytes === 0 && node.lagSource === 'node' ? {...node, lsn: primaryLsn ?? node.lsn} : node),
+    value: ({node, primaryLsn}, width) => ({
+      text: truncateStart(
+        lsnText(node.lagBytes === 0 && node.lagSource === 'node' ? {...node, lsn: primaryLsn ?? node.lsn} : node),
+        width,
+      ),
       tone: oldTones(node),
     }),
   },
@@ -299,12 +305,15 @@ export function fittingColumns(nodes: readonly NodeAssessment[], columns: number
   const whole = Object.values<NodeColumn>(nodeColumns)
     .map(column => ({...column, width: column.width(nodes), isRole: column === nodeColumns.role}))
     .filter(({width}) => width > 0);
-  // Long names of hosts are shortened if that makes space for DISK.
-  const excess = tableWidth(whole.filter(({rank}) => rank <= nodeColumns.disk.rank)) - (columns - 1);
-  const hostWidth = nodeColumns.host.width(nodes) - Math.max(0, excess);
-  const all = whole.map(column =>
-    column.header === nodeColumns.host.header && hostWidth >= narrowestHost ? {...column, width: hostWidth} : column,
-  );
+  // Long names of hosts are shortened if that makes space for DISK. The LSN gives up its first digits before HOST loses anything.
+  const {lsn, host, disk} = nodeColumns;
+  const [lsnSpare, hostSpare] = [lsn.width(nodes) - narrowestLsn, host.width(nodes) - narrowestHost];
+  const excessOf = (last: NodeColumn) =>
+    Math.max(0, tableWidth(whole.filter(({rank}) => rank <= last.rank)) - (columns - 1));
+  const forHost = excessOf(host) <= lsnSpare + hostSpare ? excessOf(host) : 0;
+  const excess = excessOf(disk) <= hostSpare ? excessOf(disk) : forHost;
+  const cuts = {[lsn.header]: Math.min(excess, lsnSpare), [host.header]: Math.max(0, excess - lsnSpare)};
+  const all = whole.map(column => ({...column, width: column.width - (cuts[column.header] ?? 0)}));
   const upTo = (rank: number) => all.filter(column => column.rank <= rank);
   const roleSpace = (rank: number) => columns - 1 - tableWidth(upTo(rank)) + narrowestStates;
   const fitting = all.filter(

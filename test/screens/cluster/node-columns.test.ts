@@ -19,6 +19,12 @@ test('80 columns have DISK beside shortened names of hosts', () => {
   expect(headers(80, id => ({host: ubuntu(id)})).join(' ')).toBe('NODE ROLE HEALTH LSN LAG DISK HOST');
 });
 
+test('at 80 columns, the LSN is shortened before the host is left out', () => {
+  expect(headers(80, id => ({name: `shop-database-${id}`, host: `vm${id}`}))).toEqual(
+    expect.arrayContaining(['LSN', 'HOST']),
+  );
+});
+
 test('120 columns add the clients, and the CPU, memory and disk of the VM', () => {
   expect(headers(120, id => ({host: ubuntu(id)})).join(' ')).toBe(
     'NODE ROLE HEALTH TLI LSN LAG SYNC CLIENTS CPU MEM DISK HOST',
