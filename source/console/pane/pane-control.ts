@@ -1,4 +1,5 @@
 import type {ConsoleContext} from '../console-context.ts';
+import {rowKeys, selectedKey} from '../state/selection.ts';
 import {type PaneChoice, type PaneTab, paneSizes, type TabLookup} from './pane-choice.ts';
 import {openTab, tabsOf} from './pane-state.ts';
 
@@ -23,6 +24,11 @@ export function controlPane({store, set, screen, replace, environment}: ConsoleC
   }
 
   function open(tab: PaneTab): void {
+    const state = store.getState();
+    const {primary} = state.assessment.verdict;
+    // The first row is selected from the start. The load that matters is the primary's, unless the user has chosen another row.
+    const isFirstRow = selectedKey(state) === rowKeys(state)[0];
+    if (tab === 'load' && isFirstRow && primary !== null) set({selectedNode: primary}, true);
     if (screen().name === 'action') replace({name: 'action', tab});
     else if (tab !== 'action') choose({tab});
   }

@@ -25,6 +25,17 @@ test('the brackets go through the tabs, and a click opens one', async () => {
   await window.shows('[Sessions]');
 });
 
+test('Load opens on the primary, and then follows the selection', async () => {
+  const {press, window, running, state} = opened();
+  const {assessment} = state();
+  press(...']]]');
+  running.store.setState({assessment: {...assessment, verdict: {...assessment.verdict, primary: 'pg_node3'}}});
+  press(']');
+  await window.shows(/\[Load\] .* pg_node3\n/);
+  press('up');
+  await window.shows(/\[Load\] .* pg_node2\n/);
+});
+
 test('only the tab that is shown reads from the hosts', async () => {
   const {press, window, executed, wanted, state, logsRead} = opened();
   await window.shows('[Timeline]');
