@@ -6,13 +6,13 @@ import type {ConsoleState} from '../store.ts';
 
 type DiskInput = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'earlierSizes'>;
 
-/** One disk of a VM. `parts` add up to its used space. `secondsLeft` is absent unless it grows. */
+/** One disk of a VM. `parts` add up to its used space. Until the tables are measured, the rest is `unmeasured`. `secondsLeft` is absent unless it grows. */
 export type DiskContents = {
   host: string;
   filesystem: Filesystem;
   usedPercent: number;
   secondsLeft: number | undefined;
-  parts: readonly {name: 'tables' | 'WAL' | 'backups' | 'other'; bytes: number}[];
+  parts: readonly {name: 'tables' | 'WAL' | 'backups' | 'other' | 'unmeasured'; bytes: number}[];
 };
 
 /** A forecast from an earlier record needs at least this time between the two. */
@@ -42,8 +42,9 @@ export function diskUsages(state: DiskInput): readonly DiskContents[] {
     return filesystems.map((filesystem): DiskContents => {
       const isData = filesystem.holds === 'data';
       const copies = backups.filter(({places}) => places?.includes(host.name));
+      const hasTables = isData && host.node !== undefined;
       const known = [
-        {name: 'tables', bytes: isData && host.node !== undefined && sizes !== undefined ? databaseBytes(sizes) : 0},
+        {name: 'tables', bytes: hasTables && sizes !== undefined ? databaseBytes(sizes) : 0},
         {name: 'WAL', bytes: !isData || filesystems.length === 1 ? (reading?.walBytes ?? 0) : 0},
         {name: 'backups', bytes: isData ? copies.reduce((sum, {bytes}) => sum + bytes, 0) : 0},
       ] as const;
@@ -54,7 +55,7 @@ export function diskUsages(state: DiskInput): readonly DiskContents[] {
         filesystem,
         usedPercent: Math.round(100 * (1 - freePart(filesystem))),
         secondsLeft: rate === undefined ? undefined : filesystem.freeBytes / rate,
-        parts: [...known, {name: 'other', bytes: Math.max(0, other)}],
+        parts: [...known, {name: hasTables && sizes === undefined ? 'unmeasured' : 'other', bytes: Math.max(0, other)}],
       };
     });
   });

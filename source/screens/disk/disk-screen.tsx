@@ -14,7 +14,8 @@ import {ScrollView} from '../../widgets/scroll-view.tsx';
 import {Table} from '../../widgets/table.tsx';
 import {useConsole, useLayoutCallbacks} from '../hooks.tsx';
 
-const partMarks = {tables: '█', WAL: '▓', backups: '▒', other: '░'} as const;
+const partMarks = {tables: '█', WAL: '▓', backups: '▒', other: '░', unmeasured: '░'} as const;
+const partLabels: Readonly<Record<string, string>> = {other: 'Docker, logs, other', unmeasured: 'tables and the rest'};
 const widestBar = 118;
 
 function useDisks(): readonly DiskContents[] {
@@ -74,9 +75,7 @@ function DiskBar({disk: {host, filesystem, usedPercent, secondsLeft, parts}}: {d
     {text: holds === 'WAL' ? `${host}, WAL` : host, tone: 'bold'},
     {text: `  ${usedPercent} % used, ${size(freeBytes)} left${forecast}`, tone: usedPercent >= 85 && 'warning'},
   ];
-  const legend = shown.map(
-    ({name, bytes}) => `${partMarks[name]} ${name === 'other' ? 'Docker, logs, other' : name} ${size(bytes)}`,
-  );
+  const legend = shown.map(({name, bytes}) => `${partMarks[name]} ${partLabels[name] ?? name} ${size(bytes)}`);
   return (
     <Stack left={1}>
       <Line spans={heading} />
