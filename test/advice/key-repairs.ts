@@ -50,6 +50,7 @@ export const playedRepairs: readonly FindingCode[] = [
   'server-error',
   'slot-keeps-wal',
   'stale-timeline',
+  'unsafe-parameter',
   'watcher-down',
   'would-lock-out',
   'would-not-start',

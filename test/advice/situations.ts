@@ -330,6 +330,7 @@ export const situations: Readonly<Record<FindingCode, StagedSituation>> = {
     steps: [],
     seen: withSetup('vm1', {server: {access: accessRules('host all all 127.0.0.1/32 trust')}}),
   },
+  'unsafe-parameter': {steps: [], seen: withSetup('vm1', {server: {parameters: {fsync: parameter('off')}}})},
   'unsafe-timeouts': {steps: [], seen: withSetup('vm1', {server: {walSenderSeconds: 60}})},
   'upgrade-under-way': {
     steps: [],

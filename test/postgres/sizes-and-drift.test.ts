@@ -1,8 +1,15 @@
+import {execFileSync} from 'node:child_process';
 import type pg from 'pg';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
+import {assess} from '../../source/cluster/assess.ts';
 import {tableSizesQuery} from '../../source/postgres/read-table-sizes.ts';
 import {driftQuery, parseDrift} from '../../source/postgres/setup/parameter-drift.ts';
+import {parseServer} from '../../source/postgres/setup/parse-server.ts';
+import {setupMark, setupStatements, stampQuery} from '../../source/postgres/setup/setup-queries.ts';
+import {parseJsonObject} from '../../source/text/json.ts';
+import {cluster, host, now, primaryReading, sample} from '../cluster/example-cluster.ts';
 import {serverPrograms, startPrimary} from '../connect/postgres-pair.ts';
+import {setupReading} from '../snapshots/setup.ts';
 
 const programs = serverPrograms();
 const configuration =
@@ -47,6 +54,19 @@ describe.skipIf(programs === undefined)('on a real PostgreSQL', () => {
     },
   );
 
+  test('a table that is large only by TOAST is found among 2,000 tables with more pages', {
+    timeout: 120_000,
+  }, async () => {
+    await client.query(`begin; create schema many;
+      do $$ begin for n in 1..2001 loop execute format('create table many.t%s ()', n); end loop; end $$;
+      update pg_class set relpages = 2 where relnamespace = 'many'::regnamespace;
+      create table documents (body text); alter table documents alter body set storage external;
+      insert into documents values (repeat('x', 9000000)); analyze documents`);
+    onTestFinished(async () => void (await client.query('rollback')));
+    const [largest] = await values(tableSizesQuery);
+    expect(largest).toMatchObject({name: 'shop.documents', bytes: expect.toSatisfy(bytes => bytes > 9e6)});
+  });
+
   const driftOf = async (configured: Record<string, string>) =>
     parseDrift(
       configured,
@@ -65,5 +85,50 @@ describe.skipIf(programs === undefined)('on a real PostgreSQL', () => {
       {name: 'random_page_cost', wanted: '1.1', actual: '4'},
       {name: 'shop.other', wanted: 'x', actual: ''},
     ]);
+  });
+
+  /** Runs a command line whose `psql` reaches the server. */
+  const withPsql = (line: string, input = '') =>
+    execFileSync('sh', ['-c', line], {
+      input,
+      encoding: 'utf8',
+      env: {PATH: `${programs}:${process.env.PATH}`, PGHOST: client.host, PGPORT: `${client.port}`, PGUSER: 'shop'},
+    });
+
+  /** The findings if this server were pg_node1. Its command line has fsync off, which would hide the other parameters. */
+  function unsafeFindings({withFsync = false} = {}) {
+    const mark = `${setupMark} server `;
+    const lines = withPsql('psql -XAtq -d postgres', setupStatements).split('\n');
+    const rows = lines.filter(line => line.startsWith(mark)).map(line => parseJsonObject(line.slice(mark.length)));
+    const {parameters, roleParameters = []} = parseServer(Object.assign({}, ...rows), []) ?? expect.fail('no setup');
+    const {fsync: _, ...others} = parameters;
+    const setup = setupReading(primaryReading().startedAt, {
+      server: {parameters: withFsync ? parameters : others, roleParameters},
+    });
+    const {findings} = assess(cluster({hosts: [host(1, {nodeSetup: sample(setup)}), host(2), host(3)]}), now);
+    return findings.filter(({code}) => code === 'unsafe-parameter');
+  }
+
+  test('fsync = off on the command line is a finding that says where to remove it', () => {
+    expect(unsafeFindings({withFsync: true})).toMatchObject([
+      {title: expect.stringMatching(/^fsync is off on pg_node1/), remedy: expect.stringContaining('command line')},
+    ]);
+  });
+
+  test.each([
+    ['alter system set full_page_writes = false', 'full_page_writes will be off on pg_node1'],
+    ['alter system set data_sync_retry = on', 'data_sync_retry will be on on pg_node1'],
+    ['alter role shop set zero_damaged_pages = true', 'zero_damaged_pages is on for the role shop'],
+    ['alter database shop set "Ignore_Checksum_Failure" = 1', 'ignore_checksum_failure is on for the database shop'],
+    ['alter role all set synchronous_commit = local', 'synchronous_commit is local for all roles'],
+  ])('`%s` changes the hash of the setup, and is a finding whose fix ends it', async (statement, title) => {
+    const stamp = await values(stampQuery);
+    await client.query(statement);
+    expect(await values(stampQuery)).not.toEqual(stamp);
+    const findings = unsafeFindings();
+    expect(findings).toMatchObject([{title: expect.stringContaining(title)}]);
+    const [fix] = findings[0]?.moves ?? [];
+    withPsql(fix?.kind === 'command' ? fix.line.slice(fix.line.indexOf('psql')) : expect.fail('no command'));
+    expect(unsafeFindings()).toEqual([]);
   });
 });

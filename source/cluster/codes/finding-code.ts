@@ -141,6 +141,7 @@ export const findingCodes = [
   'undo-ends',
   'unfinished-work',
   'unreplayed-wal',
+  'unsafe-parameter',
   'unsafe-timeouts',
   'unsteady',
   'unusual-errors',

@@ -285,6 +285,7 @@ export const causeTable: Readonly<Record<CauseRowName, CauseRow>> = {
   'would-lock-out': {},
   'router-lockout': {givesWayTo: {node: ['no-router'], group: ['left-by-upgrade']}},
   'login-lockout': onNode('application-fails', 'logins-refused'),
+  'unsafe-parameter': {},
   'differs-from-primary': {},
   R15: {},
   R16: {},

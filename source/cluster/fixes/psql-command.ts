@@ -22,13 +22,17 @@ export function psqlCommand(
   return commandLine(node, portOptions(node), [statements].flat(), database);
 }
 
-/** The psql command for a statement on the monitor, with the host on which to type it. */
-export function monitorPsqlCommand({hosts}: Snapshot, statement: string, use: FixStep['use']): FixStep {
+/** The psql command for statements on the monitor, with the host on which to type it. */
+export function monitorPsqlCommand(
+  {hosts}: Snapshot,
+  statements: string | readonly string[],
+  use: FixStep['use'],
+): FixStep {
   const host = hosts.find(({monitor}) => monitor !== undefined);
   const {container: name = 'pg_monitor', port = 5432} = host?.monitor ?? {};
   const container = latest(host?.containers)?.value.find(each => each.name === name);
   const options = ['-p', String(portInside(port, container))];
-  const line = commandLine({name, containerName: name, container}, options, [statement], 'postgres');
+  const line = commandLine({name, containerName: name, container}, options, [statements].flat(), 'postgres');
   return {...fixCommand(host?.name, line), use};
 }
 

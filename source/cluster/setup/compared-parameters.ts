@@ -1,3 +1,5 @@
+import {unsafeNames} from './unsafe-parameters.ts';
+
 /**
  * A standby does not start if one of these parameters is lower than on its primary (CheckRequiredParameterValues in xlogrecovery.c). To raise one,
  * restart the standbys first. To lower one, restart the primary first (PostgreSQL documentation, Hot Standby, Administrator's Overview).
@@ -29,6 +31,7 @@ export const comparedParameters: readonly string[] = [
   ...requiredParameters,
   ...clientParameters,
   ...libraryParameters,
+  ...unsafeNames,
   ...['superuser_reserved_connections', 'max_replication_slots', 'hot_standby', 'archive_mode', 'ssl'],
   ...['shared_buffers', 'huge_pages', 'default_transaction_read_only', 'data_directory', 'hba_file'],
 ];

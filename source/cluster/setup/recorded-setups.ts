@@ -1,6 +1,7 @@
 import {gatherEvidence} from '../analysis/evidence.ts';
 import {groupsOf} from '../analysis/group.ts';
 import {openRouterFindings} from '../findings/routers/open-router-findings.ts';
+import {unsafeParameterFindings} from '../findings/setup/unsafe-parameter-findings.ts';
 import type {Sample} from '../sample.ts';
 import type {Snapshot} from '../snapshot.ts';
 import {flawsOf, monitorFlaws} from './flaws.ts';
@@ -13,7 +14,8 @@ import type {SetupReading} from './setup-reading.ts';
 export function withShortSetups(snapshot: Snapshot, now: number): Snapshot {
   const evidence = gatherEvidence(snapshot, now);
   const flaws = [...monitorFlaws(evidence), ...groupsOf(evidence).flatMap(group => flawsOf(evidence, group))];
-  if (flaws.length > 0 || openRouterFindings(evidence).length > 0) return snapshot;
+  if ([flaws, openRouterFindings(evidence), unsafeParameterFindings(evidence)].some(({length}) => length > 0))
+    return snapshot;
   const hosts = snapshot.hosts.map(({nodeSetup, monitorSetup, ...host}) => ({
     ...host,
     ...(nodeSetup && {nodeSetup: shortened(nodeSetup)}),

@@ -71,6 +71,8 @@ export type ServerSetup = {
   owner: string;
   /** The parameters that pgaf compares, and those that are changed in a file but not in effect yet. The keys are in lower case. */
   parameters: Readonly<Record<string, Parameter>>;
+  /** What ALTER ROLE and ALTER DATABASE have set, of the parameters that can endanger the data. */
+  roleParameters?: readonly RoleParameter[];
   /** The lines of the configuration files that PostgreSQL cannot apply. */
   mistakes: readonly SettingError[];
   accessFile: string;
@@ -113,6 +115,9 @@ export type Parameter = {
   waitsFor?: 'restart' | 'reload';
   isCustom?: true;
 };
+
+/** The value of a parameter for the sessions of a role in a database. An absent role or database means all of them. */
+export type RoleParameter = {name: string; value: string; role: string | undefined; database: string | undefined};
 
 /** A line of a file in the container. */
 export type FilePosition = {file: string; line: number};

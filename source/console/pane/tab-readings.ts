@@ -28,10 +28,13 @@ declare module '../store.ts' {
 const secondLookMs = 10_000;
 /** A tab that opens again within this time reads nothing. */
 const freshMs = 5000;
+/** The setups of the nodes arrive one after the other, and one comparison follows them all. */
+const settleMs = 2000;
 
-/** Reads what the tabs Disk and Safety need, once each time that one opens. Returns a function that stops this. */
+/** Reads what the tabs Disk and Safety need, each time that one opens, and for Safety also after a reading of a setup. Returns a function that stops this. */
 export function readForTabs({store, set, collector, cluster, environment, now}: ConsoleContext): () => void {
   const secondLook = new DelayedCall();
+  const driftAgain = new DelayedCall();
   let records: readonly SizeRecord[] | undefined;
   let last = {key: '', at: 0};
   let shownKey = '';
@@ -75,6 +78,8 @@ export function readForTabs({store, set, collector, cluster, environment, now}: 
     const tab = tabOf(state);
     if (tab === undefined) {
       shownKey = '';
+      // An action may have ended a difference, which the first screen would still name.
+      if (state.drift !== undefined && state.action?.endedAt !== before.action?.endedAt) set({drift: undefined}, true);
       return;
     }
     // A tab that is open at the start waits for the nodes. An action may have changed what it shows.
@@ -89,12 +94,18 @@ export function readForTabs({store, set, collector, cluster, environment, now}: 
       collector.refresh();
       void readDrift();
     }
+    if (tab === 'safety' && setupTimes(state) !== setupTimes(before)) driftAgain.set(settleMs, () => void readDrift());
     if (sizedHost(state)?.tableSizes !== sizedHost(before)?.tableSizes) noteSizes(state);
   });
   return () => {
     unsubscribe();
     secondLook.clear();
+    driftAgain.clear();
   };
+}
+
+function setupTimes({snapshot}: ConsoleState): string {
+  return snapshot.hosts.map(({nodeSetup}) => nodeSetup?.at).join();
 }
 
 function tabOf(state: ConsoleState): 'disk' | 'safety' | undefined {

@@ -1,6 +1,10 @@
+import {situationOf} from '../../actions/context.ts';
+import {fixOffer} from '../../triage/fix-action.ts';
 import {hidden} from '../keys/hint.ts';
 import {screensWithNode} from '../screen.ts';
-import {opens, type ScreenKey, type ScreenRecord, within} from '../screen-record.ts';
+import {opens, type ScreenControls, type ScreenKey, type ScreenRecord, within} from '../screen-record.ts';
+import {safetyRows, tasksOfFindings} from './safety-rows.ts';
+import {safetyTopics} from './safety-topics.ts';
 
 declare module '../screen.ts' {
   interface ScreenStates {
@@ -8,28 +12,17 @@ declare module '../screen.ts' {
   }
 }
 
-/** The rows of Safety, each with the commands of the menu that close its gaps. */
-export const safetyTopics = [
-  {id: 'vm', condition: 'one VM is lost', tasks: ['triage', 'repair', 'events', 'install-guard']},
-  {id: 'undo', condition: 'data is deleted', tasks: ['undo', 'backup']},
-  {id: 'restore', condition: 'a restore is due', tasks: ['backup', 'backup try', 'backup list', 'restore']},
-  {
-    id: 'outside',
-    condition: 'all VMs are lost',
-    tasks: ['backup fetch', 'backup', 'edit', 'archive backup', 'archive try', 'archive list'],
-  },
-  {id: 'alerts', condition: 'nobody is looking', tasks: ['serve --test', 'silence', 'silence off', 'edit', 'apply']},
-  {id: 'routers', condition: 'the primary moves', tasks: ['repair', 'map', 'renew-pools', 'apply']},
-  {id: 'disk', condition: 'a disk fills', tasks: ['disk']},
-  {
-    id: 'updates',
-    condition: 'updates wait',
-    tasks: ['rolling-restart --reboot', 'update', 'apply --rolling', 'upgrade --to --rehearse'],
-  },
-  {id: 'drift', condition: 'settings drift', tasks: ['apply', 'edit', 'rolling-restart']},
-] as const;
-
-export type SafetyTopic = (typeof safetyTopics)[number]['id'];
+/** Starts the fix of this row's gap. A row without one lists its commands. */
+function fixRow({store, incident, startTask, openPrompt}: ScreenControls, index: number): void {
+  const state = store.getState();
+  const {task, findings = []} = safetyRows(state)[index] ?? {};
+  const {finding} = fixOffer(situationOf(state), state.kinds, findings);
+  const [ofFinding] = findings.flatMap(({code}) => tasksOfFindings[code] ?? []);
+  if (task !== undefined) startTask(task);
+  else if (finding !== undefined) incident.findings.remedy(finding.code);
+  else if (ofFinding !== undefined) startTask(ofFinding);
+  else openPrompt(safetyTopics[index]?.tasks);
+}
 
 function taskKey(id: string, key: string, short: string, title: string, command: string): ScreenKey<'safety'> {
   return {id: `safety:${id}`, keys: [key], title, short, group: 'change', run: ({startTask}) => startTask(command)};
@@ -53,9 +46,9 @@ export const safetyScreen: ScreenRecord<'safety'> = {
     {
       id: 'safety:open',
       keys: ['enter', '!'],
-      title: 'show what can be done about the selected row',
+      title: 'start the fix of the selected row, or list its commands',
       short: 'fix',
-      run: ({openPrompt}, {row}) => openPrompt(safetyTopics[row]?.tasks),
+      run: (controls, {row}) => fixRow(controls, row),
     },
     taskKey('backup', 'B', 'backup', 'take a backup to this machine; a dialog asks first', 'backup'),
     taskKey('test-restore', 'T', 'test', 'test the restore of a backup; a dialog asks first', 'backup try'),

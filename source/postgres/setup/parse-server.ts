@@ -31,8 +31,15 @@ export function parseServer(row: JsonObject, wanted: readonly string[]): ServerS
     ([shape, count]) => [shape, number(count) ?? 0] as const,
   );
   const closedLogins = records(row.closed_logins).flatMap(parseClosedLogin);
+  const roleParameters = records(row.role_parameters).map(each => ({
+    name: text(each.name) ?? '',
+    value: parameterValue(text(each.value) ?? '', 'enum', undefined),
+    role: text(each.role),
+    database: text(each.database),
+  }));
   return {
     startedAt,
+    ...(roleParameters.length > 0 && {roleParameters}),
     ...(closedLogins.length > 0 && {closedLogins}),
     ...(usualErrors.length > 0 && {usualErrors: Object.fromEntries(usualErrors)}),
     ...(walSenderMs !== undefined && {walSenderSeconds: walSenderMs / 1000}),

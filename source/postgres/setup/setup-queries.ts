@@ -1,5 +1,6 @@
 import {slotLimitNote} from '../../cluster/readings/disk/slot-limit.ts';
 import {comparedParameters, targetParameters} from '../../cluster/setup/compared-parameters.ts';
+import {unsafeNames} from '../../cluster/setup/unsafe-parameters.ts';
 import {usualErrorsQuery} from '../clients/log-queries.ts';
 
 /** The first word of every output line about the setup. The second word names the subject of the line. */
@@ -15,7 +16,7 @@ select distinct on (lower(name)) lower(name) as name, setting, sourcefile, sourc
 const changed = (file: string) => `(pg_stat_file(${file}, true)).change`;
 const isUnloaded = (file: string) => `(pg_stat_file(${file}, true)).modification > pg_conf_load_time()`;
 
-/** A hash that changes with the configuration files, the roles that may log in, and the tablespaces. It uses ctime, so `chmod` and `chown` count. */
+/** A hash that changes with the configuration files, the roles that may log in, their parameters, and the tablespaces. It uses ctime, so `chmod` and `chown` count. */
 export const stampQuery = `
 select md5(concat(pg_postmaster_start_time(), pg_conf_load_time(), pg_is_in_recovery(),
   (select string_agg(f::text, '') from pg_file_settings f),
@@ -23,6 +24,7 @@ select md5(concat(pg_postmaster_start_time(), pg_conf_load_time(), pg_is_in_reco
   case when current_setting('ssl')::bool then
     concat(${changed(`current_setting('ssl_key_file')`)}, ${changed(`current_setting('ssl_cert_file')`)}) end,
   (select string_agg(a::text, '' order by oid) from pg_authid a where rolreplication),
+  (select sum(xmin::text::bigint) from pg_db_role_setting),
   (select string_agg(oid::text, '' order by oid) from pg_tablespace),
   (select count(*) from pg_database where encoding = 0),
   (select string_agg(concat(datacl, datallowconn), '' order by oid) from pg_database),
@@ -50,6 +52,14 @@ select jsonb_build_object('parameters', jsonb_agg(jsonb_build_object(
     'file', w.sourcefile, 'line', w.sourceline, 'pending', s.pending_restart, 'unloaded', ${isUnloaded('w.sourcefile')})))
   from pg_settings s full join (${written}) w on w.name = lower(s.name)
  where w.name is not null or s.pending_restart or lower(s.name) in (${list(comparedParameters)})`;
+
+/** Reads the values of roles and databases for the parameters that can endanger the data. */
+const roleParametersQuery = `
+select jsonb_build_object('role_parameters', jsonb_agg(p)) from (
+  select split_part(entry, '=', 1) as name, split_part(entry, '=', 2) as value, rolname as role, datname as database
+    from pg_db_role_setting left join pg_authid r on r.oid = setrole left join pg_database d on d.oid = setdatabase, unnest(setconfig) entry
+   where split_part(entry, '=', 1) in (${list(unsafeNames)})
+   order by entry like 'synchronous_commit=%', 1, 3, 4 limit 100) p`;
 
 /** Reads the rules of pg_hba.conf. It is a separate statement, because it fails when the file cannot be read. */
 const accessQuery = `
@@ -126,9 +136,8 @@ const asJson = (query: string) => `select '${setupMark} server ' || (${oneLine(q
 export const setupStatements = [
   // Use SET here. Options of the connection would hide the server's own values in pg_settings.
   "set statement_timeout = 2000; set lock_timeout = 1000; set search_path = pg_catalog; set lc_messages = 'C';",
-  ...[mistakesQuery, parametersQuery, accessQuery, userMapsQuery, serverQuery, closedLoginsQuery, usualErrorsQuery].map(
-    asJson,
-  ),
+  ...[mistakesQuery, parametersQuery, roleParametersQuery, accessQuery, userMapsQuery].map(asJson),
+  ...[serverQuery, closedLoginsQuery, usualErrorsQuery].map(asJson),
   `select 'libraries ' || setting from pg_config where name = 'PKGLIBDIR';`,
   `${oneLine(neededFilesQuery)};`,
   // Only plain database names are listed, because they become part of psql's input. A primary with standbys lists none: its standbys read them.

@@ -17,6 +17,7 @@ const permanentCodes: readonly FindingCode[] = [
   'small-shared-memory',
   'sql-ascii',
   'support-ends',
+  'unsafe-parameter',
 ];
 
 /**

@@ -1,16 +1,6 @@
 import {memo, type ReactNode} from 'react';
 import {routerRows} from '../../cluster/readings/containers/router-reading.ts';
 import {isWatchingAction} from '../../console/pane/pane-state.ts';
-import type {ConsoleState} from '../../console/store.ts';
-import {type Span, spansWidth} from '../../terminal/span.ts';
-import {counted} from '../../text/words.ts';
-import {useColumns} from '../../widgets/area.tsx';
-import {Line} from '../../widgets/label.tsx';
-import {Rule} from '../../widgets/rule.tsx';
-import {type TimeFormatter, useConsole, useTimeFormatter} from '../hooks.tsx';
-import {safetyRows} from '../safety/safety-rows.ts';
-import {formatOutageCause, formatOutageLength, type PastOutage, recentOutages} from './last-outage.ts';
-import {listedFindings} from './listed-findings.ts';
 import {
   alertProtection,
   backupProtection,
@@ -18,7 +8,17 @@ import {
   routerProtection,
   silenceProtection,
   undoProtection,
-} from './protection-text.ts';
+} from '../../console/safety/protection-text.ts';
+import {safetyRows, worstGaps} from '../../console/safety/safety-rows.ts';
+import type {ConsoleState} from '../../console/store.ts';
+import {type Span, spansWidth, textWidth} from '../../terminal/span.ts';
+import {counted} from '../../text/words.ts';
+import {useColumns} from '../../widgets/area.tsx';
+import {Line} from '../../widgets/label.tsx';
+import {Rule} from '../../widgets/rule.tsx';
+import {type TimeFormatter, useConsole, useTimeFormatter} from '../hooks.tsx';
+import {formatOutageCause, formatOutageLength, type PastOutage, recentOutages} from './last-outage.ts';
+import {listedFindings} from './listed-findings.ts';
 
 type View = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' | 'chosenFinding' | 'bindings' | 'past' | 'action'>;
 
@@ -56,12 +56,20 @@ export function protectionHeight(view: View): number {
   );
 }
 
-/** The title of this region. It counts the gaps that Safety shows. */
+/** The title of this region. It names the worst gap of Safety, in full if that fits and no finding says the same. */
 export function SafetyRule(): ReactNode {
-  const gaps = useConsole(state => safetyRows(state).filter(({level}) => level === 'gap').length);
+  const space = useColumns() - 12;
   const key = useConsole(({bindings}) => bindings.find(({id}) => id === 'safety')?.keys[0] ?? ':safety');
   const isActing = useConsole(isWatchingAction);
-  const note = gaps === 0 ? `${key} opens it` : `${counted(gaps, 'gap')} (${key})`;
+  const note = useConsole(state => {
+    const [worst, ...others] = worstGaps(safetyRows(state));
+    if (worst === undefined) return `${key} opens it`;
+    const end = `${others.length === 0 ? '' : `; ${others.length} more`} (${key})`;
+    const whole = `if ${worst.condition}: ${worst.text}${end}`;
+    const isSaid =
+      state.assessment.verdict.writable === false || listedFindings(state).some(({title}) => title === worst.text);
+    return isSaid || textWidth(whole) > space ? `a gap if ${worst.condition}${end}` : whole;
+  });
   return <Rule title="SAFETY" note={isActing ? '' : note} />;
 }
 

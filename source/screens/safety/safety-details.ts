@@ -3,15 +3,15 @@ import {workingWatchers} from '../../cluster/readings/containers/watcher-reading
 import {silenceLines} from '../../cluster/readings/notes/silence.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import {diskUsages} from '../../console/disk/disk-usage.ts';
-import type {SafetyTopic} from '../../console/safety/safety-screen.ts';
+import {age} from '../../console/safety/protection-text.ts';
+import {failedRuns, type SafetyInput} from '../../console/safety/safety-rows.ts';
+import type {SafetyTopic} from '../../console/safety/safety-topics.ts';
 import type {ConsoleState} from '../../console/store.ts';
 import type {Span} from '../../terminal/span.ts';
 import {duration} from '../../text/duration.ts';
 import {size} from '../../text/size.ts';
 import {utcText} from '../../text/utc-text.ts';
 import {formatOutageCause, formatOutageLength, recentOutages} from '../cluster/last-outage.ts';
-import {age} from '../cluster/protection-text.ts';
-import {failedRuns, type SafetyInput} from './safety-rows.ts';
 
 export type DetailsInput = SafetyInput & Pick<ConsoleState, 'past'> & {timeOfDay(at: number): string};
 

@@ -1,4 +1,5 @@
 import type {ReactNode} from 'react';
+import {type SafetyInput, type SafetyRow, safetyRows} from '../../console/safety/safety-rows.ts';
 import type {ScreenByName} from '../../console/screen.ts';
 import type {Column} from '../../terminal/columns.ts';
 import type {Span} from '../../terminal/span.ts';
@@ -10,7 +11,6 @@ import {rowsAround, Table} from '../../widgets/table.tsx';
 import {TextTable} from '../../widgets/text-table.tsx';
 import {useConsole, useLayoutCallbacks, useTimeFormatter} from '../hooks.tsx';
 import {safetyDetails} from './safety-details.ts';
-import {type SafetyInput, type SafetyRow, safetyRows} from './safety-rows.ts';
 
 const marks: Readonly<Record<SafetyRow['level'], Span>> = {
   good: {text: '✔', tone: 'ok'},

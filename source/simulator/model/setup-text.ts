@@ -1,3 +1,4 @@
+import {unsafeParameters} from '../../cluster/setup/unsafe-parameters.ts';
 import {setupMark} from '../../postgres/setup/setup-queries.ts';
 import {dataDirectory, userId} from './machines/paths.ts';
 import type {World} from './world.ts';
@@ -23,7 +24,7 @@ export function setupText(world: World, host: string, container: string): string
     wal_kept: 8 * 1024 ** 3,
     owner: 'postgres',
     mistakes: null,
-    parameters: null,
+    parameters: unsafeParameters.map(({name, safe}) => ({name, type: 'bool', now: safe, default: safe})),
     access_file: `${dataDirectory}/pg_hba.conf`,
     access,
     databases: [...found.value.catalog.databases.keys()].map(name => ({name, encoding: 'UTF8'})),

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
-import {alertProtection} from '../../../source/screens/cluster/protection-text.ts';
+import {alertProtection} from '../../../source/console/safety/protection-text.ts';
 import {consoleOnSnapshots} from '../../console/console-on-snapshots.ts';
 import {withRouters} from '../../snapshots/routers.ts';
 import {at, snapshot} from '../../snapshots/snapshot.ts';

@@ -12,6 +12,7 @@ import {monitorName, monitorServer, serverOf} from '../../setup/flaws.ts';
 import {isLoopback} from '../../setup/network.ts';
 import {timelineFindings} from './timeline-findings.ts';
 import {timeoutFindings} from './timeout-findings.ts';
+import {unsafeParameterFindings} from './unsafe-parameter-findings.ts';
 
 const dockerSharedMemory = 64 * 1024 ** 2;
 
@@ -27,6 +28,7 @@ export function setupFindings(evidence: Evidence): readonly RuleFinding[] {
       nodes.every(({container}) => isCreatedByPgaf(container)),
     ),
     ...timelineFindings(evidence),
+    ...unsafeParameterFindings(evidence),
     ...notInEffect(evidence, all),
     ...loopbackTrust(evidence, all),
     ...withoutEncoding(primaries),

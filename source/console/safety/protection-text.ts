@@ -6,13 +6,14 @@ import {formatTimeLeft, silenceInForce} from '../../cluster/readings/notes/silen
 import {awaitsWatcher} from '../../cluster/readings/timing/silent-part.ts';
 import {current, latest} from '../../cluster/sample.ts';
 import type {Snapshot} from '../../cluster/snapshot.ts';
-import type {Span} from '../../terminal/span.ts';
 import {duration} from '../../text/duration.ts';
 
-/** One thing that protects the cluster, or does not: `backup` and `5 h ago, tested`. `brief` is the state for a narrow window. */
-export type ProtectionItem = {name: string; state: Span; brief?: string};
+type ProtectionState = {text: string; tone?: 'warning' | 'dim' | false};
 
-const notRead: Span = {text: 'not read'};
+/** One thing that protects the cluster, or does not: `backup` and `5 h ago, tested`. `brief` is the state for a narrow window. */
+export type ProtectionItem = {name: string; state: ProtectionState; brief?: string};
+
+const notRead: ProtectionState = {text: 'not read'};
 
 /** How many routers run, and to which node they send writes. Undefined without routers. */
 export function routerProtection(routers: readonly RouterAssessment[]): ProtectionItem | undefined {

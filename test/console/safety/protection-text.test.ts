@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {alertProtection, backupProtection, routerProtection} from '../../../source/screens/cluster/protection-text.ts';
+import {alertProtection, backupProtection, routerProtection} from '../../../source/console/safety/protection-text.ts';
 import {container, host, sample} from '../../cluster/example-cluster.ts';
 import {archiving} from '../../snapshots/archiving.ts';
 import {at, snapshot} from '../../snapshots/snapshot.ts';

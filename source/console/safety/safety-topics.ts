@@ -1,0 +1,22 @@
+/** The rows of Safety, each with the commands of the menu that close its gaps. */
+export const safetyTopics = [
+  {id: 'vm', condition: 'one VM is lost', tasks: ['triage', 'events', 'install-guard']},
+  {id: 'undo', condition: 'data is deleted', tasks: ['undo', 'backup']},
+  {id: 'restore', condition: 'a restore is due', tasks: ['backup', 'backup try', 'backup list', 'restore']},
+  {
+    id: 'outside',
+    condition: 'all VMs are lost',
+    tasks: ['backup fetch', 'backup', 'edit', 'archive backup', 'archive try', 'archive list'],
+  },
+  {id: 'alerts', condition: 'nobody is looking', tasks: ['serve --test', 'silence', 'silence off', 'edit', 'apply']},
+  {id: 'routers', condition: 'the primary moves', tasks: ['map', 'renew-pools', 'apply']},
+  {id: 'disk', condition: 'a disk fills', tasks: ['disk']},
+  {
+    id: 'updates',
+    condition: 'updates wait',
+    tasks: ['rolling-restart --reboot', 'update', 'apply --rolling', 'upgrade --to --rehearse'],
+  },
+  {id: 'drift', condition: 'settings drift', tasks: ['apply', 'edit', 'rolling-restart']},
+] as const;
+
+export type SafetyTopic = (typeof safetyTopics)[number]['id'];
