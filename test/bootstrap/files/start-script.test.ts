@@ -442,7 +442,7 @@ describe('the start script', () => {
     writeFileSync(path.join(folder, 'nodes.new'), '3\n');
     renameSync(path.join(folder, 'nodes.new'), path.join(folder, 'nodes'));
     expect(await running).toMatch(
-      /this monitor is new and has no nodes.*--rebuild-monitor.*\n.*Postgres runs without pg_autoctl.*\n.*Postgres stops.*\n.*\nbecame pg_autoctl run\n$/,
+      /this monitor is new and has no nodes.*pgaf rebuild-monitor.*\n.*Postgres runs without pg_autoctl.*\n.*Postgres stops.*\n.*\nbecame pg_autoctl run\n$/,
     );
   });
 
