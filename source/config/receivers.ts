@@ -90,7 +90,9 @@ export function receiverName(receiver: AlertReceiver): string {
   if (typeof place === 'string' || !('file' in place) || !watcherSecret.test(place.file))
     return `${receiver.kind} (${placeName(place)})`;
   const url = URL.parse(textOfFile(place.file));
-  return url?.host ? `${receiver.kind} (${url.protocol}//${url.host})` : receiver.kind;
+  // Some services have the token in a subdomain. The last label of an IP address begins with a digit.
+  const server = url?.host.replace(/^.+(?=\.[^.]+\.[a-z][^.]*$)/i, '*');
+  return server ? `${receiver.kind} (${url?.protocol}//${server})` : receiver.kind;
 }
 
 /** A watcher has its secrets in numbered files, whose names tell the user nothing. */
