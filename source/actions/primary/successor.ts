@@ -1,4 +1,5 @@
 import {isBesideMonitor} from '../../cluster/analysis/failover/machine-loss.ts';
+import {type UnreachedNode, unreachedNodes} from '../../cluster/application/unreached-nodes.ts';
 import type {MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {literal, typedWord} from '../../text/quoting.ts';
 import type {Check, CommandStep, Situation} from '../action.ts';
@@ -16,13 +17,15 @@ export function bestCandidates(reading: MonitorReading, primary: MonitorNode | u
   return candidates.filter(node => node.candidatePriority === candidates[0]?.candidatePriority);
 }
 
-/** The standby that pgaf promotes by name, because the monitor might choose one with damaged files, or an equal one on its own VM. */
+/** The standby that pgaf promotes by name, because the monitor might choose one that is damaged or unreachable, or an equal one on its own VM. */
 export function explicitSuccessor(
   situation: Situation,
   reading: MonitorReading,
   primary: MonitorNode | undefined,
 ): MonitorNode | undefined {
-  const sound = candidatesOf(reading, primary).filter(({name}) => damageOfNode(situation, name) === undefined);
+  const sound = candidatesOf(reading, primary).filter(
+    ({name}) => (damageOfNode(situation, name) ?? unreached(situation, name)) === undefined,
+  );
   const ofMonitor = bestCandidates(reading, primary);
   const best =
     sound.length === 0 ? ofMonitor : sound.filter(node => node.candidatePriority === sound[0]?.candidatePriority);
@@ -87,15 +90,26 @@ export function staysAwayFromMonitor(
   ];
 }
 
-/** Warns if a router would not find the next primary. It must not fail, because the rolling change that renews the routers may switch over. */
+function unreached(situation: Situation, name: string): UnreachedNode | undefined {
+  return unreachedNodes(situation.snapshot).find(({host}) => host === locateServer(situation, name)?.host.name);
+}
+
+/** Fails if a router does not reach the next primary. An outdated router of a VM only warns, because the rolling change that renews it may switch over. */
 export function routersFollow(
-  {assessment}: Situation,
+  situation: Situation,
   reading: MonitorReading,
   primary: MonitorNode | undefined,
   target: MonitorNode | undefined,
 ): readonly Check[] {
   const names = (target ? [target] : bestCandidates(reading, primary)).map(({name}) => name);
-  const blind = assessment.findings.find(({code, node}) => code === 'router-disagrees' && names.includes(node ?? ''));
+  const [lockout] = names.flatMap(name => unreached(situation, name) ?? []);
+  if (lockout !== undefined) {
+    const {fault, remedy} = lockout;
+    return [check('routers', false, 'every router reaches the next primary', fault, {fault, remedy})];
+  }
+  const blind = situation.assessment.findings.find(
+    ({code, node}) => code === 'router-disagrees' && names.includes(node ?? ''),
+  );
   if (blind === undefined) return [];
   return [
     warning('routers', false, 'every router knows the next primary', blind.title, {

@@ -11,6 +11,8 @@ export type ClientsReading = {
   pools?: readonly string[];
   /** The addresses of all routers that are connected, also those on an application's machine. */
   routers?: readonly string[];
+  /** Those that log in as an application, and have been connected for some seconds. */
+  applicationRouters?: readonly string[];
   /** The same pools in detail. A recording may have only their addresses. */
   askingPools?: readonly ConnectedPool[];
   barriers?: readonly LoginRestriction[];

@@ -1,3 +1,4 @@
+import {unreachedNodes} from '../../cluster/application/unreached-nodes.ts';
 import type {Finding} from '../../cluster/assessment.ts';
 import type {FindingCode} from '../../cluster/codes/finding-code.ts';
 import {archivingPrimary} from '../../cluster/readings/backups/archiving-primary.ts';
@@ -146,11 +147,13 @@ function unreadArchive(snapshot: Snapshot): Answer | undefined {
   return isArchiving ? undefined : unchecked('no primary archives its WAL now');
 }
 
-function afterVmLoss({assessment: {verdict, findings}}: SafetyInput): Answer {
+function afterVmLoss({snapshot, assessment: {verdict, findings}}: SafetyInput): Answer {
   const losesCommits = findings.find(({code, severity}) => code === 'old-start-script' && severity !== 'info');
   const fatal = formatMachineLoss(verdict.fatalMachine) ?? losesCommits?.title;
   if (verdict.writable === false) return gap('the application cannot write now');
   if (fatal !== undefined) return gap(fatal);
+  const [unreached] = unreachedNodes(snapshot);
+  if (unreached !== undefined) return gap(unreached.fault, 'apply');
   if (verdict.toleratesFailures === 0) return gap('no redundancy: writes may stop');
   const isKnown = verdict.toleratesFailures !== null && verdict.writable === true;
   return isKnown ? good('writes return automatically') : unchecked('the state of the cluster is not known');

@@ -54,7 +54,8 @@ select jsonb_agg(jsonb_build_object('address', host(client_addr), 'role', usenam
   from pg_stat_activity where ${isPoolCheck} and ${isAsking}`;
 
 const routers = `
-select jsonb_agg(distinct jsonb_build_object('address', host(client_addr))) from pg_stat_activity where ${isRouterCheck}`;
+select jsonb_agg(distinct jsonb_build_object('address', host(client_addr), 'application', usename <> '${routerRole}' and ${age('backend_start')} > 10))
+  from pg_stat_activity where ${isRouterCheck}`;
 
 const ordinaryRoles = `pg_roles where rolcanlogin and not rolsuper and rolname not like 'pgautofailover%' and rolname <> 'autoctl_node'`;
 const ordinaryDatabases = `pg_database where not datistemplate and datconnlimit <> -2 and datname <> 'postgres'`;

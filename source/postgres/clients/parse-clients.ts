@@ -26,7 +26,9 @@ export function parseClients(row: JsonObject): ClientsReading {
     ...(each.tunnel === true && {isTunnel: true}),
   }));
   const askingPools = records(row.pools).map(parsePool);
-  const routers = records(row.routers).flatMap(({address}) => text(address) ?? []);
+  const addressesOf = (rows: readonly JsonObject[]) => [...new Set(rows.flatMap(({address}) => text(address) ?? []))];
+  const routers = addressesOf(records(row.routers));
+  const applicationRouters = addressesOf(records(row.routers).filter(({application}) => application === true));
   const barriers = records(row.barriers).flatMap(parseBarrier);
   const counters = records(row.counters).map(parseCounter);
   const {messages, errors, rareErrors} = parseLog(record(row.log));
@@ -45,6 +47,7 @@ export function parseClients(row: JsonObject): ClientsReading {
     ...(sessions.length === 0 ? {} : {sessions}),
     ...(askingPools.length === 0 ? {} : {pools: askingPools.map(({address}) => address), askingPools}),
     ...(routers.length === 0 ? {} : {routers}),
+    ...(applicationRouters.length === 0 ? {} : {applicationRouters}),
     ...(barriers.length === 0 ? {} : {barriers}),
     ...(counters.length === 0 ? {} : {counters}),
     ...(messages.length === 0 ? {} : {messages}),
