@@ -17,6 +17,8 @@ import {openRuleNotes} from '../connect/open-rule-notes.ts';
 import {good, type Outcome} from '../outcome/outcome.ts';
 import {openControllingTerminal} from '../terminal/line-dialog.ts';
 import {safeLine} from '../text/safe-line.ts';
+import {addressesOf} from '../watch/watch-addresses.ts';
+import {trySetting} from './connect-login.ts';
 import {hasPool, writeRouter} from './connect-router.ts';
 import type {CommandIo} from './io/command-io.ts';
 
@@ -43,7 +45,7 @@ export async function askForFramework(): Promise<Framework | undefined> {
  * Prints the setting of an application. Only the setting goes to standard output, and nothing wraps or indents it, so it can be copied. A person gets
  * a router, which is the quick way for every driver. A script cannot start one, so it gets a URL that works as it is, if its driver has one.
  */
-export function printSetting(
+export async function printSetting(
   {framework, wantsRouter, wantsPool = false}: {framework: Framework; wantsRouter: boolean; wantsPool?: boolean},
   {
     configuration,
@@ -51,7 +53,7 @@ export function printSetting(
     snapshot,
   }: {configuration: ClusterConfiguration; handover: ConnectionDetails; snapshot: Snapshot},
   io: CommandIo,
-): Outcome<undefined> {
+): Promise<Outcome<undefined>> {
   const say = (...lines: readonly string[]) => io.stderr(`${lines.map(safeLine).join('\n')}\n`);
   const isRead = io.columns !== undefined;
   const {details, lines: passwordLines} = isRead
@@ -87,6 +89,7 @@ export function printSetting(
   io.stdout(`${setting.lines.map(safeLine).join('\n')}\n`);
   say(
     '',
+    ...(isRead ? [...(await trySetting(handover, addressesOf(configuration), snapshot, io.signal)), ''] : []),
     ...(setting.after ??
       (framework.committed
         ? ['This has the password. In a terminal, pgaf prints a setting that you can commit.']

@@ -81,7 +81,7 @@ export async function connectCommand(
     if (tunnel) return await runTunnel({configuration, collector, handover}, framework, io);
     if (framework !== undefined) {
       const found = {configuration, handover, snapshot: collector.snapshot()};
-      const printed = printSetting({framework, wantsRouter: router, wantsPool: pool}, found, io);
+      const printed = await printSetting({framework, wantsRouter: router, wantsPool: pool}, found, io);
       return printed.ok ? 0 : reportProblem(printed.problem, 1, io);
     }
     if (router || pool) {

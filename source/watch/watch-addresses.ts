@@ -87,7 +87,7 @@ function keyOf({address, port}: WriteAddress): string {
 }
 
 /** Opens a TCP connection and closes it at once. Neither PostgreSQL nor a router logs that. */
-function knock({address, port}: WriteAddress, signal: AbortSignal): Promise<{from: string} | {error: string}> {
+export function knock({address, port}: WriteAddress, signal: AbortSignal): Promise<{from: string} | {error: string}> {
   const {promise, resolve} = Promise.withResolvers<{from: string} | {error: string}>();
   const socket = connect({host: address, port, timeout: deadlineMs, signal});
   socket.on('connect', () => resolve({from: socket.localAddress ?? ''}));

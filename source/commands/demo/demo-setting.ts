@@ -4,7 +4,7 @@ import {good} from '../../outcome/outcome.ts';
 import type {printSetting} from '../connect-application.ts';
 
 /** Prints the setting of an application, and leaves no router in the user's directory. */
-export const printDemoSetting: typeof printSetting = ({framework, wantsPool}, {handover}, io) => {
+export const printDemoSetting: typeof printSetting = async ({framework, wantsPool}, {handover}, io) => {
   const {lines} = wantsPool
     ? routedSnippet(framework, handover, {port: usualPool.port, isPool: true})
     : (directSnippet(framework, handover) ?? routedSnippet(framework, handover, usualRouterPorts));

@@ -90,6 +90,9 @@ async function logIn(
   client.on('error', () => undefined);
   const destroy = () => client.connection.stream.destroy();
   signal.addEventListener('abort', destroy);
+  // pg ignores `channel_binding`, and would give the password to any server that asks for it.
+  if (address.values.get('channel_binding') === 'require')
+    client.connection.on('authenticationCleartextPassword', destroy);
   try {
     await client.connect();
     const [row] = (await client.query<{standby: boolean; read_only: boolean}>(loginStatement)).rows;
