@@ -127,7 +127,7 @@ export type Check = {
   evidence: string;
   /** What is wrong, as a sentence, when the check does not pass. */
   fault?: string;
-  /** What to do about the fault, or what the fault leads to. */
+  /** What to do about the fault, or what the fault leads to. Further lines are one command to paste. */
   remedy?: string;
   /** What the user can state in place of the missing proof, and the command that runs with that statement. */
   statement?: {label: string; question: string; lines: readonly string[]; command: readonly string[]};

@@ -5,7 +5,7 @@ import type {ScreenRecord} from './screen-record.ts';
 declare module './screen.ts' {
   interface ScreenStates {
     help: ScrollState & FilterState;
-    page: {title: string; lines: readonly string[]} & ScrollState;
+    page: {title: string; lines: readonly string[]; copied?: string} & ScrollState;
   }
 }
 

@@ -6,6 +6,7 @@ import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {actionSteps} from '../apply/action-steps.ts';
 import {type BootstrapContext, type HostInspection, inspectEveryHost} from '../apply/inspect-hosts.ts';
 import type {HostCheck} from '../checks/host-check.ts';
+import {portsCheckId} from '../checks/port-checks.ts';
 import type {BootstrapPlan} from '../plan/plan.ts';
 import {type BootstrapStep, titleOf} from '../plan/step.ts';
 import {withPlannedNodes} from '../survey/read-back.ts';
@@ -44,7 +45,7 @@ export function planAction(
   let isPullRefused = false;
   const configuration = withPlannedNodes(work.configuration, cluster);
 
-  const checkAgain = (title: string, then: (found: BootstrapPlan) => ReturnType<FunctionStep['work']>): Step => ({
+  const checkAgain = (title: string, then: (found: HostInspection) => ReturnType<FunctionStep['work']>): Step => ({
     kind: 'function',
     host: cluster.monitor.host,
     title,
@@ -52,11 +53,24 @@ export function planAction(
       const found = await inspectEveryHost({...work, configuration}, tools);
       if (!found.ok) return found;
       left = found.value.plan;
-      return then(left);
+      return then(found.value);
     },
   });
 
-  async function secondPass(found: BootstrapPlan): Promise<Outcome<readonly Step[]>> {
+  /** Another firewall may close the same ports. */
+  async function portsAreOpen(found: HostInspection): Promise<Outcome<readonly Step[]>> {
+    const closed = found.checks.find(({id, result}) => id === portsCheckId && result === 'fail');
+    const missing = found.plan.steps.find(({kind}) => kind === 'firewall');
+    if (closed !== undefined)
+      return bad('configuration', `ufw has the rules, but on ${closed.host}, ${closed.fault}`, {
+        remedy: 'open these ports in the firewall of your provider',
+      });
+    return missing === undefined
+      ? good([])
+      : bad('command-failed', `ufw on ${missing.host} does not list the new rules`);
+  }
+
+  async function secondPass({plan: found}: HostInspection): Promise<Outcome<readonly Step[]>> {
     const steps = found.steps.filter(({kind}) => lateKinds.includes(kind));
     if (steps.length === 0) return good([]);
     const agreed = await agrees({...found, steps});
@@ -82,8 +96,13 @@ export function planAction(
   };
 
   const early = plan.steps.filter(step => step.kind !== 'setting' && (step.kind !== 'router' || step.isEarly));
+  const rules = early.filter(({kind}) => kind === 'firewall').length;
+  const portTest = rules === 0 ? [] : [checkAgain('try the ports again', portsAreOpen)];
   const steps = [
-    ...actionSteps(cluster, early, work).map(noticingRefusal),
+    // A plan begins with its rules.
+    ...actionSteps(cluster, early, work)
+      .map(noticingRefusal)
+      .toSpliced(rules, 0, ...portTest),
     checkAgain('read the settings of the nodes', secondPass),
   ];
   const action = bootstrapAction(

@@ -80,6 +80,11 @@ export function databasesOf({database, databases = []}: BootstrapSettings): read
   return database === undefined ? databases : [database, ...databases];
 }
 
+/** Where the clients of the nodes and of the routers may come from, as the configuration says it. */
+export function clientAddressesOf(settings: BootstrapSettings): readonly string[] {
+  return [...databasesOf(settings).flatMap(({from}) => from), ...(settings.router?.from ?? [])];
+}
+
 /** The logins whose passwords pgaf keeps: the owner of each database, and then the readers. */
 export function loginsOf(settings: BootstrapSettings): readonly ApplicationDatabase[] {
   const readers = databasesOf(settings).flatMap(({name, user, from, reader}) =>

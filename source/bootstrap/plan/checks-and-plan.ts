@@ -9,6 +9,7 @@ import {lostNodeChecks} from '../checks/lost-node-checks.ts';
 import {memberChecks} from '../checks/member-checks.ts';
 import {parameterChecks} from '../checks/parameter-checks.ts';
 import {ownAddressChecks} from '../checks/peers-check.ts';
+import {ufwChecks} from '../checks/port-checks.ts';
 import {hostChecks} from '../checks/preflight.ts';
 import {rotationChecks} from '../checks/rotation-checks.ts';
 import {upgradeChecks} from '../checks/upgrade-checks.ts';
@@ -27,6 +28,8 @@ import {foreignCheck, foreignContainers, foreignPlan} from './foreign-cluster.ts
 import {nodesWithoutMonitor} from './monitor-rebuild.ts';
 import {type BootstrapPlan, planBootstrap} from './plan.ts';
 import {downNodeChecks, rebuildChecks} from './rebuild-checks.ts';
+import type {BootstrapStep} from './step.ts';
+import {serverParts} from './step-text.ts';
 
 /** The facts about an existing cluster from which a bootstrap is checked and planned. */
 type Facts = {
@@ -48,6 +51,8 @@ export type CheckedPlan = {
 };
 
 const writesFile: readonly string[] = ['file', 'secrets', 'pgpass', 'application'];
+
+const admitsClients = (step: BootstrapStep) => step.kind === 'server' && step.what.startsWith(serverParts.access);
 
 /** Runs all checks, and builds the plan that applies if they pass. */
 export function checksAndPlan(
@@ -104,6 +109,9 @@ export function checksAndPlan(
             survey,
             plan.steps.some(step => step.host === survey.host && writesFile.includes(step.kind)),
           ),
+          ...(plan.steps.some(step => step.host === survey.host && admitsClients(step))
+            ? ufwChecks(cluster, survey, surveys)
+            : []),
           ...newAddresses(survey).flatMap(address => ownAddressChecks(address, survey, surveys)),
         ]),
       ...accessChecks(cluster),

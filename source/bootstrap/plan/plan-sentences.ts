@@ -97,6 +97,7 @@ function groupOf(step: BootstrapStep): string {
       return step.timeouts === undefined ? step.kind : 'timeouts';
     case 'router':
     case 'archive':
+    case 'firewall':
       return step.summary;
     default:
       return step.kind;
@@ -157,6 +158,7 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
       return `On ${first.host}: ${first.title}.`;
     case 'router':
     case 'archive':
+    case 'firewall':
       return first.summary.replace('HOSTS', hosts);
     case 'setting':
       if (first.timeouts !== undefined) return `${timeoutsSentence(steps)} ${first.timeouts.effect}`;

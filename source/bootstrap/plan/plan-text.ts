@@ -76,7 +76,7 @@ export function doubtsOf(checks: readonly ShownCheck[]): readonly Doubt[] {
 export function wrongLines(checks: readonly ShownCheck[]): readonly string[] {
   return doubtsOf(checks).flatMap(({result, sentence, remedy}) => [
     `${marks[result]} ${sentence}`,
-    ...(remedy === undefined ? [] : [`  ${remedy}`]),
+    ...(remedy?.split('\n') ?? []).map(line => `  ${line}`),
   ]);
 }
 

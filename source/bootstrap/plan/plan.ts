@@ -25,6 +25,7 @@ import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in
 import {driftOf, strayRemovals} from './drift.ts';
 import {extensionSteps} from './extension-steps.ts';
 import {failoverSteps, guardSteps} from './failover-steps.ts';
+import {firewallSteps} from './firewall-steps.ts';
 import {imageSteps} from './image-steps.ts';
 import {type CreatedNode, leaveMonitorSteps, registeringSteps} from './monitor-rebuild.ts';
 import {type ContainerRecreation, renewalsOf} from './renewals.ts';
@@ -66,7 +67,7 @@ export function planBootstrap(
 ): BootstrapPlan {
   const cluster = asEncryptedNow(wanted, surveys);
   const exists: string[] = [];
-  const steps: BootstrapStep[] = [];
+  const steps: BootstrapStep[] = [...firewallSteps(cluster, surveys)];
   const surveyOf = (host: string) => surveys.find(survey => survey.host === host);
   const dockerAt = (host: string) => dockerOn(docker, host);
   const stuck = neverStarted(cluster, surveys, monitor);
@@ -75,7 +76,7 @@ export function planBootstrap(
   const found = {surveys, monitor, docker};
   const primary = primaryAmong(cluster, monitor, withoutMonitor);
   const routers = routerSteps(cluster, primary, found, fresh);
-  // The image comes first, so that no Compose file names an image that is missing or unfit.
+  // The image comes before the files, so that no Compose file names an image that is missing or unfit.
   steps.push(...imageSteps(cluster, surveys, dockerAt), ...(routers.first ?? []));
   const archive = archiveSteps(cluster, found);
   steps.push(...archive.steps);

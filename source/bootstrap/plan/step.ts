@@ -30,6 +30,7 @@ export type BootstrapStep =
   | RestoreStep
   /** A command for the archive. `summary` and `secret` are as for a router. */
   | {kind: 'archive'; host: string; summary: string; title: string; argv: readonly string[]; secret?: string}
+  | {kind: 'firewall'; host: string; summary: string; title: string; argv: readonly string[]}
   /** Changes the PostgreSQL of a container. `input` is shown to the user. `losses`: each value that it changes in a running server, and a pause of writes. */
   | {kind: 'server'; host: string; what: string; argv: readonly string[]; input: string; losses?: readonly string[]}
   /** Installs or updates the election guard on the monitor. The command reads its SQL from standard input. */
@@ -145,6 +146,7 @@ export function titleOf(step: BootstrapStep): string {
     case 'command':
     case 'router':
     case 'archive':
+    case 'firewall':
       return `${step.host}: ${step.title}`;
     case 'setting':
       return `${step.what}: ${step.from} -> ${step.to}`;

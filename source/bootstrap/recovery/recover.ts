@@ -8,8 +8,10 @@ import {fewNames} from '../../text/words.ts';
 import {bootstrapAction} from '../changes/bootstrap-action.ts';
 import {stepwisePlan} from '../changes/plan-action.ts';
 import type {PasswordChangeContext} from '../changes/requested-changes.ts';
+import {planSentences} from '../plan/plan-sentences.ts';
+import {titleOf} from '../plan/step.ts';
 import {isDeclaredLost, lostVms, whyNotEmpty, withLostVms} from './loss.ts';
-import {laterStep, noteSteps, readingOf, recoveryKind, recoveryPart} from './recovery-steps.ts';
+import {hostStep, laterStep, noteSteps, readingOf, recoveryKind, recoveryPart} from './recovery-steps.ts';
 import {completeMembers, survivingMembers} from './surviving-members.ts';
 import {surveySurvivor} from './survivors.ts';
 import {runningPrimaries, takeoverSteps} from './takeover.ts';
@@ -32,17 +34,30 @@ export async function proposeRecovery(
   const {adapters} = whole;
   const givenUp = lostVms(whole.cluster, adapters.snapshot());
   const connected = (name: string) => current(adapters.host(name)?.link()) && adapters.host(name);
-  const [shown, ...others] = await Promise.all([
+  const tryPorts = () => survivorPortChecks(cluster, givenUp, connected);
+  const [shown, ports, ...others] = await Promise.all([
     planTakeover(whole, order, signal),
+    // The monitor of an interrupted run may be about to open its port.
+    clusterNoteOf(adapters.snapshot()).isRecovering ? {checks: [], rules: []} : tryPorts(),
     accountChecks(members, givenUp),
     staleFileChecks(members.configuration, members.adapters),
-    // The monitor of an interrupted run may be about to open its port.
-    clusterNoteOf(adapters.snapshot()).isRecovering ? [] : survivorPortChecks(cluster, givenUp, connected),
   ]);
   const title = 'New monitor';
+  const opening = ports.rules.map(rule => hostStep(rule.host, titleOf(rule), rule.argv));
 
   async function conduct(parts: SubActionRunner): Promise<ActionOutcome> {
+    const opened =
+      opening.length === 0
+        ? undefined
+        : await parts.perform(recoveryPart('Firewall', opening, () => 'ufw has the rules'));
+    if (opened !== undefined && opened.kind !== 'done') return opened;
     parts.waitFor('the survivors to be checked again');
+    const closed = opened && (await tryPorts()).checks.find(({result}) => result === 'fail');
+    if (closed !== undefined)
+      return {
+        kind: 'failed',
+        message: `ufw has the rules, but ${closed.fault}; open that port in the firewall of your provider`,
+      };
     // The VM may have come back while the user was reading.
     const takeover = await planTakeover(whole, order, parts.signal);
     const fault = takeover?.checks.find(({result}) => result === 'fail');
@@ -73,12 +88,14 @@ export async function proposeRecovery(
   }
 
   const meaning = [
+    ...planSentences({steps: ports.rules}),
     ...(shown?.meaning ?? ['Resume the recovery. There is a primary already.']),
     `Create a monitor on ${shown === undefined ? cluster.monitor.host : 'a VM that is left'}, and write that into your configuration.`,
     ...(cluster.settings.router === undefined ? [] : ['Recreate the routers, which closes their connections once.']),
     'The application keeps its setting. Until the new monitor runs, there is no failover, and commits may be on one VM only.',
   ];
   const steps = [
+    ...opening,
     ...(shown?.steps ?? []),
     laterStep(cluster.monitor.host, 'create the monitor, and register the nodes'),
   ];
@@ -86,7 +103,8 @@ export async function proposeRecovery(
     {...recoveryKind, tier: 'destructive'},
     {
       available: mayChange,
-      preflight: () => [...(shown?.checks ?? []), ...others.flat()].map(check => ({...check, absolute: true})),
+      preflight: () =>
+        [...(shown?.checks ?? []), ...others.flat(), ...ports.checks].map(check => ({...check, absolute: true})),
       plan: situation => ({...stepwisePlan(situation, cluster.name, steps), meaning}),
       conduct,
     },

@@ -10,7 +10,7 @@ import {runBootstrap} from '../changes/run-bootstrap.ts';
 import {groupedChecks} from '../changes/whole-bootstrap.ts';
 import {rebuildsMonitor} from '../files/choices.ts';
 import {desiredCluster} from '../files/desired-cluster.ts';
-import {lossSentences} from '../plan/plan-sentences.ts';
+import {lossSentences, planSentences} from '../plan/plan-sentences.ts';
 import {purposeCheckId} from '../plan/purpose-checks.ts';
 
 /** The work as a recovery has left the cluster: with the monitor on its new VM, and without the lost VMs. */
@@ -39,7 +39,7 @@ function recovering(members: PasswordChangeContext): PasswordChangeContext {
 
 /** The checks whose result does not depend on the old containers and data that a VM still has. */
 const machineChecks: readonly string[] = [
-  ...['ssh', 'docker', 'compose', 'architecture', 'memory', 'clock', 'network', 'peers', 'own-address'],
+  ...['ssh', 'docker', 'compose', 'architecture', 'memory', 'clock', 'network', 'ufw', 'peers', 'own-address'],
   ...['certificates', 'files', 'other-cluster', 'hidden', 'serial', purposeCheckId],
 ];
 
@@ -59,7 +59,10 @@ export async function previewCompletion(
   const all = [...(storing?.kind === 'stale' ? storing.checks : []), ...checks];
   return {
     checks: groupedChecks(all.filter(({id}) => !hasRemains || machineChecks.includes(id))),
-    values: lossSentences(plan.steps),
+    values: [
+      ...planSentences({steps: plan.steps.filter(({kind}) => kind === 'firewall')}),
+      ...lossSentences(plan.steps),
+    ],
   };
 }
 

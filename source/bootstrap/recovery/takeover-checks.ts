@@ -14,9 +14,13 @@ import {fewNames} from '../../text/words.ts';
 import type {BootstrapContext} from '../apply/inspect-hosts.ts';
 import {formatFirewallFix} from '../checks/port-checks.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
+import {type FirewallStep, firewallSteps} from '../plan/firewall-steps.ts';
+import {type FirewallSurvey, stillClosed} from '../survey/firewall-rules.ts';
 import {blockedHosts, type ProbingHost} from '../survey/host/blocked-ports.ts';
+import {hostFactsScript, parseHostFacts} from '../survey/host/facts.ts';
 import {surveyFolder} from '../survey/host/folder.ts';
-import {portsOfVms} from '../survey/host/neighbours.ts';
+import {namedAddresses, portsOfVms} from '../survey/host/neighbours.ts';
+import {surveyPeers} from '../survey/host/peers.ts';
 import {newestStored, whyStale} from '../watchers/plan-stored-configuration.ts';
 import {surveyWatcher} from '../watchers/survey-watchers.ts';
 import type {LostVm} from './loss.ts';
@@ -172,43 +176,56 @@ function editWarnings(configuration: ClusterConfiguration, newest: StoredConfigu
 
 /**
  * Tries every port between the VMs that are left. Any survivor may get the new monitor, and the nodes are detached from the old one before that is
- * known. A closed port of a router only warns, because writes may be down.
+ * known. A closed port of a router only warns, because writes may be down. `rules` have to be added first.
  */
 export async function survivorPortChecks(
   cluster: DesiredCluster,
   lost: readonly Pick<LostVm, 'host'>[],
   hostOf: (name: string) => ProbingHost | undefined,
-): Promise<readonly Check[]> {
+): Promise<{checks: readonly Check[]; rules: readonly FirewallStep[]}> {
   const survivors = cluster.nodes.filter(node => lost.every(({host}) => host !== node.host));
   const hosts = survivors.flatMap(({host}) => hostOf(host) ?? []);
-  if (hosts.length < 2 || cluster.settings.network !== 'host') return [];
+  if (hosts.length < 2 || cluster.settings.network !== 'host') return {checks: [], rules: []};
   const {ports, testers} = portsOfVms(cluster, hosts);
   const isOfMonitor = ({port}: VmPort) => port === cluster.monitor.port;
   const isOfNode = ({host, port}: VmPort) => survivors.some(node => node.host === host && node.port === port);
   // Nothing listens on the monitor's port yet, so a firewall that rejects shows only with a listener.
   const withListener = async (target: VmPort) =>
     [...(await blockedHosts(target, hosts, true)).keys()].map(from => ({...target, from}));
-  const [closed, ...ofMonitor] = await Promise.all([
+  const [surveys, closed, ...ofMonitor] = await Promise.all([
+    Promise.all(hosts.map(host => surveyFirewall(cluster, host))),
     closedPorts(
       ports.filter(each => !isOfMonitor(each)),
       testers,
     ),
     ...ports.filter(isOfMonitor).map(withListener),
   ]);
-  const fix = formatFirewallFix(cluster, []);
-  const checkOf = (kind: typeof check, id: string, title: string, need: string, found: readonly PortPath[]) =>
-    kind(id, found.length === 0, `${title} open between the VMs that are left`, 'yes', {
+  const fix = formatFirewallFix(cluster, surveys);
+  const checkOf = (kind: typeof check, id: string, title: string, need: string, paths: readonly PortPath[]) => {
+    const found = stillClosed(cluster, surveys, paths);
+    return kind(id, found.length === 0, `${title} open between the VMs that are left`, 'yes', {
       fault: `${need}, and ${formatClosed(found)}`,
       remedy: fix,
     });
+  };
   const ofRouters = closed.filter(each => !isOfNode(each));
-  return [
+  const checks = [
     checkOf(check, 'monitor-port', "the monitor's port is", 'a new monitor needs its port', ofMonitor.flat()),
     checkOf(check, 'node-ports', "the nodes' ports are", 'the nodes need their ports', closed.filter(isOfNode)),
     ...(cluster.settings.router === undefined
       ? []
       : [checkOf(warning, 'router-ports', "the routers' ports are", 'the routers need their ports', ofRouters)]),
   ];
+  return {checks, rules: firewallSteps(cluster, surveys)};
+}
+
+async function surveyFirewall(cluster: DesiredCluster, host: ProbingHost): Promise<FirewallSurvey> {
+  const run = (argv: readonly string[]) => host.run(argv, {deadlineMs: 5000});
+  const [facts, peers] = await Promise.all([
+    run(['sh', '-c', hostFactsScript, 'survey', '/']),
+    surveyPeers(namedAddresses(cluster), run),
+  ]);
+  return {...parseHostFacts(facts.ok ? facts.value.stdout : '', 0, 0), host: host.name, peers};
 }
 
 type PortPath = VmPort & {from: string};

@@ -97,7 +97,7 @@ function isAt(surveys: readonly HostSurvey[], survey: HostSurvey | undefined, ad
 }
 
 /** The IP addresses to which the VMs resolve a name. Debian resolves a machine's own name to loopback, which is useless to other hosts. */
-export function numbersOf(surveys: readonly HostSurvey[], address: string): readonly string[] {
+export function numbersOf(surveys: readonly Pick<HostSurvey, 'peers'>[], address: string): readonly string[] {
   const resolved = surveys
     .flatMap(({peers}) => peers.filter(each => each.address === address))
     .flatMap(each => each.resolved);

@@ -22,25 +22,19 @@ export function routerAccess(
     const lines = surveys.flatMap(({servers}) => [...servers.values()].flatMap(({hba}) => linesIn(hba)));
     return {routerLines: [...new Set(lines.filter(isRouterLine))]};
   }
-  const numbers = ({address}: {address: string}) => numbersOf(surveys, address).filter(each => isIP(each) !== 0);
-  const machines = [cluster.monitor, ...cluster.nodes].flatMap(numbers);
-  const subnets = surveys.flatMap(({networks = []}) => networks).filter(each => machines.includes(addressOf(each)));
-  const words: Readonly<Record<string, readonly string[]>> = {
-    all: ['0.0.0.0/0', '::/0'],
-    samehost: machines,
-    samenet: subnets.map(withoutPublicSubnet),
-  };
+  const {machines, subnets} = ownNetworks(cluster, surveys);
   // A kept `samenet` still admits a public subnet.
   const keptFrom = kept.flatMap(database => database.from).flatMap(each => (each === 'samenet' ? subnets : each));
   const from = router.from ?? [...databasesOf(cluster.settings).flatMap(database => database.from), ...keptFrom];
-  const networks = from.map(parseAddress).flatMap(address => {
-    if (address.kind === 'keyword') return words[address.text] ?? [];
-    return address.kind === 'network' ? address.network : [];
-  });
+  const networks = clientNetworks(cluster, from, surveys);
   const isAdmitted = (address: string) => networks.some(network => isInNetwork(network, address));
   const local = machines.every(isAdmitted) ? ['127.0.0.1', '::1'] : [];
   // The router on the monitor's VM connects to the other routers, so they must admit its address.
-  const routed = [...networks, ...local, ...numbers(cluster.monitor)];
+  const routed = [
+    ...networks,
+    ...local,
+    ...numbersOf(surveys, cluster.monitor.address).filter(each => isIP(each) !== 0),
+  ];
   return {
     routed: [...new Set(routed)].sort((a, b) => a.localeCompare(b, 'en')),
     hostsWithIPv6: surveys.filter(({addresses}) => addresses.some(isRoutedIPv6)).map(({host}) => host),
@@ -52,6 +46,34 @@ export function routerAccess(
       choices.verb === 'change-passwords' ||
       (choices.isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
   };
+}
+
+type NetworkSurveys = readonly Pick<HostSurvey, 'peers' | 'networks'>[];
+
+function ownNetworks({monitor, nodes}: DesiredCluster, surveys: NetworkSurveys) {
+  const machines = [monitor, ...nodes]
+    .flatMap(({address}) => numbersOf(surveys, address))
+    .filter(each => isIP(each) !== 0);
+  const subnets = surveys.flatMap(({networks = []}) => networks).filter(each => machines.includes(addressOf(each)));
+  return {machines, subnets};
+}
+
+/** The networks that these addresses of the configuration stand for. Host names are left out. */
+export function clientNetworks(
+  cluster: DesiredCluster,
+  from: readonly string[],
+  surveys: NetworkSurveys,
+): readonly string[] {
+  const {machines, subnets} = ownNetworks(cluster, surveys);
+  const words: Readonly<Record<string, readonly string[]>> = {
+    all: ['0.0.0.0/0', '::/0'],
+    samehost: machines,
+    samenet: subnets.map(withoutPublicSubnet),
+  };
+  return from.map(parseAddress).flatMap(address => {
+    if (address.kind === 'keyword') return words[address.text] ?? [];
+    return address.kind === 'network' ? address.network : [];
+  });
 }
 
 /** Whether the monitor moves to this host. An upgrade may have removed only its container: the volume and the forwarding router are then still there. */

@@ -76,7 +76,7 @@ function checkLines(checks: readonly Check[], result: Check['result']): readonly
     .filter(check => check.result === result)
     .flatMap(check => [
       `  ${resultLabels[result]}  ${checkSentence(check)}`,
-      ...(check.remedy === undefined ? [] : [`        ${check.remedy}`]),
+      ...(check.remedy?.split('\n') ?? []).map(line => `        ${line}`),
     ]);
 }
 

@@ -21,7 +21,7 @@ export async function connectionPage(
   request: ConnectRequest,
   {cluster: configuration, collector, ask, signal, copy}: PageContext,
   tunnel: {closing?: AbortController | undefined},
-  print: ChangeProgram['printSetting'] = async (...given) => printSetting(...given),
+  print: ChangeProgram['printSetting'] = printSetting,
 ): Promise<PromptAnswer> {
   if (request.tunnel && tunnel.closing !== undefined) {
     tunnel.closing.abort();
@@ -48,7 +48,11 @@ export async function connectionPage(
     const printed = await print({framework, wantsRouter: false, wantsPool: request.pool === true}, found, output.io);
     if (!printed.ok) return printed;
   }
-  copy(output.stdout().trimEnd());
+  const copied = output.stdout().trimEnd();
+  copy(copied);
   const title = request.tunnel ? 'Tunnel' : `Connect ${framework.name}`;
-  return good({page: {title, lines: output.lines()}, text: 'the setting was sent to the clipboard of your terminal'});
+  return good({
+    page: {title, lines: output.lines(), copied},
+    text: 'the setting was sent to the clipboard of your terminal',
+  });
 }

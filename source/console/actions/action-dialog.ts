@@ -11,6 +11,7 @@ import {syncDisks} from '../../docker/data/sync-disks.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import {answerMs, unreadHosts} from '../../watch/settled.ts';
 import type {ConsoleContext} from '../console-context.ts';
+import {textOfChecks} from '../copy-text.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
 import {isSameScreen, type Screen} from '../screen.ts';
 import {awaitSnapshot} from '../state/await-snapshot.ts';
@@ -134,6 +135,11 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
     const run = openAction(action, situation(), forced);
     set({action: run}, true);
     showRun();
+    const {copied} = textOfChecks(run.checks);
+    if (copied !== undefined) {
+      context.copy(copied);
+      notify('the command to paste was sent to the clipboard of your terminal', 'info');
+    }
     if (collector.readSetup !== undefined && dependsOnSetup(run.checks)) void readSetup();
     // The dialog shows when it starts to accept keys, so that the user does not type too early.
     setTimeout(() => arm(run), leastMs(run)).unref();

@@ -3,6 +3,7 @@ import {actionKind} from '../../actions/registry.ts';
 import {type ActionRun, joinedSteps, mayRun, type StepRun, withCommands} from '../../actions/run/action-run.ts';
 import {pastedCommand} from '../../ssh/quote.ts';
 import {moveInTable, selectInTable} from '../cluster-screens.ts';
+import {copyText, textOfChecks} from '../copy-text.ts';
 import {type FooterHint, keyLabel, weights} from '../keys/hint.ts';
 import {keyOf} from '../keys/typing.ts';
 import {connectTasks} from '../menu/tasks.ts';
@@ -81,7 +82,7 @@ function dialogKeys(run: ActionRun | undefined, screen: ScreenByName<'action'>):
       run.plan.isStepwise === true ? [outputKey(run), copyKey(run, '')] : [copyKey(run, 'copy the command')];
     return [...own, ...(hidesProof(run) ? [proofKey(screen)] : []), ...output, back('q', '')];
   }
-  const letters = isAsking(run) ? [] : [...statementKey(run), back('q', ''), copyKey(run, '')];
+  const letters = isAsking(run) ? [] : [...statementKey(run), back('q', ''), refusalKey(run)];
   return [back('escape', 'cancel: nothing was started'), detailsKey(run, screen), ...letters];
 }
 
@@ -164,6 +165,11 @@ function copyKey({steps}: ActionRun, label: string): DialogKey {
     notify('the commands were sent to the clipboard of your terminal', 'info');
   };
   return {key: 'y', label, run};
+}
+
+function refusalKey({checks}: ActionRun): DialogKey {
+  const text = textOfChecks(checks);
+  return {key: 'y', label: text.copied === undefined ? '' : 'copy', run: controls => copyText(controls, text)};
 }
 
 function paneHints({action, bindings}: ConsoleState): readonly FooterHint[] {

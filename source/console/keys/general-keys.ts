@@ -1,4 +1,6 @@
 import {problemOf} from '../../cluster/sample.ts';
+import {copyText, textOfFindings} from '../copy-text.ts';
+import {selectedFinding} from '../incident/selected-fix.ts';
 import type {ScreenName} from '../screen.ts';
 import {recordOf, screenRecords} from '../screen-list.ts';
 import type {Key, ScreenControls} from '../screen-record.ts';
@@ -100,6 +102,22 @@ export const generalKeys: readonly Key[] = [
     screens: ['events', 'help'],
     group: 'look',
     run: ({editFilter}) => editFilter(),
+  },
+  {
+    id: 'copy-text',
+    isWordless: true,
+    keys: ['y'],
+    title: 'copy the command or setting, and print the text without line breaks',
+    short: 'copy',
+    screens: ['finding', 'triage', ...screenRecords.flatMap(({name, page}) => (page === undefined ? [] : name))],
+    group: 'look',
+    run(controls, screen) {
+      const state = controls.store.getState();
+      const finding = selectedFinding(state)?.finding;
+      const page = recordOf(screen).page?.(state, screen);
+      copyText(controls, page ?? textOfFindings(finding === undefined ? state.assessment.findings : [finding]));
+    },
+    offer: () => ({label: 'copy', weight: weights.rare}),
   },
   ...windowKeyList,
   {

@@ -27,7 +27,7 @@ export type PromptCommand = {
 };
 
 /** The result of a prompt command: a notice or a page. It has neither when the effect is visible anyway. */
-export type PromptAnswer = Outcome<{text?: string; page?: {title: string; lines: readonly string[]}}>;
+export type PromptAnswer = Outcome<{text?: string; page?: {title: string; lines: readonly string[]; copied?: string}}>;
 
 /** One form of a command. */
 export type CommandForm = {

@@ -90,7 +90,7 @@ export function checkRows(
   const {mark, word, markTone, tone} = checkStyles[result];
   const rows = [
     ...markedRows({text: mark, tone: markTone}, {text: sentence, tone}, columns),
-    ...(remedy === undefined ? [] : markedRows({text: '  '}, {text: remedy}, columns)),
+    ...(remedy?.split('\n') ?? []).flatMap(text => markedRows({text: '  '}, {text}, columns)),
   ];
   const [first, ...others] = rows;
   return first === undefined ? [] : [{...first, spoken: `${word}: ${first.spans[1]?.text ?? ''}`}, ...others];

@@ -57,8 +57,8 @@ describe('the preflight of a bootstrap', () => {
       'port-5432',
       /^stop it, or give pg_node1 another port$/,
     ],
-    ['a firewall that rejects', {rejected: ['10.0.0.13:6000']}, 'network', /in both directions/],
-    ['a link that swallows packets', {cutOff: ['10.0.0.13:6000']}, 'network', /in both directions/],
+    ['a firewall that rejects', {rejected: ['10.0.0.13:6000']}, 'network', /ufw allow/],
+    ['a link that swallows packets', {cutOff: ['10.0.0.13:6000']}, 'network', /ufw allow/],
     [
       'a Compose file that somebody wrote',
       {files: new Map([['docker-compose.yml', 'services: {}\n']])},

@@ -151,7 +151,7 @@ test.each([
   '`recover` %s if a survivor does not reach the port of the %s on another one',
   async (_, of, id, result) => {
     const {cluster, hostOf} = await behindFirewall(ports => [ports[of]]);
-    const checks = await survivorPortChecks(cluster, [{host: 'vm3'}], hostOf);
+    const {checks} = await survivorPortChecks(cluster, [{host: 'vm3'}], hostOf);
     expect(checks.filter(each => each.result !== 'pass')).toMatchObject([
       {
         id,
@@ -162,14 +162,3 @@ test.each([
     ]);
   },
 );
-
-test('the fix for a closed port lets every VM reach every port of the cluster', () => {
-  const cluster = {...orders, settings: {...orders.settings, router: {port: 5000, readPort: 5001}}};
-  const survey = bareHost('vm1', {cutOff: ['10.0.0.12:5432']});
-  const [advice, command] = portsCheck(cluster, survey, [survey]).remedy?.split('type on every VM: ') ?? [];
-  expect(advice).toContain('and 5432,5000,5001 for the application');
-  const {stdout} = spawnSync('sh', ['-c', `sudo() { echo "$@"; }; ${command}`], {encoding: 'utf8'});
-  expect(stdout.trim().split('\n')).toEqual(
-    [11, 12, 13].map(vm => `ufw allow proto tcp from 10.0.0.${vm} to any port 5432,6000,5000,5001`),
-  );
-});

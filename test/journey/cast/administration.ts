@@ -18,25 +18,10 @@ export async function reboot({host}: LabServer): Promise<void> {
   await waitUntil(`${host} has rebooted`, 5 * minutes, () => (firstProcess() ?? before) !== before);
 }
 
-/** Types the ufw commands that a screen has printed. Returns one of them. */
-export async function typeUfwCommands(printed: string, vms: readonly LabServer[]): Promise<string> {
-  const commands = new Set(printed.replaceAll(/\s+/g, ' ').match(/sudo ufw allow [^;]+? port [\d,]+/g));
-  expect(commands.size, printed).toBe(lab.nodes.length);
-  await Promise.all(vms.map(vm => overSsh(vm, [...commands].join(' && '))));
-  return [...commands][0] ?? '';
-}
-
-/** Presses B, which ufw makes pgaf refuse, and opens the ports as its dialog says: for the VMs, and for the application. */
-export async function openFirewall(robot: Robot): Promise<void> {
-  robot.press('B');
-  await robot.waitFor('Refused: ', 5 * minutes);
-  const command = await typeUfwCommands(robot.screen(), lab.nodes);
-  const laptop = lab.hosts().find(({name}) => name === 'laptop')?.address;
-  const [, ports] = /([\d,]+)\s+for\s+the\s+application/.exec(robot.screen()) ?? expect.unreachable();
-  const forApplication = command.replace(/from .*/, `from ${laptop} to any port ${ports}`);
-  await Promise.all(lab.nodes.map(vm => overSsh(vm, forApplication)));
-  robot.press('esc');
-  await robot.waitUntilGone('Refused: ');
+/** Pastes the rules for ufw that pgaf has printed, with their indentation. */
+export async function pasteUfwRules(printed: string, {host}: LabServer): Promise<void> {
+  const [block] = /^ *allow\(\).*(?:\n *allow .*)+/m.exec(printed) ?? expect.unreachable(printed);
+  await output(`ssh ${host} sh <<'END'\n${block}\nEND`);
 }
 
 let mistyped: Promise<Robot> | undefined;

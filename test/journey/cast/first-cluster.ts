@@ -1,7 +1,6 @@
 import {expect} from 'vitest';
 import {planOf} from '../../lab/lab.ts';
 import {answerQuestions, createCluster} from '../../robot/whole-way.ts';
-import {openFirewall} from './administration.ts';
 import {backToTheTable, lab, output, phone, printed, theConsole, typed} from './person.ts';
 import {ask, untilSettled} from './servers.ts';
 
@@ -18,7 +17,6 @@ export async function bootstrapOnce(): Promise<void> {
     await robot.waitFor(/PostgreSQL +17,/);
   }
   await answerQuestions(robot, hosts, screen => screen.includes('press B'));
-  if (planOf(lab.name).shape === 'systemd') await openFirewall(robot);
   await createCluster(robot);
   expect(robot.screen()).toContain('✔ done after');
   expect(String(robot.transcript())).not.toContain('DOWN');

@@ -12,11 +12,13 @@ test('the VMs have ufw, fail2ban and socket activation', async () => {
   }
 });
 
-test('B prints the ufw commands, then creates a healthy cluster, and reports no outage', {
+test('B adds the rules of ufw, creates a healthy cluster, and reports no outage', {
   timeout: 30 * minutes,
 }, async () => {
   await bootstrapOnce();
+  for (const vm of lab.nodes) expect(await overSsh(vm, 'sudo ufw status')).toMatch(/22\/tcp[\s\S]*5432.*# pgaf/);
   await untilSettled();
+  expect(await pgaf('apply --dry-run')).not.toContain('in ufw');
   await untilOneWatcherLeads();
   const {verdict, findings} = await status();
   expect.soft(findings.filter(({code}: {code: string}) => code !== 'answers-late')).toEqual([]);

@@ -10,6 +10,7 @@ import type {ServerSurvey} from '../server.ts';
 import type {FolderSurvey} from './folder.ts';
 import type {PeerView} from './peers.ts';
 import type {HiddenFile} from './read-host-file.ts';
+import {parseUfw, type UfwSurvey, ufwLine} from './ufw.ts';
 
 /** The TLS state of a container, according to its PostgreSQL and its pg_autoctl. */
 export type Encryption = {
@@ -88,7 +89,9 @@ export type HostSurvey = {
   applications: ReadonlyMap<string, string>;
   /** The survey of the host's router. Absent if no router is configured and the host has no router files. */
   router?: RouterSurvey;
-  /** The `address:port` of other containers to which packets get no answer. */
+  /** Absent unless ufw is on. */
+  ufw?: UfwSurvey;
+  /** The `address:port` of other containers to which packets get no answer, unless the plan opens that port. */
   cutOff: readonly string[];
   /** The same for packets that a firewall or a router rejects. */
   rejected?: readonly string[];
@@ -187,6 +190,7 @@ export const hostFactsScript = [
   'case $(command -v docker) in /snap/*) echo "docker-snap yes" ;; esac',
   'if [ -d /run/systemd/system ]; then echo "synchronized $(timeout 3 timedatectl show -p NTPSynchronized --value 2>/dev/null)"; fi',
   passingNamesLine(),
+  ufwLine(),
 ].join('\n');
 
 /** Where Docker keeps its volumes, the most exact place first. */
@@ -213,6 +217,7 @@ export function parseHostFacts(
   | 'isClockUnsynchronized'
   | 'leasedAddresses'
   | 'passingNames'
+  | 'ufw'
 > {
   const facts = output.split('\n').map(line => line.split(' '));
   const value = (name: string) => facts.find(([each]) => each === name)?.[1];
@@ -230,7 +235,9 @@ export function parseHostFacts(
   const all = (name: string) => facts.flatMap(([each, text]) => (each === name && text !== undefined ? [text] : []));
   const inner = parseInterfaces(output).filter(({name}) => innerBridge.test(name));
   const [leasedAddresses, passingNames] = [all('leased'), all('passing-name')];
+  const ufw = parseUfw(output);
   return {
+    ...(ufw && {ufw}),
     ...(value('docker-snap') === 'yes' && {isDockerSnap: true}),
     ...(value('synchronized') === 'no' && {isClockUnsynchronized: true}),
     ...(leasedAddresses.length > 0 && {leasedAddresses}),

@@ -1,8 +1,10 @@
 import type {VmPort} from '../../../cluster/readings/machine/closed-port.ts';
 import type {MonitorReading} from '../../../cluster/servers/monitor-reading.ts';
+import {parseAddress} from '../../../config/address.ts';
 import {closedPorts, type PortTester} from '../../../docker/machine/closed-ports.ts';
 import {clusterPorts} from '../../files/cluster-ports.ts';
-import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';
+import {clientAddressesOf, type DesiredCluster, type DesiredContainer} from '../../files/desired-cluster.ts';
+import {stillClosed} from '../firewall-rules.ts';
 import {blockedHosts, type ProbingHost} from './blocked-ports.ts';
 import type {HostSurvey} from './facts.ts';
 import {surveyPeers} from './peers.ts';
@@ -20,27 +22,34 @@ export async function withNeighbours(
   connectionOf: (host: string) => ProbingHost | undefined,
 ): Promise<readonly HostSurvey[]> {
   const hosts = surveys.flatMap(({host, unreachable}) => (unreachable === undefined && connectionOf(host)) || []);
-  const addresses = [registered, configured]
-    .flatMap(({monitor, nodes}) => [monitor, ...nodes])
-    .map(each => each.address);
+  const addresses = [...namedAddresses(registered), ...namedAddresses(configured)];
   const reach = async (target: DesiredContainer) => {
     const mayListen = registered.settings.network === 'host' && isUnknownToAll(target, surveys, monitor);
-    return {place: placeOf(target), blocked: await blockedHosts(target, hosts, mayListen)};
+    return [...(await blockedHosts(target, hosts, mayListen))].map(([from, how]) => ({...target, from, how}));
   };
   const [targets, peers] = await Promise.all([
     Promise.all([registered.monitor, ...registered.nodes].map(reach)),
     Promise.all(hosts.map(host => surveyPeers(addresses, argv => host.run(argv, {deadlineMs})))),
   ]);
   const spare = await trySparePorts(registered, surveys, hosts);
-  return surveys.map(survey => {
-    const closedSparePorts = spare.filter(({from}) => from === survey.host).map(({place}) => place);
-    const placesWith = (how: 'dropped' | 'rejected') =>
-      targets.filter(({blocked}) => blocked.get(survey.host) === how).map(({place}) => place);
-    const own = peers[hosts.findIndex(({name}) => name === survey.host)];
-    return own === undefined
-      ? survey
-      : {...survey, cutOff: placesWith('dropped'), rejected: placesWith('rejected'), closedSparePorts, peers: own};
+  const resolved = surveys.map(survey => ({
+    ...survey,
+    peers: peers[hosts.findIndex(({name}) => name === survey.host)] ?? [],
+  }));
+  const closed = stillClosed(registered, resolved, [
+    ...targets.flat(),
+    ...spare.map(path => ({...path, how: 'spare'})),
+  ]);
+  return resolved.map(survey => {
+    const places = (how: string) => closed.filter(path => path.from === survey.host && path.how === how).map(placeOf);
+    return {...survey, cutOff: places('dropped'), rejected: places('rejected'), closedSparePorts: places('spare')};
   });
+}
+
+/** The addresses that the hosts have to resolve: those of the VMs, and the names of clients. */
+export function namedAddresses({monitor, nodes, settings}: DesiredCluster): readonly string[] {
+  const names = clientAddressesOf(settings).filter(each => parseAddress(each).kind === 'name' && !each.startsWith('.'));
+  return [...[monitor, ...nodes].map(({address}) => address), ...names];
 }
 
 /**
@@ -51,18 +60,18 @@ async function trySparePorts(
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
   hosts: readonly ProbingHost[],
-): Promise<readonly {from: string; place: string}[]> {
+): Promise<readonly (VmPort & {from: string})[]> {
   if (cluster.settings.network !== 'host') return [];
   const servers = [cluster.monitor, ...cluster.nodes];
   const {ports: all, testers} = portsOfVms(cluster, hosts);
   const ports = all.filter(({host, port}) => !servers.some(each => each.host === host && each.port === port));
   const isNew = surveys.every(({containers, docker}) => containers.size === 0 && docker && 'version' in docker);
-  if (!isNew) return (await closedPorts(ports, testers)).map(each => ({from: each.from, place: placeOf(each)}));
+  if (!isNew) return closedPorts(ports, testers);
   const ofVm = async ({host, listeningPorts}: HostSurvey) => {
     const results = [];
     // One after the other, because each test takes a session on every VM.
     for (const target of ports.filter(each => each.host === host && !listeningPorts.includes(each.port)))
-      for (const from of (await blockedHosts(target, hosts, true)).keys()) results.push({from, place: placeOf(target)});
+      for (const from of (await blockedHosts(target, hosts, true)).keys()) results.push({...target, from});
     return results;
   };
   return (await Promise.all(surveys.map(ofVm))).flat();
