@@ -178,7 +178,7 @@ describe('`bootstrap` on three empty machines', () => {
       const plain = await ended(start('bootstrap', '--yes'));
       expect([plain.exitCode, plain.stderr]).toEqual([0, expect.stringContaining('so the primary gets it first')]);
       const {exitCode, stderr} = await ended(start('apply', '--yes', '--rolling'));
-      expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/^done after .*pg_node2, pg_node3: recreated$/m)]);
+      expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/^done after .*pg_node2, pg_node3: restarted$/m)]);
       for (const host of lab.hosts()) {
         const asked = ['psql', '-X', '-A', '-t', '-d', 'postgres', '-c', 'show max_connections'];
         expect((await lab.dockerExec(host.name, `pg_node${host.name.slice(2)}`, asked)).stdout.trim()).toBe('110');

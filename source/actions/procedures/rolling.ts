@@ -39,6 +39,8 @@ export type NodeRestart = {
   place: ServerLocation;
   command: Step;
   isRestarted(situation: Situation): boolean;
+  /** The command only stops PostgreSQL, which starts again when the maintenance ends. */
+  keepsContainer?: true;
 };
 
 /** The checks before containers are restarted one after the other. The primary moves only if it `restarts` too. */
@@ -156,7 +158,8 @@ function stepsOfGroup(
     ...last.flatMap(each =>
       successor === undefined ? [] : handOver(situation, each.name, successor.name, each.isRestarted),
     ),
-    ...last.flatMap(each => restartSteps(situation, each)),
+    // A switchover restarts the PostgreSQL of the old primary.
+    ...last.flatMap(each => (each.keepsContainer ? restartedStep(each) : restartSteps(situation, each))),
     ...last.flatMap(({name}) =>
       primary && successor && movesToMonitor(situation, reading, primary, successor)
         ? handOver(afterSwitchover(situation, reading, primary, successor), successor.name, name)
@@ -200,8 +203,17 @@ function afterSwitchover(situation: Situation, reading: MonitorReading, from: Mo
 
 function restartSteps(situation: Situation, restart: NodeRestart): readonly Step[] {
   const {name, command, isRestarted} = restart;
+  if (restart.keepsContainer)
+    return [...inMaintenanceSteps(situation, name, command, {isDone: isRestarted}), restartedStep(restart)];
   const until: Step['until'] = (before, now) => hasRestarted(before, now, restart);
   return inMaintenanceSteps(situation, name, {...command, until}, {isDone: isRestarted});
+}
+
+function restartedStep({name, command: {host}, isRestarted}: NodeRestart): Step {
+  const what = `the restarted PostgreSQL of ${name}`;
+  const until: Step['until'] = (_before, now) =>
+    isRestarted(now) ? {state: 'done', message: `${what} answers`} : {state: 'pending', waitingFor: what};
+  return {kind: 'wait', host, title: `wait for ${what}`, until};
 }
 
 /** Runs a command on a node during its maintenance, which `leaving` begins. Without `isDone`, the command itself has to know whether it is needed. */

@@ -40,7 +40,7 @@ function plan(situation: Situation, cluster: DesiredCluster, surveys: readonly H
     meaning: [
       `the primary gets ${lowered.map(({name, from, to}) => `${name} ${to} instead of ${from}`).join(', ')}`,
       'PostgreSQL of the primary restarts: open sessions end, and clients see about 5 s without a writable primary',
-      'no standby can be promoted during that; then the standbys are recreated one after the other',
+      'no standby can be promoted during that; then the standbys are restarted one after the other',
       'to resume after an interruption: the same command',
     ],
     steps: stepsOf(situation, cluster, surveys),

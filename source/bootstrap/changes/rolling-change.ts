@@ -14,6 +14,7 @@ import {
 import {containerGuard} from '../../actions/checks/container-guard.ts';
 import {withMonitor} from '../../actions/checks/guards.ts';
 import {formationIdentity} from '../../actions/checks/identity.ts';
+import {inContainer} from '../../actions/commands.ts';
 import {containerRestart} from '../../actions/containers/container-restart.ts';
 import {monitorIsBack} from '../../actions/containers/container-target.ts';
 import {containerAtLocation} from '../../actions/members/leaving.ts';
@@ -27,16 +28,18 @@ import {
 } from '../../actions/procedures/rolling.ts';
 import {survivesRecreation} from '../../actions/setup/copy-guards.ts';
 import {formatMonitorRestart} from '../../cluster/analysis/failover/timeouts.ts';
+import {latest} from '../../cluster/sample.ts';
 import {describeSwitchoverCost} from '../../cluster/writes/usual-switchover.ts';
 import {composeCommand, recreateOptions} from '../files/compose-file.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {ContainerRecreation} from '../plan/renewals.ts';
+import {stopPostgresScript} from '../plan/server-parameters.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /**
- * Recreates containers one after the other, each with its checks: the monitor, then the nodes as in a rolling restart. With another image, the standbys come first. It gets only the containers
- * that still differ, so that an interrupted change can be started again.
+ * Recreates containers, or restarts only their PostgreSQL, one after the other and each with its checks: the monitor, then the nodes as in a rolling
+ * restart. With another image, the standbys come first. It gets only the containers that still differ, so that an interrupted change can be started again.
  */
 export function rollingChange(
   cluster: DesiredCluster,
@@ -48,7 +51,7 @@ export function rollingChange(
       id: 'bootstrap-rolling',
       usage: 'apply --rolling',
       title: 'Rolling change',
-      help: 'recreate the containers whose configuration has changed, one after the other',
+      help: 'restart or recreate the servers whose configuration has changed, one after the other',
       tier: 'service',
     },
     {
@@ -83,11 +86,18 @@ export function restartOf(
   situation: Situation,
   cluster: DesiredCluster,
   surveys: readonly HostSurvey[],
-  {host, container, id, reason}: ContainerRecreation,
+  {host, container, id, reason, keepsContainer}: ContainerRecreation,
 ): readonly NodeRestart[] {
   const place = locateServer(situation, container);
   // The node with this name may run in another container, and this container may belong to another cluster.
   if (place === undefined || place.host.name !== host || place.container !== container) return [];
+  if (keepsContainer) {
+    const startOf = (at: Situation) => latest(locateServer(at, container)?.host.postgres)?.value.startedAt;
+    const stop = inContainer(situation, place, ['sh', '-c', stopPostgresScript]);
+    const command = {...stop, title: `stop PostgreSQL of ${container}`};
+    const isRestarted = (now: Situation) => ![undefined, startOf(situation)].includes(startOf(now));
+    return [{name: container, place, command, keepsContainer, isRestarted}];
+  }
   const compose = surveys.find(survey => survey.host === host)?.compose ?? ['docker', 'compose'];
   const argv = [
     ...composeCommand(cluster, host, compose),
@@ -120,7 +130,8 @@ function guards(
         rollingGuards(situation, reading, ({name}) => renewals.some(({container}) => container === name)),
       )
     : [];
-  const places = renewals.flatMap(({container}) => locateServer(situation, container) ?? []);
+  const recreated = renewals.filter(({keepsContainer}) => !keepsContainer);
+  const places = recreated.flatMap(({container}) => locateServer(situation, container) ?? []);
   const ofVolumes = places.flatMap(place => survivesRecreation(situation, place));
   return worstChecksFirst([
     ...ofVolumes,
@@ -145,7 +156,8 @@ function plan(
   return {
     meaning: [
       ...[...Map.groupBy(renewals, ({reason}) => reason)].map(
-        ([reason, all]) => `recreates ${all.map(({container}) => container).join(', ')}: ${reason}`,
+        ([reason, all]) =>
+          `${all[0]?.keepsContainer ? 'restarts' : 'recreates'} ${all.map(({container}) => container).join(', ')}: ${reason}`,
       ),
       ...(early.length === 0 ? [] : ['first each standby is recreated while it is in maintenance']),
       ...(monitor === undefined
@@ -153,7 +165,9 @@ function plan(
         : [
             `the monitor is down for ${formatMonitorRestart(settingsOf(situation))}: writes continue, but there is no failover during that time`,
           ]),
-      ...(nodes.length === 0 || isForImage ? [] : ['each standby is recreated while it is in maintenance']),
+      ...(nodes.length === 0 || isForImage
+        ? []
+        : [`each standby is ${formatRenewed(nodes)} while it is in maintenance`]),
       ...(switches
         ? [
             'then another node becomes the primary, and the old one follows it',
@@ -212,8 +226,13 @@ function started(now: Situation, name: string, isRestarted: NodeRestart['isResta
 function verify(before: Situation, now: Situation, {monitor, nodes}: Parts): Progress {
   if (monitor !== undefined && !monitor.isRestarted(now))
     return {state: 'unchanged', message: `${monitor.name} was not recreated`};
+  const all = [monitor, ...nodes].filter(each => each !== undefined);
   return bothDone(nodes.length === 0 ? monitorIsBack(before, now) : rollingProgress(now, nodes), () => ({
     state: 'done',
-    message: `${[monitor, ...nodes].flatMap(each => each?.name ?? []).join(', ')}: recreated`,
+    message: `${all.map(({name}) => name).join(', ')}: ${formatRenewed(all)}`,
   }));
+}
+
+function formatRenewed(restarts: readonly NodeRestart[]): string {
+  return [...new Set(restarts.map(({keepsContainer}) => (keepsContainer ? 'restarted' : 'recreated')))].join(' or ');
 }

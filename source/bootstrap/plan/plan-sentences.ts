@@ -54,10 +54,11 @@ export function laterSentences({
 }: Pick<BootstrapPlan, 'renewals' | 'drift' | 'notes' | 'waitingExtensions' | 'waitingSettings'>): readonly string[] {
   return [
     ...notes,
-    ...[...Map.groupBy(renewals, ({reason}) => reason)].map(
-      ([reason, all]) =>
-        `${fewNames(all.map(({container}) => container))} ${all.length === 1 ? 'needs a new container' : 'need new containers'} (${reason}): \`pgaf apply --rolling\``,
-    ),
+    ...[...Map.groupBy(renewals, ({reason}) => reason)].map(([reason, all]) => {
+      const names = fewNames(all.map(({container}) => container));
+      const need = all.length === 1 ? 'needs a new container' : 'need new containers';
+      return `${all[0]?.keepsContainer ? `On ${names}, ${reason}` : `${names} ${need} (${reason})`}: \`pgaf apply --rolling\``;
+    }),
     ...[...waitingExtensions, ...waitingSettings].map(each => `${each}: \`pgaf apply --rolling\``),
     ...drift,
   ];

@@ -135,7 +135,7 @@ export function unknownPlan(checks: readonly HostCheck[]): string | undefined {
 
 /** The text for a plan that has no steps. */
 export function nothingToDo({renewals, drift}: BootstrapPlan): string {
-  if (renewals.length > 0) return 'Nothing to create. Some changes need new containers: `pgaf apply --rolling`.';
+  if (renewals.length > 0) return 'Nothing to create. Some changes need a restart: `pgaf apply --rolling`.';
   return drift.length === 0
     ? 'Nothing to do: the cluster is as the configuration describes it.'
     : 'Nothing to create. Differences from the configuration are listed with their fixes.';
@@ -157,7 +157,7 @@ export function bootstrapPlanLines({
       `  ${step.kind === 'file' && step.before !== undefined ? '~' : '+'} ${titleOf(step)}`,
       ...detailLines(step, steps.slice(0, index)),
     ]),
-    ...renewals.map(({host, container, reason}) => `  ! ${host}: ${container} needs a new container: ${reason}`),
+    ...renewals.map(({host, container, reason}) => `  ! ${host}: ${container} needs --rolling: ${reason}`),
     ...[...notes, ...waitingExtensions, ...waitingSettings, ...drift].map(line => `  ? ${line}`),
   ];
 }

@@ -11,9 +11,18 @@ import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {restartingParameters} from './server-parameters.ts';
 
 /** A container that has to be recreated to match the configuration, with the reason. `id` is the id of the present container. */
-export type ContainerRecreation = {host: string; container: string; id: string; reason: string; isForImage?: true};
+export type ContainerRecreation = {
+  host: string;
+  container: string;
+  id: string;
+  reason: string;
+  isForImage?: true;
+  /** Only its PostgreSQL has to be restarted. */
+  keepsContainer?: true;
+};
 
 const otherImage = 'it runs';
+const forParameters = 'PostgreSQL has to be restarted for';
 
 /**
  * The containers that have to be recreated: the monitor, the standbys, the primary. A standby does not start with a lower limit than its primary has, so
@@ -44,6 +53,7 @@ export function renewalsOf(
             id: found.id,
             reason,
             ...(reason.startsWith(otherImage) && {isForImage: true}),
+            ...(reason.startsWith(forParameters) && {keepsContainer: true}),
           },
         ];
   });
@@ -79,7 +89,7 @@ function reasonOf(
   if (container === cluster.monitor.container || (monitor?.nodes.length ?? 0) < 2) return undefined;
   const restarting = restartingParameters(cluster.settings.parameters, survey.servers.get(container), false);
   const waiting = restarting.filter(name => !lowered.includes(name));
-  return waiting.length === 0 ? undefined : `PostgreSQL has to be restarted for ${waiting.join(', ')}`;
+  return waiting.length === 0 ? undefined : `${forParameters} ${waiting.join(', ')}`;
 }
 
 /** Removes the password settings from a Compose service before a comparison. No container is recreated only because of them. */

@@ -74,6 +74,9 @@ export const restartForParametersScript = [
   'done',
 ].join('\n');
 
+/** Stops the PostgreSQL of a node in maintenance. pg_autoctl starts it when the maintenance ends. */
+export const stopPostgresScript = '! pg_ctl status >/dev/null || pg_ctl stop --mode fast --timeout 3600 --silent';
+
 /** Compares two values of a parameter. PostgreSQL stores a value as written, but normalizes blanks and quotes in lists. */
 function sameValue(name: string, one: string, other: string): boolean {
   const [first, second] = [parameterWords(name, one), parameterWords(name, other)];

@@ -4,6 +4,7 @@ import {rollingChange} from '../../../source/bootstrap/changes/rolling-change.ts
 import {withNodesInMaintenance} from '../../../source/bootstrap/plan/left-in-maintenance.ts';
 import type {ContainerRecreation} from '../../../source/bootstrap/plan/renewals.ts';
 import {current} from '../../../source/cluster/sample.ts';
+import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {type Changes, cluster, dead, situationOf} from '../../actions/situation.ts';
 import {setupReading} from '../../snapshots/setup.ts';
 import {at, container} from '../../snapshots/snapshot.ts';
@@ -53,6 +54,33 @@ describe('`apply --rolling`', () => {
     expect(commands([renewal('pg_node3')])).toEqual(inMaintenance('pg_node3'));
     expect(opened([renewal('pg_node3')]).plan.meaning).toContain('no switchover is needed: writes continue');
     expect(opened([renewal('pg_node1')]).plan.meaning.join()).toContain('5 s without a writable primary');
+  });
+
+  test('for a parameter, stops PostgreSQL of each standby in maintenance, switches over, and recreates nothing', () => {
+    const {plan} = opened(all.slice(1).map(each => ({...each, keepsContainer: true})));
+    const ofStandby = (name: string) => [
+      `Maintenance of ${name}`,
+      `stop PostgreSQL of ${name}`,
+      `End of maintenance of ${name}`,
+      `wait for the restarted PostgreSQL of ${name}`,
+    ];
+    const titles = plan.steps.map(({title}) => title);
+    expect(titles.slice(0, 8)).toEqual([...ofStandby('pg_node2'), ...ofStandby('pg_node3')]);
+    expect(plan.steps.at(-2)?.argv?.at(-1)).toContain('perform_promotion');
+    expect(titles.at(-1)).toBe('wait for the restarted PostgreSQL of pg_node1');
+    expect(JSON.stringify(plan)).not.toMatch(/recreate/);
+  });
+
+  test('takes PostgreSQL for restarted only when it reports another start', () => {
+    const before = situationOf(cluster({}));
+    const wait = opened([{...renewal('pg_node2'), keepsContainer: true}]).plan.steps.at(-1);
+    const reading = current(before.snapshot.hosts[1]?.postgres) ?? expect.fail('no reading');
+    const stateWith = (postgres: HostSnapshot['postgres']) =>
+      wait?.until?.(before, situationOf(cluster({hosts: {2: {postgres}}}))).state;
+    const error = {kind: 'postgres-down', message: 'down'} as const;
+    expect(stateWith({value: reading, at, source: 'psql'})).toBe('pending');
+    expect(stateWith({error, at, source: 'psql'})).toBe('pending');
+    expect(stateWith({value: {...reading, startedAt: at}, at, source: 'psql'})).toBe('done');
   });
 
   test('names the unlogged tables before it begins, if it moves the primary', () => {

@@ -232,14 +232,14 @@ test(':edit names a new value, and leaves its restart to apply --rolling', async
   servers = {before: {readAtStart: ['shared_buffers']}, after: pending};
   const {ran, shown} = await shownAndRun('edit', withSettings(buffers));
   expect(ran).toEqual(['bootstrap']);
-  expect(shown).toMatch(/set shared_buffers to 64MB.*restarted for shared_buffers\): `pgaf apply --rolling`/s);
+  expect(shown).toMatch(/set shared_buffers to 64MB.*restarted for shared_buffers: `pgaf apply --rolling`/s);
 });
 
 test('apply --rolling shows the restarts and the switchover that a new value needs', async () => {
   servers = {before: {readAtStart: ['shared_buffers']}, after: pending};
   const {ran, shown} = await shownAndRun('apply --rolling', withSettings(buffers));
   expect(ran).toEqual(['bootstrap', 'bootstrap-rolling']);
-  expect(shown).toMatch(/recreates pg_node2, pg_node3, pg_node1: .*becomes the primary.*without a writable primary/s);
+  expect(shown).toMatch(/restarts pg_node2, pg_node3, pg_node1: .*becomes the primary.*without a writable primary/s);
 });
 
 test('apply --rolling leaves out a restart that it did not show, and names it', async () => {
@@ -247,7 +247,7 @@ test('apply --rolling leaves out a restart that it did not show, and names it', 
   const {ran, outcome} = await shownAndRun('apply --rolling', withSettings(buffers));
   servers = {before: {}, after: {}};
   expect(ran).toEqual(['bootstrap']);
-  expect(outcome.message).toMatch(/Still to do: .*need new containers/);
+  expect(outcome.message).toMatch(/Still to do: .*restarted for shared_buffers/);
 });
 
 test('move-monitor runs what it shows', async () => {

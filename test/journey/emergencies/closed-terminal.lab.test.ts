@@ -27,7 +27,7 @@ async function repair(): Promise<void> {
 
 chapter('pgaf repair continues a killed apply --rolling', async () => {
   await output("sed -i 's|^\\( *\\)bootstrap:$|&\\n\\1  parameters: {max_worker_processes: 10}|' pgaf.yaml");
-  await killAt('apply --rolling', 'recreate pg_node', 'apply');
+  await killAt('apply --rolling', 'stop PostgreSQL of pg_node', 'apply');
   await repair();
   expect(await pgaf('apply --rolling --plan')).toContain('Nothing to do');
 });
