@@ -13,7 +13,7 @@ import {desiredCluster} from '../source/bootstrap/files/desired-cluster.ts';
 import {accessIn, linesIn} from '../source/bootstrap/files/pg-hba.ts';
 import {parseSecrets} from '../source/bootstrap/files/secrets.ts';
 import {recordsOn} from '../source/bootstrap/files/upgrade-record.ts';
-import {notedFile, parseNoted} from '../source/bootstrap/survey/noted-parameters.ts';
+import {parseNoted} from '../source/bootstrap/survey/noted-parameters.ts';
 import {assess} from '../source/cluster/assess.ts';
 import {noteParameter, parseClusterNote} from '../source/cluster/readings/notes/cluster-note.ts';
 import {parseSilence, silenceParameter} from '../source/cluster/readings/notes/silence.ts';
@@ -24,6 +24,7 @@ import {loadConfiguration, locationsOfProcess} from '../source/config/load-confi
 import {parseStored} from '../source/config/shared/stored-configuration.ts';
 import {savedSizes} from '../source/console/disk/size-history.ts';
 import {savedPane} from '../source/console/pane/saved-pane.ts';
+import {notedFile} from '../source/postgres/setup/node-parameters.ts';
 import {observationsIn} from '../source/recording/recording.ts';
 import {readRecording} from '../source/recording/recording-files.ts';
 import {readState} from '../source/serve/alerts/stored-state.ts';

@@ -5,7 +5,7 @@ import {bad, type Outcome} from '../outcome/outcome.ts';
 import type {Collector} from '../watch/collector.ts';
 import {type BackupSource, chooseSource} from './choose-source.ts';
 
-type WatchedCluster = {cluster: ClusterConfiguration; collector: Collector};
+type WatchedCluster = {cluster: ClusterConfiguration; collector: Pick<Collector, 'snapshot' | 'host'>};
 
 export function nodesOf({collector}: WatchedCluster): Outcome<BackupSource> {
   const snapshot = collector.snapshot();

@@ -109,7 +109,7 @@ function describedDatabase({bootstrap}: ClusterConfiguration, database: string |
 
 export function readerProblem(configuration: ClusterConfiguration, database: string | undefined): Problem | undefined {
   if (describedDatabase(configuration, database)?.reader !== undefined) return undefined;
-  const fix = 'add `reader: NAME` to the database under `bootstrap`, then type `pgaf apply`';
+  const fix = 'add one in the console: u, then A. Or add `reader: NAME` to the database, and type `pgaf apply`';
   return {kind: 'configuration', message: 'this database has no read-only login', remedy: fix};
 }
 

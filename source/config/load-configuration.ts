@@ -30,6 +30,8 @@ export type LoadOptions = ConfigurationPlaces &
   SshClient & {
     /** Resolves only the hosts of the selected cluster, because each host needs an ssh process. By default, all clusters are resolved. */
     selection?: ClusterSelection;
+    /** Takes the place of the file's content. */
+    text?: string | undefined;
   };
 
 /** The options for `loadConfiguration` that come from this process and its environment. */
@@ -77,7 +79,7 @@ export async function openConfiguration(options: LoadOptions): Promise<Outcome<O
   if (!found.ok) return found;
   const file = found.value;
   const shown = displayPath(file, options);
-  const read = await readTextFile(file, shown);
+  const read = options.text === undefined ? await readTextFile(file, shown) : good(options.text);
   if (!read.ok) return read;
   const contextOf = async (): Promise<ResolutionContext> => ({
     readOptions: await reader,

@@ -1,12 +1,14 @@
 import {actionScreen} from './actions/action-screen.ts';
 import {chartsScreen} from './charts/charts-screen.ts';
 import {clusterScreen, nodeScreen} from './cluster-screens.ts';
+import {databasesScreen} from './databases/databases-screen.ts';
 import {eventsScreen} from './incident/events-screen.ts';
 import {findingScreen} from './incident/finding-screen.ts';
 import {triageScreen} from './incident/triage-screen.ts';
 import {logScreen} from './log/log-screen.ts';
 import {paneOfFirstScreen} from './pane/pane-keys.ts';
 import {diskScreen, mapScreen} from './pane/tab-screens.ts';
+import {parametersScreen} from './parameters/parameters-screen.ts';
 import {safetyScreen} from './safety/safety-screen.ts';
 import {type Screen, topScreen} from './screen.ts';
 import type {ScreenRecord} from './screen-record.ts';
@@ -28,6 +30,8 @@ export const screenRecords: readonly ScreenRecord[] = [
   safetyScreen,
   diskScreen,
   mapScreen,
+  databasesScreen,
+  parametersScreen,
   paneOfFirstScreen,
   sessionsScreen,
   undoScreen,

@@ -67,6 +67,12 @@ export function opens(next: Screen): (controls: Pick<ScreenControls, 'screen' | 
   return ({screen, back, show}) => (screen().name === next.name ? back() : show(next));
 }
 
+/** A key that starts an entry of the menu. */
+export function taskKey(id: string, key: string, short: string, title: string, command: string): Omit<Key, 'screens'> {
+  const run: Key['run'] = ({startTask}) => startTask(command);
+  return {id, keys: [key], title: `${title}; a dialog asks first`, short, group: 'change', run};
+}
+
 /** The position nearest to `wanted` in a list of `count` items. */
 export function within(count: number, wanted: number): number {
   return Math.max(0, Math.min(count - 1, wanted));

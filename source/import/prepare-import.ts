@@ -4,13 +4,13 @@ import {giveUp} from '../exec/psql-session.ts';
 import {type ImportTarget, readTarget, type TargetDatabase} from './import-target.ts';
 import {type RehearsedImport, rehearse} from './rehearsal/rehearse.ts';
 import {scanScript} from './rehearsal/run-script.ts';
-import {type DumpFile, openDump} from './source/open-dump.ts';
+import {type DumpFile, type OwnDatabase, openDump} from './source/open-dump.ts';
 import {openServer, type SourceLogin} from './source/open-server.ts';
 import type {OpenedSource} from './source/opened-source.ts';
 import type {ImportWorkplace} from './workplace.ts';
 
 export type ImportRequest = {
-  from: SourceLogin | DumpFile;
+  from: SourceLogin | DumpFile | OwnDatabase;
   database: TargetDatabase;
   /** The application's role in the source, if the user has named it. */
   role: string | undefined;

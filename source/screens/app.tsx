@@ -12,6 +12,7 @@ import {hasTabRow, InputRow, usesInputRow} from './chrome/input-row.tsx';
 import {QuestionDialog} from './chrome/question-dialog.tsx';
 import {leastWithAction} from './cluster/cluster-layout.ts';
 import {ClusterScreen} from './cluster/cluster-screen.tsx';
+import {DatabasesScreen} from './databases/databases-screen.tsx';
 import {DiskScreen} from './disk/disk-screen.tsx';
 import {EventsScreen} from './events/events-screen.tsx';
 import {FindingScreen} from './finding/finding-screen.tsx';
@@ -22,6 +23,7 @@ import {MapScreen} from './map/cluster-map.tsx';
 import {NodeScreen} from './node/node-screen.tsx';
 import {OverviewScreen} from './overview/overview-screen.tsx';
 import {PageScreen} from './page/page-screen.tsx';
+import {ParametersScreen} from './parameters/parameters-screen.tsx';
 import {SafetyScreen} from './safety/safety-screen.tsx';
 import {SessionsScreen} from './sessions/sessions-screen.tsx';
 import {TriageScreen} from './triage/triage-screen.tsx';
@@ -108,6 +110,10 @@ function Body({screen, windowRows}: {screen: Screen; windowRows: number}): React
       return <SafetyScreen screen={screen} />;
     case 'disk':
       return <DiskScreen screen={screen} />;
+    case 'databases':
+      return <DatabasesScreen screen={screen} />;
+    case 'parameters':
+      return <ParametersScreen screen={screen} />;
     case 'map':
       return <MapScreen screen={screen} />;
     case 'help':

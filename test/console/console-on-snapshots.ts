@@ -3,7 +3,11 @@ import {expect, onTestFinished, vi} from 'vitest';
 import type {ActionKind} from '../../source/actions/action.ts';
 import type {ActionRun} from '../../source/actions/run/action-run.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
-import {type ClusterConfiguration, defaultBootstrap} from '../../source/config/configuration.ts';
+import {
+  type BootstrapSettings,
+  type ClusterConfiguration,
+  defaultBootstrap,
+} from '../../source/config/configuration.ts';
 import type {PreparedCommand} from '../../source/console/actions/prepared-command.ts';
 import {startConsole} from '../../source/console/console.ts';
 import type {ChosenKeys} from '../../source/console/keys/key-map.ts';
@@ -27,6 +31,9 @@ export function consoleOnSnapshots(
     keys?: ChosenKeys;
     probe?: ProbeOpener;
     pane?: SavedPaneChoice;
+    bootstrap?: Partial<BootstrapSettings>;
+    /** The answer of a host's psql. */
+    answers?(host: string): readonly string[];
   } = {},
 ) {
   let now = at;
@@ -48,7 +55,7 @@ export function consoleOnSnapshots(
     image: 'citusdata/pg_auto_failover:15',
     readOnly: options.readOnly === true,
     actions: [],
-    bootstrap: defaultBootstrap,
+    bootstrap: {...defaultBootstrap, ...options.bootstrap},
     hosts: [1, 2, 3].map(id => ({
       name: `vm${id}`,
       ssh: hostSettings(id),
@@ -71,7 +78,7 @@ export function consoleOnSnapshots(
     sessions: {
       want: each => wanted.push(each),
       read: () => Promise.resolve(),
-      ask: () => Promise.resolve(good(['1 signalled'])),
+      ask: host => Promise.resolve(good(options.answers?.(host) ?? ['1 signalled'])),
     },
     lock: () => Promise.resolve({kind: 'unknown', release: () => undefined}),
     setReadOnly(readOnly) {

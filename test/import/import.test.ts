@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import pg from 'pg';
 import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest';
 import {openAction, refusalReason} from '../../source/actions/run/action-run.ts';
-import {importWith} from '../../source/commands/import/extensions-first.ts';
+import {importWith} from '../../source/commands/import/edit-first.ts';
 import {policiesStatement} from '../../source/postgres/setup/setup-queries.ts';
 import {forcedRefusal, situationAt} from '../actions/run/stepwise.ts';
 import {serverPrograms} from '../connect/postgres-pair.ts';
@@ -37,7 +37,7 @@ describe.skipIf(programs === undefined)('import between two real servers', {time
   beforeEach(() => {
     fresh().sql(
       'postgres',
-      `select format('drop database %I with (force)', datname) from pg_database where datname in ('orders', 'former') \\gexec
+      `select format('drop database %I with (force)', datname) from pg_database where datname in ('orders', 'former', 'live') \\gexec
       select format('drop role %I', rolname) from pg_roles where oid > 16383 \\gexec
       create role orders login; create database orders owner orders`,
     );
@@ -210,6 +210,15 @@ ALTER TABLE notes ENABLE ROW LEVEL SECURITY;`),
       expect(state()).toBe(before);
     },
   );
+
+  test('a database of the same cluster is copied for another login, and stays as it is', async () => {
+    const {prepare, copy} = workplace();
+    fresh().sql('postgres', 'create role live login; create role dashboard login; create database live owner live');
+    fresh().sql('live', 'create table notes as select 7 as id; grant select on notes to dashboard', 'live');
+    await copy(await prepare({database: 'live', bytes: undefined}, {role: 'live'}));
+    const owned = "select id || tableowner from notes, pg_tables where tablename = 'notes'";
+    expect([fresh().sql('orders', owned, 'orders'), fresh().sql('live', owned, 'live')]).toEqual(['7orders', '7live']);
+  });
 
   test('the check names each loss, and after adding extensions --force accepts none', async () => {
     const {prepare, action} = workplace();

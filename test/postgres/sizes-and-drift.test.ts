@@ -2,8 +2,8 @@ import {execFileSync} from 'node:child_process';
 import type pg from 'pg';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
 import {assess} from '../../source/cluster/assess.ts';
-import {tableSizesQuery} from '../../source/postgres/read-table-sizes.ts';
-import {driftQuery, parseDrift} from '../../source/postgres/setup/parameter-drift.ts';
+import {databaseSizesQuery, extensionsQuery, tableSizesQuery} from '../../source/postgres/read-table-sizes.ts';
+import {notedFile, parametersQuery, parseParameters} from '../../source/postgres/setup/node-parameters.ts';
 import {parseServer} from '../../source/postgres/setup/parse-server.ts';
 import {setupMark, setupStatements, stampQuery} from '../../source/postgres/setup/setup-queries.ts';
 import {parseJsonObject} from '../../source/text/json.ts';
@@ -67,23 +67,52 @@ describe.skipIf(programs === undefined)('on a real PostgreSQL', () => {
     expect(largest).toMatchObject({name: 'shop.documents', bytes: expect.toSatisfy(bytes => bytes > 9e6)});
   });
 
-  const driftOf = async (configured: Record<string, string>) =>
-    parseDrift(
+  test('a database has its owner and its extensions', async () => {
+    await client.query('create extension pg_trgm');
+    expect(await values(databaseSizesQuery)).toContainEqual({
+      name: 'shop',
+      bytes: expect.any(Number),
+      owner: expect.any(String),
+    });
+    expect(await values(extensionsQuery)).toEqual([{extensions: ['pg_trgm']}]);
+  });
+
+  const parametersOf = async (configured: Record<string, string>) =>
+    parseParameters(
       configured,
-      (await values(driftQuery(Object.keys(configured)))).map(row => JSON.stringify(row)),
+      (await values(parametersQuery)).map(row => JSON.stringify(row)),
     );
+  const driftOf = async (configured: Record<string, string>) =>
+    (await parametersOf(configured))
+      .filter(({isDrifted}) => isDrifted)
+      .map(({name, wanted, written: actual}) => ({name, wanted, actual}))
+      .toSorted((one, other) => one.name.localeCompare(other.name));
+
+  test("a parameter has the server's value and not the session's, its file, and its pending restart", async () => {
+    await client.query('alter system set max_files_per_process = 900');
+    await client.query(`copy (select 'max_files_per_process = 900') to program 'cat >${notedFile}'`);
+    expect(await parametersOf({})).toContainEqual(
+      expect.objectContaining({name: 'work_mem', value: '65536kB', isOfPgaf: false}),
+    );
+    await client.query('select pg_reload_conf()');
+    await expect
+      .poll(async () => (await parametersOf({})).filter(({isPending}) => isPending))
+      .toMatchObject([
+        {value: '1000', written: '900', file: 'postgresql.auto.conf', needsRestart: true, isOfPgaf: true},
+      ]);
+  });
 
   test('another unit, spelling or session value is no drift', async () => {
-    const same = {work_mem: '64MB', Log_Lock_Waits: 'on', 'shop.mode': "it's", jit: 'on'};
+    const same = {work_mem: '64MB', log_lock_waits: 'on', 'shop.mode': "it's", jit: 'on'};
     expect(await driftOf({...same, shared_preload_libraries: 'auto_explain'})).toEqual([]);
   });
 
   test('ALTER SYSTEM and a parameter that no file sets are drift', async () => {
     await client.query("alter system set work_mem = '8MB'");
     expect(await driftOf({work_mem: '64MB', random_page_cost: '1.1', 'shop.other': 'x'})).toEqual([
-      {name: 'work_mem', wanted: '64MB', actual: '8MB'},
       {name: 'random_page_cost', wanted: '1.1', actual: '4'},
       {name: 'shop.other', wanted: 'x', actual: ''},
+      {name: 'work_mem', wanted: '64MB', actual: '8MB'},
     ]);
   });
 

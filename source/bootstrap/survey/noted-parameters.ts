@@ -1,10 +1,5 @@
+import {notedFile} from '../../postgres/setup/node-parameters.ts';
 import {validateParameters, withoutLibraries} from './validate-parameters.ts';
-
-/**
- * A file in PGDATA that lists what a bootstrap has set by ALTER SYSTEM, to tell it from what others have set. It is copied together with
- * postgresql.auto.conf.
- */
-export const notedFile = 'parameters-by-pgaf-bootstrap';
 
 /** The parameters that a bootstrap has set, by name. Null means that the parameter was reset, and may still wait for a restart. */
 type NotedParameters = ReadonlyMap<string, string | null>;

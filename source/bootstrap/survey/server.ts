@@ -3,6 +3,7 @@ import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {requiredParameters} from '../../cluster/setup/compared-parameters.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {psqlArgv} from '../../postgres/psql-command.ts';
+import {notedFile} from '../../postgres/setup/node-parameters.ts';
 import {parseRule} from '../../postgres/setup/parse-server.ts';
 import {isJsonObject, parseJson, records, text, texts} from '../../text/json.ts';
 import {literal} from '../../text/quoting.ts';
@@ -10,7 +11,7 @@ import type {DesiredContainer} from '../files/desired-cluster.ts';
 import {isHealthCheckOpen} from '../files/pg-hba.ts';
 import type {ExtensionSurvey} from './extensions.ts';
 import type {SurveyCommandRunner} from './host/run-on-host.ts';
-import {notedFile, parseNoted} from './noted-parameters.ts';
+import {parseNoted} from './noted-parameters.ts';
 import {definitionsQuery, type ParameterDefinition, parseDefinition} from './parameter-definitions.ts';
 import {withoutLibraries} from './validate-parameters.ts';
 

@@ -49,7 +49,7 @@ export type ConsoleOptions = {
   /** Records a session in a container in the audit log. */
   recordExec: ExecRecorder;
   /** Reloads the cluster from its configuration file; absent when there is no file. */
-  readAgain?: () => Promise<Outcome<ClusterConfiguration>>;
+  readAgain?: ChangeProgram['readAgain'];
   /** The configuration file that the user has named. */
   file?: string | undefined;
   alerting?: ConsoleEnvironment['alerting'];

@@ -73,7 +73,7 @@ function optionsOf(
     commands: [configPromptCommand(cluster, config)],
     alerting: currentAlerting(cluster, locationsOfProcess(config)),
     file: config,
-    readAgain: () => loadConfiguredCluster({config, formation, cluster: cluster.name}),
+    readAgain: text => loadConfiguredCluster({config, formation, cluster: cluster.name}, text),
     readOnly,
     color,
     logFile,

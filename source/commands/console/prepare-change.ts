@@ -12,8 +12,8 @@ import type {printSetting} from '../connect-application.ts';
 
 /** What the commands of the console need of the program. */
 export type ChangeProgram = ChangeEnvironment & {
-  /** Reads the cluster from its configuration file again. */
-  readAgain?: (() => Promise<Outcome<ClusterConfiguration>>) | undefined;
+  /** Reads the cluster from its configuration file again, or from the text that the file is to get. */
+  readAgain?: ((text?: string) => Promise<Outcome<ClusterConfiguration>>) | undefined;
   audit?: AuditReader | undefined;
   /** Gives the terminal to a program of this machine. `command` is shell text. */
   runOnTerminal?(command: string, words: readonly string[]): Promise<number | null>;

@@ -8,6 +8,7 @@ import {changeVerbs, isChangeVerb, verbOptions} from '../command-line/change-ver
 import {commands} from '../command-line/command-table.ts';
 import {commonOptions, type OptionValues} from '../command-line/options.ts';
 import {upgradeCommand} from '../command-line/upgrade-command.ts';
+import type * as editTasks from './edit-tasks.ts';
 import type {ChangeProgram} from './prepare-change.ts';
 import type * as safetyTasks from './safety-tasks.ts';
 
@@ -37,8 +38,28 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
         : cluster;
     },
   });
+  const edit = (usage: string, help: string, name: keyof typeof editTasks): PreparedCommand => ({
+    usage,
+    help,
+    async prepare(words, preparing) {
+      if (words.length !== usage.split(' ').length - 2) return bad('configuration', `usage: :${usage}`);
+      const cluster = await (await import('./prepare-change.ts')).presentConfiguration(preparing, program);
+      return cluster.ok
+        ? (await import('./edit-tasks.ts'))[name](words, {...preparing, cluster: cluster.value}, program)
+        : cluster;
+    },
+  });
   return [
     ...verbs,
+    edit('databases add NEW ADDRESS', 'create a database, and a login that owns it', 'addDatabase'),
+    edit('databases login DATABASE LOGIN ADDRESS', 'name a database in the configuration, with a login', 'addLogin'),
+    edit('databases reader DATABASE READER', 'create a login that reads the tables of a database', 'addReader'),
+    edit('databases address DATABASE ADDRESS', "admit a database's logins from a further address", 'addAddress'),
+    edit('databases extension DATABASE EXTENSION', 'install an extension, and create it', 'addExtension'),
+    edit('databases copy DATABASE COPY', 'copy a database within the cluster, for another login', 'copyToStaging'),
+    task('databases export DATABASE EXPORT', 'run pg_dump into a file here', 'Looking at the file', 'exportTask'),
+    edit('parameters set PARAMETER VALUE WHEN', 'set a parameter; a restart is `now` or `later`', 'setParameter'),
+    edit('parameters reset PARAMETER WHEN', 'reset a parameter; a restart is `now` or `later`', 'unsetParameter'),
     {
       usage: upgradeCommand.usage,
       help: 'move the cluster to a newer major version of PostgreSQL',
@@ -74,8 +95,12 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
         const read = readWords(['import', ...words], commands.import, commands.import.options);
         if (!read.ok) return read;
         const {findSource, proposeImport} = await import('../import/propose-import.ts');
+        const cluster = await (await import('./prepare-change.ts')).presentConfiguration(preparing, program);
+        if (!cluster.ok) return cluster;
         const source = await findSource(read.value.operands[0]);
-        return source.ok ? proposeImport(source.value, read.value.flags, preparing, program) : source;
+        return source.ok
+          ? proposeImport(source.value, read.value.flags, {...preparing, cluster: cluster.value}, program)
+          : source;
       },
     },
     task('backup try [BACKUP]', commands['backup try'].help, 'Looking for the backup', 'testRestoreTask'),

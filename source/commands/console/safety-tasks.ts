@@ -1,4 +1,9 @@
+import {existsSync} from 'node:fs';
+import {rename, rm} from 'node:fs/promises';
+import {homedir} from 'node:os';
+import {resolve} from 'node:path';
 import type {Action} from '../../actions/action.ts';
+import {primaryContainer} from '../../backup/serving-nodes.ts';
 import {archiveTestFolder, runArchiveTest, storeInArchive} from '../../backup/tasks/archive-tasks.ts';
 import {backupAction, rateOf} from '../../backup/tasks/backup-action.ts';
 import {type BackupContext, recordTestRestore, whileConnected} from '../../backup/tasks/backup-context.ts';
@@ -6,20 +11,23 @@ import {formatTestRestore} from '../../backup/tasks/backup-text.ts';
 import {folderOf} from '../../backup/tasks/newest-backup.ts';
 import {chooseTestedBackup, testAndRecord} from '../../backup/tasks/test-backup.ts';
 import type {TestRestore} from '../../backup/test-restore.ts';
+import {writeStream} from '../../backup/write-stream.ts';
 import {alertTest, testWatcher} from '../../bootstrap/watchers/test-watcher.ts';
 import {watcherProgram} from '../../bootstrap/watchers/watcher-files.ts';
 import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import {receiverName} from '../../config/receivers.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
 import {dockerExec} from '../../docker/container-command.ts';
+import {inDatabase, newMark, startProgram} from '../../exec/in-database.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {send} from '../../serve/alerts/delivery/send.ts';
 import {testAlert} from '../../serve/alerts/test-alert.ts';
+import {size} from '../../text/size.ts';
 import {noWatchers} from '../backup/fetch.ts';
 import {installFetchTimer} from '../backup/fetch-timer.ts';
 import {thisMachine} from '../serve/install-service.ts';
 
-// The actions of the console that test what protects a cluster. None of them changes the cluster.
+// The actions of the console that copy or test what protects a cluster. None of them changes the cluster.
 
 type Words = readonly string[];
 
@@ -40,6 +48,32 @@ export async function testRestoreTask([word]: Words, preparing: PreparationConte
   return withOwnCollector(preparing, {heading: 'Test restore', title, meaning}, async work =>
     resultOf(await testAndRecord(work, backup, warn)),
   );
+}
+
+/** `:databases export`. The file gets its name only when pg_dump has succeeded. */
+export function exportTask([database, typed]: Words, preparing: PreparationContext): Outcome<Action> {
+  if (database === undefined || typed === undefined) return bad('configuration', 'give a database and a file');
+  const file = resolve(typed.replace(/^~(?=\/)/, homedir));
+  if (existsSync(file)) return bad('configuration', `${file} exists`, {remedy: 'choose another name'});
+  const meaning = [`dumps ${database} from the primary into ${file}`, 'writes continue; ALTER TABLE waits for its end'];
+  return withOwnCollector(preparing, {heading: 'Export', title: `pg_dump of ${database}`, meaning}, async work => {
+    const primary = await primaryContainer(work);
+    const argv = inDatabase(database, ['env', 'PGAPPNAME=pgaf export', 'pg_dump', '--format=custom']);
+    const dump = primary.ok ? await startProgram(primary.value, argv, work.signal) : primary;
+    if (!dump.ok) return dump;
+    const partial = `${file}.${newMark()}.partial`;
+    try {
+      const written = await writeStream(dump.value.stdout, partial);
+      if (!written.ok) return written;
+      const ended = await dump.value.ended;
+      if (!ended.ok) return ended;
+      await rename(partial, file);
+      return good(`${file} has ${size(written.value.bytes)}; \`pgaf import\` and pg_restore read it`);
+    } finally {
+      dump.value.close();
+      await rm(partial, {force: true});
+    }
+  });
 }
 
 /** `:backup fetch`. */

@@ -48,7 +48,7 @@ export function needsRealCluster(command: string): {ok: false; problem: Problem}
 /** A command of the console as the demo has it. Its file is not the user's to edit, and has no receivers. */
 export function inDemo<Command extends PreparedCommand | PageCommand>(command: Command): Command {
   const name = nameOf(command);
-  if (![...needReal, 'edit', 'serve'].includes(name)) return command;
+  if (!needReal.includes(name) && !/^(edit|serve|databases|parameters)\b/.test(name)) return command;
   const refuse = async () => needsRealCluster(`:${name}`);
   return {...command, prepare: refuse, run: refuse};
 }

@@ -20,7 +20,7 @@ export async function importCommand(
 ): Promise<number> {
   const source = await findSource(typed);
   if (!source.ok) return reportProblem(source.problem, usageStatus, io);
-  const program = {file: options.config, readAgain: () => loadConfiguredCluster(options)};
+  const program = {file: options.config, readAgain: (text?: string) => loadConfiguredCluster(options, text)};
   const asked = preparedBy(preparing => proposeImport(source.value, options, preparing, program), cluster, io);
   return act(cluster, asked, {...options, isPrepared: true}, io, record);
 }

@@ -4,6 +4,7 @@ import {primaryContainer} from '../../backup/serving-nodes.ts';
 import {builtImageNamed} from '../../bootstrap/files/built-image.ts';
 import {databasesOf} from '../../bootstrap/files/desired-cluster.ts';
 import {hasKnownPackage} from '../../bootstrap/files/extensions.ts';
+import {extensionEdits} from '../../config/bootstrap-edits.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
 import {orProblem} from '../../exec/psql-session.ts';
 import {importAction} from '../../import/import-action.ts';
@@ -12,9 +13,10 @@ import {openWorkplace} from '../../import/open-workplace.ts';
 import {type ImportRequest, prepareImport} from '../../import/prepare-import.ts';
 import {findDump} from '../../import/source/open-dump.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
+import {fewNames} from '../../text/words.ts';
 import {wrongUsage} from '../command-line/options.ts';
-import type {ChangeProgram} from '../console/prepare-change.ts';
-import {withExtensionsFirst} from './extensions-first.ts';
+import {type ChangeProgram, presentConfiguration} from '../console/prepare-change.ts';
+import {importAfterEdit} from './edit-first.ts';
 
 /** The options of `import`. */
 export type ImportWords = {database: string | undefined; role: string | undefined};
@@ -90,8 +92,16 @@ export async function proposeImport(
   await workplace.value.close();
   if (cause !== undefined) return {ok: false, problem: withFix(cause, workplace.value.host)};
   const missing = prepared.ok && 'missingExtensions' in prepared.value ? prepared.value.missingExtensions : [];
-  return withExtensionsFirst({missing, database: name, request}, preparing, program, (changed, tools) =>
-    proposeImport(source, words, {...preparing, ...tools, cluster: changed}, program),
+  const present = await presentConfiguration(preparing, program);
+  if (!present.ok) return present;
+  const what = `add ${fewNames(missing)} to bootstrap.extensions, because the source needs that`;
+  const edits = extensionEdits(present.value.bootstrap, name, missing);
+  return importAfterEdit(
+    {title: `Import into ${name}`, what, edits, rolling: true},
+    request,
+    preparing,
+    program,
+    later => proposeImport(source, words, {...preparing, ...later}, program),
   );
 }
 

@@ -1,3 +1,5 @@
+import {unsafeNames} from '../../cluster/setup/unsafe-parameters.ts';
+
 /**
  * The parameters that pg_auto_failover sets itself or relies on: replication, port, certificates and file locations (primary_standby.c,
  * fsm_transition.c).
@@ -9,6 +11,12 @@ const itsOwn = [
   ...['default_transaction_read_only', 'promote_trigger_file', 'recovery_target_timeline', 'restore_command', 'fsync'],
   ...['full_page_writes', 'wal_level'],
 ];
+
+/** Whether pg_auto_failover or PostgreSQL gives each node its own value, such as for its role. */
+export function isManagedParameter(name: string): boolean {
+  const isOfNode = /^(recovery_target|cluster_name$|transaction_read_only$)/.test(name);
+  return isOfNode || (itsOwn.includes(name) && !unsafeNames.includes(name));
+}
 
 /**
  * The list parameters in which ALTER SYSTEM quotes each name (GUC_LIST_QUOTE in guc_tables.c), so that each name must be a separate literal. Every other

@@ -13,7 +13,6 @@ import {
 import {record} from '../../text/json.ts';
 import {parseConfiguration} from '../parsing/parse-configuration.ts';
 import type {ClusterEntry, HostEntry} from '../schema/configuration-schema.ts';
-import type {ExtensionEntry} from '../schema/extensions-schema.ts';
 import {differingKeys, type SecretFile, type SharedConfiguration, sharedConfiguration} from './shared-configuration.ts';
 import type {ReadableConfiguration} from './stored-configuration.ts';
 
@@ -51,22 +50,9 @@ export function secretsBeside(
   };
 }
 
-function clusterIn(document: Document, name: string): YAMLMap | undefined {
+export function clusterIn(document: Document, name: string): YAMLMap | undefined {
   const clusters = document.get('clusters');
   return isSeq(clusters) ? clusters.items.filter(isMap).find(each => String(each.get('name')) === name) : undefined;
-}
-
-/** A user's file with further entries in `bootstrap.extensions`, and with its comments. */
-export function withExtensions(text: string, name: string, entries: readonly ExtensionEntry[]): string | undefined {
-  if (entries.length === 0) return text;
-  const document = parseDocument(text);
-  const bootstrap = clusterIn(document, name)?.get('bootstrap');
-  if (!isMap(bootstrap)) return undefined;
-  if (!bootstrap.has('extensions')) bootstrap.set('extensions', document.createNode([]));
-  const list = bootstrap.get('extensions');
-  if (!isSeq(list)) return undefined;
-  for (const entry of entries) list.add(document.createNode(entry, {flow: true}));
-  return document.toString({lineWidth: 0, flowCollectionPadding: false});
 }
 
 export function entryIn(text: string, name: string): ClusterEntry | undefined {

@@ -73,9 +73,10 @@ export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: Acti
       const command = prepared.find(each => nameOf(each) === name);
       if (command !== undefined) void prepare(command, words);
     },
-    force([name, ...words]) {
-      const command = prepared.find(each => nameOf(each) === name);
-      if (command !== undefined) void prepare(command, words, true);
+    force(words) {
+      const named = (count: number) => prepared.find(each => nameOf(each) === words.slice(0, count).join(' '));
+      const command = named(2) ?? named(1);
+      if (command !== undefined) void prepare(command, words.slice(nameOf(command).split(' ').length), true);
       return command !== undefined;
     },
     commands: prepared.map(command => ({

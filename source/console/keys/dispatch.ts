@@ -2,9 +2,11 @@ import type {KeyEvent} from '../../terminal/key-decoder.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {ConsoleParts} from '../console-parts.ts';
 import {lineFilterKeys} from '../filters/line-filter-keys.ts';
+import {editQuestion} from '../menu/edit-questions.ts';
 import type {MenuContext} from '../menu/menu-entries.ts';
 import {questionFor} from '../menu/questions.ts';
 import {consoleCommands} from '../prompt/console-commands.ts';
+import {promptWords} from '../prompt/prompt.ts';
 import {promptLine} from '../prompt/prompt-line.ts';
 import {recordOf} from '../screen-list.ts';
 import type {Key, ScreenControls} from '../screen-record.ts';
@@ -26,7 +28,9 @@ export function dispatching(
   const prompt = promptLine(context, {
     commands: typed => consoleCommands(context, parts, run, typed),
     menu: () => menuContextOf(context),
-    questionFor: placeholder => questionFor(placeholder, context.store.getState()),
+    questionFor: (placeholder, words) =>
+      editQuestion(placeholder, context.store.getState(), promptWords(words.join(' '))[2]) ??
+      questionFor(placeholder, context.store.getState()),
   });
   const filter = lineFilterKeys(context, move);
   const mouse = pointing(context, move, selecting, parts.pane.click);

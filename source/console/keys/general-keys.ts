@@ -99,7 +99,7 @@ export const generalKeys: readonly Key[] = [
     keys: ['/'],
     title: 'show only matching lines (text, /regex/, !text)',
     short: 'filter',
-    screens: ['events', 'help'],
+    screens: ['events', 'help', 'parameters'],
     group: 'look',
     run: ({editFilter}) => editFilter(),
   },

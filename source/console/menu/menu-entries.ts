@@ -2,6 +2,7 @@ import {commandsForWord} from '../../actions/command-synonyms.ts';
 import {typedWord} from '../../text/quoting.ts';
 import type {Binding} from '../keys/binding.ts';
 import {type CommandForm, type MenuEntry, type PromptCommand, splitWords} from '../prompt/prompt.ts';
+import {meaningOf} from './search-words.ts';
 import {type MenuTask, type TaskSection, taskSections} from './tasks.ts';
 
 /** What the menu knows of the window. `selected` is the selected row of the table; `isNode` is false for the monitor. */
@@ -22,17 +23,22 @@ export function menuEntries(
   const entries = allEntries(commands.flatMap(formsOf), context);
   const words = splitWords(typed.toLowerCase());
   if (words.length === 0) return entries;
-  return entries
-    .flatMap(entry => {
-      const rank = rankOf(entry, words);
-      return rank === undefined ? [] : {entry, rank};
-    })
+  const {commands: meant, refusal, isExact} = meaningOf(words.join(' '));
+  // A known phrase comes after the command of that name. Among other words, it comes after the entries that have them all.
+  const rankOfMeant = (index: number) => (isExact ? 0.7 : 2.5) + index / 100;
+  const ranked = entries.flatMap(entry => {
+    const index = meant.indexOf(entry.note);
+    const rank = Math.min(rankOf(entry, words) ?? 4, index < 0 ? 4 : rankOfMeant(index));
+    return rank === 4 ? [] : {entry: {...entry, isFound: index >= 0 || hasWords(entry, typed)}, rank};
+  });
+  const note = refusal && {...refusal, usage: '', words: [], rest: [], note: '', isFound: true};
+  return [...ranked, ...(note === undefined ? [] : [{entry: note, rank: rankOfMeant(0)}])]
     .toSorted((one, other) => one.rank - other.rank)
     .map(({entry}) => ({...entry, section: undefined}));
 }
 
-/** Whether an entry has all typed words. An entry that has only their letters may be a mere guess at a typo. */
-export function hasWords({title, note, help}: MenuEntry, typed: string): boolean {
+/** Whether an entry has all typed words. */
+function hasWords({title, note, help}: MenuEntry, typed: string): boolean {
   const text = `${title} ${note} ${help}`.toLowerCase();
   return splitWords(typed.toLowerCase()).every(word => text.includes(word));
 }

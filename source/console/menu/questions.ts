@@ -8,7 +8,14 @@ import {size} from '../../text/size.ts';
 import type {ConsoleState} from '../store.ts';
 
 /** A question for the missing argument of a command. Each choice is text for the command line, and a note. The user may type any other answer. */
-export type ArgumentQuestion = {title: string; choices: readonly (readonly [answer: string, note?: string])[]};
+export type ArgumentQuestion = {
+  title: string;
+  choices: readonly (readonly [answer: string, note?: string])[];
+  /** The answer, if there is no need to ask. */
+  known?: string | undefined;
+  /** A typed answer is one word, also with blanks. */
+  isText?: true;
+};
 
 type QuestionInput = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now'>;
 

@@ -12,13 +12,13 @@ export const usualPane: PaneChoice = {tab: 'story', size: 'usual'};
 /** Finds the tab whose name is drawn in a cell of the window. */
 export type TabLookup = (row: number, column: number) => PaneTab | undefined;
 
-/** The id of the key that shows a tab in the whole window. The load is a view of the sessions. */
+/** The id of the key that shows a tab in the whole window. */
 export const tabKeys: Readonly<Record<PaneChoice['tab'], string>> = {
   story: 'events',
   log: 'logs',
   sessions: 'sessions',
   node: 'node',
-  load: 'sessions',
+  load: 'load',
   map: 'map',
   safety: 'safety',
   disk: 'disk',

@@ -6,7 +6,7 @@ import {tabOfScreen} from './pane-state.ts';
 /** The screens, besides the first, that have the row of tabs. The others belong to a task that a tab would abandon. */
 export const screensWithTabs: readonly ScreenName[] = [
   ...(['events', 'log', 'sessions', 'node', 'map', 'safety', 'disk'] as const),
-  ...(['triage', 'finding', 'curves', 'page', 'help'] as const),
+  ...(['triage', 'finding', 'curves', 'page', 'help', 'databases', 'parameters'] as const),
 ];
 
 const common = {screens: ['cluster', ...screensWithTabs], group: 'look'} as const;
@@ -37,6 +37,17 @@ export const paneOfFirstScreen: ScreenRecord<'cluster'> = {
   openedBy: tabSteps,
   keys: [
     {
+      id: 'load',
+      keys: ['w'],
+      title: 'show the load, and the statements that cause it',
+      short: '',
+      run({run, screen, replace}) {
+        run('sessions');
+        const next = screen();
+        if (next.name === 'sessions') replace({...next, view: 'load'});
+      },
+    },
+    {
       id: 'pane:size',
       keys: ['z'],
       title: 'make the pane large, hide it, or show it again',
@@ -47,7 +58,7 @@ export const paneOfFirstScreen: ScreenRecord<'cluster'> = {
 };
 
 /** On the first screen, the pane changes its tab. Any other screen makes way for the next tab in the whole window. */
-function stepTab({pane, screen, store, back, run, replace, collector}: ScreenControls, by: 1 | -1): void {
+function stepTab({pane, screen, store, back, run, collector}: ScreenControls, by: 1 | -1): void {
   const [first] = store.getState().screens;
   if (screen().name === 'cluster' || screen().name === 'action') {
     pane.step(by);
@@ -60,6 +71,4 @@ function stepTab({pane, screen, store, back, run, replace, collector}: ScreenCon
   const tab = tabs.at(((open === undefined ? Math.min(0, -by) : tabs.indexOf(open)) + by) % tabs.length) ?? 'story';
   for (let depth = store.getState().screens.length; depth > 1; depth--) back();
   run(tabKeys[tab]);
-  const next = screen();
-  if (tab === 'load' && next.name === 'sessions') replace({...next, view: 'load'});
 }

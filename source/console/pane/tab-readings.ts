@@ -1,10 +1,12 @@
 import {current, latest} from '../../cluster/sample.ts';
+import type {ApplicationDatabase} from '../../config/configuration.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
-import {driftQuery, type ParameterDrift, parseDrift} from '../../postgres/setup/parameter-drift.ts';
+import type {ParametersOfNode} from '../../postgres/setup/node-parameters.ts';
 import {DelayedCall} from '../../scheduling/timer.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import {dataDiskOf, sizedHost} from '../disk/disk-usage.ts';
 import {type SizeRecord, withRecord} from '../disk/size-history.ts';
+import {readParameters} from '../parameters/read-parameters.ts';
 import {topScreen} from '../screen.ts';
 import type {ConsoleState} from '../store.ts';
 import {visibleTab} from './pane-state.ts';
@@ -13,16 +15,14 @@ declare module '../store.ts' {
   interface PartStates {
     /** The oldest sizes of the last week. */
     earlierSizes?: SizeRecord | undefined;
-    /** How each node that has answered differs from the parameters of the configuration. */
-    drift?:
-      | Outcome<{
-          at: number;
-          count: number;
-          nodes: readonly {node: string; differences: readonly ParameterDrift[]}[];
-        }>
-      | undefined;
+    /** The parameters of each node that has answered. `count` of them are configured. */
+    drift?: Outcome<{at: number; count: number; nodes: readonly ParametersOfNode[]}> | undefined;
+    /** The databases of the configuration file, when Databases was last opened. */
+    configuredDatabases?: {at: number; list: readonly ApplicationDatabase[]} | undefined;
   }
 }
+
+const readingTabs = ['disk', 'safety', 'databases', 'parameters'] as const;
 
 /** The first look at the tables has nothing to compare with, so it is repeated once after this time. */
 const secondLookMs = 10_000;
@@ -31,7 +31,7 @@ const freshMs = 5000;
 /** The setups of the nodes arrive one after the other, and one comparison follows them all. */
 const settleMs = 2000;
 
-/** Reads what the tabs Disk and Safety need, each time that one opens, and for Safety also after a reading of a setup. Returns a function that stops this. */
+/** Reads what Disk, Databases, Safety and Parameters need, each time that one opens, and the parameters also after a reading of a setup. Returns a function that stops this. */
 export function readForTabs({store, set, collector, cluster, environment, now}: ConsoleContext): () => void {
   const secondLook = new DelayedCall();
   const driftAgain = new DelayedCall();
@@ -66,12 +66,14 @@ export function readForTabs({store, set, collector, cluster, environment, now}: 
     const configured = (await environment.readAgain?.()) ?? good(cluster);
     if (!configured.ok) return set({drift: configured}, true);
     const {parameters} = configured.value.bootstrap;
-    const names = Object.keys(parameters);
-    const answers = store.getState().assessment.nodes.map(async ({name, host}) => {
-      const answer = names.length === 0 ? good([]) : await collector.sessions?.ask(host ?? '', driftQuery(names));
-      return answer?.ok === true ? [{node: name, differences: parseDrift(parameters, answer.value)}] : [];
-    });
-    set({drift: good({at: now(), count: names.length, nodes: (await Promise.all(answers)).flat()})}, true);
+    const nodes = await readParameters(collector, store.getState().assessment, parameters);
+    set({drift: good({at: now(), count: Object.keys(parameters).length, nodes})}, true);
+  }
+
+  async function readDatabases(): Promise<void> {
+    const [at, configured] = [now(), await environment.readAgain?.()];
+    const {database = [], databases = []} = (configured?.ok ? configured.value : cluster).bootstrap;
+    set({configuredDatabases: {at, list: [database, databases].flat()}}, true);
   }
 
   const unsubscribe = store.subscribe((state, before) => {
@@ -84,17 +86,16 @@ export function readForTabs({store, set, collector, cluster, environment, now}: 
     }
     // A tab that is open at the start waits for the nodes. An action may have changed what it shows.
     const answering = state.snapshot.hosts.filter(({postgres}) => current(postgres) !== undefined).length;
+    const isSized = tab === 'disk' || tab === 'databases';
     const key =
-      answering === 0 ? '' : `${tab} ${tab === 'disk' ? sizedHost(state)?.name : answering} ${state.action?.endedAt}`;
+      answering === 0 ? '' : `${tab} ${isSized ? sizedHost(state)?.name : answering} ${state.action?.endedAt}`;
     const isDue = key !== '' && key !== shownKey && (key !== last.key || now() - last.at > freshMs);
     shownKey = key;
     if (isDue) last = {key, at: now()};
-    if (isDue && tab === 'disk') readSizes();
-    if (isDue && tab === 'safety') {
-      collector.refresh();
-      void readDrift();
-    }
-    if (tab === 'safety' && setupTimes(state) !== setupTimes(before)) driftAgain.set(settleMs, () => void readDrift());
+    if (isDue && tab !== 'disk') collector.refresh();
+    if (isDue && isSized) readSizes();
+    if (isDue && tab !== 'disk') void (isSized ? readDatabases() : readDrift());
+    if (!isSized && setupTimes(state) !== setupTimes(before)) driftAgain.set(settleMs, () => void readDrift());
     if (sizedHost(state)?.tableSizes !== sizedHost(before)?.tableSizes) noteSizes(state);
   });
   return () => {
@@ -108,7 +109,7 @@ function setupTimes({snapshot}: ConsoleState): string {
   return snapshot.hosts.map(({nodeSetup}) => nodeSetup?.at).join();
 }
 
-function tabOf(state: ConsoleState): 'disk' | 'safety' | undefined {
+function tabOf(state: ConsoleState): (typeof readingTabs)[number] | undefined {
   const shown = visibleTab(state) ?? topScreen(state).name;
-  return shown === 'disk' || shown === 'safety' ? shown : undefined;
+  return readingTabs.find(tab => tab === shown);
 }

@@ -1,8 +1,9 @@
 import {bad, errorText} from '../../outcome/outcome.ts';
 import type {KeyEvent} from '../../terminal/key-decoder.ts';
+import {typedWord} from '../../text/quoting.ts';
 import type {WindowContext} from '../keys/navigation.ts';
 import {keyOf, typeInto} from '../keys/typing.ts';
-import {hasWords, type MenuContext, menuEntries, withAnswer} from '../menu/menu-entries.ts';
+import {type MenuContext, menuEntries, withAnswer} from '../menu/menu-entries.ts';
 import type {ArgumentQuestion} from '../menu/questions.ts';
 import {
   commandOf,
@@ -16,10 +17,10 @@ import {
 
 /** The `:` prompt of a console, with the menu above it. */
 export type PromptLine = {
-  /** Opens the menu. With a list of command lines, it has only their entries. */
-  open(only?: readonly string[]): void;
+  /** Opens the menu. With a list of command lines, it has only their entries. Their commands get the words `more`. */
+  open(only?: readonly string[], more?: readonly string[]): void;
   /** Starts the entry of this command, as the menu would. */
-  start(command: string): void;
+  start(command: string, more?: readonly string[]): void;
   /** Handles a key while the prompt is open. Returns false when it is closed. */
   press(event: KeyEvent): boolean;
 };
@@ -28,7 +29,7 @@ export type PromptLine = {
 export type PromptSource = {
   commands(typed?: string): readonly PromptCommand[];
   menu(): MenuContext;
-  questionFor?(placeholder: string): ArgumentQuestion;
+  questionFor?(placeholder: string, words: readonly string[]): ArgumentQuestion;
 };
 
 type PartialCommand = Pick<MenuEntry, 'words' | 'rest'>;
@@ -62,19 +63,24 @@ export function promptLine({store, set, answered, show: showScreen}: WindowConte
   /** A command runs as it is typed. Other words select the best entry that has them. */
   function type(typed: string, candidates: readonly string[] = []): void {
     const entries = entriesFor(typed);
-    const isCommand = commandOf(splitWords(typed), commands()) !== undefined;
-    const isFound = !isCommand && entries[0] !== undefined && hasWords(entries[0], typed);
+    const command = commandOf(splitWords(typed), commands());
+    const isCommand = command !== undefined && (command.parameters !== '' || readLine(typed, [command]).ok);
+    const isFound = !isCommand && entries[0] !== undefined && entries[0].isFound !== false;
     show({typed, candidates, entries, chosen: isFound ? 0 : undefined});
   }
 
+  const questionOf = ({words, rest: [placeholder = '']}: PartialCommand): ArgumentQuestion =>
+    source.questionFor?.(placeholder, words) ?? {title: `Type ${placeholder}`, choices: []};
+
   function start(command: PartialCommand): void {
+    const {known} = questionOf(command);
     if (command.rest.length === 0) run(command.words.join(' '));
-    else ask(command, '');
+    else if (known === undefined) ask(command, '');
+    else start(withAnswer(command, typedWord(known)));
   }
 
   function ask({words, rest}: PartialCommand, answer: string): void {
-    const [placeholder = ''] = rest;
-    const {title, choices} = source.questionFor?.(placeholder) ?? {title: `Type ${placeholder}`, choices: []};
+    const {title, choices} = questionOf({words, rest});
     const entries = choices
       .filter(([choice]) => choice.toLowerCase().startsWith(answer.toLowerCase()))
       .map(([choice, note = '']) => ({
@@ -128,7 +134,8 @@ export function promptLine({store, set, answered, show: showScreen}: WindowConte
     const entry = entries[chosen ?? -1];
     if (entry !== undefined) start(entry);
     else if (asking === undefined) start(incomplete(typed, entries) ?? {words: [typed], rest: []});
-    else if (answer) start(withAnswer(asking, answer));
+    else if (answer)
+      start(withAnswer(asking, questionOf(asking).isText && !/^'.*'$/.test(answer) ? typedWord(answer) : answer));
   }
 
   /** The entry of a typed command that lacks a required argument. */
@@ -150,26 +157,26 @@ export function promptLine({store, set, answered, show: showScreen}: WindowConte
     if (store.getState().screens.at(-1)?.name !== 'help') showScreen({name: 'help', scroll: 0});
   }
 
-  const entriesOf = (lines: readonly string[]) => {
-    const all = entriesFor('');
+  const entriesOf = (lines: readonly string[], more: readonly string[] = []) => {
+    const all = entriesFor('').map(each => ({...each, words: [...each.words, ...more.map(typedWord)]}));
     return lines.flatMap(line => all.filter(({note}) => note === line).slice(0, 1));
   };
 
   return {
-    open(only) {
+    open(only, more) {
       at = history.length;
       if (only === undefined) type('');
       else
         show({
           typed: '',
           candidates: [],
-          entries: entriesOf(only).map(each => ({...each, section: undefined})),
+          entries: entriesOf(only, more).map(each => ({...each, section: undefined})),
           chosen: 0,
         });
     },
-    start(command) {
+    start(command, more) {
       at = history.length;
-      start(entriesOf([command])[0] ?? {words: [command], rest: []});
+      start(entriesOf([command], more)[0] ?? {words: [command], rest: []});
     },
     press(event) {
       const before = store.getState().prompt;

@@ -54,6 +54,8 @@ export type MenuEntry = {
   rest: readonly string[];
   /** The command cannot run without the rest. */
   isIncomplete?: boolean;
+  /** False for a guess at a typo: it neither has the typed words, nor is what they mean. */
+  isFound?: boolean;
   /** What the right edge shows: the command, or a note on a choice. */
   note: string;
   /** The text below the list while the entry is selected. */

@@ -13,6 +13,7 @@ import {formatMachineLoss} from '../../cluster/verdict/fatal-loss.ts';
 import {duration} from '../../text/duration.ts';
 import {counted, fewNames} from '../../text/words.ts';
 import {dataDiskOf, diskUsages} from '../disk/disk-usage.ts';
+import {parameterRows, restartTask} from '../parameters/parameter-rows.ts';
 import type {ConsoleState} from '../store.ts';
 import {age, alertProtection, silenceProtection} from './protection-text.ts';
 import {type SafetyTopic, safetyTopics} from './safety-topics.ts';
@@ -291,10 +292,17 @@ function settingsDrift({snapshot, drift, assessment, now}: SafetyInput): Answer 
   if (drift === undefined || (drift.ok && now - drift.value.at > driftLastsMs)) return notRead;
   if (!drift.ok) return gap(drift.problem.message, 'edit');
   const {nodes, count} = drift.value;
-  const differing = nodes.filter(({differences}) => differences.length > 0);
-  const names = [...new Set(differing.flatMap(({differences}) => differences.map(({name}) => name)))];
-  if (names.length > 0)
-    return gap(`${fewNames(names)} on ${fewNames(differing.map(({node}) => node))}: not as configured`, 'apply');
+  const rows = parameterRows(nodes);
+  const cells = rows.flatMap(row => row.cells);
+  const [drifted, pending] = [cells.filter(each => each.isDrifted), cells.filter(each => each.isPending)];
+  const named = (some: typeof cells) =>
+    (['name', 'node'] as const).map(key => fewNames([...new Set(some.map(each => each[key]))])).join(' on ');
+  if (drifted.length > 0)
+    return gap(
+      `${named(drifted)}: not as configured`,
+      drifted.every(each => each.needsRestart) ? 'apply --rolling' : 'apply',
+    );
+  if (pending.length > 0) return gap(`a restart is pending for ${named(pending)}`, restartTask(rows));
   if (nodes.length < assessment.nodes.length)
     return unchecked(`only ${nodes.length} of ${counted(assessment.nodes.length, 'node')} have answered`);
   const unread = unreadHosts(

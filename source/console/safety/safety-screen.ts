@@ -2,7 +2,7 @@ import {situationOf} from '../../actions/context.ts';
 import {fixOffer} from '../../triage/fix-action.ts';
 import {hidden} from '../keys/hint.ts';
 import {screensWithNode} from '../screen.ts';
-import {opens, type ScreenControls, type ScreenKey, type ScreenRecord, within} from '../screen-record.ts';
+import {opens, type ScreenControls, type ScreenRecord, taskKey, within} from '../screen-record.ts';
 import {safetyRows, tasksOfFindings} from './safety-rows.ts';
 import {safetyTopics} from './safety-topics.ts';
 
@@ -22,10 +22,6 @@ function fixRow({store, incident, startTask, openPrompt}: ScreenControls, index:
   else if (finding !== undefined) incident.findings.remedy(finding.code);
   else if (ofFinding !== undefined) startTask(ofFinding);
   else openPrompt(safetyTopics[index]?.tasks);
-}
-
-function taskKey(id: string, key: string, short: string, title: string, command: string): ScreenKey<'safety'> {
-  return {id: `safety:${id}`, keys: [key], title, short, group: 'change', run: ({startTask}) => startTask(command)};
 }
 
 /** What would happen if something were lost, and whether anybody would hear of it. */
@@ -50,11 +46,11 @@ export const safetyScreen: ScreenRecord<'safety'> = {
       short: 'fix',
       run: (controls, {row}) => fixRow(controls, row),
     },
-    taskKey('backup', 'B', 'backup', 'take a backup to this machine; a dialog asks first', 'backup'),
-    taskKey('test-restore', 'T', 'test', 'test the restore of a backup; a dialog asks first', 'backup try'),
-    taskKey('test-alert', 'A', 'alert', 'send a test alert; a dialog asks first', 'serve --test'),
-    taskKey('edit', 'E', 'edit', 'edit the configuration in $EDITOR, and apply it; a dialog asks first', 'edit'),
-    taskKey('restore', 'R', 'restore', 'create the cluster again from a backup; a dialog asks first', 'restore'),
+    taskKey('safety:backup', 'B', 'backup', 'take a backup to this machine', 'backup'),
+    taskKey('safety:test-restore', 'T', 'test', 'test the restore of a backup', 'backup try'),
+    taskKey('safety:test-alert', 'A', 'alert', 'send a test alert', 'serve --test'),
+    taskKey('safety:edit', 'E', 'edit', 'edit the configuration in $EDITOR, and apply it', 'edit'),
+    taskKey('safety:restore', 'R', 'restore', 'create the cluster again from a backup', 'restore'),
   ],
   offer: (_state, {id}) => (id.startsWith('safety:') || id === 'retry' ? undefined : hidden),
   move: ({replace}, screen, by) => replace({...screen, row: within(safetyTopics.length, screen.row + by)}),

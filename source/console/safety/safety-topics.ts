@@ -16,7 +16,7 @@ export const safetyTopics = [
     condition: 'updates wait',
     tasks: ['rolling-restart --reboot', 'update', 'apply --rolling', 'upgrade --to --rehearse'],
   },
-  {id: 'drift', condition: 'settings drift', tasks: ['apply', 'edit', 'rolling-restart']},
+  {id: 'drift', condition: 'settings drift', tasks: ['parameters', 'apply', 'rolling-restart']},
 ] as const;
 
 export type SafetyTopic = (typeof safetyTopics)[number]['id'];

@@ -10,11 +10,14 @@ import {programText} from '../../programs/program-text.ts';
 import {checkedPipe} from '../../text/checked-pipe.ts';
 import {identifierPattern, unquoted} from '../rehearsal/script-facts.ts';
 import {countQuery, quotedTable, type TableName} from '../tables.ts';
-import {type ImportWorkplace, linesOf, type ProgramPlace, piped, sed, shell} from '../workplace.ts';
+import {connectedTo, type ImportWorkplace, linesOf, type ProgramPlace, piped, sed, shell} from '../workplace.ts';
 import {type OpenedSource, type SourceRows, scriptFile} from './opened-source.ts';
 
 /** A dump on this machine. The size of a directory or a pipe is not known. */
 export type DumpFile = {path: string; isDirectory: boolean; bytes: number | undefined};
+
+/** Another database of this cluster. Its dump stays on the primary's host. */
+export type OwnDatabase = {database: string; bytes: number | undefined};
 
 export async function findDump(path: string): Promise<Outcome<DumpFile>> {
   try {
@@ -46,19 +49,27 @@ const readersOfFormat = [
 /** Sends a dump to the workplace. `major` is the version of the nodes. */
 export async function openDump(
   workplace: ImportWorkplace,
-  file: DumpFile,
+  file: DumpFile | OwnDatabase,
   major: number,
   {note, transferred}: StepTools,
 ): Promise<OpenedSource> {
   const {temporary} = workplace;
-  const what = `sending the dump to ${workplace.host}`;
+  const what = 'path' in file ? `sending the dump to ${workplace.host}` : `dumping ${file.database}`;
   note(what);
-  const sent = bytesOf(file, bytes => transferred({what, bytes, totalBytes: file.bytes}));
-  const head = (await linesOf(workplace, temporary(shell(programText('import/receive.sh'))), sent))
-    .join('')
-    .replaceAll(' ', '');
+  const receive = temporary(shell(programText('import/receive.sh')));
+  const received = await ('path' in file
+    ? linesOf(
+        workplace,
+        receive,
+        bytesOf(file, bytes => transferred({what, bytes, totalBytes: file.bytes})),
+      )
+    : linesOf(
+        workplace,
+        piped(workplace.primary(connectedTo(file.database, ['pg_dump', '--format=custom'])), receive),
+      ));
+  const head = received.join('').replaceAll(' ', '');
   const mistake = mistakenFiles.find(([bytes]) => bytes.test(head));
-  if (mistake !== undefined) giveUp(`${file.path} ${mistake[1]}`);
+  if (mistake !== undefined && 'path' in file) giveUp(`${file.path} ${mistake[1]}`);
   const format = /^5047444d5001(..)/.exec(head)?.[1];
   if (format === undefined) {
     await linesOf(workplace, temporary(['mv', 'dump', scriptFile]));

@@ -91,7 +91,8 @@ function DiskBar({disk: {host, filesystem, usedPercent, secondsLeft, parts}}: {d
   );
 }
 
-function Tables({most}: {most: number}): ReactNode {
+/** The largest tables of all databases, or of one. */
+export function Tables({most, database}: {most: number; database?: string}): ReactNode {
   const width = useColumns();
   const sample = useConsole(state => sizedHost(state)?.tableSizes);
   const earlier = useConsole(state => state.earlierSizes);
@@ -108,7 +109,8 @@ function Tables({most}: {most: number}): ReactNode {
       </Line>
     );
   }
-  const tables = sizes.value.tables.slice(0, most);
+  const tables = sizes.value.tables.filter(({name}) => !database || name.startsWith(`${database}.`)).slice(0, most);
+  if (tables.length === 0) return null;
   const seconds = (sizes.at - (earlier?.at ?? sizes.at)) / 1000;
   const before = new Map(seconds > 0 ? earlier?.tables : []);
   const growthOf = ({name, bytes}: TableSize): Span => {

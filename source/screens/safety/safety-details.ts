@@ -158,13 +158,15 @@ function drift({drift: read}: DetailsInput): SafetyDetails {
   return {
     title: 'PARAMETERS',
     header: ['NODE', 'PARAMETER', 'CONFIGURED', 'ON THE NODE'],
-    rows: nodes.flatMap(({node, differences}) =>
-      differences.map(({name, wanted, actual}) => [
-        plain(node),
-        plain(name),
-        plain(wanted),
-        failed(actual || 'not set'),
-      ]),
+    rows: nodes.flatMap(({node, parameters}) =>
+      parameters
+        .filter(each => each.isDrifted || each.isPending)
+        .map(({name, wanted = '–', value, written, isDrifted}) => [
+          plain(node),
+          plain(name),
+          plain(wanted),
+          failed(isDrifted ? written || 'not set' : `${value}, until a restart`),
+        ]),
     ),
     empty: nodes.length === 0 ? 'not read' : count === 0 ? 'the configuration sets none' : 'no difference was found',
   };

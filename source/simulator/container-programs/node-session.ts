@@ -11,6 +11,7 @@ import {commonAnswer, done, failure, notKnown, oneValue, type StatementResult} f
 import {tokensOf} from '../sql/tokens.ts';
 import {changeCatalog} from './create-by-query.ts';
 import {nodeReading} from './node-reading.ts';
+import {answerOnParameters} from './parameters.ts';
 import {answerOnSessions, clientGroups} from './session-statements.ts';
 import {noAnswer, type SqlServer} from './sql-server.ts';
 import {answerOnSizes} from './table-sizes.ts';
@@ -34,7 +35,7 @@ export function openNodeSession(place: ProgramContainer, user: string, database:
     run(statement) {
       const view = look();
       return view.ok
-        ? answer(place, view.value, statement)
+        ? answer(place, view.value, statement, database)
         : failure('57P01', 'terminating connection due to administrator command');
     },
     hangs() {
@@ -49,7 +50,12 @@ export function openNodeSession(place: ProgramContainer, user: string, database:
 }
 
 /** Answers the statements that pgaf sends to a node. */
-function answer({world, host, container}: ProgramContainer, view: PostgresView, text: string): StatementResult {
+function answer(
+  {world, host, container}: ProgramContainer,
+  view: PostgresView,
+  text: string,
+  database: string,
+): StatementResult {
   if (text.startsWith(`execute ${statementName}(`))
     return oneValue(`${answerMark} ${/\((\d+)/.exec(text)?.[1]} ${JSON.stringify(nodeReading(view))}`);
   if (text === `execute ${infrequentMark}`)
@@ -58,7 +64,8 @@ function answer({world, host, container}: ProgramContainer, view: PostgresView, 
   if (text === announcement(false) || text === announcement(true)) return done('DO');
   const lines =
     answerOnSessions(text, view, pid => world.faults.endSession(container, pid)) ??
-    answerOnSizes(text, world.host(host)?.disk.usedBytes ?? 0);
+    answerOnSizes(text, world.host(host)?.disk.usedBytes ?? 0, database, view.catalog.databases) ??
+    answerOnParameters(text);
   if (lines !== undefined) return oneValue(...lines);
   const dropped = view.slots.find(({name}) => text === dropSlotStatement(name));
   if (dropped !== undefined) {

@@ -1,4 +1,4 @@
-import {databaseSizesQuery, tableSizesQuery} from '../../postgres/read-table-sizes.ts';
+import {databaseSizesQuery, extensionsQuery, tableSizesQuery} from '../../postgres/read-table-sizes.ts';
 
 /** The database of the simulated application has this part of a disk's used space. Each table has a part of that, and a time since its vacuum. */
 const databasePart = 0.7;
@@ -10,11 +10,18 @@ const tables = [
 ] as const;
 
 /** Answers the statements that read sizes. Undefined for any other statement. */
-export function answerOnSizes(statement: string, usedBytes: number): readonly string[] | undefined {
+export function answerOnSizes(
+  statement: string,
+  usedBytes: number,
+  database: string,
+  owners: ReadonlyMap<string, string>,
+): readonly string[] | undefined {
+  const created = [...owners].map(([name, owner]) => JSON.stringify({name, owner, bytes: 7_600_000}));
   const bytes = Math.round(usedBytes * databasePart);
-  if (statement === databaseSizesQuery.trim()) return [JSON.stringify({name: 'shop', bytes})];
+  if (statement === databaseSizesQuery) return [JSON.stringify({name: 'shop', bytes, owner: 'shop'}), ...created];
+  if (statement === extensionsQuery) return [JSON.stringify({extensions: database === 'shop' ? ['pg_trgm'] : []})];
   if (statement !== tableSizesQuery.trim()) return undefined;
-  return tables.map(([name, part, vacuumed]) =>
+  return (database === 'shop' ? tables : []).map(([name, part, vacuumed]) =>
     JSON.stringify({name: `shop.${name}`, bytes: Math.round(bytes * part), vacuumed}),
   );
 }

@@ -1,4 +1,4 @@
-import {notedFile} from '../../bootstrap/survey/noted-parameters.ts';
+import {notedFile} from '../../postgres/setup/node-parameters.ts';
 import {programText} from '../../programs/program-text.ts';
 import {serverLines} from './servers.ts';
 

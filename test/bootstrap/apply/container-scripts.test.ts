@@ -24,8 +24,9 @@ import {
 } from '../../../source/bootstrap/files/pg-hba.ts';
 import {parseVolumeFacts, volumeFactsScript} from '../../../source/bootstrap/survey/host/facts.ts';
 import {parsePeers, peersScript} from '../../../source/bootstrap/survey/host/peers.ts';
-import {notedFile, setParametersScript} from '../../../source/bootstrap/survey/noted-parameters.ts';
+import {setParametersScript} from '../../../source/bootstrap/survey/noted-parameters.ts';
 import {parameterLines} from '../../../source/bootstrap/survey/validate-parameters.ts';
+import {notedFile} from '../../../source/postgres/setup/node-parameters.ts';
 
 let root = '';
 beforeAll(() => {

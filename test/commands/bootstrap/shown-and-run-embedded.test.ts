@@ -1,6 +1,6 @@
-import {mkdirSync, writeFileSync} from 'node:fs';
+import {mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {afterAll, assert, beforeAll, expect, test, vi} from 'vitest';
+import {afterAll, assert, beforeAll, describe, expect, test, vi} from 'vitest';
 import type {Action, Check} from '../../../source/actions/action.ts';
 import {checkWithFix} from '../../../source/actions/checks/check.ts';
 import {type ActionRun, openAction, withCommands} from '../../../source/actions/run/action-run.ts';
@@ -12,7 +12,9 @@ import {changeCommand} from '../../../source/commands/bootstrap/change-command.t
 import {requestOfVerb} from '../../../source/commands/bootstrap/verb-request.ts';
 import {isChangeVerb} from '../../../source/commands/command-line/change-verbs.ts';
 import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';
+import {writeAccess} from '../../../source/commands/demo/demo-access.ts';
 import type {BootstrapSettings, ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {nameOf} from '../../../source/console/actions/prepared-command.ts';
 import {good} from '../../../source/outcome/outcome.ts';
 import {scenarioNamed} from '../../../source/simulator/scenarios/scenarios.ts';
@@ -248,6 +250,78 @@ test('apply --rolling leaves out a restart that it did not show, and names it', 
   servers = {before: {}, after: {}};
   expect(ran).toEqual(['bootstrap']);
   expect(outcome.message).toMatch(/Still to do: .*restarted for shared_buffers/);
+});
+
+describe('a key of Databases or Parameters', () => {
+  const file = () => join(thread.folder, 'edited.yaml');
+  const readAgain = (text?: string) => loadConfiguredCluster({config: file()}, text);
+
+  async function prepared(line: string) {
+    const [first, second, ...words] = line.split(' ');
+    const {file: own} = writeAccess(thread.folder, created, new URL(import.meta.url));
+    writeFileSync(file(), `# mine\n${readFileSync(own, 'utf8')}`);
+    const read = await readAgain();
+    assert(read.ok);
+    const commands = preparedCommands({file: file(), readAgain, skipsFirstBackup: true, adaptersOn});
+    const situation = currentSituation(read.value, collector);
+    const action = await commands
+      .find(each => nameOf(each) === `${first} ${second}`)
+      ?.prepare(words, {...tools, cluster: read.value, collector, situation});
+    assert(action !== undefined);
+    return action.ok ? openAction(action.value, situation()) : action.problem.message;
+  }
+
+  test.each([
+    ['databases add wiki 10.0.5.7', /Create the user wiki/, '- {name: wiki, user: wiki, from: [10.0.5.7]}'],
+    ['databases reader orders board', /Let the user board read/, '[127.0.0.0/8], reader: board}'],
+    ['databases address orders 10.0.5.7', /add `.* 10.0.5.7/, '[127.0.0.0/8, 10.0.5.7]'],
+    ['parameters set work_mem 64MB later', /\(now 4MB\).*set work_mem to 64MB/s, 'work_mem: 64MB'],
+  ])(':%s shows the plan, and writes the file only when it runs', async (line, shown, written) => {
+    const dialog = await prepared(line);
+    assert(typeof dialog !== 'string', String(dialog));
+    expect(dialog.checks.filter(isFailed).map(checkWithFix)).toEqual([]);
+    expect(dialog.plan.meaning.join('\n')).toMatch(shown);
+    expect(readFileSync(file(), 'utf8')).not.toContain(written);
+    expect((await partsOf(dialog, created)).outcome.kind).toBe('done');
+    expect(readFileSync(file(), 'utf8')).toSatisfy(text => text.startsWith('# mine') && text.includes(written));
+  });
+
+  test('keeps the file if its first part is refused, or if somebody has edited it since', async () => {
+    const dialog = await prepared('databases add wiki samenet');
+    assert(typeof dialog !== 'string');
+    const before = readFileSync(file(), 'utf8');
+    const perform = async () => ({kind: 'refused', message: 'no'}) as const;
+    const parts = {perform, situation: currentSituation(created, collector), waitFor: () => undefined, signal};
+    expect(await dialog.action.conduct?.(parts)).toMatchObject({kind: 'refused'});
+    expect(readFileSync(file(), 'utf8')).toBe(before);
+    writeFileSync(file(), `${before}# later`);
+    expect((await partsOf(dialog, created)).outcome.message).toContain('has changed since the plan');
+  });
+
+  test('keeps the change in the file if only the restart is refused', async () => {
+    servers = {before: {readAtStart: ['shared_buffers']}, after: pending};
+    const dialog = await prepared('parameters set shared_buffers 64MB now');
+    assert(typeof dialog !== 'string');
+    async function perform({kind}: Action) {
+      isPlanDone = true;
+      return {kind: kind.id === 'bootstrap' ? 'done' : 'refused', message: kind.id} as const;
+    }
+    const parts = {perform, situation: currentSituation(created, collector), waitFor: () => undefined, signal};
+    const outcome = await dialog.action.conduct?.(parts);
+    [servers, isPlanDone] = [{before: {}, after: {}}, false];
+    expect(outcome).toMatchObject({kind: 'refused', message: expect.stringMatching(/^bootstrap-rolling/)});
+    expect(readFileSync(file(), 'utf8')).toContain('shared_buffers: 64MB');
+  });
+
+  test.each([
+    ['parameters set work_mem lots later', /^[^:]*work_mem.*a size such as 16MB/],
+    ['parameters set fsync off later', /needs its own value/],
+    ['parameters reset work_mem later', /neither the configuration nor ALTER SYSTEM/],
+    ['databases add Wiki samenet', /a plain name in lower case/],
+    ['databases add orders samenet', /has the login orders/],
+  ])(':%s says what is wrong', async (line, message) => {
+    expect(await prepared(line)).toMatch(message);
+  });
 });
 
 test('move-monitor runs what it shows', async () => {

@@ -3,33 +3,10 @@ import {describe, expect, test} from 'vitest';
 import {actionKinds} from '../../../source/actions/registry.ts';
 import {summarizeBackups} from '../../../source/cluster/readings/backups/backup-list.ts';
 import {commandList, fixedWords} from '../../../source/commands/command-line/command-list.ts';
-import {pageCommands} from '../../../source/commands/console/page-commands.ts';
-import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';
-import {nameOf} from '../../../source/console/actions/prepared-command.ts';
 import {taskSections} from '../../../source/console/menu/tasks.ts';
-import {bad, good} from '../../../source/outcome/outcome.ts';
 import {showRunning} from '../../screens/fixtures/show.tsx';
 import {at, snapshot} from '../../snapshots/snapshot.ts';
-import {consoleOnSnapshots} from '../console-on-snapshots.ts';
-
-/** A console with the program's real commands. Those that would go to the hosts only note their words in `started`. */
-function withCommands(options: Parameters<typeof consoleOnSnapshots>[0] = {}) {
-  const started: string[] = [];
-  const note = (command: {usage: string}, words: readonly string[]) =>
-    started.push([nameOf(command), ...words].join(' '));
-  const prepared = preparedCommands({}).map(command => ({
-    ...command,
-    prepare: async (words: readonly string[]) => bad('cancelled', `noted ${note(command, words)}`),
-  }));
-  const pages = pageCommands({}).map(command => ({
-    ...command,
-    run: async (words: readonly string[]) => good({text: `noted ${note(command, words)}`}),
-  }));
-  const cluster = consoleOnSnapshots({prepared, pages, ...options});
-  const entries = () => cluster.state().prompt?.entries ?? [];
-  const chosen = () => entries()[cluster.state().prompt?.chosen ?? -1];
-  return {...cluster, started, entries, chosen, type: (text: string) => cluster.press(...text)};
-}
+import {withCommands} from './with-commands.ts';
 
 describe('the menu', () => {
   test.each([':', '?', 'f1', 'right'])('opens with %s, and begins with the selected node', async key => {

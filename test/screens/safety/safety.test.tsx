@@ -9,6 +9,7 @@ import {diskUsages} from '../../../source/console/disk/disk-usage.ts';
 import {type SafetyInput, safetyRows, worstGaps} from '../../../source/console/safety/safety-rows.ts';
 import type {SafetyTopic} from '../../../source/console/safety/safety-topics.ts';
 import {bad, good} from '../../../source/outcome/outcome.ts';
+import {parseParameters} from '../../../source/postgres/setup/node-parameters.ts';
 import {
   cluster,
   deadHost,
@@ -189,7 +190,7 @@ describe('a row of Safety with ✔', () => {
     archiveBackups: sample(stored),
     alerts: {receivers: ['ntfy'], isServed: false},
   };
-  const same = (node: string) => ({node, differences: []});
+  const same = (node: string) => ({node, parameters: []});
   const compared = {at: now, count: 1, nodes: ['pg_node1', 'pg_node2', 'pg_node3'].map(same)};
   const router = (name: string, more: Partial<RouterAssessment> = {}): RouterAssessment => ({
     ...{host: name, container: 'router', port: 5000, readPort: 5001},
@@ -216,7 +217,10 @@ describe('a row of Safety with ✔', () => {
   const notArchiving = on(1, setup({parameters: {archive_mode: parameter('off')}}));
   const unsafe = (id: number, name: string, value: string) => on(id, setup({parameters: {[name]: parameter(value)}}));
   const noCandidates = [1, 2, 3].map(id => monitorNode(id, id === 1 ? {} : {candidatePriority: 0}));
-  const differs = {node: 'pg_node3', differences: [{name: 'work_mem', wanted: '64MB', actual: '4MB'}]};
+  const differs = {
+    node: 'pg_node3',
+    parameters: parseParameters({work_mem: '64MB'}, ['{"name": "work_mem", "written": "4MB"}']),
+  };
 
   test('is every row of a sound cluster', () => {
     expect(rows().filter(({level}) => level !== 'good')).toEqual([]);

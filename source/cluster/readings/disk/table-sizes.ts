@@ -1,5 +1,8 @@
 /** The sizes of a server's databases, and of their largest tables with indexes and TOAST. Both lists begin with the largest. */
-export type TableSizes = {databases: readonly {name: string; bytes: number}[]; tables: readonly TableSize[]};
+export type TableSizes = {databases: readonly DatabaseSize[]; tables: readonly TableSize[]};
+
+/** `extensions` is absent if the database was not visited. */
+export type DatabaseSize = {name: string; bytes: number; owner?: string | undefined; extensions?: readonly string[]};
 
 export type TableSize = {
   /** `DATABASE.TABLE`, with a schema other than public between them. */

@@ -1,0 +1,91 @@
+import type {ReactNode} from 'react';
+import {type DatabaseRow, databaseRows, selectedDatabase} from '../../console/databases/database-rows.ts';
+import type {ScreenByName} from '../../console/screen.ts';
+import type {Column} from '../../terminal/columns.ts';
+import {type Span, widestOf} from '../../terminal/span.ts';
+import {size} from '../../text/size.ts';
+import {Filling, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Paragraph} from '../../widgets/paragraph.tsx';
+import {Rule} from '../../widgets/rule.tsx';
+import {rowsAround, Table} from '../../widgets/table.tsx';
+import {TextTable} from '../../widgets/text-table.tsx';
+import {Tables} from '../disk/disk-screen.tsx';
+import {useConsole, useLayoutCallbacks} from '../hooks.tsx';
+
+/** The databases, and the clients, rules and largest tables of the selected one. */
+export function DatabasesScreen({screen}: {screen: ScreenByName<'databases'>}): ReactNode {
+  const input = useConsole(({snapshot, assessment, configuredDatabases}) => ({
+    snapshot,
+    assessment,
+    configuredDatabases,
+  }));
+  const [width, height] = [useColumns(), useRows()];
+  const {setRowLookup} = useLayoutCallbacks();
+  const [rows, row] = [databaseRows(input), selectedDatabase(input, screen)];
+  const index = rows.findIndex(({name}) => name === row?.name);
+  const {shown, hidden} = rowsAround(rows, index, Math.max(1, Math.floor(height / 2) - 2));
+  const legend = rows.every(({isConfigured}) => isConfigured) ? [] : ['* not in pgaf.yaml'];
+  return (
+    <>
+      <Rule title="DATABASES" note={[...hidden, ...legend].join(', ')} />
+      <Table
+        ref={setRowLookup}
+        columns={columnsFor(rows, width)}
+        rows={shown}
+        keyOf={({name}) => name}
+        selected={row?.name}
+      />
+      <Filling>
+        {row === undefined ? (
+          <Paragraph left={1} tone="dim">
+            pgaf knows no database yet. A adds one.
+          </Paragraph>
+        ) : (
+          <Details row={row} most={height} />
+        )}
+      </Filling>
+    </>
+  );
+}
+
+const texts = {
+  DATABASE: ({name, isConfigured}: DatabaseRow) => (isConfigured ? name : `${name} *`),
+  LOGINS: ({owner = '?', reader}: DatabaseRow) => (reader === undefined ? owner : `${owner}, ${reader} (reads)`),
+  FROM: ({from}: DatabaseRow) => from.join(', ') || '–',
+  EXTENSIONS: ({extensions}: DatabaseRow) => (extensions === undefined ? '?' : extensions.join(', ') || '–'),
+};
+
+function columnsFor(rows: readonly DatabaseRow[], width: number): readonly Column<DatabaseRow>[] {
+  const column = (header: keyof typeof texts, part: number, gap = 2): Column<DatabaseRow> => ({
+    header,
+    width: widestOf(rows.map(texts[header]), header.length, Math.floor(width * part)),
+    gap,
+    cell: row => ({text: texts[header](row)}),
+  });
+  const sizeOf = ({bytes}: DatabaseRow): Span =>
+    typeof bytes === 'number' ? {text: size(bytes)} : {text: bytes ?? '?', tone: bytes === 'missing' && 'warning'};
+  return [
+    column('DATABASE', 0.2, 0),
+    {header: 'SIZE', width: 7, gap: 1, align: 'right', cell: sizeOf},
+    ...[column('LOGINS', 0.29), column('FROM', 0.2), column('EXTENSIONS', 1)],
+  ];
+}
+
+function Details({row, most}: {row: DatabaseRow; most: number}): ReactNode {
+  const rules = row.rules.map(({users, address, type, method}) =>
+    [users.join(', '), address, type === 'hostssl' ? `${method}, with TLS` : method].map(text => ({text})),
+  );
+  return (
+    <Stack top={1}>
+      <Rule title={row.name} />
+      <Stack left={1} right={1}>
+        {row.bytes === 'missing' && <Paragraph tone="warning">! The cluster lacks it. :apply creates it.</Paragraph>}
+        <Paragraph limit={2}>{`Clients of the primary: ${row.clients.join(', ') || 'none seen'}`}</Paragraph>
+        {rules.length > 0 && <TextTable header={['ROLE', 'FROM', 'PG_HBA.CONF']} rows={rules.slice(0, most)} />}
+      </Stack>
+      <Stack top={1}>
+        <Tables most={most} database={row.name} />
+      </Stack>
+    </Stack>
+  );
+}
