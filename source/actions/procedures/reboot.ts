@@ -28,7 +28,7 @@ import {allInAssignedState, bothDone} from './procedure.ts';
 import {rollingGuards} from './rolling.ts';
 
 /** A VM, and the node or monitor that stands for it in a planned outage. */
-type Machine = {server: string; host: HostSnapshot; isRebooted: boolean; isInOutage: boolean};
+export type Machine = {server: string; host: HostSnapshot; isRebooted: boolean; isInOutage: boolean};
 
 /** Turns a rolling restart into one that reboots the VMs. Each gets a planned outage, so the others can fail over even if it does not come back. */
 export function withReboots(restart: Action, sinceOf: (situation: Situation) => number | undefined): Action {
@@ -99,14 +99,7 @@ function machinesOf(situation: Situation, since: number | undefined): readonly M
 
 function guards(situation: Situation, reading: MonitorReading, machines: readonly Machine[]): readonly Check[] {
   const {hosts} = situation.snapshot;
-  const unknown = machines.find(({host}) => current(host.boot) === undefined);
   const isPlain = groupsIn(reading).length === 1 && new Set(hosts.map(machineName)).size === hosts.length;
-  const [manual] = hosts.flatMap(({node, monitor, containers}) =>
-    (current(containers) ?? []).filter(
-      ({name, restartPolicy = ''}) =>
-        [node?.container, monitor?.container].includes(name) && !['always', 'unless-stopped'].includes(restartPolicy),
-    ),
-  );
   const pidfile = hosts.find(({nodeDisk, monitorDisk}) =>
     [nodeDisk, monitorDisk].some(disk => current(disk)?.keepsPidfile),
   );
@@ -116,26 +109,40 @@ function guards(situation: Situation, reading: MonitorReading, machines: readonl
       fault: 'the formation has several groups, or a VM has several nodes',
       remedy: 'reboot each VM yourself, between :outage begin and :outage end of its nodes',
     }),
-    check('boot', unknown === undefined, 'pgaf can tell when a VM has rebooted', '', {
-      fault: `pgaf cannot tell when ${unknown?.host.name} has booted`,
-    }),
-    check('restart-policy', manual === undefined, 'Docker starts the containers after a boot', '', {
-      fault: `Docker would not start ${manual?.name} after a boot`,
-      remedy: `on its VM: docker update --restart unless-stopped ${typedWord(manual?.name)}`,
-    }),
-    ...machines
-      .filter(({host, isRebooted}) => host.runsThisProgram && !isRebooted)
-      .map(({host}) =>
-        warning('own-machine', false, 'pgaf runs outside the VMs', '', {
-          fault: `pgaf runs on ${host.name}, and ends with its reboot: note the command that resumes`,
-        }),
-      ),
+    ...rebootGuards(machines.filter(({isRebooted}) => !isRebooted).map(({host}) => host)),
     warning('pidfile', pidfile === undefined, 'no old pidfile can block a start', '', {
       fault: `if ${pidfile?.name} does not stop cleanly, an old pidfile blocks the start of pg_autoctl (R36)`,
     }),
     warning('asynchronous', false, 'every commit is acknowledged by a standby', 'number-sync-standbys becomes 0', {
       fault: "while a VM is off, a failover can lose the newest commits; while the monitor's VM is off, there is none",
     }),
+  ];
+}
+
+/** The checks of the VMs that are about to reboot. */
+export function rebootGuards(hosts: readonly HostSnapshot[]): readonly Check[] {
+  const unknown = hosts.find(({boot}) => current(boot) === undefined);
+  const [manual] = hosts.flatMap(({node, monitor, containers}) =>
+    (current(containers) ?? []).filter(
+      ({name, restartPolicy = ''}) =>
+        [node?.container, monitor?.container].includes(name) && !['always', 'unless-stopped'].includes(restartPolicy),
+    ),
+  );
+  return [
+    check('boot', unknown === undefined, 'pgaf can tell when a VM has rebooted', '', {
+      fault: `pgaf cannot tell when ${unknown?.name} has booted`,
+    }),
+    check('restart-policy', manual === undefined, 'Docker starts the containers after a boot', '', {
+      fault: `Docker would not start ${manual?.name} after a boot`,
+      remedy: `on its VM: docker update --restart unless-stopped ${typedWord(manual?.name)}`,
+    }),
+    ...hosts
+      .filter(host => host.runsThisProgram)
+      .map(host =>
+        warning('own-machine', false, 'pgaf runs outside the VMs', '', {
+          fault: `pgaf runs on ${host.name}, and ends with its reboot: note the command that resumes`,
+        }),
+      ),
   ];
 }
 
@@ -159,7 +166,7 @@ function rebootCommand(host: string): CommandStep {
   return {kind: 'command', host, argv: ['sh', '-c', script], title: `reboot ${host}`, endsConnection: true};
 }
 
-function rebootOf(restart: Action, {server, host: {name}}: Machine): Action {
+export function rebootOf(restart: Action, {server, host: {name}}: Pick<Machine, 'server' | 'host'>): Action {
   let needsPerson = false;
   const hostIn = ({snapshot}: Situation) => snapshot.hosts.find(host => host.name === name);
   const hasRebooted = (before: Situation, now: Situation): Progress => {
@@ -200,7 +207,7 @@ function rebootOf(restart: Action, {server, host: {name}}: Machine): Action {
 }
 
 /** After its start, the monitor allows no failover for some seconds. */
-function isReadyAfterReboot(now: Situation, server: string): Progress {
+export function isReadyAfterReboot(now: Situation, server: string): Progress {
   const reading = monitorOf(now);
   if (reading === undefined || reading.uptimeSeconds * 1000 < reading.settings.startupGracePeriod)
     return {state: 'pending', waitingFor: 'the monitor to start'};

@@ -1,10 +1,20 @@
 import {screensWithNode} from '../screen.ts';
 import type {Key} from '../screen-record.ts';
+import {patchVm} from './patch-vm.ts';
 
 const common = {screens: screensWithNode, group: 'look', isWordless: true} as const;
 
-/** The keys that run a program in the container of the selected node. */
+/** The keys that run a program in the container of the selected node, or on its VM. */
 export const execKeys: readonly Key[] = [
+  {
+    id: 'patch',
+    keys: [],
+    title: 'take the VM out of service, open a shell on it, reboot it if you want, and return it',
+    short: '',
+    screens: screensWithNode,
+    group: 'change',
+    run: patchVm,
+  },
   {
     ...common,
     id: 'autoctl',

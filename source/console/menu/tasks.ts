@@ -20,7 +20,7 @@ export const taskSections: readonly TaskSection[] = [
     tasks: [
       task('Start its container', 'container start NAME'),
       task('Return it to service', 'maintenance off NODE'),
-      task('Patch or reboot its VM', 'outage begin NAME'),
+      inConsole('Patch or reboot its VM', 'patch'),
       task('Take it out of service for a while', 'maintenance on NODE'),
       task('Make it the primary', 'promote NODE'),
       task('Copy its data again', 'reclone NODE'),
@@ -141,6 +141,7 @@ export const taskSections: readonly TaskSection[] = [
       task('Open a shell in its container', 'shell NAME'),
       task('Run pg_autoctl', 'autoctl NAME'),
       task('Run a program in its container', 'exec NAME -- PROGRAM'),
+      task('Prepare its VM for an outage', 'outage begin NAME'),
       task('Return its VM to service after an outage', 'outage end NAME'),
       task('Restart its PostgreSQL', 'restart NODE'),
       task('Restart its pg_autoctl', 'restart-autoctl NODE'),

@@ -33,7 +33,7 @@ describe('the menu', () => {
   });
 
   test.each([
-    ['reboot', 'outage begin'],
+    ['reboot', 'patch'],
     ['password', 'change-application-password'],
     ['maintenance off', 'maintenance off'],
     ['set pg_node1 quorum of', 'set quorum'],
