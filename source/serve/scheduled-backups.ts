@@ -1,3 +1,4 @@
+import {unlink} from 'node:fs/promises';
 import {setTimeout as delay} from 'node:timers/promises';
 import {thisWriter} from '../backup/backups-folder.ts';
 import {listBackups} from '../backup/list-backups.ts';
@@ -20,6 +21,7 @@ import {dataSince} from '../cluster/readings/backups/data-since.ts';
 import {undoWindow} from '../cluster/readings/backups/undo-window.ts';
 import {cronTimes} from '../config/cron.ts';
 import {parseRate} from '../config/rate.ts';
+import {backupRequestFile} from '../docker/watcher/watcher-volume.ts';
 import {bad, errorText, good, type Outcome} from '../outcome/outcome.ts';
 import {askNobody} from '../ssh/ask.ts';
 import {afterFailover} from './after-failover.ts';
@@ -131,6 +133,13 @@ export function scheduleBackups(
     nextBackup: schedule === undefined ? undefined : cronTimes(schedule, timeZone),
     nextTestRestore: connectionTests === undefined ? undefined : cronTimes(connectionTests, timeZone),
     free: watcher?.free,
+    isRequested:
+      watcher &&
+      (() =>
+        unlink(backupRequestFile).then(
+          () => true,
+          () => false,
+        )),
     now: Date.now,
     sleep,
     alarm: (topic, problem) => (signal.aborted ? undefined : alarm(topic, problem)),

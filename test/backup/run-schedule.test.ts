@@ -248,3 +248,14 @@ test('an undo without WAL is reported once on a busy day, and not for a moment',
   await vi.advanceTimersByTimeAsync(6 * hour);
   expect(told).toEqual([expect.stringMatching(/^15T12:36 undo has only the tables/), '15T17:00 undo works']);
 });
+
+test('a request ends the pause after a failed backup', async () => {
+  const repairedAt = Date.now() + hour;
+  const isRepaired = () => Date.now() > repairedAt;
+  const {done, told} = start([], usual => ({
+    take: async isExtra => (isRepaired() ? usual.take(isExtra) : bad('command-failed', 'the disk is full')),
+    isRequested: async () => isRepaired() && done.length === 0,
+  }));
+  await vi.advanceTimersByTimeAsync(hour + 10_000);
+  expect([done, told.at(-1)]).toEqual([['15T13:00 take', 'delete'], '15T13:00 backup works']);
+});

@@ -19,6 +19,8 @@ export type ScheduleTasks<Backup extends ScheduledBackup = StoredBackup> = {
   /** Resolves when nobody else takes a backup. */
   free?: ((signal: AbortSignal) => Promise<void>) | undefined;
   take(isExtra: boolean): Promise<ScheduledRunResult<Backup>>;
+  /** Whether a person has asked for a backup since the last call. */
+  isRequested?: (() => Promise<boolean>) | undefined;
   /** Whether the WAL since the newest backup is about to go. */
   isUndoEnding?(): boolean;
   /** Whether that WAL is gone. */
@@ -41,6 +43,8 @@ const minute = 60_000;
 const never = Number.POSITIVE_INFINITY;
 /** The pauses after consecutive failures. They grow, because an attempt may copy the whole database before it fails. */
 const pausesMs = [minute / 2, 5 * minute, 30 * minute, 120 * minute, 360 * minute];
+/** After a failure, the schedule looks this often for a person's request. */
+const requestMs = 10_000;
 /** A backup that starts later than this counts as missed. */
 const lateMs = 15 * minute;
 /** A backup or test restore is reported if it runs for longer than this and past the time of the next backup. */
@@ -98,7 +102,9 @@ export async function runSchedule<Backup extends ScheduledBackup>(work: Schedule
     const [newest] = backups;
     const usual = backupDueAt(newest, work.nextBackup);
     const scheduled = usual !== never && isSuperseded(newest, work, now) ? Math.min(usual, now) : usual;
-    const isExtra = scheduled > now && needsExtra(newest, work, now);
+    const isRequested = fresh === undefined && (await work.isRequested?.()) === true;
+    if (isRequested) pauses.backup = pauses.trial = noPause;
+    const isExtra = scheduled > now && (isRequested || needsExtra(newest, work, now));
     const backupDue = isExtra ? now : scheduled;
     const testRestoreDue = testRestoreDueAt(backups, work.nextTestRestore, now);
     if (backupDue > now) settle('backup');
@@ -122,8 +128,10 @@ export async function runSchedule<Backup extends ScheduledBackup>(work: Schedule
       fresh = undefined;
     } else {
       watchUndo(now);
+      const hasFailed = pauses.backup.failures + pauses.trial.failures > 0 || failedTestRestore(backups) !== undefined;
+      const restMs = hasFailed && work.isRequested !== undefined ? requestMs : minute;
       // Sleep for a minute at most: the backup folder and the clock can change, and timers stop while the machine is suspended.
-      await work.sleep(Math.min(backupAt, testRestoreAt, now + minute) - now, signal);
+      await work.sleep(Math.min(backupAt, testRestoreAt, now + restMs) - now, signal);
     }
   }
 }

@@ -1,4 +1,5 @@
 import {situationOf} from '../../actions/context.ts';
+import {failedBackup} from '../../cluster/readings/containers/watcher-reading.ts';
 import {fixOffer} from '../../triage/fix-action.ts';
 import {hidden} from '../keys/hint.ts';
 import {screensWithNode} from '../screen.ts';
@@ -13,12 +14,17 @@ declare module '../screen.ts' {
 }
 
 /** Starts the fix of this row's gap. A row without one lists its commands. */
-function fixRow({store, incident, startTask, openPrompt}: ScreenControls, index: number): void {
+function fixRow(controls: ScreenControls, index: number): void {
+  const {store, incident, startTask, openPrompt, actions, cluster, collector} = controls;
   const state = store.getState();
-  const {task, findings = []} = safetyRows(state)[index] ?? {};
+  const {id, task, findings = []} = safetyRows(state)[index] ?? {};
   const {finding} = fixOffer(situationOf(state), state.kinds, findings);
   const [ofFinding] = findings.flatMap(({code}) => tasksOfFindings[code] ?? []);
-  if (task !== undefined) startTask(task);
+  if (id === 'restore' && failedBackup(state.snapshot.hosts) !== undefined)
+    void import('../../backup/tasks/retry-backup.ts').then(({retryBackup}) =>
+      actions.start(retryBackup(cluster, collector)),
+    );
+  else if (task !== undefined) startTask(task);
   else if (finding !== undefined) incident.findings.remedy(finding.code);
   else if (ofFinding !== undefined) startTask(ofFinding);
   else openPrompt(safetyTopics[index]?.tasks);

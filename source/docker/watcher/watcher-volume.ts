@@ -9,6 +9,8 @@ export const watcherBackups = `${watcherHome}/backups`;
 export const watcherState = `${watcherHome}/.local/state/pgaf`;
 /** Not empty while a receiver has not accepted the test alert of a bootstrap. */
 export const untestedFile = `${watcherHome}/untested`;
+/** Asks the leading watcher for a backup now. It deletes the file. */
+export const backupRequestFile = `${watcherHome}/backup-requested`;
 export const storedConfigurationFile = `${watcherHome}/configuration.json`;
 
 const storedScript = `volume=$1 container=$2 read='[ ! -e ${storedConfigurationFile} ] || cat ${storedConfigurationFile}'; shift 2

@@ -90,6 +90,12 @@ export function workingWatchers(
   });
 }
 
+/** Why the last scheduled backup or test restore of the leading watcher has failed. */
+export function failedBackup(hosts: Parameters<typeof workingWatchers>[0]): string | undefined {
+  const problems = workingWatchers(hosts).flatMap(({lead}) => lead?.problems ?? []);
+  return problems.find(({topic}) => topic === 'backup' || topic === 'trial')?.text;
+}
+
 /**
  * The hosts in the order in which their watchers take the lead. A new leader reads all nodes at once, which takes CPU time from an election. So
  * the monitor's host comes first: no election follows its loss.
