@@ -143,6 +143,8 @@ export type Plan = {
   steps: readonly Step[];
   /** The name that the user must type in production to confirm an action of the tier `service`. */
   confirmation: string;
+  /** `y` is not enough, whatever the tier and the environment. */
+  needsName?: boolean;
   /** Old and new value of a setting. */
   change?: {what: string; from: string; to: string};
   /** The usual duration of the action, and the time without progress of a node after which its outcome is reported as unknown. */

@@ -126,6 +126,22 @@ export function lossOf(database: string, unsorted: readonly CommittedTransaction
   };
 }
 
+/** A job queue changes fewer rows than this in one commit. */
+const routineRows = 100;
+
+/** The entries as a person should see them: what is repeated and small, like the work of a job queue, comes last. */
+export function routineLast(losses: readonly LossEntry[]): readonly LossEntry[] {
+  const shapeOf = ({database, changes: [first]}: LossEntry) => `${database} ${first?.kind} ${first?.name}`;
+  const alikes = Map.groupBy(losses, shapeOf);
+  const isRoutine = (loss: LossEntry) => {
+    const {changes, commits, alike} = loss;
+    if (changes.some(({rows}) => rows === undefined)) return alike > 0;
+    const times = alike + commits.length * (alikes.get(shapeOf(loss))?.length ?? 1);
+    return times > 1 && rowsIn(changes) < routineRows * commits.length;
+  };
+  return losses.toSorted((one, other) => Number(isRoutine(one)) - Number(isRoutine(other)));
+}
+
 /** The cells of a loss in a list. */
 export function lossCells(
   {commits, alike, ...loss}: LossEntry,

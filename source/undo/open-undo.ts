@@ -1,4 +1,4 @@
-import type {StepTools} from '../actions/action.ts';
+import type {Action, StepTools} from '../actions/action.ts';
 import {folderOf} from '../backup/tasks/newest-backup.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {interrupted} from '../exec/program.ts';
@@ -18,6 +18,7 @@ import {
   type UndoSources,
   undoWindowOf,
 } from './find-sources.ts';
+import {leftoversAction} from './leftovers.ts';
 import {firstCommitAfter, listLosses} from './list-losses.ts';
 import type {LossList} from './loss.ts';
 import type {UndoContext} from './undo-context.ts';
@@ -31,6 +32,7 @@ export type Undo = {
   after(time: number, tools: StepTools): Promise<Outcome<{lsn: UndoTarget['lsn']} | {backupAt: number}>>;
   /** The copy lives until its signal aborts, its action has run, or `close`. */
   copy(moment: UndoTarget, tools: StepTools, isWhole?: boolean): Promise<Outcome<UndoCopy>>;
+  leftovers(signal: AbortSignal): Promise<Outcome<Action>>;
   close(): Promise<void>;
 };
 
@@ -71,6 +73,10 @@ export function openUndo(cluster: ClusterConfiguration, collector: Collector): U
       const copy = close().then(() => withWays(tools, (work, ways) => openCopy(work, ways, moment, isWhole)));
       copies.push(copy);
       return copy;
+    },
+    async leftovers(signal) {
+      await untilAborted(collector.settled(answerMs), signal);
+      return leftoversAction({cluster, collector, signal});
     },
     close,
   };

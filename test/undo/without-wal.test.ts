@@ -47,6 +47,7 @@ test('the data of a backup comes back only under a new name, and with its own ti
     after: async () => good({backupAt}),
     list: () => unreachable(),
     copy: () => unreachable(),
+    leftovers: () => unreachable(),
     close: () => unreachable(),
   };
   const time = enteredTime('--at', '20m', Date.parse('2026-01-16'));

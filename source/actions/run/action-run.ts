@@ -202,6 +202,7 @@ export function confirmationOf(
 ): string {
   const overridden = checks.some(check => check.result === 'fail');
   if (action.tier === 'destructive') return `${cluster.name}/${plan.confirmation}`;
-  if (overridden || (action.tier === 'service' && isProduction(cluster.environment))) return plan.confirmation;
+  if (overridden || plan.needsName || (action.tier === 'service' && isProduction(cluster.environment)))
+    return plan.confirmation;
   return 'y';
 }

@@ -5,15 +5,17 @@ import type {Zone} from '../../text/zone.ts';
 import {comparisonLines} from '../../undo/copy/copy-text.ts';
 import type {UndoCopy} from '../../undo/copy/open-copy.ts';
 import {offerOfBackup} from '../../undo/find-sources.ts';
-import {type LossList, lossCells, noLoss} from '../../undo/loss.ts';
+import {type LossList, lossCells, noLoss, routineLast} from '../../undo/loss.ts';
 import {partLines} from '../../undo/part-text.ts';
 
 /** The newest loss comes last, beside the prompt. */
 export function lossLines({since, losses, doubt, backupBefore}: LossList, zone: Zone): readonly string[] {
-  const rows = losses.toReversed().map(loss => {
-    const {what, rows, names} = lossCells(loss);
-    return [`${loss.transaction}`, zonedText(loss.at, zone), loss.database, what, rows, names];
-  });
+  const rows = routineLast(losses)
+    .toReversed()
+    .map(loss => {
+      const {what, rows, names} = lossCells(loss);
+      return [`${loss.transaction}`, zonedText(loss.at, zone), loss.database, what, rows, names];
+    });
   const header = ['ID', 'TIME', 'DATABASE', 'WHAT', 'ROWS', 'TABLE'];
   return [
     ...(rows.length === 0 ? [noLoss] : aligned([header, ...rows], [true, false, false, false, true])),

@@ -1,4 +1,4 @@
-import type {StepTools} from '../../actions/action.ts';
+import type {Action, StepTools} from '../../actions/action.ts';
 import {followTransfer} from '../../actions/run/transfer.ts';
 import {bad, errorText, type Outcome} from '../../outcome/outcome.ts';
 import type {LossList} from '../../undo/loss.ts';
@@ -14,6 +14,7 @@ import type {Pending} from './pending.ts';
 export type UndoControl = {
   open(): void;
   look(listed: LossList, selection: LossSelection): void;
+  leftovers(): Promise<Outcome<Action>> | undefined;
   close(): Promise<unknown>;
 };
 
@@ -98,6 +99,7 @@ export function controlUndo({store, set, show, notify, environment, ask, now}: C
         (screen, copy) => (screen.name === 'undo-copy' ? {...screen, copy} : screen),
       );
     },
+    leftovers: () => opened?.then(undo => undo.leftovers(leaving.get('undo')?.signal ?? AbortSignal.abort())),
     close() {
       unsubscribe();
       leave('undo-copy');

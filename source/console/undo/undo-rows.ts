@@ -1,4 +1,4 @@
-import {type LossEntry, lossCells, noLoss} from '../../undo/loss.ts';
+import {type LossEntry, lossCells, noLoss, routineLast} from '../../undo/loss.ts';
 import {distanceText} from '../../undo/part-text.ts';
 import {type LossPart, partCells} from '../../undo/parts.ts';
 import {dayAndTime} from '../local-time.ts';
@@ -7,7 +7,7 @@ import {dayAndTime} from '../local-time.ts';
 export type UndoRow = ReturnType<typeof lossCells> & {key: string; lead: Readonly<Record<string, string>>};
 
 export function lossRows(losses: readonly LossEntry[]): readonly UndoRow[] {
-  return losses.map(loss => ({
+  return routineLast(losses).map(loss => ({
     ...lossCells(loss),
     key: `${loss.transaction}`,
     lead: {TIME: dayAndTime(loss.at), DATABASE: loss.database},

@@ -2,7 +2,7 @@ import {formatTime} from '../../text/time-text.ts';
 import {machineZone} from '../../text/zone.ts';
 import {comparisonLines} from '../../undo/copy/copy-text.ts';
 import type {UndoCopy} from '../../undo/copy/open-copy.ts';
-import type {LossEntry, LossList} from '../../undo/loss.ts';
+import {type LossEntry, type LossList, routineLast} from '../../undo/loss.ts';
 import {partLines} from '../../undo/part-text.ts';
 import {type LossPart, type LossSelection, partsOf, toggled, wholeLine} from '../../undo/parts.ts';
 import type {UndoChoice} from '../../undo/revert/choices.ts';
@@ -22,7 +22,7 @@ declare module '../screen.ts' {
 }
 
 function lossesOn({list}: ScreenByName<'undo'>): readonly LossEntry[] {
-  return resultOf(list)?.losses ?? [];
+  return routineLast(resultOf(list)?.losses ?? []);
 }
 
 /** The footer shows a key of these screens as disabled until there is something to choose. */
@@ -59,6 +59,19 @@ export const undoScreen: ScreenRecord<'undo'> = {
       run({undo}, screen) {
         const [listed, loss] = [resultOf(screen.list), lossesOn(screen)[screen.row]];
         if (listed !== undefined && loss !== undefined) undo.look(listed, wholeLine(loss));
+      },
+    },
+    {
+      id: 'undo:leftovers',
+      keys: ['X'],
+      title: 'drop the schemas in which earlier undos have kept rows; a dialog asks first',
+      short: 'drop leftovers',
+      group: 'change',
+      async run({undo, actions, answered, screen}) {
+        const action = await undo.leftovers();
+        if (action === undefined || screen().name !== 'undo') return;
+        if (action.ok) actions.start(action.value);
+        else answered(action);
       },
     },
   ],

@@ -43,6 +43,8 @@ export function suffixOf(time: number): string {
   return `_${new Date(time).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '_')}`;
 }
 
+const manyRows = 1000;
+
 /** The way out of every failure. */
 export const fallbackAdvice =
   'the whole database comes back under a new name with `--new-database`, or with W on the page of the copy';
@@ -177,6 +179,7 @@ export function orderFor(
     // The rows pass through two temporary tables, and then go to the table and to the WAL.
     bytes: 2 * preview.bytes,
     temporaryBytes: 3 * preview.bytes,
+    needsName: preview.tallies.reduce((sum, rows) => sum + rows.update + rows.delete, 0) >= manyRows,
     obstacle: wrongGuess(moment, accident, preview),
     work: inSession(`what is back stays, and the same undo continues. Or ${fallbackAdvice}`, async (psql, tools) => {
       const stamp = suffixOf(Date.now()).slice(1);

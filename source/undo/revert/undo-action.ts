@@ -19,6 +19,8 @@ export type UndoRequest = {
   bytes: number;
   /** What the temporary tables on the primary take besides. */
   temporaryBytes?: number;
+  /** It overwrites or deletes so much that `y` does not confirm it. */
+  needsName?: boolean;
   /** Why it cannot run, and what to do. */
   obstacle: {fault: string; remedy: string} | undefined;
   work(tools: StepTools, start: StartCommand): Promise<Outcome<{isComplete: boolean; message: string}>>;
@@ -53,6 +55,7 @@ export function undoAction(order: UndoRequest): Action {
         }),
       ],
       confirmation: situation.snapshot.cluster.name,
+      needsName: order.needsName === true,
       usualSeconds: 10,
       budgetSeconds: Number.POSITIVE_INFINITY,
       isStepwise: true,
