@@ -8,6 +8,7 @@ import {type ScreenControls, type ScreenKey, type ScreenRecord, within} from '..
 import type {ConsoleState} from '../store.ts';
 import {listedRows, type SessionsScreenState, selectedRow, shownServers} from './listed-sessions.ts';
 import {rowDetails} from './row-details.ts';
+import {showDetails} from './show-details.ts';
 
 declare module '../screen.ts' {
   interface ScreenStates {
@@ -38,12 +39,19 @@ const keys: readonly ScreenKey<'sessions'>[] = [
   {
     id: 'sessions:open',
     keys: ['enter'],
-    title: 'show the details of a session or statement, or the sessions of a client',
+    title: 'show a session or statement with its plan, or the sessions of a client',
     short: 'details',
-    run: onRow(({show, showPage}, row, screen) => {
-      if (row.view !== 'connections') return showPage(rowDetails(row));
+    run: onRow((controls, row, screen) => {
+      if (row.view !== 'connections') return void showDetails(controls, row);
       const filter = {text: clientText(row.most), editing: false};
-      show({name: 'sessions', view: 'now', order: 0, scope: {node: row.server}, filter, paused: screen.paused});
+      controls.show({
+        name: 'sessions',
+        view: 'now',
+        order: 0,
+        scope: {node: row.server},
+        filter,
+        paused: screen.paused,
+      });
     }),
   },
   {

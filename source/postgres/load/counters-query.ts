@@ -32,7 +32,7 @@ export const countersOptions =
 const oneLine = (statement: string) => statement.replaceAll(/\s*\n\s*/g, ' ').trim();
 
 /** Runs a query in which `%s` is the schema of the extension, if this database has it. */
-const ofExtension = (query: string) =>
+export const ofExtension = (query: string) =>
   `select format($$${query}$$, extnamespace::regnamespace) from pg_extension where extname = 'pg_stat_statements' \\gexec`;
 
 /** The database postgres has the queries of pgaf, so it counts only if there is no other. Before PostgreSQL 14, `active_time` is the column of `absent`. */
