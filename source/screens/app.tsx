@@ -2,7 +2,7 @@ import {useIsScreenReaderEnabled} from 'ink';
 import type {ReactNode} from 'react';
 import {isWatchingAction} from '../console/pane/pane-state.ts';
 import {type Screen, topScreen} from '../console/screen.ts';
-import {Area, useColumns, useRows} from '../widgets/area.tsx';
+import {Area, Spare, SpareContent, useColumns, useRows} from '../widgets/area.tsx';
 import {ActionScreen} from './action/action-screen.tsx';
 import type {ScreenSize} from './action/proposal.ts';
 import {ChartsScreen} from './charts/charts-screen.tsx';
@@ -11,8 +11,8 @@ import {Header, headerHeight, TinyWindow} from './chrome/header.tsx';
 import {hasTabRow, InputRow, usesInputRow} from './chrome/input-row.tsx';
 import {QuestionDialog} from './chrome/question-dialog.tsx';
 import {leastWithAction} from './cluster/cluster-layout.ts';
-import {ClusterScreen} from './cluster/cluster-screen.tsx';
 import {DatabasesScreen} from './databases/databases-screen.tsx';
+import {ClusterScreen, MapAndCharts} from './cluster/cluster-screen.tsx';
 import {DiskScreen} from './disk/disk-screen.tsx';
 import {EventsScreen} from './events/events-screen.tsx';
 import {FindingScreen} from './finding/finding-screen.tsx';
@@ -49,17 +49,30 @@ export function App(): ReactNode {
   );
 }
 
+/** From this height on, the map and the charts get the rows that a screen leaves free. */
+const largeRows = 33;
+
+/** The first screen has them already, and saved logs and the list of clusters have no cluster. */
+function showsSpare(state: ShownState): boolean {
+  if ('clusters' in state || isWatchingAction(state) || state.assessment.verdict.primary === null) return false;
+  return topScreen(state).name !== 'cluster';
+}
+
 function Window(): ReactNode {
   const window = {columns: useColumns(), rows: useRows()};
   const screen = useWindow(topScreen);
   const {headerRows, rows, inputRows} = useShown(state => screenSize(state, window));
+  const hasSpare = useShown(showsSpare) && window.rows >= largeRows;
   return (
     <>
       <Area rows={headerRows}>
         <Header isAiry={window.rows >= airyRows} />
       </Area>
       <Area rows={rows}>
-        <Body screen={screen} windowRows={window.rows} />
+        <SpareContent value={hasSpare ? <MapAndCharts /> : undefined}>
+          <Body screen={screen} windowRows={window.rows} />
+          {hasSpare && <Spare />}
+        </SpareContent>
       </Area>
       <InputRow rows={inputRows} headerRows={headerRows} />
       <Footer />

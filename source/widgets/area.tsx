@@ -1,5 +1,5 @@
-import {Box} from 'ink';
-import {createContext, type ReactNode, use} from 'react';
+import {Box, type DOMElement, useBoxMetrics} from 'ink';
+import {createContext, type ReactNode, use, useRef} from 'react';
 
 // These contexts tell a component its size before layout. Flexbox cannot drop parts by importance, or cut a line between words.
 const ColumnsContext = createContext(100);
@@ -67,6 +67,32 @@ export function Filling({children}: {children: ReactNode}): ReactNode {
   return (
     <Box flexDirection="column" flexGrow={1} flexBasis={0} overflowY="hidden">
       {children}
+    </Box>
+  );
+}
+
+/** What a `Spare` shows. */
+export const SpareContent = createContext<ReactNode>(undefined);
+
+/** Its height changes in such steps, so that it holds still below a list that grows and shrinks. */
+const spareStep = 4;
+
+/** Takes the remaining rows. If they are many, it shows the `SpareContent` at their end, below a blank row. */
+export function Spare(): ReactNode {
+  const box = useRef<DOMElement>(null);
+  const rows = Math.floor((useBoxMetrics(box).height - 1) / spareStep) * spareStep;
+  const content = use(SpareContent);
+  return (
+    <Box
+      ref={box}
+      flexDirection="column"
+      flexGrow={1}
+      flexBasis={0}
+      justifyContent="flex-end"
+      overflowY="hidden"
+      aria-hidden
+    >
+      {content !== undefined && rows >= 2 * spareStep && <Area rows={rows}>{content}</Area>}
     </Box>
   );
 }

@@ -55,7 +55,7 @@ export function ScrollView({title, note, place, onPlace, children}: ScrollViewPr
           {title}
         </ScrollTitle>
       )}
-      <Box flexDirection="column" flexShrink={0} height={space} overflowY="hidden" contentOffsetY={offset}>
+      <Box flexDirection="column" flexShrink={0} maxHeight={space} overflowY="hidden" contentOffsetY={offset}>
         {parts.map(({key, element, start}) => {
           // A part above the window is positioned absolutely, so that it can grow without moving the others.
           const isAbove = start < (first?.start ?? 0);

@@ -27,7 +27,7 @@ export type SafetyInput = Pick<ConsoleState, 'snapshot' | 'assessment' | 'now' |
 type Answer = {level: 'good' | 'gap' | 'unknown'; text: string; task?: string | undefined};
 
 /** One row of Safety: what happens under a condition. `findings` are those that concern it. */
-export type SafetyRow = Answer & {id: SafetyTopic; condition: string; findings: readonly Finding[]};
+export type SafetyRow = Answer & {id: SafetyTopic; subject: string; condition: string; findings: readonly Finding[]};
 
 /** A row with such a finding is a gap, whatever else is known. */
 const codesOf: Readonly<Record<SafetyTopic, readonly FindingCode[]>> = {
@@ -89,12 +89,18 @@ const unchecked = (why: string): Answer => ({level: 'unknown', text: `not checke
 const notRead = unchecked('no reading yet');
 
 export function safetyRows(input: SafetyInput): readonly SafetyRow[] {
-  return safetyTopics.map(({id, condition}) => {
+  return safetyTopics.map(({id, subject, condition}) => {
     const findings = input.assessment.findings.filter(({code}) => codesOf[id].includes(code));
     const read = answers[id](input);
     const answer = read === notRead ? unreadAnswer(input) : read;
     const [first] = findings;
-    return {id, condition, findings, ...(answer.level === 'gap' || first === undefined ? answer : gap(first.title))};
+    return {
+      id,
+      subject,
+      condition,
+      findings,
+      ...(answer.level === 'gap' || first === undefined ? answer : gap(first.title)),
+    };
   });
 }
 

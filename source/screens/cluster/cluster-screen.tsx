@@ -3,6 +3,7 @@ import {memo, type ReactNode, useMemo} from 'react';
 import type {Finding} from '../../cluster/assessment.ts';
 import {chosenIndex} from '../../console/incident/chosen-finding.ts';
 import {isWatchingAction, visibleTab} from '../../console/pane/pane-state.ts';
+import {topScreen} from '../../console/screen.ts';
 import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {SideArea} from '../../widgets/border.tsx';
 import {Line} from '../../widgets/label.tsx';
@@ -55,7 +56,9 @@ export const ClusterScreen = memo((): ReactNode => {
         <Spacer />
         {chartRows > 0 && (
           <Stack bottom={isBeside || paneRows === 0 ? 0 : gap}>
-            <MapAndCharts rows={chartRows} />
+            <Area rows={chartRows}>
+              <MapAndCharts />
+            </Area>
           </Stack>
         )}
       </Area>
@@ -71,11 +74,11 @@ export const ClusterScreen = memo((): ReactNode => {
 /** The charts need no more rows than this. A large window gives the rest to the map, if all of it fits. */
 const enoughForCharts = 8;
 
-function MapAndCharts({rows}: {rows: number}): ReactNode {
-  const columns = useColumns();
+export function MapAndCharts(): ReactNode {
+  const [columns, rows] = [useColumns(), useRows()];
   const mapRows = useConsole(state => {
-    const needed =
-      rows > 2 * enoughForCharts && visibleTab(state) !== 'map' ? mapLines(state, columns - 2).length + 2 : 0;
+    const hasMap = (visibleTab(state) ?? topScreen(state).name) === 'map';
+    const needed = rows > 2 * enoughForCharts && !hasMap ? mapLines(state, columns - 2).length + 2 : 0;
     return rows - needed >= enoughForCharts ? needed : 0;
   });
   return (

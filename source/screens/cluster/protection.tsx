@@ -60,17 +60,19 @@ export function protectionHeight(view: View): number {
 export function SafetyRule(): ReactNode {
   const space = useColumns() - 12;
   const key = useConsole(({bindings}) => bindings.find(({id}) => id === 'safety')?.keys[0] ?? ':safety');
-  const isActing = useConsole(isWatchingAction);
   const note = useConsole(state => {
+    // An action opens gaps for a moment, and its screen has other keys.
+    const isActing = isWatchingAction(state);
+    if (isActing && state.action?.phase === 'running') return '';
     const [worst, ...others] = worstGaps(safetyRows(state));
-    if (worst === undefined) return `${key} opens it`;
-    const end = `${others.length === 0 ? '' : `; ${others.length} more`} (${key})`;
+    if (worst === undefined) return isActing ? '' : `${key} opens it`;
+    const end = `${others.length === 0 ? '' : `; ${others.length} more`}${isActing ? '' : ` (${key})`}`;
     const whole = `if ${worst.condition}: ${worst.text}${end}`;
     const isSaid =
       state.assessment.verdict.writable === false || listedFindings(state).some(({title}) => title === worst.text);
-    return isSaid || textWidth(whole) > space ? `a gap if ${worst.condition}${end}` : whole;
+    return isSaid || textWidth(whole) > space ? `needs attention: ${worst.subject}${end}` : whole;
   });
-  return <Rule title="SAFETY" note={isActing ? '' : note} />;
+  return <Rule title="SAFETY" note={note} />;
 }
 
 /** An outage stays on the first screen for a day. A present one has the header, and a running action needs the row. */

@@ -21,7 +21,7 @@ export function mapLines(input: MapInput, columns: number): readonly MapLine[] {
   const writes = input.assessment.verdict.writable;
   const drawn = rows.flatMap(row => sideBySide(row.map(box => boxLines(box, width, writes))));
   const caption = writesCaption(input);
-  if (!isOneRow) return [[caption], ...drawn];
+  if (!isOneRow) return [[caption], ...walList(boxes), ...drawn];
   const source = boxes.findIndex(({wal}) => wal === 'source');
   const middle = source === -1 ? 0 : centerOf(source, width) - Math.floor(textWidth(caption.text) / 2);
   const indent = Math.max(0, Math.min(middle, columns - textWidth(caption.text)));
@@ -68,6 +68,20 @@ function boxLines({name, lines, footer, wal}: VmBox, width: number, writes: bool
 
 function sideBySide([first = [], ...others]: readonly (readonly MapLine[])[]): readonly MapLine[] {
   return first.map((line, row) => [...line, ...others.flatMap(box => [{text: ' '}, ...(box[row] ?? [])])]);
+}
+
+/** For boxes that are not side by side: a line for each standby. */
+function walList(boxes: readonly VmBox[]): readonly MapLine[] {
+  const sources = boxes.filter(({wal}) => wal === 'source');
+  const links = {
+    streams: {text: ' ─── WAL ──▶ ', tone: 'accent'},
+    broken: {text: ' ╌╌╌ WAL ╌╌✖ ', tone: 'danger'},
+    unknown: {text: ' ╌╌╌ WAL ╌╌? ', tone: 'dim'},
+  } as const;
+  const from = sources.length === 1 ? sources[0]?.name : undefined;
+  return boxes.flatMap(({name, wal}) =>
+    from === undefined || wal === undefined || wal === 'source' ? [] : [[{text: from}, links[wal], {text: name}]],
+  );
 }
 
 /** The way of the WAL from the primary to each standby. A part that leads to no streaming standby is dashed. */

@@ -3,7 +3,7 @@ import {type SafetyInput, type SafetyRow, safetyRows} from '../../console/safety
 import type {ScreenByName} from '../../console/screen.ts';
 import type {Column} from '../../terminal/columns.ts';
 import type {Span} from '../../terminal/span.ts';
-import {Area, Filling, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Line} from '../../widgets/label.tsx';
 import {Paragraph} from '../../widgets/paragraph.tsx';
 import {Rule} from '../../widgets/rule.tsx';
@@ -70,24 +70,22 @@ export function SafetyScreen({screen}: {screen: ScreenByName<'safety'>}): ReactN
       <Table ref={setRowLookup} columns={columns} rows={shown} keyOf={({id}) => id} selected={row.id} />
       <Area rows={height > 22 ? 1 : 0} />
       <Rule title={title} />
-      <Filling>
-        <Stack left={1} right={1}>
-          {warnings.map(line => (
-            <Paragraph key={line} tone="warning">{`✖ ${line}`}</Paragraph>
-          ))}
-          {row.findings.slice(0, 2).map(({title: problem, remedy}, index) => (
-            <Stack key={index}>
-              <Paragraph tone="warning">{`! ${problem}`}</Paragraph>
-              <Paragraph left={2} limit={3}>{`do: ${remedy}`}</Paragraph>
-            </Stack>
-          ))}
-          {facts.length === 0 ? (
-            <Line tone="dim">{empty}</Line>
-          ) : (
-            <TextTable header={header} rows={facts.slice(0, height)} />
-          )}
-        </Stack>
-      </Filling>
+      <Stack left={1} right={1}>
+        {warnings.map(line => (
+          <Paragraph key={line} tone="warning">{`✖ ${line}`}</Paragraph>
+        ))}
+        {row.findings.slice(0, 2).map(({title: problem, remedy}, index) => (
+          <Stack key={index}>
+            <Paragraph tone="warning">{`! ${problem}`}</Paragraph>
+            <Paragraph left={2} limit={3}>{`do: ${remedy}`}</Paragraph>
+          </Stack>
+        ))}
+        {facts.length === 0 ? (
+          <Line tone="dim">{empty}</Line>
+        ) : (
+          <TextTable header={header} rows={facts.slice(0, height)} />
+        )}
+      </Stack>
     </>
   );
 }

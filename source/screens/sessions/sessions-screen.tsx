@@ -1,4 +1,4 @@
-import {Box, Spacer} from 'ink';
+import {Box} from 'ink';
 import {type ReactNode, useMemo} from 'react';
 import type {SessionScope, SessionSource} from '../../cluster/sessions/servers.ts';
 import {connectionsOf, type ListedRow, orders, type SessionView} from '../../cluster/sessions/session-rows.ts';
@@ -11,7 +11,7 @@ import {
 import {monitorByKey} from '../../console/state/selection.ts';
 import type {Column} from '../../terminal/columns.ts';
 import type {Span} from '../../terminal/span.ts';
-import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Area, Spare, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
 import {formatFilterCount} from '../filter-count-text.ts';
@@ -56,6 +56,7 @@ export function SessionsScreen({screen}: {screen: Shown}): ReactNode {
             {formatEmpty(servers, screen)}
           </Line>
         )}
+        {rows.length === 0 && <Spare />}
       </Area>
     </>
   );
@@ -204,7 +205,7 @@ function List<Row extends ListedRow>({rows, columns, screen}: ListProps<Row>): R
         keyOf={({key}) => key}
         selected={selected}
       />
-      <Spacer />
+      <Spare />
       <Line left={3} tone="dim">
         {notes.join(', ')}
       </Line>

@@ -1,4 +1,4 @@
-import {Box, Spacer} from 'ink';
+import {Box} from 'ink';
 import {type ReactNode, useMemo} from 'react';
 import {dayAndTime} from '../../console/local-time.ts';
 import type {ScreenByName} from '../../console/screen.ts';
@@ -6,13 +6,13 @@ import {resultOf, statusOf} from '../../console/undo/pending.ts';
 import {emptyListText, lossRows, partRows, type UndoRow} from '../../console/undo/undo-rows.ts';
 import type {Column} from '../../terminal/columns.ts';
 import {widestOf} from '../../terminal/span.ts';
-import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Area, Spare, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Label, Line} from '../../widgets/label.tsx';
 import {Paragraph} from '../../widgets/paragraph.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
 import {useLayoutCallbacks} from '../hooks.tsx';
 
-/** The accidents that destroyed data, the newest first. */
+/** The accidents that destroyed data, the newest first, and then the routine of the application. */
 export function UndoScreen({screen: {list, row}}: {screen: ScreenByName<'undo'>}): ReactNode {
   const found = resultOf(list);
   const rows = useRows();
@@ -33,6 +33,7 @@ export function UndoScreen({screen: {list, row}}: {screen: ScreenByName<'undo'>}
         ) : (
           <List losses={listed} selected={row} doubt={found.doubt} hint="for any other moment: pgaf undo --at TIME" />
         )}
+        {listed.length === 0 && <Spare />}
       </Area>
     </>
   );
@@ -82,7 +83,7 @@ function List({losses, selected, doubt, hint}: ListProps): ReactNode {
         keyOf={keyOf}
         selected={`${losses[selected]?.key}`}
       />
-      <Spacer />
+      <Spare />
       <Line left={2} tone={doubt === undefined ? 'dim' : 'warning'}>
         {doubt ?? [...hidden, hint].join('; ')}
       </Line>

@@ -24,7 +24,7 @@ import {
 } from '../../cluster/example-cluster.ts';
 import {consoleOnSnapshots} from '../../console/console-on-snapshots.ts';
 import {parameter, type SetupChanges, setupReading} from '../../snapshots/setup.ts';
-import {snapshot as exampleSnapshot} from '../../snapshots/snapshot.ts';
+import {host as exampleHost, snapshot as exampleSnapshot} from '../../snapshots/snapshot.ts';
 import {showRunning} from '../fixtures/show.tsx';
 
 const day = 86_400_000;
@@ -337,7 +337,7 @@ describe('enter in Safety', () => {
     });
     const {running, press} = withFirstHost({nodeSetup: sample(value, {at: readAt})});
     const window = showRunning(running);
-    await window.shows(/SAFETY ─+ a gap if settings drift; \d more \(b\)/);
+    await window.shows(/SAFETY ─+ needs attention: parameters; \d more \(b\)/);
     press('b', 'G', 'enter');
     await window.shows(/Command on vm1[\s\S]*fsync = on/);
   });
@@ -377,4 +377,16 @@ test('Disk does not call the tables `other` before their sizes arrive', () => {
   const snapshot = {...cluster(), ...disk(8e10, 8e10)};
   const [first] = diskUsages({snapshot, assessment: assess(snapshot, now), now});
   expect(first?.parts.filter(({bytes}) => bytes > 0)).toEqual([{name: 'unmeasured', bytes: 2e10}]);
+});
+
+test('enter on a backup that has failed on the VMs asks the leading watcher for another', async () => {
+  const lead = {since: 0, wasAlone: false, hasVerdict: true, failingReceivers: []};
+  const problems = [{topic: 'backup', text: 'the backup failed'}];
+  const {running, press} = consoleOnSnapshots({
+    snapshot: exampleSnapshot({
+      hosts: [exampleHost(1, {watching: sample({ageSeconds: 0, lead: {...lead, problems}})}), exampleHost(2), exampleHost(3)],
+    }),
+  });
+  press('b', 'down', 'down', 'enter');
+  await showRunning(running).shows(/Retry of the backup[\s\S]*the leading watcher takes the backup on the VMs now/);
 });
