@@ -1,4 +1,4 @@
-import type {ActionKind} from '../actions/action.ts';
+import type {Action, ActionKind} from '../actions/action.ts';
 import type {ActionRun} from '../actions/run/action-run.ts';
 import type {AuditReplicator} from '../audit/cluster-audit.ts';
 import type {Operator} from '../audit/operator.ts';
@@ -105,6 +105,8 @@ export type ConsoleEnvironment = AdapterClock & {
   lastBackup?: NonNullable<CollectorEnvironment['lastBackup']>;
   /** Finds the newest backup on this machine or a watcher, as the commands do. */
   newestBackup?(hostOf: Collector['host']): Promise<KnownBackup | undefined>;
+  /** The action that asks the leading watcher for the backup that has failed. */
+  retryBackup?(collector: Collector): Promise<Action>;
   /** Finds out who gets the messages about the cluster. */
   alerting?: () => Promise<AlertingSetup>;
   /** Reads the audit log of the cluster. */

@@ -2,6 +2,7 @@ import {PassThrough} from 'node:stream';
 import {expect, onTestFinished, vi} from 'vitest';
 import type {ActionKind} from '../../source/actions/action.ts';
 import type {ActionRun} from '../../source/actions/run/action-run.ts';
+import {retryBackup} from '../../source/backup/tasks/retry-backup.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {
   type BootstrapSettings,
@@ -101,6 +102,7 @@ export function consoleOnSnapshots(
       ...(options.probe === undefined ? {} : {probe: options.probe}),
       ...(options.pane === undefined ? {} : {pane: options.pane}),
       copy: text => copied.push(text),
+      retryBackup: async from => retryBackup(cluster, from),
       saveReport: async () => good(undefined),
       operator: {user: 'ann', sudoUser: undefined, machine: 'bastion', sshConnection: undefined},
       recordExec: () => good(undefined),

@@ -1,6 +1,6 @@
-import {parseLsn} from '../../source/cluster/lsn.ts';
 import {expect, test} from 'vitest';
 import {confirmationOf} from '../../source/actions/run/action-run.ts';
+import {parseLsn} from '../../source/cluster/lsn.ts';
 import {bad} from '../../source/outcome/outcome.ts';
 import {lossOf, type ObjectChange, routineLast} from '../../source/undo/loss.ts';
 import {undoAction} from '../../source/undo/revert/undo-action.ts';

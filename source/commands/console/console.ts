@@ -185,6 +185,8 @@ export async function openConsole(
     ...(!isSimulated && {
       undo: async ask => (await import('../../undo/open-undo.ts')).connectUndo(cluster, ask),
     }),
+    retryBackup: async collector =>
+      (await import('../../backup/tasks/retry-backup.ts')).retryBackup(cluster, collector),
     probe: probeWrites,
     page: pieces => openPager(pieces, terminal, process.env),
     handover: {

@@ -15,15 +15,13 @@ declare module '../screen.ts' {
 
 /** Starts the fix of this row's gap. A row without one lists its commands. */
 function fixRow(controls: ScreenControls, index: number): void {
-  const {store, incident, startTask, openPrompt, actions, cluster, collector} = controls;
+  const {store, incident, startTask, openPrompt, actions, environment, collector} = controls;
   const state = store.getState();
   const {id, task, findings = []} = safetyRows(state)[index] ?? {};
   const {finding} = fixOffer(situationOf(state), state.kinds, findings);
   const [ofFinding] = findings.flatMap(({code}) => tasksOfFindings[code] ?? []);
   if (id === 'restore' && failedBackup(state.snapshot.hosts) !== undefined)
-    void import('../../backup/tasks/retry-backup.ts').then(({retryBackup}) =>
-      actions.start(retryBackup(cluster, collector)),
-    );
+    void environment.retryBackup?.(collector).then(actions.start);
   else if (task !== undefined) startTask(task);
   else if (finding !== undefined) incident.findings.remedy(finding.code);
   else if (ofFinding !== undefined) startTask(ofFinding);

@@ -384,7 +384,11 @@ test('enter on a backup that has failed on the VMs asks the leading watcher for 
   const problems = [{topic: 'backup', text: 'the backup failed'}];
   const {running, press} = consoleOnSnapshots({
     snapshot: exampleSnapshot({
-      hosts: [exampleHost(1, {watching: sample({ageSeconds: 0, lead: {...lead, problems}})}), exampleHost(2), exampleHost(3)],
+      hosts: [
+        exampleHost(1, {watching: sample({ageSeconds: 0, lead: {...lead, problems}})}),
+        exampleHost(2),
+        exampleHost(3),
+      ],
     }),
   });
   press('b', 'down', 'down', 'enter');
