@@ -4,7 +4,7 @@ import type {ScreenByName} from '../../console/screen.ts';
 import type {Column} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
 import {size} from '../../text/size.ts';
-import {Filling, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Paragraph} from '../../widgets/paragraph.tsx';
 import {Rule} from '../../widgets/rule.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
@@ -35,15 +35,13 @@ export function DatabasesScreen({screen}: {screen: ScreenByName<'databases'>}): 
         keyOf={({name}) => name}
         selected={row?.name}
       />
-      <Filling>
-        {row === undefined ? (
-          <Paragraph left={1} tone="dim">
-            pgaf knows no database yet. A adds one.
-          </Paragraph>
-        ) : (
-          <Details row={row} most={height} />
-        )}
-      </Filling>
+      {row === undefined ? (
+        <Paragraph left={1} tone="dim">
+          pgaf knows no database yet. A adds one.
+        </Paragraph>
+      ) : (
+        <Details row={row} most={height} />
+      )}
     </>
   );
 }

@@ -9,7 +9,7 @@ import {
 import type {ScreenByName} from '../../console/screen.ts';
 import type {Column} from '../../terminal/columns.ts';
 import {type Span, widestOf} from '../../terminal/span.ts';
-import {Area, Filling, Stack, useColumns, useRows} from '../../widgets/area.tsx';
+import {Area, Stack, useColumns, useRows} from '../../widgets/area.tsx';
 import {Paragraph} from '../../widgets/paragraph.tsx';
 import {Rule} from '../../widgets/rule.tsx';
 import {rowsAround, Table} from '../../widgets/table.tsx';
@@ -45,15 +45,13 @@ export function ParametersScreen({screen}: {screen: ScreenByName<'parameters'>})
         />
       </Area>
       <Rule title={row?.name ?? ''} note={row?.needsRestart ? 'a change needs a restart' : ''} />
-      <Filling>
-        <Stack left={1} right={1}>
-          {(row ? detailsOf(row) : [{text: all.length === 0 ? unread : 'nothing matches'}]).map(({text, tone}) => (
-            <Paragraph key={text} tone={tone}>
-              {text}
-            </Paragraph>
-          ))}
-        </Stack>
-      </Filling>
+      <Stack left={1} right={1}>
+        {(row ? detailsOf(row) : [{text: all.length === 0 ? unread : 'nothing matches'}]).map(({text, tone}) => (
+          <Paragraph key={text} tone={tone}>
+            {text}
+          </Paragraph>
+        ))}
+      </Stack>
     </>
   );
 }

@@ -38,7 +38,7 @@ const searches: Readonly<Record<string, string>> = {
   failover: 'failover',
   update: 'version, update',
   'upgrade --to --rehearse': 'upgrade',
-  'outage begin': 'patch',
+  patch: 'patch',
   'cold stop': 'stop, pause',
 };
 
