@@ -1,8 +1,8 @@
 import {existsSync} from 'node:fs';
-import {rename, rm} from 'node:fs/promises';
 import {homedir} from 'node:os';
 import {resolve} from 'node:path';
 import type {Action} from '../../actions/action.ts';
+import {saveOutput} from '../../backup/save-output.ts';
 import {primaryContainer} from '../../backup/serving-nodes.ts';
 import {archiveTestFolder, runArchiveTest, storeInArchive} from '../../backup/tasks/archive-tasks.ts';
 import {backupAction, rateOf} from '../../backup/tasks/backup-action.ts';
@@ -11,14 +11,13 @@ import {formatTestRestore} from '../../backup/tasks/backup-text.ts';
 import {folderOf} from '../../backup/tasks/newest-backup.ts';
 import {chooseTestedBackup, testAndRecord} from '../../backup/tasks/test-backup.ts';
 import type {TestRestore} from '../../backup/test-restore.ts';
-import {writeStream} from '../../backup/write-stream.ts';
 import {alertTest, testWatcher} from '../../bootstrap/watchers/test-watcher.ts';
 import {watcherProgram} from '../../bootstrap/watchers/watcher-files.ts';
 import {workingWatchers} from '../../cluster/readings/containers/watcher-reading.ts';
 import {receiverName} from '../../config/receivers.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
 import {dockerExec} from '../../docker/container-command.ts';
-import {inDatabase, newMark, startProgram} from '../../exec/in-database.ts';
+import {inDatabase, startProgram} from '../../exec/in-database.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {send} from '../../serve/alerts/delivery/send.ts';
 import {testAlert} from '../../serve/alerts/test-alert.ts';
@@ -50,7 +49,7 @@ export async function testRestoreTask([word]: Words, preparing: PreparationConte
   );
 }
 
-/** `:databases export`. The file gets its name only when pg_dump has succeeded. */
+/** `:databases export`. */
 export function exportTask([database, typed]: Words, preparing: PreparationContext): Outcome<Action> {
   if (database === undefined || typed === undefined) return bad('configuration', 'give a database and a file');
   const file = resolve(typed.replace(/^~(?=\/)/, homedir));
@@ -60,19 +59,8 @@ export function exportTask([database, typed]: Words, preparing: PreparationConte
     const primary = await primaryContainer(work);
     const argv = inDatabase(database, ['env', 'PGAPPNAME=pgaf export', 'pg_dump', '--format=custom']);
     const dump = primary.ok ? await startProgram(primary.value, argv, work.signal) : primary;
-    if (!dump.ok) return dump;
-    const partial = `${file}.${newMark()}.partial`;
-    try {
-      const written = await writeStream(dump.value.stdout, partial);
-      if (!written.ok) return written;
-      const ended = await dump.value.ended;
-      if (!ended.ok) return ended;
-      await rename(partial, file);
-      return good(`${file} has ${size(written.value.bytes)}; \`pgaf import\` and pg_restore read it`);
-    } finally {
-      dump.value.close();
-      await rm(partial, {force: true});
-    }
+    const saved = dump.ok ? await saveOutput(dump.value, file) : dump;
+    return saved.ok ? good(`${file} has ${size(saved.value.bytes)}; \`pgaf import\` and pg_restore read it`) : saved;
   });
 }
 
