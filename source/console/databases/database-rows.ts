@@ -17,7 +17,7 @@ export type DatabaseRow = {
   extensions: readonly string[] | undefined;
   /** The rules of pg_hba.conf for its clients on the network, and who of them is connected. */
   rules: readonly AccessRule[];
-  clients: readonly string[];
+  clients: readonly string[] | undefined;
 };
 
 /** The configured databases, and then the others of the cluster. */
@@ -26,7 +26,8 @@ export function databaseRows(input: DatabasesInput): readonly DatabaseRow[] {
   const host = sizedHost(input);
   const sizes = latest(host?.tableSizes);
   const sized = sizes?.value.databases;
-  const {access = [], clients = [], databases = []} = current(host?.nodeSetup)?.server ?? {};
+  const {access = [], databases = []} = current(host?.nodeSetup)?.server ?? {};
+  const sessions = current(host?.seldom)?.clients?.sessions;
   // The setup has the database postgres only if that has tables.
   const found = [...(sized ?? []).filter(({name}) => name !== 'postgres'), ...databases];
   return [...new Set([...configured, ...found].map(({name}) => name))].map(name => {
@@ -46,9 +47,9 @@ export function databaseRows(input: DatabasesInput): readonly DatabaseRow[] {
       from: entry?.from ?? [...new Set(admitted)],
       extensions,
       rules,
-      clients: clients
-        .filter(({database, address}) => database === name && address !== 'local')
-        .map(({user, address}) => `${user} from ${address}`),
+      clients: sessions
+        ?.filter(each => each.database === name)
+        .map(each => `${each.count} of ${each.role} from ${each.address}`),
     };
   });
 }

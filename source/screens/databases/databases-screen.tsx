@@ -78,7 +78,7 @@ function Details({row, most}: {row: DatabaseRow; most: number}): ReactNode {
       <Rule title={row.name} />
       <Stack left={1} right={1}>
         {row.bytes === 'missing' && <Paragraph tone="warning">! The cluster lacks it. :apply creates it.</Paragraph>}
-        <Paragraph limit={2}>{`Clients of the primary: ${row.clients.join(', ') || 'none seen'}`}</Paragraph>
+        <Paragraph limit={2}>{`Sessions: ${(row.clients ?? ['not read']).join(', ') || 'none'}`}</Paragraph>
         {rules.length > 0 && <TextTable header={['ROLE', 'FROM', 'PG_HBA.CONF']} rows={rules.slice(0, most)} />}
       </Stack>
       <Stack top={1}>

@@ -12,7 +12,6 @@ const databases = [
 const rule = {file: 'pg_hba.conf', line: 1, type: 'hostssl', method: 'scram-sha-256', options: []};
 const server = {
   access: [{...rule, databases: ['shop'], users: ['shop'], address: '10.0.5.0/24'}],
-  clients: [{user: 'shop', database: 'shop', address: '10.0.5.17', isEncrypted: true, password: 'scram' as const}],
   databases: [],
 };
 const bootstrap = {
@@ -24,7 +23,9 @@ async function opened(size = {columns: 80, rows: 24}) {
   const seen = snapshot();
   const tableSizes = {value: {databases, tables: [{name: 'shop.orders', bytes: 9e9}]}, at: at + 1000, source: 'vm1'};
   const nodeSetup = {value: setupReading(0, {server}), at, source: 'vm1'};
-  const hosts = seen.hosts.map(host => ({...host, tableSizes, nodeSetup}));
+  const sessions = [{role: 'shop', database: 'shop', address: '10.0.5.17', count: 26, newestSeconds: 1}];
+  const seldom = {value: {setupStamp: '', clients: {only: {}, sessions}}, at, source: 'vm1'};
+  const hosts = seen.hosts.map(host => ({...host, tableSizes, nodeSetup, seldom}));
   const cluster = withCommands({bootstrap, snapshot: {...seen, hosts}});
   const window = showRunning(cluster.running, size);
   cluster.press('u');
@@ -40,7 +41,7 @@ test.each([
   await window.shows(
     /▶shop +2\d.* GB +shop, dashboard \(reads\) +10.0.5.0\/24 +pg_trgm, postgis *\n blog +missing .*\n Old Wiki \* .* ann +– +–\n\n/,
   );
-  await window.shows(/shop from 10.0.5.17[\s\S]*scram-sha-256, with TLS[\s\S]*shop.orders/);
+  await window.shows(/26 of shop from 10.0.5.17[\s\S]*scram-sha-256, with TLS[\s\S]*shop.orders/);
   expect(wanted).toContain('sizes on vm1');
 });
 
