@@ -19,7 +19,7 @@ if (unknown !== undefined) {
 for (const processor of wanted.length === 0 ? processors : wanted) {
   const name = `pgaf-${version}-linux-${processor}`;
   const file = `${root}${name}.tar.gz`;
-  const archive = await ownTarball(root, processor, name);
+  const archive = await ownTarball(root, processor, {name});
   if (archive.ok) {
     await writeFile(`${file}.${process.pid}`, archive.value.pieces());
     await rename(`${file}.${process.pid}`, file);

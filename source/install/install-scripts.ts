@@ -10,8 +10,8 @@ export type InstallTarget = {
   prefix: string;
   /** The free space under `prefix`, in kibibytes. */
   freeKilobytes: number;
-  /** The name and version of an earlier installation by `install-on` on this host. */
-  installed: {name: string; version: string} | undefined;
+  /** An earlier installation by `install-on` on this host. `node` has the checksum of its Node, or is empty. */
+  installed: {name: string; version: string; node: string} | undefined;
   /** The path of an existing `bin/pgaf` that `install-on` did not create. */
   foreignCommand: string | undefined;
   /** The port on which sshd has accepted this connection. */
@@ -36,14 +36,23 @@ export function installWords(prefix: string, archive: Tarball): readonly string[
 }
 
 export function parseTarget(output: string): InstallTarget {
-  const [system = '', machine = '', prefix = '', free = '', name = '', version = '', foreign = '', ssh = ''] =
-    output.split('\n');
+  const [
+    system = '',
+    machine = '',
+    prefix = '',
+    free = '',
+    name = '',
+    version = '',
+    foreign = '',
+    ssh = '',
+    node = '',
+  ] = output.split('\n');
   return {
     system,
     machine,
     prefix,
     freeKilobytes: Number(free),
-    installed: name === '' ? undefined : {name, version},
+    installed: name === '' ? undefined : {name, version, node},
     foreignCommand: foreign === '' ? undefined : foreign,
     sshdPort: Number(ssh.split(' ')[3] ?? 22),
   };
@@ -55,6 +64,9 @@ export function parseInstalled(output: string, prefix: string): Installation {
   const isIt = inPath === command;
   return {version, command, inPath: isIt, otherInPath: isIt || inPath === '' ? undefined : inPath};
 }
+
+/** Prints the checksums of the pinned Nodes in a package.json, in one line. */
+export const printPins = `awk -F '"' '$2 == "sha256" {printf "%s", $4}'`;
 
 /** Prints one line for each field of InstallTarget, and an empty line for a missing value. */
 export const surveyScript = `
@@ -74,6 +86,7 @@ echo "$version"
 link=$(readlink "$prefix/bin/pgaf") || link=
 if [ "$link" != ../lib/pgaf/current/pgaf ] && { [ -e "$prefix/bin/pgaf" ] || [ -n "$link" ]; }; then echo "$prefix/bin/pgaf"; else echo; fi
 echo "$SSH_CONNECTION"
+[ -z "$version" ] || [ ! -e "$current/node/libexec/node" ] || ${printPins} "$current/package.json"
 `;
 
 /**

@@ -29,8 +29,7 @@ const downloadMs = 15 * 60_000;
  * checksum, because another build, even of the same version, may need libraries that a VM lacks.
  */
 export async function pinnedNode(packageFolder: string, system: string): Promise<Outcome<NodeFiles>> {
-  const manifest = manifestSchema.parse(JSON.parse(await readFile(join(packageFolder, 'package.json'), 'utf8')));
-  const pin = manifest.pinnedNode[system];
+  const pin = await pinOf(packageFolder, system);
   if (pin === undefined) return bad('configuration', `pgaf has no Node for ${system}`);
   const own = ['node/libexec/node', 'node_modules/node/bin/node'].map(file => join(packageFolder, file));
   for (const file of [...own, process.execPath]) {
@@ -38,6 +37,11 @@ export async function pinnedNode(packageFolder: string, system: string): Promise
     if (found !== undefined) return good(found);
   }
   return download(pin);
+}
+
+export async function pinOf(packageFolder: string, system: string): Promise<Pin | undefined> {
+  const manifest = manifestSchema.parse(JSON.parse(await readFile(join(packageFolder, 'package.json'), 'utf8')));
+  return manifest.pinnedNode[system];
 }
 
 async function download(pin: Pin): Promise<Outcome<NodeFiles>> {

@@ -13,7 +13,8 @@ import {readTarball, type Tarball} from './tarball-file.ts';
 /** The contents of an archive: pgaf's package folder with the built program, and a Node.js binary for the other machine. */
 type ProgramParts = {
   packageFolder: string;
-  node: NodeFiles | undefined;
+  /** `installed` takes the Node of the pgaf that this one replaces, which is nine tenths of the bytes. */
+  node: NodeFiles | 'installed' | undefined;
   /** For an installation on this machine: the path of the user's Node. It may need libraries beside it, so it is started where it is. */
   usersNode?: string;
   /** The name of the archive's top folder. */
@@ -63,12 +64,9 @@ export async function programTarball({packageFolder, node, usersNode = '', name}
   const entries = [entry('pgaf', 0o755, launcher(usersNode))];
   for (const file of await packageFiles(packageFolder))
     entries.push(entry(file, 0o644, await readFile(path.join(packageFolder, file))));
-  if (node !== undefined)
-    entries.push(
-      entry('node/bin/node', 0o755, nodeLauncher),
-      entry('node/libexec/node', 0o755, node.program),
-      entry('node/LICENSE', 0o644, node.licence),
-    );
+  if (node !== undefined) entries.push(entry('node/bin/node', 0o755, nodeLauncher));
+  if (typeof node === 'object')
+    entries.push(entry('node/libexec/node', 0o755, node.program), entry('node/LICENSE', 0o644, node.licence));
   // The file has no name, so it disappears when this process ends.
   const file = path.join(tmpdir(), `pgaf-${randomUUID()}.tar.gz`);
   const descriptor = openSync(file, 'wx+', 0o600);

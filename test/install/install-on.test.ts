@@ -42,9 +42,9 @@ async function archive(folder: string, version: string, node = `#!/bin/sh\necho 
     'dist/share/pgaf.1',
   ])
     writeFileSync(join(packageFolder, file), `${file} of ${version}\n`);
-  const program = Buffer.from(node);
+  const files = node === 'installed' ? node : {program: Buffer.from(node), licence: 'of Node\n'};
   const file = join(folder, `pgaf-${version}.tar.gz`);
-  const tarball = await programTarball({packageFolder, node: {program, licence: 'of Node\n'}, name: 'pgaf'});
+  const tarball = await programTarball({packageFolder, node: files, name: 'pgaf'});
   await writeFile(file, tarball.pieces());
   return file;
 }
@@ -159,6 +159,16 @@ describe.skipIf(!ready)('install-on, for a user without root', () => {
     });
     expect(installedVersion()).toBe('2.0');
     // The old version is removed, because nobody runs it.
+    expect(readdirSync(join(prefix(), 'lib/pgaf'))).toHaveLength(2);
+  });
+
+  test('a tarball without Node takes that of the version which it replaces, and fails without one', async () => {
+    const small = await archive(folder, '2.0', 'installed');
+    expect((await install(small)).status).toBe(1);
+    await install(await archive(folder, '1.0'));
+    expect((await install(small)).status).toBe(0);
+    expect(installedVersion()).toBe('1.0');
+    expect(readFileSync(join(prefix(), 'lib/pgaf/current/README.md'), 'utf8')).toBe('README.md of 2.0\n');
     expect(readdirSync(join(prefix(), 'lib/pgaf'))).toHaveLength(2);
   });
 

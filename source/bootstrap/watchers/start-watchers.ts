@@ -113,8 +113,8 @@ export function startSteps(
     if (tested.length < hashes.length)
       return [
         testStep(host, alertTest, skipped),
-        ...surveys.map(each => ({
-          ...step(each.host, 'tell its watcher', [...inVolume(each.host), 'sh', '-s']),
+        ...onAll('tell the watchers', each => ({
+          ...step(each, 'tell its watcher', [...inVolume(each), 'sh', '-s']),
           input: writeScript([[untestedFile, '']]),
         })),
         ...surveys.map(each => testedReceiversStep(each.host, cluster.name, hashes)),
@@ -196,7 +196,7 @@ async function copyProgram(
 ): Promise<Outcome<undefined>> {
   const target = await surveyForInstallation(host, signal);
   if (!target.ok) return target;
-  const archive = await program(target.value.machine);
+  const archive = await program(target.value.machine, target.value.installed?.node);
   if (!archive.ok) return archive;
   if (target.value.installed?.name === archiveName(archive.value)) return good(undefined);
   const progress = (bytes: number) =>

@@ -6,7 +6,7 @@ import type {ReadableConfiguration} from '../../config/shared/stored-configurati
 import {vmClustersFolder} from '../../config/watchers-key.ts';
 import {watcherHome} from '../../docker/watcher/watcher-volume.ts';
 import {surveyForInstallation} from '../../install/install-on-host.ts';
-import {installScript} from '../../install/install-scripts.ts';
+import {installScript, printPins} from '../../install/install-scripts.ts';
 import {programText} from '../../programs/program-text.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
 import {projectName} from '../files/compose-project.ts';
@@ -84,12 +84,14 @@ export function consoleRemovalStep(host: string, cluster: string): CommandStep {
   return consoleStep(host, cluster, 'remove', 'remove its console');
 }
 
-/** Arguments: the prefix, the name of the installed program, and the words before a command that sees the volume. `installScript` follows on standard input. */
-const fromVolumeScript = `set -e; prefix=$1 installed=$2 there=${watcherHome}/.local/lib/pgaf; shift 2
+/** Arguments: the prefix, the name of the installed program, the checksum of its Node, and the words before a command that sees the volume. `installScript` follows on standard input. */
+const fromVolumeScript = `set -e; prefix=$1 installed=$2 node=$3 there=${watcherHome}/.local/lib/pgaf; shift 3
 name=$("$@" readlink "$there/current" </dev/null); file=$prefix/lib/pgaf/incoming-$name
 if [ "$name" != "$installed" ]; then
   mkdir -p "$prefix/lib/pgaf"; trap 'rm -f "$file"' EXIT
-  "$@" tar -C "$there" -b 256 -cf - "$name" </dev/null >"$file"
+  known="--exclude=$name/node/libexec --exclude=$name/node/LICENSE"
+  [ -n "$node" ] && [ "$("$@" ${printPins} "$there/$name/package.json" </dev/null)" = "$node" ] || known=
+  "$@" tar -C "$there" -b 256 $known -cf - "$name" </dev/null >"$file"
   sh -s -- "$prefix" "$name" "$(wc -c <"$file")" ''
 fi
 readlink "$HOME/.config/pgaf/config.yaml" || :`;
@@ -110,7 +112,16 @@ export async function installConsole(
   const {prefix, installed, foreignCommand, freeKilobytes} = target.value;
   if (foreignCommand !== undefined) return failure(`${foreignCommand} is in the way`);
   if (freeKilobytes < neededKilobytes) return failure(`${prefix} has less than 1 GB free`);
-  const argv = ['sh', '-c', fromVolumeScript, 'install', prefix, installed?.name ?? '', ...inVolume];
+  const argv = [
+    'sh',
+    '-c',
+    fromVolumeScript,
+    'install',
+    prefix,
+    installed?.name ?? '',
+    installed?.node ?? '',
+    ...inVolume,
+  ];
   const ran = await host.run(argv, {deadlineMs: 300_000, signal, stdin: installScript});
   if (!ran.ok) return failure(ran.problem.message);
   if (ran.value.exitCode !== 0) return failure(ran.value.stderr.trim().split('\n').at(-1) ?? '');

@@ -19,7 +19,7 @@ export type WatcherInputs = {
   /** The operator, as the stored configuration names them. */
   author: string;
   newKey(): {private: string; public: string};
-  program(machine: string): Promise<Outcome<Tarball>>;
+  program(machine: string, installedNode?: string): Promise<Outcome<Tarball>>;
 };
 
 /** How the other VMs reach the sshd of a host. */

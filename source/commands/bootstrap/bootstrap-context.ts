@@ -92,7 +92,7 @@ export async function bootstrapContextFor(
   return {ok: true, value};
 }
 
-/** The tarball for each CPU. Each keeps a temporary file until pgaf ends, so all bootstraps of a console share it. */
+/** The tarball for each CPU and installed Node. Each keeps a temporary file until pgaf ends, so all bootstraps of a console share it. */
 const tarballs = new Map<string, Promise<Outcome<Tarball>>>();
 
 async function watcherSupplies(configuration: ClusterConfiguration): Promise<WatcherInputs> {
@@ -104,12 +104,13 @@ async function watcherSupplies(configuration: ClusterConfiguration): Promise<Wat
     timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
     author: operatorName(thisOperator(process.env)),
     newKey,
-    async program(machine) {
+    async program(machine, installedNode = '') {
       const processor = processors[machine];
       if (processor === undefined) return bad('configuration', `a watcher needs x64 or arm64, and not ${machine}`);
-      const tarball = tarballs.get(processor) ?? ownTarball(packageFolder, processor);
-      tarballs.set(processor, tarball);
-      if (!(await tarball).ok) tarballs.delete(processor);
+      const key = `${processor} ${installedNode}`;
+      const tarball = tarballs.get(key) ?? ownTarball(packageFolder, processor, {installedNode});
+      tarballs.set(key, tarball);
+      if (!(await tarball).ok) tarballs.delete(key);
       return tarball;
     },
   };

@@ -13,6 +13,11 @@ mkdir "$new"
 tar -xf "$file" -C "$new"
 set -- "$new"/*/
 top=${1%/}
+if [ -d "$top/node" ] && [ ! -e "$top/node/libexec/node" ]; then
+  mkdir -p "$top/node/libexec"
+  ln current/node/libexec/node "$top/node/libexec"
+  ln current/node/LICENSE "$top/node"
+fi
 version=$("$top/pgaf" --version </dev/null) || { echo "the program does not start there" >&2; exit 1; }
 # A later installation trusts a directory of this name, so its files have to be on disk first.
 find "$top" ! -type l -exec sync {} +
