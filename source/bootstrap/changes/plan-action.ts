@@ -25,6 +25,8 @@ export type PlanAction = {
   action: Action;
   /** The part of the configuration that is not in effect yet. */
   left(): BootstrapPlan;
+  /** The survey of the hosts with which the action has ended. */
+  lastSurvey(): HostInspection | undefined;
   /** Whether the registry has refused the image of the cluster. Nothing was changed then. */
   isPullRefused(): boolean;
 };
@@ -42,6 +44,7 @@ export function planAction(
   agrees: LateStepApproval,
 ): PlanAction {
   let left = plan;
+  let lastSurvey: HostInspection | undefined;
   let isPullRefused = false;
   const configuration = withPlannedNodes(work.configuration, cluster);
 
@@ -53,7 +56,9 @@ export function planAction(
       const found = await inspectEveryHost({...work, configuration}, tools);
       if (!found.ok) return found;
       left = found.value.plan;
-      return then(found.value);
+      const further = await then(found.value);
+      lastSurvey = further.ok && further.value?.length === 0 ? found.value : undefined;
+      return further;
     },
   });
 
@@ -119,6 +124,7 @@ export function planAction(
   return {
     action,
     left: () => ({...left, notes: plan.notes ?? []}),
+    lastSurvey: () => (configuration === work.configuration ? lastSurvey : undefined),
     isPullRefused: () => isPullRefused,
   };
 }

@@ -73,9 +73,17 @@ export async function runBootstrap(
     return {note: line => waitFor(`${what}: ${line}`), signal};
   }
 
-  const inspect = (of = work): Promise<Outcome<HostInspection>> => inspectEveryHost(of, announceSurvey());
+  /** A survey holds until the next action. */
+  let surveyed: HostInspection | undefined;
+
+  async function inspect(): Promise<Outcome<HostInspection>> {
+    const now = surveyed === undefined ? await inspectEveryHost(work, announceSurvey()) : good(surveyed);
+    if (now.ok) surveyed = now.value;
+    return now;
+  }
 
   async function run(action: Action, isForced = false): Promise<Stop> {
+    surveyed = undefined;
     const outcome = await perform(action, isForced);
     if (outcome.kind !== 'done') return outcome;
     done.push(outcome.message);
@@ -135,9 +143,10 @@ export async function runBootstrap(
   async function apply(inspected: Outcome<HostInspection>, of = work): Promise<Stop> {
     if (!inspected.ok) return failure(problemLine(inspected.problem));
     const {cluster, plan, surveys} = inspected.value;
-    const {action, left, isPullRefused} = planAction(of, inspected.value, confirmed.title, agrees);
+    const {action, left, lastSurvey, isPullRefused} = planAction(of, inspected.value, confirmed.title, agrees);
     const isIdle = plan.steps.length === 0 && notServing(cluster, current(of.adapters.snapshot().monitor)).length === 0;
     const stop = isIdle ? undefined : await run(action, forced);
+    if (!isIdle && stop === undefined && of === work) surveyed = lastSurvey();
     // With --rolling, outdated containers are recreated next.
     later = laterSentences(rolling ? {...left(), renewals: [], drift: []} : left());
     if (stop === undefined || stop.kind === 'refused') return stop;
@@ -145,7 +154,7 @@ export async function runBootstrap(
     if (!mayBuild || withOwnImage(cluster) === undefined) return failure(whyStopped(stop, of, signal));
     // The checks have announced that pgaf's own image replaces one that cannot be pulled.
     const withOwn = {...of, choices: {...of.choices, isPullRefused: true}};
-    const again = await inspect(withOwn);
+    const again = await inspectEveryHost(withOwn, announceSurvey());
     const isFit = again.ok && again.value.cluster.inPlaceOf !== undefined && firstFault(again.value) === undefined;
     return isFit ? apply(again, withOwn) : failure(stop.message);
   }
@@ -183,6 +192,10 @@ export async function runBootstrap(
     ...(rolling && (found.plan.waitingExtensions ?? found.plan.waitingSettings) ? [applyWhatWaited] : []),
     movePrimary,
   ];
+  // pgaf is packed for new watchers while their VMs get the image and the data.
+  for (const {host, architecture} of found.surveys)
+    if (found.watchers?.kind === 'start' && found.watchers.surveys.some(each => each.host === host && !each.hasVolume))
+      void work.supplies?.program(architecture ?? '');
   for (const stage of stages) {
     const stop = signal.aborted && done.length > 0 ? failure('it was interrupted') : await stage();
     if (stop !== undefined) return {...stop, message: lastFirst([...done, stop.message]).join('\n')};
@@ -194,7 +207,8 @@ export async function runBootstrap(
     later = [...later, ...(await lostRuleSentences(node, signal))];
   }
   await confirmed.onFinishing?.();
-  const messages = lastFirst([...new Set(done.splice(0))]);
+  // The new node has outdated what the removal of the lost one said about the quorum.
+  const messages = lastFirst([...new Set(done.splice(0).slice(forgetting === undefined ? 0 : 1))]);
   const backup =
     confirmed.backupAsks && !signal.aborted
       ? await closingBackup(work.configuration, confirmed.backupAsks, perform, 'bootstrap')

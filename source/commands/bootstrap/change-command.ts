@@ -177,7 +177,11 @@ async function confirmAndRun(
   const seconds = Math.round(((run.endedAt ?? 0) - (run.startedAt ?? 0)) / 100) / 10;
   onProgress({seconds, text: `${kind}: ${message}`});
   io.stderr(`${outcomeLine(run).join('\n')}\n`);
-  if (kind === 'done' && found.plan.steps.some(step => step.kind === 'application' || step.kind === 'container'))
+  if (
+    kind === 'done' &&
+    proposed.forgetting === undefined &&
+    found.plan.steps.some(step => step.kind === 'application' || step.kind === 'container')
+  )
     io.stderr('Next, get the setting for your application: pgaf connect\n');
   return actionStatus[kind];
 }

@@ -7,6 +7,7 @@ import {imageIdentityWords, parseImageIdentity} from '../../../docker/image-iden
 import {identityOutside} from '../../../docker/pg-autoctl/identify.ts';
 import {parseIdentity} from '../../../docker/pg-autoctl/node-identity.ts';
 import {bad, type Outcome, type Problem} from '../../../outcome/outcome.ts';
+import {memoize} from '../../../scheduling/memoize.ts';
 import type {CommandResult, HostConnection} from '../../../ssh/host-connection.ts';
 import {isApplicationFile} from '../../files/application.ts';
 import {archiveFolderName, archiveScriptName, archiveSettingsName} from '../../files/archive-files.ts';
@@ -18,7 +19,7 @@ import {routerFileNames} from '../../files/router/router-service.ts';
 import {parseSecrets, secretsFileName} from '../../files/secrets.ts';
 import {containerOf, encryptionOf, registrationOf} from '../container.ts';
 import {surveyExtensions} from '../extensions.ts';
-import {containerSurveyCommand, imageSurveyCommand, surveySoftware} from '../image/software.ts';
+import {containerSurveyCommand, type ImageSoftware, imageSurveyCommand, surveySoftware} from '../image/software.ts';
 import type {ServerSurvey} from '../server.ts';
 import {surveyServer} from '../server.ts';
 import {surveyCertificates} from './certificate-files.ts';
@@ -65,7 +66,7 @@ export async function surveyHost(
   const [version, files, image, compose] = await Promise.all([
     run([...docker, 'version', '--format', '{{.Server.Version}}']),
     surveyFolder(cluster, docker, inquiry.run).then(folder => filesOf(folder, inquiry.run)),
-    imageOf(cluster, docker, inquiry, run),
+    imageOf(cluster, name, docker, inquiry, run),
     composeOf(docker, inquiry.run),
   ]);
   const known = {...unreachableHost(name, undefined), ...parseHostFacts(facts.value.stdout, askedAt, answeredAt)};
@@ -216,16 +217,24 @@ function readsFilesWithoutVersion(version: string): boolean {
   return major === undefined || Number(major) > 1 || Number(minor) >= 27;
 }
 
+/** An image never changes, and a change surveys its hosts several times with the same settings. The key is the host and the ID of the image. */
+const knownSoftware = memoize((_settings: DesiredCluster['settings']) => new Map<string, Outcome<ImageSoftware>>());
+
 async function imageOf(
   {image, settings}: DesiredCluster,
+  host: string,
   docker: readonly string[],
   inquiry: ExistenceChecker,
   run: SurveyCommandRunner,
 ): Promise<HostSurvey['image']> {
   const answer = await inquiry.runDocker([...docker, ...imageIdentityWords(image)]);
   if (!answer.ok || answer.value.exitCode !== 0) return undefined;
-  const software = await surveySoftware(imageSurveyCommand(docker, image, settings.parameters), run);
-  return {...parseImageIdentity(answer.value.stdout), software};
+  const identity = parseImageIdentity(answer.value.stdout);
+  const [known, key] = [knownSoftware(settings), `${host} ${identity.id}`];
+  const software =
+    known.get(key) ?? (await surveySoftware(imageSurveyCommand(docker, image, settings.parameters), run));
+  if (software.ok) known.set(key, software);
+  return {...identity, software};
 }
 
 /** The system identifier of a container's data, whether the container runs or not. */
