@@ -1,6 +1,6 @@
 import {PassThrough} from 'node:stream';
 import {pipeline} from 'node:stream/promises';
-import {constants, createGzip} from 'node:zlib';
+import {constants, createGunzip, createGzip} from 'node:zlib';
 import type {StepTools} from '../../actions/action.ts';
 import {fixToResume} from '../../actions/run/early-end.ts';
 import type {ImageOutput, LocalDocker} from '../../docker/local-docker.ts';
@@ -8,12 +8,14 @@ import {bad, errorText, good, type Outcome} from '../../outcome/outcome.ts';
 import {withinMs} from '../../scheduling/timer.ts';
 import {keepErrorTail} from '../../ssh/error-tail.ts';
 import type {HostConnection, SshSession} from '../../ssh/host-connection.ts';
+import {checkedPipe} from '../../text/checked-pipe.ts';
 import {fewNames} from '../../text/words.ts';
 
 /** A machine that has an image. */
 export type ImageSource = {
   name: string;
   sizeOf(image: string): Promise<number | undefined>;
+  /** The image with gzip, which every Docker loads. The line of a laptop is the slowest link. */
   save(image: string, signal: AbortSignal): Promise<Outcome<ImageOutput>>;
 };
 
@@ -22,6 +24,9 @@ type ImageTarget = {host: HostConnection; docker: readonly string[]};
 const startDeadlineMs = 30_000;
 /** An image has about 500 MB. A transfer that takes longer than this is stuck. */
 const wholeDeadlineMs = 30 * 60_000;
+
+const saveScript = checkedPipe('"$@"', 'gzip -1');
+const chunkSize = 256 * 1024;
 
 export function imageOn({host, docker}: ImageTarget): ImageSource {
   return {
@@ -32,12 +37,25 @@ export function imageOn({host, docker}: ImageTarget): ImageSource {
       return (answer.ok && Number(answer.value.stdout)) || undefined;
     },
     save: (image, signal) =>
-      host.session([...docker, 'save', image], {deadlineMs: startDeadlineMs, signal, afterLoss: ['true']}),
+      host.session(['sh', '-c', saveScript, 'save', ...docker, 'save', image], {
+        deadlineMs: startDeadlineMs,
+        signal,
+        afterLoss: ['true'],
+      }),
   };
 }
 
 export function imageHere({sizeOf, save}: LocalDocker): ImageSource {
-  return {name: 'this machine', sizeOf, save: (image, signal) => Promise.resolve(good(save(image, signal)))};
+  return {
+    name: 'this machine',
+    sizeOf,
+    async save(image, signal) {
+      const plain = save(image, signal);
+      const stdout = plain.stdout.pipe(createGzip({level: constants.Z_BEST_SPEED, chunkSize}));
+      plain.stdout.on('close', () => stdout.end());
+      return good({...plain, stdout});
+    },
+  };
 }
 
 /**
@@ -60,10 +78,11 @@ export async function transferImage(
   const what = `${image} to ${fewNames(targets.map(({host}) => host.name))}`;
   let bytes = 0;
   let receivers = targets.length;
-  // The upload of a laptop is the slowest link, and every Docker loads gzip.
-  const packed = source.stdout.pipe(createGzip({level: constants.Z_BEST_SPEED, chunkSize: 256 * 1024}));
+  const packed = source.stdout.pipe(new PassThrough());
   const branches = targets.map(target => ({target, branch: packed.pipe(new PassThrough())}));
-  source.stdout.on('data', (chunk: Buffer) => {
+  // Only the size of the unpacked image is known beforehand. `docker load` reports a damaged stream.
+  const counted = createGunzip({chunkSize}).on('error', () => undefined);
+  packed.pipe(counted).on('data', (chunk: Buffer) => {
     bytes += chunk.length;
     transferred({what, bytes, totalBytes});
   });
