@@ -1,5 +1,5 @@
 import {formatLsn} from '../cluster/lsn.ts';
-import {problemOf} from '../cluster/sample.ts';
+import {current, problemOf} from '../cluster/sample.ts';
 import type {ClusterEvent} from '../cluster/servers/monitor-reading.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import {bad} from '../outcome/outcome.ts';
@@ -24,7 +24,7 @@ export async function events(
     printed = fresh.at(-1)?.id ?? printed;
   };
   try {
-    await collector.settled(options.timeout * 1000);
+    await collector.settled(options.timeout * 1000, ({monitor}) => current(monitor) !== undefined);
     const {monitor, hosts} = collector.snapshot();
     if (monitor === undefined || 'error' in monitor) {
       const link = hosts.find(host => host.monitor !== undefined)?.link;

@@ -248,7 +248,8 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    settled: deadlineMs => until(() => isSettled(snapshot), deadlineMs, listeners, over.promise),
+    settled: (deadlineMs, isEnough) =>
+      until(() => isSettled(snapshot) || isEnough?.(snapshot) === true, deadlineMs, listeners, over.promise),
     identified: deadlineMs =>
       until(() => isSettled(snapshot) && isIdentified(snapshot), deadlineMs, listeners, over.promise),
     retryNow(asking) {

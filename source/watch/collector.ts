@@ -24,8 +24,8 @@ export type Collector = {
    * within one turn of the event loop cause one call, but news from the monitor is delivered at once.
    */
   subscribe(listener: (urgent: boolean) => void): () => void;
-  /** Resolves when every source has answered or failed once, or when the deadline is over. */
-  settled(deadlineMs: number): Promise<void>;
+  /** Resolves when every source has answered or failed once, when the snapshot `isEnough`, or when the deadline is over. */
+  settled(deadlineMs: number, isEnough?: (snapshot: Snapshot) => boolean): Promise<void>;
   /** Resolves when all sources have answered, and each node's container has reported which node it is. pgaf changes nothing before that. */
   identified(deadlineMs: number): Promise<void>;
   /** Retries now the connections that are waiting for their back-off. `asking` includes those that would ask the user again. */
