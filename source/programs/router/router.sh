@@ -83,8 +83,9 @@ questions() {
 }
 
 # PostgreSQL logs each login that it refuses, so those are repeated seldom. A server that starts is asked often, but not for long.
+# A promotion comes at least half a second after a start, and more logins than these would take its CPU time.
 pause() {
-  if [ $((refusals += 1)) -gt 80 ]; then sleep "$1"; elif knows_primary; then sleep 0.5; else sleep 0.1; fi
+  if [ $((refusals += 1)) -gt 40 ]; then sleep "$1"; elif knows_primary; then sleep 0.5; else sleep 0.3; fi
 }
 
 ask() {
