@@ -46,7 +46,7 @@ test('an argument of test:all is the name of a part, or else part of a path', ()
     'test/undo/undo-17.lab.test.ts',
   ]);
   expect(selectTests('test:all', ['journey-17'])).toMatchObject({parts: [{journey: 'newest'}]});
-  expect(() => pathsOf('bench', 'nowhere')).toThrow('Its parts are: busy-cores, ');
+  expect(() => pathsOf('bench', 'nowhere')).toThrow('Its parts are: watched, ');
 });
 
 test('the files of `test:all` share a cluster, and those of the soak do not', () => {

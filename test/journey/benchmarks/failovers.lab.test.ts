@@ -1,4 +1,7 @@
-import {beforeAll, expect, test} from 'vitest';
+import {spawn} from 'node:child_process';
+import {availableParallelism} from 'node:os';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {beforeAll, expect, onTestFinished, test} from 'vitest';
 import {median} from '../../bench/statistics.ts';
 import type {LabServer} from '../../lab/lab.ts';
 import {closeRobots} from '../../robot/driver/robot.ts';
@@ -6,7 +9,15 @@ import {twoPrimaries} from '../../soak/promises/of-history.ts';
 import {commits, longestGap, nextCommit, startRoutedWriter} from '../cast/application.ts';
 import {bootstrapOnce, importOnce} from '../cast/first-cluster.ts';
 import {lab, minutes, pgaf} from '../cast/person.ts';
-import {missingRows, power, type Roles, untilOneWatcherLeads, untilReplayed, untilSettled} from '../cast/servers.ts';
+import {
+  ask,
+  missingRows,
+  power,
+  type Roles,
+  untilOneWatcherLeads,
+  untilReplayed,
+  untilSettled,
+} from '../cast/servers.ts';
 
 // The default cluster, and an application with its own router. The times are printed and not asserted, because they depend on the machine.
 
@@ -62,3 +73,42 @@ test.each([
     console.log(`${fault}: median ${median(gaps).toFixed(1)} s, maximum ${Math.max(...gaps).toFixed(1)} s`);
   },
 );
+
+/** Neither the monitor nor the lease may act during this trouble. */
+async function expectNoFailover(trouble: (roles: Roles) => Promise<unknown>): Promise<void> {
+  const roles = await untilSettled();
+  const state = () =>
+    ask(
+      roles.primary,
+      "select pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('transaction_read_only')",
+    );
+  const before = await state();
+  await trouble(roles);
+  await nextCommit();
+  expect(await untilSettled()).toEqual(roles);
+  expect(await state()).toBe(before);
+}
+
+test("10 pauses of the primary's VM for 5 s stop no primary", {timeout: 20 * minutes}, async () => {
+  for (let round = 0; round < 10; round += 1)
+    await expectNoFailover(async ({primary}) => {
+      // Its kernel would go on answering, so its packets are dropped too.
+      const link = lab.hosts().find(({name}) => name === primary.host)?.address;
+      const rule = `INPUT -d ${link} ! -i lo -j DROP`;
+      const pause = `iptables -I ${rule}; kill -STOP -1; sleep 5; kill -CONT -1; iptables -D ${rule}`;
+      expect(await lab.exec(primary.host, ['sh', '-ec', pause])).toMatchObject({exitCode: 0});
+      // Longer than the lease.
+      await sleep(8000);
+    });
+});
+
+test('10 minutes of saturated CPU stop no primary', {timeout: 20 * minutes}, async () => {
+  // Each loop ends with its standard input, so that none outlives this process.
+  const loops = Array.from({length: 2 * availableParallelism()}, () =>
+    spawn('sh', ['-c', 'while :; do :; done & read -r _; kill $!'], {stdio: ['pipe', 'ignore', 'ignore']}),
+  );
+  onTestFinished(() => {
+    for (const loop of loops) loop.stdin.end();
+  });
+  await expectNoFailover(() => sleep(10 * minutes));
+});
