@@ -256,10 +256,7 @@ export type Progress =
   | {state: 'pending'; waitingFor: string}
   /** `endsWrites`: the action stops writes on purpose, so it does not wait for them to come back. */
   | {state: 'done'; message: string; endsWrites?: true}
-  /**
-   * `listedAt`: when the list of containers was read that shows it. An older list than the command proves nothing. `provenAfterMs`: it follows from
-   * the lack of a reading, so a step ends only if it lasts that long.
-   */
-  | {state: 'unchanged'; message: string; listedAt?: number; provenAfterMs?: number}
+  /** The runner believes this only of new readings (`onNewReadings`), and only once it has lasted `provenAfterMs`. */
+  | {state: 'unchanged'; message: string; provenAfterMs?: number}
   /** pgaf will never learn the outcome. */
   | {state: 'lost'; message: string};

@@ -5,18 +5,13 @@ import {byExitStatus} from '../actions/run/by-exit-status.ts';
 import type {Finding} from '../cluster/assessment.ts';
 import type {CommandFixStep, FixStep} from '../cluster/fixes/fix.ts';
 import {current} from '../cluster/sample.ts';
-
-/** How long a finding may outlast its repair. pgaf reads the log every 5 s, and an error has to stay away for some more. */
-const effectMs = 15_000;
+import {verifiedRepair} from './verified-repair.ts';
 
 /**
  * Turns a fix's command line into an action, which is shown in full, confirmed, run unchanged and recorded. A command that is right in one case
  * only gets the strictest confirmation, because the person decides there whether the case holds.
  */
-export function commandAction(
-  {host, line, use}: FixStep & CommandFixStep,
-  {code, node, title, remedy}: Finding,
-): Action | undefined {
+export function commandAction({host, line, use}: FixStep & CommandFixStep, finding: Finding): Action | undefined {
   if (host === undefined) return undefined;
   // Compare the host too, because containers on several hosts may have the same name and therefore the same command.
   const stands = ({assessment}: Situation) =>
@@ -45,27 +40,17 @@ export function commandAction(
       ...(use === 'case' ? [yourDecision] : []),
     ],
     plan: () => ({
-      meaning: [title, remedy],
+      meaning: [finding.title, finding.remedy],
       steps: [{kind: 'command', host, argv: ['sh', '-c', line]}],
       confirmation: host,
       usualSeconds: 5,
       budgetSeconds: 120,
     }),
-    verify(before, now, steps) {
-      const progress = byExitStatus(steps);
-      if (progress.state !== 'done') return progress;
-      const lasts = now.assessment.findings.some(
-        each => each.code === code && each.node === node && each.severity !== 'info',
-      );
-      if (!lasts && !stands(now)) return {...progress, message: `${progress.message}, and its finding is gone`};
-      return now.now - before.now < effectMs
-        ? {state: 'pending', waitingFor: 'the finding to go away'}
-        : {...progress, message: `${progress.message}, but its finding is still there`};
-    },
+    verify: (_before, _now, steps) => byExitStatus(steps),
     identity: ({snapshot}) =>
       JSON.stringify(current(snapshot.hosts.find(({name}) => name === host)?.containers)?.map(({id}) => id)),
   };
-  return action;
+  return verifiedRepair(action, finding);
 }
 
 const yourDecision = warning('decision', false, 'the command is right in every case', 'its finding names a condition', {

@@ -6,7 +6,6 @@ const effectSeconds = 45;
 
 /** The same action, but done only when the finding that it repairs is gone, and writes work if they had stopped. */
 export function verifiedRepair(action: Action, finding: Finding): Action {
-  let endedAt: number | undefined;
   const isFirstStep = finding.moves?.some(
     move => move.kind === 'action' && move.isFirstStep && move.action === action.kind.id,
   );
@@ -25,10 +24,10 @@ export function verifiedRepair(action: Action, finding: Finding): Action {
         };
       const symptom = progress.state === 'done' && !progress.endsWrites ? symptomOf(finding, before, now) : undefined;
       if (progress.state !== 'done' || symptom === undefined) return progress;
-      endedAt ??= now.now;
-      return now.now - endedAt < effectSeconds * 1000 || now.assessment.verdict.level === 'changing'
+      const message = `the fix has run, but the incident continues: ${symptom}`;
+      return now.assessment.verdict.level === 'changing'
         ? {state: 'pending', waitingFor: 'the symptom to end'}
-        : {state: 'unchanged', message: `the fix has run, but the incident continues: ${symptom}`};
+        : {state: 'unchanged', message, provenAfterMs: effectSeconds * 1000};
     },
   };
 }

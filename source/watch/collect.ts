@@ -1,5 +1,4 @@
 import {isDeepStrictEqual} from 'node:util';
-import {isFirstTimeout} from '../cluster/analysis/monitor/reachability.ts';
 import {peerRetransmissions} from '../cluster/load/packet-loss.ts';
 import {poolQueueOf} from '../cluster/readings/containers/router-reading.ts';
 import {clusterNoteOf} from '../cluster/readings/notes/cluster-note.ts';
@@ -310,6 +309,11 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
       listeners.clear();
     },
   };
+}
+
+/** One timeout may be that of a busy machine or a slow link, so the retry is worth waiting for. */
+function isFirstTimeout(sample: Snapshot['monitor']): boolean {
+  return sample !== undefined && 'error' in sample && sample.error.kind === 'timeout' && sample.since === undefined;
 }
 
 /** Whether the monitor's set of nodes has changed since the last reading. */

@@ -52,6 +52,7 @@ export async function openOperator(
     lock: () => collector.lock('the tests'),
     record: () => good(undefined),
     situation,
+    refresh: collector.refresh,
     readSetup,
     subscribe,
     now: Date.now,

@@ -159,7 +159,7 @@ test('repair is done only when its finding is gone', () => {
     chosen.action.verify(before, {...before, assessment, now: now + seconds * 1000}, [
       {state: 'succeeded', exitCode: 0},
     ]);
-  expect(after(20)).toMatchObject({state: 'pending'});
+  expect(after(20)).toMatchObject({state: 'unchanged', provenAfterMs: 45_000});
   expect(after(70)).toMatchObject({state: 'unchanged', message: expect.stringContaining('the incident continues')});
   expect(after(70, assess(cluster(), now))).toMatchObject({state: 'done'});
 });

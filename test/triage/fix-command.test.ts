@@ -63,16 +63,15 @@ test('the command of a fix is refused once no finding names it, and in a read-on
   expect(action?.available(readOnly)).toEqual({available: false, reason: 'pgaf is in read-only mode'});
 });
 
-test('a command that has ended is done when its finding is gone, and says so if that stays', () => {
+test('a command that has ended is done when its finding is gone, and has failed if that stays for 45 s', () => {
   const seen = situation();
   const {action} = fixOffer(seen, actionKinds);
   const after = (seconds: number, findings = seen.assessment.findings) =>
     action?.verify(seen, {...seen, now: seen.now + seconds * 1000, assessment: {...seen.assessment, findings}}, [
       {state: 'succeeded', exitCode: 0},
     ]);
-  expect(after(3)).toMatchObject({state: 'pending'});
-  expect(after(3, [])).toMatchObject({state: 'done', message: expect.stringContaining('its finding is gone')});
-  expect(after(20)).toMatchObject({state: 'done', message: expect.stringContaining('its finding is still there')});
+  expect(after(3)).toMatchObject({state: 'unchanged', provenAfterMs: 45_000});
+  expect(after(3, [])).toMatchObject({state: 'done'});
 });
 
 const clusterNow = () => {

@@ -17,7 +17,7 @@ import {
 import {waitsForNoStandby} from '../checks/node-states.ts';
 import {monitorStoppingGuards, stoppingGuards} from '../checks/stopping-guards.ts';
 import {anotherPrimary} from '../primary/new-primary.ts';
-import {containerAction, containerStep, formatLocation, unchangedContainer} from './container-target.ts';
+import {containerAction, containerStep, formatLocation} from './container-target.ts';
 
 /** `docker stop` of a node's or the monitor's container, with time for a clean shutdown. The monitor treats a stopped primary as failed (R02). */
 export const containerStop: ActionKind = {
@@ -121,7 +121,7 @@ function isReplaced(situation: Situation, name: string | undefined): boolean {
 function verify(before: Situation, now: Situation, {node: name}: Request): Progress {
   const is = locateServer(now, name)?.inspected;
   if (is === undefined) return {state: 'pending', waitingFor: `docker to show ${name}`};
-  if (is.state !== 'exited') return unchangedContainer(now, name, `is ${is.state}`);
+  if (is.state !== 'exited') return {state: 'unchanged', message: `the container of ${name} is ${is.state}`};
   const stopped = `the container of ${name} is stopped`;
   if (!isReplaced(before, name))
     return wasPrimary(before, name)

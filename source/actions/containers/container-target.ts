@@ -20,7 +20,6 @@ import {withinGroupOfNode} from '../checks/one-group.ts';
 import {noStalePidfile} from '../checks/stale-pidfile.ts';
 import {docker} from '../commands.ts';
 import {nodeSettled} from '../maintenance/node-settled.ts';
-import {listTimeOf} from '../run/late-readings.ts';
 
 /** pg_autoctl and PostgreSQL get this many seconds for a clean shutdown before Docker kills them. Docker's default of 10 s can be too short. */
 const graceSeconds = 60;
@@ -100,12 +99,6 @@ function stateOf(inspected: Container | undefined): string {
   return inspected === undefined ? 'it does not' : `${inspected.state}, ${inspected.id.slice(0, 12)}`;
 }
 
-/** The progress of a container command that has had no effect, as far as the last list of containers shows. */
-export function unchangedContainer(now: Situation, name: string | undefined, words: string): Progress {
-  const listedAt = listTimeOf(locateServer(now, name)?.host, now);
-  return {state: 'unchanged', message: `the container of ${name} ${words}`, listedAt};
-}
-
 /** Done when the container has the same id as before, has a new start time, and runs. */
 function containerStarted(before: Situation, now: Situation, name: string | undefined): Progress {
   const was = locateServer(before, name)?.inspected;
@@ -113,7 +106,7 @@ function containerStarted(before: Situation, now: Situation, name: string | unde
   if (is === undefined) return {state: 'pending', waitingFor: `docker to show ${name}`};
   if (is.id !== was?.id)
     return {state: 'unchanged', message: `the container of ${name} was replaced by ${is.id.slice(0, 12)}`};
-  if (is.startedAt === was.startedAt) return unchangedContainer(now, name, 'was not started');
+  if (is.startedAt === was.startedAt) return {state: 'unchanged', message: `the container of ${name} was not started`};
   const [stale] = noStalePidfile(locateServer(now, name));
   if (stale !== undefined) return {state: 'unchanged', message: checkWithFix(stale)};
   return is.state === 'running'

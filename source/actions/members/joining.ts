@@ -1,5 +1,4 @@
 import {canTakeWrites, statesOf} from '../../cluster/replication-state.ts';
-import {problemOf} from '../../cluster/sample.ts';
 import type {MonitorNode} from '../../cluster/servers/monitor-reading.ts';
 import {dockerRun} from '../../docker/container-command.ts';
 import {typedWord} from '../../text/quoting.ts';
@@ -9,7 +8,6 @@ import {check} from '../checks/check.ts';
 import {
   failedCopyOn,
   isSecondary,
-  locateServer,
   monitorAge,
   monitorLocation,
   monitorOf,
@@ -23,13 +21,12 @@ import {
 import {describeNode} from '../checks/guards.ts';
 import {lastReport} from '../checks/node-fault.ts';
 import {docker, ownerIn} from '../commands.ts';
-import {listTimeOf} from '../run/late-readings.ts';
 import {containerAtLocation, isSilent, isStopped, silentSeconds} from './leaving.ts';
 
 /** A standby that stays in one state for this many seconds without streaming or other progress is stuck, and needs help. */
 const stuckSeconds = 30;
-/** How long a node may show no progress before its step fails. Docker can be silent for a while when a large copy is written to disk. */
-const patienceMs = {read: 10_000, unread: 120_000};
+/** How long a node may show no progress before its step fails. */
+const patienceMs = 10_000;
 
 /**
  * The steps that make an unregistered node a standby again. A container whose command is `pg_autoctl create postgres … --run` registers when it
@@ -115,37 +112,17 @@ export function joinProgress(now: Situation, place: ServerLocation): Progress {
   const node = nodeIn(now, place);
   const ended = isStopped(now, place) ? containerAtLocation(now, place)?.exitCode : undefined;
   if (ended !== undefined)
-    return {
-      state: 'unchanged',
-      message: `${place.container} has exited with status ${ended}: its log (l) says why`,
-      listedAt: listTimeOf(
-        now.snapshot.hosts.find(({name}) => name === place.host.name),
-        now,
-      ),
-    };
+    return {state: 'unchanged', message: `${place.container} has exited with status ${ended}: its log (l) says why`};
   if (node === undefined) return {state: 'pending', waitingFor: `${place.container} to register with the monitor`};
   const failure = failedCopyOn(now, place.host.name);
   if (failure !== undefined) return {state: 'unchanged', message: failure};
   const primary = primaryOf(reading, node.group);
-  if (isSecondary(node) && node.timeline === primary?.timeline)
+  if (primary !== undefined && isSecondary(node) && node.timeline === primary.timeline)
     return {state: 'done', message: `${node.name} is secondary on timeline ${node.timeline}, behind ${primary.name}`};
   if (!doesNotFollow(now, node))
     return {state: 'pending', waitingFor: `${node.name}: ${node.reportedState} -> ${node.assignedState}`};
-  const source = primary?.name ?? 'any node';
-  const unread = whyUnread(now, node);
-  return unread === undefined
-    ? {state: 'unchanged', message: whyNotFollowing(now, node, source), provenAfterMs: patienceMs.read}
-    : {
-        state: 'unchanged',
-        message: `it is not known whether ${node.name} follows ${source}: ${unread}`,
-        provenAfterMs: patienceMs.unread,
-      };
-}
-
-function whyUnread(situation: Situation, {name}: MonitorNode): string | undefined {
-  const host = locateServer(situation, name)?.host;
-  const late = [problemOf(host?.postgres), problemOf(host?.keeperLook)].find(problem => problem?.kind === 'timeout');
-  return (problemOf(host?.link) ?? problemOf(host?.containers) ?? late)?.message;
+  const message = whyNotFollowing(now, node, primary?.name ?? 'any node');
+  return {state: 'unchanged', message, provenAfterMs: patienceMs};
 }
 
 /** Explains why a node does not follow the primary. In `init` and `wait_standby` it has no data yet that could have diverged. */

@@ -40,7 +40,6 @@ import {
   monitorServesOnlyThis,
   unconfiguredNodeLocations,
 } from '../members/member-locations.ts';
-import {listTimeOf} from '../run/late-readings.ts';
 import {monitorWouldStart, wouldStart} from '../setup/setup-guards.ts';
 import {canReachAll, writesByItself} from './procedure.ts';
 
@@ -235,11 +234,8 @@ function verify(_before: Situation, now: Situation): Progress {
       message: `all ${allMembers(now).length} containers are stopped; :cold start starts them again`,
       endsWrites: true,
     };
-  return isReachable(first)
-    ? {
-        state: 'unchanged',
-        message: `${first.container} is ${containerAtLocation(now, first)?.state ?? 'not known to docker'}`,
-        listedAt: listTimeOf(first.host, now),
-      }
-    : {state: 'unchanged', message: `${first.container} cannot be reached: ${first.host.name} does not answer`};
+  return {
+    state: 'unchanged',
+    message: `${first.container} is ${containerAtLocation(now, first)?.state ?? 'not known to docker'}`,
+  };
 }

@@ -24,9 +24,7 @@ import {
 import {leftBehind} from '../checks/left-behind.ts';
 import {acceptsWrites} from '../checks/node-states.ts';
 import {checksOfGroups, groupsIn} from '../checks/one-group.ts';
-import {unchangedContainer} from '../containers/container-target.ts';
 import {maintenanceOff, maintenanceOn} from '../maintenance/maintenance.ts';
-import {containerAtLocation} from '../members/leaving.ts';
 import {movesToMonitor, successorOf} from '../primary/successor.ts';
 import {fixToResume} from '../run/early-end.ts';
 import {readyForElection} from '../setup/setup-guards.ts';
@@ -283,11 +281,11 @@ export function repeatedRestartSteps(situation: Situation, restart: NodeRestart)
 const restartMs = 120_000;
 
 /** Done when the restarted node reports. pgaf cannot expect more, because the keeper does not start PostgreSQL during maintenance (R47). */
-function hasRestarted(before: Situation, now: Situation, {name, place, isRestarted}: NodeRestart): Progress {
+function hasRestarted(before: Situation, now: Situation, {name, isRestarted}: NodeRestart): Progress {
   const node = nodeNamed(now, name);
   if (!isRestarted(now))
-    return now.now - before.now > restartMs && containerAtLocation(now, place) !== undefined
-      ? unchangedContainer(now, name, `was not restarted; ${fixToResume}`)
+    return now.now - before.now > restartMs
+      ? {state: 'unchanged', message: `the container of ${name} was not restarted; ${fixToResume}`}
       : {state: 'pending', waitingFor: `the container of ${name} to start`};
   return node !== undefined && reportsNow(now, node)
     ? {state: 'done', message: `pg_autoctl of ${name} reports`}

@@ -19,6 +19,8 @@ export type ActionAdapters = {
   situation(): Situation;
   /** Reads the configuration files of the servers again. Resolves when the situation contains them. */
   readSetup?(): Promise<unknown>;
+  /** Asks for new readings of all sources. */
+  refresh?(): void;
   /** Syncs the disks of a host. The parts of an action lack it, because writes may be stopped between them. */
   sync?: ((host: string) => Promise<boolean>) | undefined;
   /** The run is a part of another action, whose outcome speaks for the whole. */

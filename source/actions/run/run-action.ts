@@ -6,7 +6,6 @@ import {good} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import {sentence} from '../../text/words.ts';
 import type {ActionOutcome, Check, Progress, Situation} from '../action.ts';
-import {monitorOf} from '../checks/cluster-facts.ts';
 import {changedTarget, hasGaps} from '../checks/identity.ts';
 import {dependsOnSetup, withoutSetup} from '../setup/setup-guards.ts';
 import type {ActionAdapters, RunSignals} from './action-adapters.ts';
@@ -22,9 +21,9 @@ import {
   unrecorded,
   waitingStep,
 } from './early-end.ts';
-import {hasReadingSince, isListed, settleMs} from './late-readings.ts';
 import {lostMessage, watchHosts} from './lost-host.ts';
 import {withLoweredDurability} from './lowered-durability.ts';
+import {onNewReadings, type ProgressFilter, settleMs} from './new-readings.ts';
 import {nodeProgressOf} from './node-progress.ts';
 import {formatOutage, watchDeadlock} from './outage-text.ts';
 import {runSteps} from './run-steps.ts';
@@ -129,6 +128,7 @@ export async function runAction(
   const deadlock = watchDeadlock(before);
   const finished = Promise.withResolvers<Progress>();
   let stepsEndedAt: number | undefined;
+  let proven: ProgressFilter | undefined;
   let doneAt: number | undefined;
   let budgetFrom = clockOf(adapters.situation());
   const evaluate = () => {
@@ -140,9 +140,11 @@ export async function runAction(
     const begun =
       last === undefined ||
       (last.state !== 'waiting' && !(run.plan.isStepwise && run.steps.some(({state}) => state === 'running')));
-    const progress: Progress = begun
+    const seen: Progress = begun
       ? action.verify(before, situation, run.steps)
       : {state: 'pending', waitingFor: waitingStep(run)};
+    const commanded = run.steps.flatMap(({state, host}) => (state === 'skipped' ? [] : host));
+    const progress = stoppedEarly(run) ? seen : (proven?.(seen, situation, commanded) ?? seen);
     change({
       transitions: [...run.transitions, ...moves(run.transitions, situation)],
       ...(concernsWrites(run) && writes(situation)),
@@ -167,12 +169,7 @@ export async function runAction(
           message: `the routers have lost the primary, although ${progress.message}`,
         });
     } else if (progress.state === 'done' && (waited || over(progress))) finished.resolve(progress);
-    // A command that only begins an election may end long before the monitor is read again.
-    const isOld =
-      stepsEndedAt !== undefined &&
-      ((monitorOf(situation) !== undefined && !hasReadingSince(stepsEndedAt, situation)) ||
-        !isListed(stepsEndedAt, progress, situation));
-    if (settled && ((progress.state === 'unchanged' && !isOld) || stoppedEarly(run)))
+    if (settled && (progress.state === 'unchanged' || stoppedEarly(run)))
       finished.resolve({state: 'unchanged', message: endMessage(run, progress)});
     // A copy notices the loss of its own hosts, and needs no others. The later steps of a long plan may be what ends a deadlock.
     const isCopying = run.steps.some(
@@ -216,6 +213,7 @@ export async function runAction(
   });
   void running.ended.then(() => {
     stepsEndedAt = adapters.now();
+    proven = onNewReadings(stepsEndedAt, adapters.refresh);
     evaluate();
   });
   const progress = await finished.promise;

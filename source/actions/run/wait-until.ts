@@ -3,11 +3,11 @@ import type {Progress, Situation, Step} from '../action.ts';
 import type {ActionAdapters} from './action-adapters.ts';
 import type {ActionRun, StepRun} from './action-run.ts';
 import {waitOpenings} from './early-end.ts';
-import {hasReadingSince, isListed} from './late-readings.ts';
+import {onNewReadings} from './new-readings.ts';
 
 /** What a wait needs of its run. The run calls each of the `waiters` whenever the situation or the time has changed. */
 export type WaitContext = {
-  adapters: Pick<ActionAdapters, 'situation' | 'now'>;
+  adapters: Pick<ActionAdapters, 'situation' | 'now' | 'refresh'>;
   waiters: Set<() => void>;
   signal: AbortSignal;
 };
@@ -17,23 +17,19 @@ type Until = NonNullable<Step['until']>;
 /** The pause before a waiting step asks the hosts for the reason. A starting server logs harmless errors for some seconds. */
 const diagnoseEveryMs = 15_000;
 
-/** Waits until a condition is no longer pending. "Unchanged" counts only once the monitor was read again some seconds later. */
+/** Waits until a condition is no longer pending. `hosts` are those whose command it judges. */
 export function waitUntil(
   until: Until,
   before: Situation,
   {adapters, waiters}: Omit<WaitContext, 'signal'>,
+  hosts: readonly string[] = [],
 ): Promise<Progress> {
   const {promise, resolve} = Promise.withResolvers<Progress>();
-  const since = adapters.situation().now;
-  let doubt = {since, ms: 0};
+  const proven = onNewReadings(adapters.situation().now, adapters.refresh);
   const evaluate = () => {
     const situation = adapters.situation();
-    const progress = until(before, situation);
-    const ms = (progress.state === 'unchanged' && progress.provenAfterMs) || 0;
-    if (ms !== doubt.ms) doubt = {since: situation.now, ms};
-    const hasLasted = ms === 0 || situation.now - doubt.since >= ms;
-    const isCertain = hasLasted && hasReadingSince(since, situation) && isListed(since, progress, situation);
-    if (progress.state === 'pending' || (progress.state === 'unchanged' && !isCertain)) return;
+    const progress = proven(until(before, situation), situation, hosts);
+    if (progress.state === 'pending') return;
     waiters.delete(evaluate);
     resolve(progress);
   };
@@ -59,12 +55,12 @@ export async function waitForRecovery(
 
 /** Waits for the result of a step. A step with a deadline notes what it waits for, and gives up at that deadline or at a final diagnosis. */
 export function waitForStep(
-  {until, deadlineSeconds, diagnose}: Step & {until: Until},
+  {host, until, deadlineSeconds, diagnose}: Step & {until: Until},
   start: Situation,
   waiting: WaitContext & {run(): ActionRun},
   setNote: (note: StepRun['note']) => void,
 ): Promise<Progress> {
-  if (deadlineSeconds === undefined) return waitUntil(until, start, waiting);
+  if (deadlineSeconds === undefined) return waitUntil(until, start, waiting, [host]);
   const {now: clock} = waiting.adapters;
   let movedAt = clock();
   let diagnosedAt = movedAt;
@@ -90,5 +86,5 @@ export function waitForStep(
     noted = text;
     return progress;
   };
-  return waitUntil(limited, start, waiting);
+  return waitUntil(limited, start, waiting, [host]);
 }

@@ -60,10 +60,8 @@ export async function withWorkNote(
       if (begun !== undefined) await notes.write({...noted, phase: 'finishing'});
     });
     // The user has read why it has failed. The note then stays only if it explains something.
-    const isLeft =
-      outcome.kind === 'refused'
-        ? earlier !== undefined
-        : outcome.kind !== 'done' && (parts.signal.aborted || isNew || missingParts(adapters.snapshot()).length > 0);
+    const explains = parts.signal.aborted || isNew || missingParts(adapters.snapshot()).length > 0;
+    const isLeft = {done: false, refused: earlier !== undefined, failed: explains, unknown: true}[outcome.kind];
     if (!isLeft && (begun !== undefined || earlier?.isRunning === false)) await notes.write({...noted, phase: 'over'});
     return outcome;
   } finally {

@@ -203,7 +203,7 @@ function givingUp(step: Step, {name, isRestarted}: NodeRestart): Step {
       const isComing = progressOfNode(now, name) !== undefined || postgresOf(now, name)?.receiverStatus === 'streaming';
       const isLate = progress.state === 'pending' && isDown && !isComing && now.now - before.now > startMs;
       const what = isRestarted(now) ? `PostgreSQL of ${name}` : `the container of ${name}`;
-      return isLate ? {state: 'lost', message: `${what} has not started in ${startMs / 1000} s`} : progress;
+      return isLate ? {state: 'unchanged', message: `${what} has not started in ${startMs / 1000} s`} : progress;
     },
   };
 }

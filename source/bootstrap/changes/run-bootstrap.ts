@@ -1,3 +1,4 @@
+import {isTimeout} from '../../cluster/readings/timing/delays.ts';
 import type {Action, ActionOutcome, StepTools, SubActionRunner} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {fixToResume, nothingChanged} from '../../actions/run/early-end.ts';
@@ -6,7 +7,7 @@ import {current, problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';
 import {dockerOn} from '../../docker/container-command.ts';
-import {bad, good, type Outcome, problemLine} from '../../outcome/outcome.ts';
+import {bad, good, type Outcome, type Problem, problemLine} from '../../outcome/outcome.ts';
 import type {SshPrompter} from '../../ssh/ask.ts';
 import {type HostInspection, inspectEveryHost, inspectWithProgress} from '../apply/inspect-hosts.ts';
 import {lostRuleSentences} from '../apply/lost-hba-rules.ts';
@@ -118,7 +119,7 @@ export async function runBootstrap(
     known?: Outcome<HostInspection>,
   ): Promise<Stop> {
     const now = known ?? (await inspect());
-    if (!now.ok) return failure(problemLine(now.problem));
+    if (!now.ok) return notKnown(now.problem);
     const hosts = which === 'rolling' ? asConfirmed(now.value) : now.value;
     // Once the settings are written, the hosts no longer show that the archive has moved.
     const action = changeAction(work, which === 'first backup' && found.isArchiveMoved ? found : hosts, which);
@@ -126,7 +127,7 @@ export async function runBootstrap(
     if (stop !== undefined && which === 'rolling' && mayGoBack && !signal.aborted) return goBack(stop);
     if (action === undefined || stop !== undefined || (which !== 'rolling' && which !== 'encryption')) return stop;
     const after = await inspect();
-    if (!after.ok) return failure(problemLine(after.problem));
+    if (!after.ok) return notKnown(after.problem);
     const left = leftAfter(which, which === 'rolling' ? asConfirmed(after.value) : after.value);
     return left.length === 0 ? undefined : failure(`still different from the configuration: ${left.join(', ')}`);
   }
@@ -141,7 +142,7 @@ export async function runBootstrap(
   }
 
   async function apply(inspected: Outcome<HostInspection>, of = work): Promise<Stop> {
-    if (!inspected.ok) return failure(problemLine(inspected.problem));
+    if (!inspected.ok) return notKnown(inspected.problem);
     const {cluster, plan, surveys} = inspected.value;
     const {action, left, lastSurvey, isPullRefused} = planAction(of, inspected.value, confirmed.title, agrees);
     const isIdle = plan.steps.length === 0 && notServing(cluster, current(of.adapters.snapshot().monitor)).length === 0;
@@ -218,7 +219,7 @@ export async function runBootstrap(
     const stop = signal.aborted ? failure('it was interrupted') : await change(each, false, finished);
     if (stop !== undefined)
       return {
-        kind: 'failed',
+        kind: stop.kind === 'unknown' ? 'unknown' : 'failed',
         message: [...lastFirst([...messages, failure(stop.message).message]), ...stillToDo()].join('\n'),
       };
   }
@@ -242,6 +243,11 @@ function lastFirst(messages: readonly string[]): readonly string[] {
 /** The outcome of a bootstrap that has stopped halfway. It is never unknown what to do then. */
 function failure(message: string): ActionOutcome {
   return {kind: 'failed', message: message.includes(fixToResume) ? message : `${message}; ${fixToResume}`};
+}
+
+/** The hosts could not be read between two parts, which says nothing against the parts that have run. */
+function notKnown(problem: Problem): ActionOutcome {
+  return {...failure(problemLine(problem)), kind: isTimeout(problem) ? 'unknown' : 'failed'};
 }
 
 function whyStopped({kind, message}: ActionOutcome, {adapters}: PasswordChangeContext, signal: AbortSignal): string {

@@ -81,6 +81,7 @@ export async function followAction(
           return written;
         },
         situation,
+        refresh: collector.refresh,
         readSetup: async () => collector.readSetup?.(),
         subscribe: listener => watchWithClock(collector, listener),
         now: Date.now,

@@ -86,7 +86,7 @@ export function chooseRepair(situation: Situation, code: string | undefined, ask
   const needsDecision = offer.action.preflight(situation).some(({id}) => id === 'decision');
   return needsDecision && asksNobody && code === undefined
     ? refusal(first, `this needs your decision. If the condition holds, type: pgaf repair ${first.code}`)
-    : {action: verifiedRepair(offer.action, offer.finding)};
+    : {action: offer.move.kind === 'command' ? offer.action : verifiedRepair(offer.action, offer.finding)};
 }
 
 function findingLines({code, title, remedy}: Finding): readonly string[] {

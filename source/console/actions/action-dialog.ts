@@ -174,6 +174,7 @@ export function actionDialog(context: ConsoleContext): ActionDialog {
         return written;
       },
       situation,
+      refresh: collector.refresh,
       ...(collector.readSetup && {readSetup}),
       subscribe,
       now,

@@ -2,7 +2,6 @@ import {describe, expect, it} from 'vitest';
 import {drop} from '../../../source/actions/members/drop.ts';
 import {reclone} from '../../../source/actions/members/reclone.ts';
 import {rejoin} from '../../../source/actions/members/rejoin.ts';
-import {isListed} from '../../../source/actions/run/late-readings.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import type {Container, ContainerDefinition, HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {moveAsideScript} from '../../../source/docker/data/move-aside.ts';
@@ -325,12 +324,4 @@ it('a reclone is not done while it deletes the old data', () => {
     reclone.of({node: 'pg_node3'}).verify(situation, situation, [{state, exitCode: null}]);
   expect(progress('running')).toEqual({state: 'pending', waitingFor: 'the old data to be deleted'});
   expect(progress('succeeded')).toMatchObject({state: 'done'});
-});
-
-it('a container list from before the start does not make a joining node look exited', () => {
-  const containers = {value: [container('pg_node3', {state: 'exited', exitCode: 0})], at: at - 5000, source: 'docker'};
-  const now = situationOf(cluster({hosts: {3: {containers}}}));
-  const progress = rejoin.of({node: 'pg_node3'}).verify(now, now, []);
-  expect(progress).toMatchObject({state: 'unchanged', message: expect.stringContaining('has exited')});
-  expect([isListed(at - 4000, progress, now), isListed(at - 6000, progress, now)]).toEqual([false, true]);
 });

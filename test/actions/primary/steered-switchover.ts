@@ -5,6 +5,7 @@ import type {ActionRun} from '../../../source/actions/run/action-run.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {runAction} from '../../../source/actions/run/run-action.ts';
 import {assess} from '../../../source/cluster/assess.ts';
+import type {Sample} from '../../../source/cluster/sample.ts';
 import type {Snapshot} from '../../../source/cluster/snapshot.ts';
 import type {LockAttempt} from '../../../source/monitor/hold-lock.ts';
 import {bad, good, type Outcome} from '../../../source/outcome/outcome.ts';
@@ -33,6 +34,7 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
   let print: (line: string) => void = () => undefined;
   let audit: Outcome<void> = good(undefined);
   let releases = 0;
+  let refreshes = 0;
   let lock: LockAttempt = {
     kind: 'unknown',
     release() {
@@ -58,6 +60,9 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+    refresh() {
+      refreshes += 1;
+    },
     now: () => now,
     onChange: run => runs.push(run),
   };
@@ -71,6 +76,7 @@ export function steeredSwitchover(first: Snapshot = snapshot()) {
     executed,
     /** How often the lock was released. */
     released: () => releases,
+    refreshed: () => refreshes,
     listeners,
     recorded,
     /** Makes further writes to the audit log fail. */
@@ -114,15 +120,12 @@ export function settled(): Promise<void> {
   return new Promise(resolve => setImmediate(resolve));
 }
 
-/** Returns the snapshot with all its readings dated `now`. */
-function refreshed(of: Snapshot, now: number): Snapshot {
-  const monitor = of.monitor !== undefined && 'value' in of.monitor ? {...of.monitor, at: now - 200} : of.monitor;
-  const hosts = of.hosts.map(each =>
-    each.postgres !== undefined && 'value' in each.postgres
-      ? {...each, postgres: {...each.postgres, at: now - 200}}
-      : each,
-  );
-  return {...of, monitor, hosts};
+/** Returns the snapshot with its readings dated `now`, except those with a `tookMs`. */
+export function refreshed(of: Snapshot, now: number): Snapshot {
+  const dated = <Value>(sample: Sample<Value> | undefined) =>
+    sample !== undefined && 'value' in sample && sample.tookMs === undefined ? {...sample, at: now - 200} : sample;
+  const hosts = of.hosts.map(each => ({...each, postgres: dated(each.postgres), containers: dated(each.containers)}));
+  return {...of, monitor: dated(of.monitor), hosts};
 }
 
 export const electing = {

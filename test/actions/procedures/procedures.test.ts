@@ -413,15 +413,14 @@ it.each([
 });
 
 it.each([
-  [70, {}, {state: 'pending'}],
-  [130, {}, {state: 'unchanged', message: expect.stringContaining('the container of pg_node2 was not restarted')}],
-  [130, {2: {containers: undefined}}, {state: 'pending'}],
-])('a rolling restart fails only when Docker shows that its command was lost: %d s, %o', (seconds, hosts, progress) => {
+  [70, {state: 'pending'}],
+  [130, {state: 'unchanged', message: expect.stringContaining('the container of pg_node2 was not restarted')}],
+])('a rolling restart gives its command time before it counts as lost: %d s', (seconds, progress) => {
   const start = situationOf(cluster());
   const step = rollingRestart
     .of({})
     .plan(start)
     .steps.find(({argv = []}) => argv.includes('restart'));
   const before = {...start, now: start.now - seconds * 1000};
-  expect(step?.until?.(before, situationOf(cluster({hosts})))).toMatchObject(progress);
+  expect(step?.until?.(before, start)).toMatchObject(progress);
 });

@@ -6,6 +6,7 @@ import type {HostSnapshot, Snapshot} from '../../../source/cluster/snapshot.ts';
 import {progressEntries} from '../../../source/commands/act/action-text.ts';
 import {bad} from '../../../source/outcome/outcome.ts';
 import {at, monitorNode, snapshot, withNodes} from '../../snapshots/snapshot.ts';
+import {refreshed} from '../primary/steered-switchover.ts';
 import {situationAt, steered, stepwise} from './stepwise.ts';
 
 const megabyte = 1024 ** 2;
@@ -96,15 +97,19 @@ function unread(): Snapshot {
 
 function joining() {
   const place = locateServer(situationAt(at, replaying(0)), 'pg_node2') ?? expect.unreachable();
-  const start: Step = {kind: 'command', host: 'vm1', argv: ['start'], until: (_, now) => joinProgress(now, place)};
-  return steered(stepwise([start]), replaying(0));
+  const start: Step = {kind: 'command', host: 'vm2', argv: ['start'], until: (_, now) => joinProgress(now, place)};
+  const run = steered(stepwise([start]), replaying(0));
+  return {
+    ...run,
+    after: (seconds: number, seen?: Snapshot) => run.after(seconds, seen && refreshed(seen, at + 61_000)),
+  };
 }
 
-test('a copy outlasts a minute without Docker, and the moment before its progress is read again', async () => {
+test('a copy outlasts ten minutes without Docker, and the moment before its progress is read again', async () => {
   const {after, shown, leave, ended} = joining();
   await after(60);
   await after(1, unread());
-  await after(60);
+  await after(600);
   await after(1, replaying(60));
   await after(5);
   await after(1, replaying(0));
@@ -114,14 +119,11 @@ test('a copy outlasts a minute without Docker, and the moment before its progres
   await ended;
 });
 
-test.each([
-  ['stands still', replaying(60), 10, 'has not copied the data'],
-  ['cannot be read', unread(), 120, 'it is not known whether pg_node2 follows pg_node1: Docker on vm2 does not answer'],
-])('the wait for a copy that %s ends', async (_, seen, seconds, message) => {
+test('the wait for a copy that stands still ends', async () => {
   const {after, ended} = joining();
   await after(60);
-  await after(1, seen);
-  await after(seconds);
+  await after(1, replaying(60));
+  await after(10);
   await after(60);
-  expect((await ended).outcome).toMatchObject({kind: 'failed', message: expect.stringContaining(message)});
+  expect((await ended).outcome).toMatchObject({kind: 'failed', message: expect.stringContaining('has not copied')});
 });

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest';
-import type {Situation, StepResult} from '../../../source/actions/action.ts';
+import type {Action, Situation, StepResult} from '../../../source/actions/action.ts';
 import {containerRestart} from '../../../source/actions/containers/container-restart.ts';
 import {openAction} from '../../../source/actions/run/action-run.ts';
 import {byExitStatus} from '../../../source/actions/run/by-exit-status.ts';
@@ -395,13 +395,13 @@ describe('a restart of a container whose host lists its containers late', () => 
     return snapshot({hosts: [host(1), host(2, {containers}), host(3)]});
   };
 
-  async function restarted() {
+  async function restarted(more: Partial<Action> = {}) {
     const cluster = steeredSwitchover();
-    const action = containerRestart.of({node: 'pg_node2'});
+    const action = {...containerRestart.of({node: 'pg_node2'}), ...more};
     void runAction(openAction(action, cluster.situation()), action.identity(cluster.situation()), cluster.adapters);
     cluster.command.resolve(good({exitCode: 0}));
     await settled();
-    await cluster.see(snapshot(), 8000);
+    await cluster.see(listed(at - 200), 8000);
     return cluster;
   }
 
@@ -414,6 +414,21 @@ describe('a restart of a container whose host lists its containers late', () => 
     const cluster = await restarted();
     await cluster.see(listed(at + 8500, 9000), 1000);
     expect(cluster.last()).toMatchObject({phase: 'running', steps: [{state: 'succeeded'}]});
+  });
+
+  it('waits while Docker does not answer, whatever the verification makes of that', async () => {
+    const cluster = await restarted({verify: () => ({state: 'unchanged', message: 'pg_node2 was not recreated'})});
+    const containers = {error: bad('timeout', 'Docker does not answer').problem, at: at + 9000, source: 'docker vm2'};
+    await cluster.see(snapshot({hosts: [host(1), host(2, {containers}), host(3)]}), 40_000);
+    expect(cluster.last()).toMatchObject({phase: 'running', waitingFor: `${host(2).name} to answer`});
+  });
+
+  it('asks once for new readings, and fails only when a symptom has outlasted its time', async () => {
+    const cluster = await restarted({verify: () => ({state: 'unchanged', message: 'it stays', provenAfterMs: 45_000})});
+    await cluster.see(listed(at + 8500), 30_000);
+    expect([cluster.last()?.phase, cluster.refreshed()]).toEqual(['running', 1]);
+    await cluster.see(listed(at + 8500), 20_000);
+    expect(cluster.last()?.outcome).toEqual({kind: 'failed', message: 'it stays'});
   });
 
   it('has failed when a later list shows the old start', async () => {

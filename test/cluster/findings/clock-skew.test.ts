@@ -1,5 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {assess} from '../../../source/cluster/assess.ts';
+import {withSlotTrends} from '../../../source/cluster/readings/disk/slot-trend.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
 import {cluster, host, now, sample, serverTime, standbyReading} from '../example-cluster.ts';
 
@@ -16,6 +17,12 @@ test('a slow answer is not taken for clock skew', () => {
     host(2, {postgres: {...sample(standbyReading({serverTime: serverTime - 4200})), tookMs}});
   expect(found({hosts: [host(1), read(100), host(3)]}, 'R51')?.title).toMatch(/differ by 4\.2 s/);
   expect(found({hosts: [host(1), read(4000), host(3)]}, 'R51')).toBeUndefined();
+});
+
+test('a slow answer of a node with a replication slot keeps its duration', () => {
+  const slots = [{name: 'reports', nodeId: undefined, active: false, retainedBytes: 1_000_000}];
+  const slow = {...sample(standbyReading({serverTime: serverTime - 2300, slots})), tookMs: 2400};
+  expect(found({hosts: [host(1), host(2, {postgres: withSlotTrends(slow, slow)}), host(3)]}, 'R51')).toBeUndefined();
 });
 
 describe('the clocks of a simulated cluster that runs ten times as fast', () => {

@@ -153,12 +153,10 @@ const table: readonly VerdictCase[] = [
 describe('the verdict from the nodes alone, without the monitor', () => {
   test.each(table)('$name', expectVerdict);
 
-  test('one timeout of the monitor is only "cannot see"; it is down when the retry has timed out too', () => {
-    const timeout = {kind: 'timeout', message: 'the monitor at vm3:6000 does not answer'} as const;
-    const first = failed<never>(undefined, timeout, now - 300, 'test');
-    const codes = (monitor: typeof first) => assess(cluster({snapshot: {monitor}}), now).findings.map(({code}) => code);
-    expect(codes(first)).toEqual(['monitor-unseen']);
-    expect(codes(failed(first, timeout, now, 'test'))).toEqual(['R18']);
+  test.each(['timeout', 'closed'] as const)('a monitor without an answer (%s) is unseen, and not down', kind => {
+    const problem = {kind, message: 'the monitor at vm3:6000 does not answer'};
+    const monitor = failed(failed<never>(undefined, problem, now - 300, 'test'), problem, now, 'test');
+    expect(assess(cluster({snapshot: {monitor}}), now).findings.map(({code}) => code)).toEqual(['monitor-unseen']);
   });
 
   test('names its source if that is not the monitor', () => {

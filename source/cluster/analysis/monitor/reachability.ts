@@ -18,8 +18,8 @@ export type MonitorReachability = {
   isAllStopped?: true;
 };
 
-/** The problems that show that the monitor is down. All others concern only pgaf: its password, certificate, configuration or connection. */
-const saysDown: readonly Problem['kind'][] = ['monitor-refused', 'postgres-down', 'timeout', 'closed'];
+/** The answers that show that the monitor is down. A timeout or a closed connection may concern only this pgaf, and proves nothing. */
+const saysDown: readonly Problem['kind'][] = ['monitor-refused', 'postgres-down'];
 
 /** Says why the monitor cannot be read. Call this only when there is no current reading of the monitor. */
 export function monitorReachability(snapshot: Snapshot, nodeOn?: Evidence['nodeOn']): MonitorReachability {
@@ -37,16 +37,8 @@ export function monitorReachability(snapshot: Snapshot, nodeOn?: Evidence['nodeO
     return {state: 'down', problem, host, isAllStopped: true};
   const container = current(host.containers)?.find(each => each.name === host.monitor?.container);
   const stopped = container !== undefined && container.state !== 'running';
-  // If the node on the same host times out too, the cause may be a hung SSH connection or a cut network, and not the monitor.
-  const isHostSilent = problem?.kind === 'timeout' && problemOf(host.postgres)?.kind === 'timeout';
-  const kind = problemSince(host, monitor)?.kind;
-  const down = stopped || (kind !== undefined && saysDown.includes(kind) && !isHostSilent && !isFirstTimeout(monitor));
+  const down = stopped || saysDown.some(kind => kind === problemSince(host, monitor)?.kind);
   return {state: down ? 'down' : 'unseen', problem, host};
-}
-
-/** One timeout may be that of a busy machine or a slow link. Only a retry that fails too says something about the monitor. */
-export function isFirstTimeout(sample: Snapshot['monitor']): boolean {
-  return sample !== undefined && 'error' in sample && sample.error.kind === 'timeout' && sample.since === undefined;
 }
 
 /** Whether the node and the monitor of a host have exited, and nothing is known to keep them from starting. */

@@ -21,7 +21,7 @@ export function withSlotTrends(
       after.at,
     ),
   );
-  return {value: {...now, slots}, at: after.at, source: after.source};
+  return {...after, value: {...now, slots}};
 }
 
 function withTrend(slot: ReplicationSlot, before: ReplicationSlot | undefined, at: number): ReplicationSlot {
