@@ -93,3 +93,6 @@ export function isMissing(error: unknown): boolean {
 export function errorCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error ? String(error.code) : undefined;
 }
+
+/** The connection problems that need the user's help. Retrying alone does not fix them. */
+export const needsAnswer: readonly ProblemKind[] = ['authentication', 'key-file', 'host-key-unknown'];

@@ -51,8 +51,8 @@ export type DamageListener = (path: string, problem: Problem) => void;
 export function readRecording(place: string, damaged: DamageListener): Outcome<RecordingLines> {
   try {
     const paths = statSync(place).isDirectory() ? filesIn(place).map(({path}) => path) : [place];
-    const all = paths.flatMap(path => linesOf(path, damaged));
-    return good(textsOf(paths.length === 1 ? all : inOrder(all)));
+    const files = paths.map(path => linesOf(path, damaged));
+    return good(textsOf(files.length === 1 ? files.flat() : oneAtATime(files)));
   } catch (error) {
     return bad('configuration', `${place} cannot be read as a recording: ${errorText(error)}`);
   }
@@ -109,6 +109,21 @@ function textsOf(lines: readonly StoredLine[]): RecordingLines {
 
 function inOrder(lines: readonly StoredLine[]): readonly StoredLine[] {
   return lines.toSorted((one, other) => one.at - other.at);
+}
+
+/** A console that has recorded nothing for this long was closed or asleep. */
+const longestGapMs = 120_000;
+
+/** Follows one console for as long as it records, because two may see different things at the same moment. */
+function oneAtATime(files: readonly (readonly StoredLine[])[]): readonly StoredLine[] {
+  const successors = new Map(files.flatMap(lines => lines.map((line, index) => [line, lines[index + 1]] as const)));
+  let awaited: StoredLine | undefined;
+  return inOrder(files.flat()).filter(line => {
+    if (awaited !== undefined && line !== awaited) return false;
+    const next = successors.get(line);
+    awaited = next !== undefined && next.at >= line.at && next.at - line.at <= longestGapMs ? next : undefined;
+    return true;
+  });
 }
 
 /** Reads the recorded lines of a file, which may be an archive of `pgaf report --full`. Lines that belong to no recording are skipped. */

@@ -12,8 +12,7 @@ import {lockFormation} from '../monitor/formation-lock.ts';
 import {lockHolder} from '../monitor/hold-lock.ts';
 import {watchMonitor} from '../monitor/monitor.ts';
 import {watchRefusals} from '../monitor/refusals.ts';
-import type {ProblemKind} from '../outcome/outcome.ts';
-import {bad} from '../outcome/outcome.ts';
+import {bad, needsAnswer} from '../outcome/outcome.ts';
 import {recordingFolder} from '../recording/recording-files.ts';
 import {pollScheduleOf} from '../scheduling/poll-schedule.ts';
 import {poll} from '../scheduling/poller.ts';
@@ -39,9 +38,6 @@ const maximumEvents = 2000;
 const maximumMessages = 500;
 /** The time between two looks at who gets the messages about the cluster. */
 const alertingEveryMs = 5000;
-
-/** The connection problems that need the user's help. Retrying alone does not fix them. */
-export const needsAnswer: readonly ProblemKind[] = ['authentication', 'key-file', 'host-key-unknown'];
 
 /** Starts all pollers of a cluster. */
 export function collect(cluster: ClusterConfiguration, environment: CollectorEnvironment): Collector {

@@ -5,6 +5,7 @@ import {problemOf} from '../cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
 import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {OpenedCluster} from '../config/load-configuration.ts';
+import {needsAnswer} from '../outcome/outcome.ts';
 import {poll as pollInTurn} from '../scheduling/poller.ts';
 import {ConcurrencyLimiter, connectionSlots} from '../scheduling/slots.ts';
 import {askNobody} from '../ssh/ask.ts';
@@ -16,7 +17,6 @@ import {
   problemFindingsOf,
   worstFirst,
 } from './cluster-summary.ts';
-import {needsAnswer} from './collect.ts';
 import {type ClusterPoll, type PollEnvironment, pollCluster, readClusterOnce} from './poll-cluster.ts';
 import {answerMs, isSettled} from './settled.ts';
 

@@ -155,15 +155,6 @@ test('the support bundle of a report can be replayed too', async () => {
   expect(player?.range).toEqual({from: observations[0]?.at, to: observations[2]?.at});
 });
 
-test('what two consoles wrote at the same time is read in the order in which it happened', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
-  onTestFinished(() => rmSync(folder, {recursive: true}));
-  const now = Date.UTC(2026, 0, 15, 3);
-  appendRecording(folder, packLines([lines[0] ?? '', lines[3] ?? '']), now, 9);
-  appendRecording(folder, packLines([lines[1] ?? '', lines[2] ?? '']), now, 10);
-  expect(linesIn(folder, () => undefined)).toEqual(lines.slice(0, 4));
-});
-
 test('a replay skips the hours in which no console was open', () => {
   const [first, second] = observations;
   if (first === undefined || second === undefined) throw new Error('there are observations');
@@ -172,6 +163,15 @@ test('a replay skips the hours in which no console was open', () => {
   expect(player?.tick(900)).toBe(false);
   expect(player?.tick(1000)).toBe(true);
   expect(player?.observation.at).toBe(later.at);
+});
+
+test('a replay follows one console for as long as it records', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pgaf-recording-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const some = (...wanted: number[]) => lines.filter((_, index) => wanted.includes(index));
+  appendRecording(folder, packLines(some(0, 2)), 0, 7);
+  appendRecording(folder, packLines(some(1, 3)), 0, 8);
+  expect(linesIn(folder, () => undefined)).toEqual(some(0, 2, 3));
 });
 
 test('files keep one day, only for their owner, and a file that was cut off is read as far as it goes', () => {

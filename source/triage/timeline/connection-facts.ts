@@ -1,4 +1,5 @@
 import type {HostSnapshot} from '../../cluster/snapshot.ts';
+import {needsAnswer} from '../../outcome/outcome.ts';
 import type {TimelineFact} from './timeline-event.ts';
 
 /** Records when a console lost and regained its connection to a host. After a power cut, no other source has that host's history. */
@@ -16,7 +17,8 @@ export class ConnectionTimeline {
   /** Checks the connections to the hosts. This runs many times a second, so it calls `now` only when there is a change to record. */
   see(now: () => number, hosts: readonly Pick<HostSnapshot, 'name' | 'link'>[]): void {
     for (const {name, link} of hosts) {
-      if (link === undefined) continue;
+      // A refused login is the trouble of one console, and says nothing about the host.
+      if (link === undefined || ('error' in link && needsAnswer.includes(link.error.kind))) continue;
       const isFailed = 'error' in link;
       if (isFailed) {
         const failure = `${name} ${link.since ?? link.at}`;
