@@ -78,36 +78,24 @@ function timeouts(served: NodeClients): readonly RuleFinding[] {
   const open = node.postgres?.activity?.oldestTransactionSeconds ?? 0;
   if (message === undefined || message.lastMinute < manyTimeouts || open < message.agoSeconds + longSeconds / 2)
     return [];
-  const found = {
-    code: 'lock-waits',
-    node: node.name,
-    ...obstructs('writes', 'partial'),
-    title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
-  } as const;
   // An advisory lock needs no transaction, so the oldest transaction may be one that waits for it.
   const holder = slowWrites?.holder;
-  if (holder !== undefined)
-    return [
-      {
-        ...found,
-        evidence: [
-          formatLoggedMessage(served, message),
-          `${node.name} itself: ${formatBlamedSession(holder)} has a lock for which writes wait; ${formatSessionState(holder)}`,
-        ],
-        remedy: fixToEndSession(node.name, holder),
-      },
-    ];
+  const blamed = holder ?? oldest;
+  const why = holder === undefined ? 'is the oldest' : 'has a lock for which writes wait';
+  const end = blamed && fixToEndSession(node.name, blamed);
   return [
     {
-      ...found,
+      code: 'lock-waits',
+      node: node.name,
+      ...obstructs('writes', 'partial'),
+      title: `statements on ${node.name} fail, because they do not get a lock within their lock_timeout`,
       evidence: [
         formatLoggedMessage(served, message),
-        `${node.name} itself: ${oldest === undefined ? `the oldest transaction began ${duration(open)} ago` : `${formatBlamedSession(oldest)} is the oldest; ${formatSessionState(oldest)}`}`,
+        `${node.name} itself: ${blamed === undefined ? `the oldest transaction began ${duration(open)} ago` : `${formatBlamedSession(blamed)} ${why}; ${formatSessionState(blamed)}`}`,
       ],
       remedy:
-        oldest === undefined
-          ? 'Find the oldest transaction, and end it if it was forgotten: :sessions shows it'
-          : asConditional(fixToEndSession(node.name, oldest)),
+        (holder === undefined ? end && asConditional(end) : end) ??
+        'Find the oldest transaction, and end it if it was forgotten: :sessions shows it',
     },
   ];
 }

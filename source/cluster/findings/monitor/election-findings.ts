@@ -174,49 +174,36 @@ function restartCandidate(candidate: GroupNode | undefined): Fix {
   return advice`Restart it, ${fixCommand(candidate.host?.name, `docker restart ${containerWord(candidate)}`)}`;
 }
 
-/** Reports a winner that waits for WAL that only it has. */
-function waitsForItself(evidence: Evidence, candidate: GroupNode): RuleFinding {
-  const {name} = candidate;
+/** Reports a winner whose fast_forward never ends. */
+function stuckWinner(evidence: Evidence, winner: GroupNode, fault: string, reason: string, fix: Fix): RuleFinding {
   return {
     code: 'R09',
     severity: 'critical',
-    node: name,
-    title: `${noPrimary}${name} has won the election, but waits for WAL from itself`,
-    evidence: [
-      `no node has more WAL than ${name}, so the fast_forward that the monitor has assigned never ends`,
-      ...nodeFacts(evidence, candidate),
-    ],
-    remedy: advice`Promote it; pgaf first checks that no commit is lost: ${fixAction('finish-election', name)}`,
+    node: winner.name,
+    title: `${noPrimary}${winner.name} has won the election, but ${fault}`,
+    evidence: [reason, ...nodeFacts(evidence, winner)],
+    remedy: fix,
   };
+}
+
+/** Reports a winner that waits for WAL that only it has. */
+function waitsForItself(evidence: Evidence, candidate: GroupNode): RuleFinding {
+  const reason = `no node has more WAL than ${candidate.name}, so the fast_forward that the monitor has assigned never ends`;
+  const fix = advice`Promote it; pgaf first checks that no commit is lost: ${fixAction('finish-election', candidate.name)}`;
+  return stuckWinner(evidence, candidate, 'waits for WAL from itself', reason, fix);
 }
 
 /** Reports a winner whose WAL is the longest, but of a timeline that the cluster has left. */
 function wrongWinner(evidence: Evidence, candidate: GroupNode, rightful: string | undefined): RuleFinding {
-  const {name} = candidate;
-  return {
-    code: 'R09',
-    severity: 'critical',
-    node: name,
-    title: `${noPrimary}${name} has won the election, but lacks the commits since the last failover`,
-    evidence: [
-      `${name} has the highest LSN, but on an old timeline, so its fast_forward never ends`,
-      ...nodeFacts(evidence, candidate),
-    ],
-    remedy: passOver(candidate, rightful),
-  };
+  const fault = 'lacks the commits since the last failover';
+  const reason = `${candidate.name} has the highest LSN, but on an old timeline, so its fast_forward never ends`;
+  return stuckWinner(evidence, candidate, fault, reason, passOver(candidate, rightful));
 }
 
 /** Reports a winner that is so far behind that no node has the WAL for it. The monitor chooses by priority first. */
 function cannotFetch(evidence: Evidence, candidate: GroupNode, rightful: string | undefined): RuleFinding {
-  const {name} = candidate;
-  return {
-    code: 'R09',
-    severity: 'critical',
-    node: name,
-    title: `${noPrimary}${name} has won the election, but needs WAL that was removed`,
-    evidence: [`the replication slot for ${name} has lost its WAL`, ...nodeFacts(evidence, candidate)],
-    remedy: passOver(candidate, rightful),
-  };
+  const reason = `the replication slot for ${candidate.name} has lost its WAL`;
+  return stuckWinner(evidence, candidate, 'needs WAL that was removed', reason, passOver(candidate, rightful));
 }
 
 /** The fix for a winner that must not be promoted. */
