@@ -133,7 +133,7 @@ function changed<T>(sample: Sample<T>, more: object): Sample<T> {
 function withWork(more: object, quietSeconds: number): (snapshot: Snapshot) => Snapshot {
   return withPrimary(({postgres}) => {
     const lastAt = (current(postgres)?.serverTime ?? 0) - quietSeconds * 1000;
-    const writing = {since: lastAt - 3_600_000, lastAt, longestPauseMs: 1000};
+    const writing = {since: lastAt - 86_400_000, lastAt, longestPauseMs: 1000};
     return {postgres: postgres && changed(postgres, {work: {...current(postgres)?.work, writing, ...more}})};
   });
 }

@@ -3,10 +3,13 @@ import {situationOf} from '../../source/actions/context.ts';
 import {switchover} from '../../source/actions/primary/switchover.ts';
 import {rollingRestart} from '../../source/actions/procedures/rolling-restart.ts';
 import type {ClientsReading} from '../../source/cluster/application/clients-reading.ts';
+import {withOwnAddress} from '../../source/cluster/application/routed-clients.ts';
 import {assess} from '../../source/cluster/assess.ts';
+import type {NodeLoad} from '../../source/cluster/load/node-load.ts';
 import type {PrimaryWorkload} from '../../source/cluster/readings/postgres/server-readings.ts';
 import type {HostSnapshot, Snapshot} from '../../source/cluster/snapshot.ts';
-import {withRouters} from '../snapshots/routers.ts';
+import {withoutIdleClients} from '../../source/serve/alerts/idle-clients.ts';
+import {withPoolTraffic, withRouters} from '../snapshots/routers.ts';
 import {type SetupChanges, setupReading} from '../snapshots/setup.ts';
 import {loggedError, message, sessions} from './example-clients.ts';
 import {
@@ -64,7 +67,7 @@ function judged({work = wrote(400), setup, primary, standby, change = same => sa
   const assessment = assess(snapshot, now);
   const findings = assessment.findings.filter(({code}) => code !== 'R19');
   const checks = (action = switchover.of({})) => action.preflight(situationOf({snapshot, assessment, now}));
-  return {verdict: assessment.verdict, findings, first: findings[0], checks};
+  return {verdict: assessment.verdict, findings, first: findings[0], checks, assessed: {snapshot, assessment, now}};
 }
 
 const allRolledBack = 'a'.repeat(32);
@@ -354,7 +357,7 @@ describe('the counters of pg_stat_database', () => {
   });
 
   test.each([
-    ['an hour of writes', {seconds: 3600}, ['info']],
+    ['an hour of writes', {seconds: 3600}, []],
     ['two days of writes', {seconds: 172_800}, ['warning']],
     ['two days with quiet nights', {seconds: 172_800, pause: 21_600}, []],
     ['ten minutes of writes', {seconds: 600}, []],
@@ -363,6 +366,55 @@ describe('the counters of pg_stat_database', () => {
     const {findings} = judged({work: wrote(0, {quiet: 60, ...history})});
     expect(findings.map(({severity}) => severity)).toEqual(severities);
   });
+});
+
+describe('a steady application that has committed nothing for 40 s', () => {
+  const load = sample<NodeLoad>({
+    ...{latest: {}, busy: 0, statements: [], changes: [], isComplete: true, isSuspect: false, usualRoles: ['shop']},
+    ...{commits: 0, usualCommits: 7, commitSeconds: 12, stoppedSince: now - 40_000},
+  });
+  const stopped = {work: wrote(0, {quiet: 40}), primary: {load}};
+  const ofPool = [sessions({address: '127.0.0.2'})];
+  const clients = [{port: 5002, address: '10.0.1.5', count: 4}];
+
+  test.each<[string, Seen]>([
+    ['the primary', {sessions: [sessions()]}],
+    ['a pool', {sessions: ofPool, change: withPoolTraffic({clients})}],
+  ])('is in the headline while it is connected to %s, and is not alerted', (_place, seen) => {
+    const {verdict, assessed} = judged({...stopped, ...seen});
+    expect(verdict).toMatchObject({level: 'degraded', writable: null});
+    expect(verdict.summary).toContain('has written nothing for 40 s');
+    expect(withoutIdleClients(assessed).assessment.verdict.level).toBe('healthy');
+  });
+
+  test('is no finding if only the connections of its pool are left', () => {
+    expect(judged({...stopped, sessions: ofPool, change: withPoolTraffic({})}).verdict.level).toBe('healthy');
+  });
+
+  test('is still out if it has not written since the promotion of the primary', () => {
+    const postgres = sample(primaryReading({openedAt: serverTime - 30_000}));
+    const {verdict, assessed} = judged({primary: {load, postgres}, sessions: [sessions()]});
+    expect(verdict).toMatchObject({level: 'down', writable: false, noWritesSeconds: 40});
+    expect(withoutIdleClients(assessed)).toBe(assessed);
+  });
+});
+
+test.each([
+  ['canceling statement due to conflict with recovery', 'select count(*) from orders', 'degraded'],
+  ['relation "orders" does not exist', 'select * from orders', 'degraded'],
+  ['recovery is in progress', 'select pg_current_wal_lsn()', 'healthy'],
+])('a standby that keeps logging "%s" for "%s" is %s', (text, statement, level) => {
+  const errors = [loggedError(text, {isOfWrite: false, statement})];
+  expect(judged({standby: {seldom: sample({setupStamp: '', clients: {only: {}, errors}})}}).verdict.level).toBe(level);
+});
+
+test('a session behind a router is named by the address of its client', () => {
+  const {snapshot} = judged({
+    change: withPoolTraffic({clients: [{port: 5002, address: '10.0.1.5', count: 4}]}),
+  }).assessed;
+  const addressAfter = (seconds: number) => withOwnAddress({snapshot, now}, {address: '127.0.0.2'}, seconds).address;
+  // The routers were read before the second one began, and may not have seen its client.
+  expect([addressAfter(30), addressAfter(0)]).toEqual(['10.0.1.5', '127.0.0.2']);
 });
 
 describe('a new connection', () => {

@@ -4,6 +4,7 @@ import {coldStop} from '../../source/actions/procedures/cold-stop.ts';
 import type {AuditEntry} from '../../source/audit/audit-entries.ts';
 import {type AssessedSnapshot, assess} from '../../source/cluster/assess.ts';
 import {effectOf} from '../../source/cluster/planned-work.ts';
+import {emptyNote} from '../../source/cluster/readings/notes/cluster-note.ts';
 import {failed, latest} from '../../source/cluster/sample.ts';
 import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import type {AlertDraft} from '../../source/serve/alerts/alert.ts';
@@ -458,13 +459,26 @@ test('an update of pgaf causes no alert, and a long time without monitoring a qu
 
 const warning = {severity: 'warning', node: 'pg_node1', evidence: [], remedy: 'Wait'} as const;
 
-test('a new cause of a slowdown raises an alert, a third one only if it lasts, and an earlier or unknown one never', () => {
+test('a new cause of a slowdown raises an alert, and an earlier or unknown one never', () => {
   const seconds = heldUntil(299, powerCut.slice(0, 3)).map(each => {
     const cause = ['disk', undefined, 'processor', 'disk', 'quota'][Math.floor(each.second / 60)];
     return {...each, findings: [{...warning, code: 'slowdown', title: `${cause}`, ...(cause && {cause})} as const]};
   });
-  expect(messagesIn(seconds).map(({title}) => title)).toEqual(['disk', 'processor']);
-  expect(messagesIn(heldUntil(600, seconds)).at(-1)).toMatchObject({title: 'quota', second: 240 + 300});
+  expect(messagesIn(seconds).map(({title}) => title)).toEqual(['disk', 'processor', 'quota']);
+});
+
+test('a running `pgaf recover` is no incident until it seems to be interrupted', () => {
+  const note = {...emptyNote, serial: 1, isRecovering: true};
+  const recovering = powerCut.slice(0, 3).map(each => {
+    const hosts = each.snapshot.hosts.map(({postgres, ...host}) => ({
+      ...host,
+      postgres: postgres && 'value' in postgres ? {...postgres, value: {...postgres.value, note}} : postgres,
+    }));
+    const snapshot = {...each.snapshot, hosts};
+    return {...each, ...assess(snapshot, each.now), snapshot};
+  });
+  expect(messagesIn(heldUntil(500, recovering))).toEqual([]);
+  expect(messagesIn(heldUntil(700, recovering))).toHaveLength(1);
 });
 
 test('hosts that all respond slowly raise one alert', () => {

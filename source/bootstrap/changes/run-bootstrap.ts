@@ -1,8 +1,8 @@
-import {isTimeout} from '../../cluster/readings/timing/delays.ts';
 import type {Action, ActionOutcome, StepTools, SubActionRunner} from '../../actions/action.ts';
 import {checkSentence} from '../../actions/checks/check.ts';
 import {fixToResume, nothingChanged} from '../../actions/run/early-end.ts';
 import {closingBackup, watchersBackup} from '../../backup/tasks/backup-action.ts';
+import {isTimeout} from '../../cluster/readings/timing/delays.ts';
 import {current, problemOf} from '../../cluster/sample.ts';
 import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import {dockerByHost} from '../../config/configuration.ts';

@@ -159,6 +159,11 @@ export function isDeadlock({text, isRaised}: LoggedError): boolean {
   return isRaised !== true && text.startsWith('deadlock detected');
 }
 
+/** Whether a standby has ended a statement or a session so that its replay can continue. */
+export function isRecoveryConflict(text: string): boolean {
+  return text.endsWith(' due to conflict with recovery');
+}
+
 /** The bare name of the unique index that an error names as violated. */
 export function violatedIndex({text, isRaised}: LoggedError): string | undefined {
   return isRaised ? undefined : /^duplicate key value violates unique constraint "(.+)"/.exec(text)?.[1];

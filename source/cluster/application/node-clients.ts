@@ -3,9 +3,11 @@ import type {RuleFinding} from '../assessment.ts';
 import {type FixStep, fixCommand} from '../fixes/fix.ts';
 import {type FixStatement, psqlCommand} from '../fixes/psql-command.ts';
 import {current} from '../sample.ts';
+import type {BlamedSession} from '../sessions/blamed-session.ts';
 import type {ClientSelector, ClientsReading, LoggedMessage} from './clients-reading.ts';
 import {formatErrorCount} from './logged-error.ts';
 import {obstructs} from './obstacle.ts';
+import {withOwnAddress} from './routed-clients.ts';
 
 /** A node, with all that is known about its clients. */
 export type NodeClients = {
@@ -21,7 +23,18 @@ const currentForSeconds = 15;
 export function nodeClientsOf({snapshot, now}: Evidence, node: NodeEvidence): NodeClients {
   const sample = node.host?.seldom;
   const isCurrent = sample !== undefined && node.postgres !== undefined && now - sample.at < currentForSeconds * 1000;
-  const clients = (isCurrent ? current(sample)?.clients : undefined) ?? {only: {}};
+  const read: ClientsReading = (isCurrent ? current(sample)?.clients : undefined) ?? {only: {}};
+  const {blocker, oldest, replayBlocker, slowWrites, crowd} = read;
+  const named = <Session extends BlamedSession>(session: Session) =>
+    withOwnAddress({snapshot, now}, session, session.transactionSeconds);
+  const clients = {
+    ...read,
+    ...(blocker?.kind === 'session' && {blocker: named(blocker)}),
+    ...(oldest && {oldest: named(oldest)}),
+    ...(replayBlocker && {replayBlocker: named(replayBlocker)}),
+    ...(slowWrites?.holder && {slowWrites: {...slowWrites, holder: named(slowWrites.holder)}}),
+    ...(crowd && {crowd: withOwnAddress({snapshot, now}, crowd, crowd.seconds)}),
+  };
   return {node, clients, application: current(snapshot.login)?.party ?? snapshot.cluster.application};
 }
 

@@ -7,9 +7,9 @@ export type Obstacle = {
   /**
    * `closed`: by its nature, no such request of the application gets past. `failing`: its requests fail or pile up, one after the other. `partial`:
    * some of them do, and the cause lets others pass. `unseen`: it would stop clients, but none is seen to meet it. `foreign`: clients fail that are not
-   * known to be the application.
+   * known to be the application. `idle`: its clients are connected and do nothing, which may be their own choice.
    */
-  sign: 'closed' | 'failing' | 'partial' | 'unseen' | 'foreign';
+  sign: 'closed' | 'failing' | 'partial' | 'unseen' | 'foreign' | 'idle';
   /** For how long it has been there, if that is known. */
   seconds?: number | undefined;
   /** How long ago a client is last known to have failed because of it. */

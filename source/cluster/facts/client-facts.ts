@@ -3,6 +3,7 @@ import {counted, fewNames} from '../../text/words.ts';
 import type {Evidence, NodeEvidence} from '../analysis/evidence.ts';
 import type {Group} from '../analysis/group.ts';
 import type {NodeClients} from '../application/node-clients.ts';
+import {routedClients} from '../application/routed-clients.ts';
 import {weight} from '../load/assess-load.ts';
 import {type BusyGroup, isIdle} from '../load/load-readings.ts';
 import {formatFactor, formatLatency, waitNames} from '../load/load-text.ts';
@@ -55,7 +56,7 @@ export function commitFacts(evidence: Evidence, groups: readonly Group[]): reado
 }
 
 export function clientFacts({snapshot}: Evidence, served: readonly NodeClients[]): readonly TriageFact[] {
-  const read = served.filter(({node, clients}) => clients === current(node.host?.seldom)?.clients);
+  const read = served.filter(({node, clients}) => clients.only === current(node.host?.seldom)?.clients?.only);
   if (read.length === 0) return [];
   const none = `none is connected${read.length < served.length ? ` to ${fewNames(read.map(({node}) => node.name))}` : ''}`;
   const routers = served.flatMap(({clients}) => clients.routers ?? clients.pools ?? []);
@@ -67,13 +68,7 @@ export function clientFacts({snapshot}: Evidence, served: readonly NodeClients[]
     const text = `${counted(total(sessions), 'session')} on ${isStandby ? 'the standby ' : ''}${node.name}, ${sessions.length > 1 ? 'most ' : ''}of ${who}`;
     return [{name: node.name, isStandby, text}];
   });
-  // A router passes its clients on to the router of the node's VM, where they would count again.
-  const routed = snapshot.hosts.flatMap(({name, router, routerTraffic}) =>
-    (current(routerTraffic)?.clients ?? []).filter(
-      ({address, port}) =>
-        port === router?.pool?.port || !snapshot.hosts.some(other => other.name !== name && other.address === address),
-    ),
-  );
+  const routed = routedClients(snapshot);
   const main = largest(routed, ({count}) => count);
   const parts = [
     ...(main === undefined ? [] : [`${total(routed)} on the routers, most from ${main.address}`]),

@@ -1,3 +1,4 @@
+import {size} from '../../text/size.ts';
 import type {NodeEvidence} from '../analysis/evidence.ts';
 import {type ServerFault, serverFaultOf} from '../application/logged-error.ts';
 import {isCreatedByPgaf} from '../readings/containers/start-script-revision.ts';
@@ -12,7 +13,7 @@ export function resourceFix(fault: ServerFault | undefined, node: NodeEvidence):
     case 'space':
       return advice`A statement may have filled the disk with temporary files: temp_file_limit prevents that. Otherwise see which disk is full, ${inspectionCommand(host, 'df -h')}`;
     case 'shared-memory':
-      return 'Give the container a larger /dev/shm: `shm_size` in its Compose file. Until then, the application can set max_parallel_workers_per_gather to 0';
+      return advice`${raiseContainerLimit(node, 'shared-memory')}. Until then, the application can set max_parallel_workers_per_gather to 0`;
     case 'lock-table':
       return advice`The application's developers should lock fewer tables in one transaction. ${raiseParameter(node, 'max_locks_per_transaction')}`;
     case 'memory':
@@ -39,6 +40,8 @@ export function askAdministrator(node: NodeEvidence): Fix {
   return `A database administrator has to find the cause in the log of ${node.name}: ${formatPostgresLog(node)}`;
 }
 
+const restartsNodes = 'That restarts each node, which ends its sessions and stops writes for some seconds';
+
 /** Doubles a limit that PostgreSQL reads only at its start. */
 function raiseParameter({host, container}: NodeEvidence, name: string): Fix {
   const value = latest(host?.nodeSetup)?.value.server?.parameters[name]?.now;
@@ -46,5 +49,21 @@ function raiseParameter({host, container}: NodeEvidence, name: string): Fix {
   const steps = isCreatedByPgaf(container)
     ? advice`write \`${name}: ${higher}\` under \`bootstrap.parameters\`, then: ${pgafCommand('apply', '--rolling')}`
     : advice`run \`alter system set ${name} = ${higher}\` on every node, then: :rolling-restart`;
-  return advice`To raise ${name}${value === undefined ? '' : ` from ${value}`}, ${steps}. That restarts each node, which ends its sessions and stops writes for some seconds`;
+  return advice`To raise ${name}${value === undefined ? '' : ` from ${value}`}, ${steps}. ${restartsNodes}`;
+}
+
+const containerLimits = {
+  memory: {what: 'its memory limit', key: 'memory', composeKey: 'mem_limit'},
+  'shared-memory': {what: '/dev/shm', key: 'shmSize', composeKey: 'shm_size'},
+};
+
+/** Doubles a limit that Docker sets when it creates a container. Its value is read only while it is at least half used. */
+export function raiseContainerLimit(node: NodeEvidence, resource: keyof typeof containerLimits): Fix {
+  const {what, key, composeKey} = containerLimits[resource];
+  const bytes = latest(node.host?.nodeDisk)?.value.limits?.find(each => each.resource === resource)?.limit;
+  const higher = `${Math.max(1, Math.ceil((2 * (bytes ?? 2 ** 30)) / 2 ** 30))}g`;
+  const steps = isCreatedByPgaf(node.container)
+    ? advice`write \`${key}: ${higher}\` under \`bootstrap\`, then: ${pgafCommand('apply', '--rolling')}`
+    : `write \`${composeKey}: ${higher}\` into each Compose file, and run \`docker compose up -d\` on one host after the other, the primary last`;
+  return advice`To raise ${what}${bytes === undefined ? '' : ` from ${size(bytes)}`}, ${steps}. ${restartsNodes}`;
 }

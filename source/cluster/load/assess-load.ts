@@ -3,7 +3,7 @@ import {sumOfWaits} from './load-readings.ts';
 import {sumOf, totalsOf, usageOf, writeMsOf} from './load-totals.ts';
 import type {NodeLoad, StatementLoad} from './node-load.ts';
 import {losesPackets, type PeerRetransmissions, resentPartOf} from './packet-loss.ts';
-import {commitsIn, floodIn, multipliedIn, ratesOf} from './rates.ts';
+import {commitsIn, floodIn, hasSteadyWorkStopped, multipliedIn, ratesOf} from './rates.ts';
 import {isCrowded, isSuspect, slowdownIn} from './slowdown.ts';
 import {clientName, meanWaits, type RecentLoad, slowMs, statementLoads} from './statement-loads.ts';
 import {stoppedWrites} from './stopped-writes.ts';
@@ -18,6 +18,8 @@ const lingersMs = 6000;
 const quarantineMs = 12_000;
 /** A server that has been slow for this long has a new usual speed. */
 const habitMs = 6 * 3_600_000;
+/** A stop of the application is not learned for this long. After that, it is taken for a night. */
+const stopMs = 900_000;
 /** A time with far more work than usual counts this little. Otherwise a load that starves the others bit by bit would be usual before it is noticed. */
 const crowdedWeight = 0.05;
 /** Another pgaf's slowdown is the same one if it has seen it this recently. */
@@ -79,11 +81,13 @@ export function assessLoad(
     seen === undefined && lingering !== undefined
       ? before.statements.map(each => ({...each, session: undefined}))
       : statements.toSorted((one, next) => weight(next) - weight(one)).slice(0, mostStatements);
+  const stoppedSince = hasSteadyWorkStopped(window, usual) ? (before.stoppedSince ?? moments[0]?.at) : undefined;
   const load: NodeLoad = {
     latest: sumOfWaits([meanWaits(newest?.groups ?? [], 1), {pool: newest?.pool.clients ?? 0}]),
     busy: tally.server.busy / Math.max(1, moments.length),
     usualBusy: isKnown(usual) ? usual.tally.server.busy / usual.tally.server.samples : undefined,
     commits: commitsIn(window),
+    stoppedSince,
     commitSeconds: Math.round((at - (moments[0]?.at ?? at)) / 1000),
     usualRoles: isKnown(usual) ? rolesOf(usual, window) : undefined,
     usualCommits: isKnown(usual)
@@ -118,7 +122,7 @@ export function assessLoad(
   const next = noted ? {...usual, slowdown: noted} : isOver ? calm : usual;
   const hasNews = (changes.at(-1)?.at ?? 0) > (usual.changes?.at(-1)?.at ?? 0);
   return {
-    memory: {...before, slowdown, statements: listed, changes, learnedUntil},
+    memory: {...before, slowdown, stoppedSince, statements: listed, changes, learnedUntil},
     usual: hasNews ? {...next, changes} : next,
     load,
   };
@@ -162,11 +166,12 @@ function windowOf({moments: all, periods, counters}: LoadMemory, at: number): Re
 }
 
 function learned(memory: LoadMemory, known: UsualLoad, at: number): {usual: UsualLoad; learnedUntil: number} {
-  const {periods, moments, slowdown} = memory;
+  const {periods, moments, slowdown, stoppedSince = at} = memory;
   const due = periods.filter(({to}) => to > memory.learnedUntil && at - to >= quarantineMs);
   const isHabit = slowdown === undefined || at - slowdown.since > habitMs;
   const usual = due
     .filter(({to}) => isHabit || to < slowdown.since - 1000)
+    .filter(({to}) => to <= stoppedSince || to > stoppedSince + stopMs)
     .reduce((sum, {from, to, tally, connected}) => {
       const samples = moments.filter(moment => moment.at > from && moment.at <= to);
       // A pool shows the name of its client only while that one is busy.

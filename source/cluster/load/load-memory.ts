@@ -26,6 +26,7 @@ export type LoadMemory = {
   changes: readonly SuspectChange[];
   /** The slowdown, and when the samples last showed it. */
   slowdown?: (Slowdown & {seenAt: number}) | undefined;
+  stoppedSince?: number | undefined;
   /** Those of the last load. */
   statements: readonly StatementLoad[];
   /** The periods up to this time are a part of what is usual, or were left out of it. */

@@ -17,6 +17,8 @@ export type LoadSample = {
 
 export const serverSums = [
   ...(['samples', 'busy', 'commits', 'walBytes', 'poolSeconds', 'writeLag', 'flushLag'] as const),
+  /** The samples that had a commit. */
+  'writingSamples',
   /** The time that the counters cover. */
   'seconds',
   ...serverCounters,
@@ -47,6 +49,7 @@ export const noServerSums: ServerSums = {
   poolSeconds: 0,
   writeLag: 0,
   flushLag: 0,
+  writingSamples: 0,
   seconds: 0,
   activeMs: 0,
   transactions: 0,
@@ -93,7 +96,7 @@ export function totalsOf({groups, commits, walBytes, pool, writeLag, flushLag}: 
     busy += count;
   }
   const server = {...noServerSums, samples: 1, busy, commits, walBytes, poolSeconds: pool.seconds, writeLag, flushLag};
-  return {server, statements};
+  return {server: {...server, writingSamples: Math.sign(commits)}, statements};
 }
 
 /** Adds up tallies. The first one counts with `firstWeight`. */

@@ -13,6 +13,8 @@ export type NodeLoad = {
   /** The commits of a second, over the same samples and usually. */
   commits?: number | undefined;
   usualCommits?: number | undefined;
+  /** Since when a server that usually commits in most seconds has committed next to nothing, by the local clock. */
+  stoppedSince?: number | undefined;
   /** The time that these samples cover. Absent in older recordings. */
   commitSeconds?: number;
   /** The roles of the clients that are usually connected. */

@@ -29,6 +29,16 @@ export function commitsIn({moments}: RecentLoad): number | undefined {
   return rated.length === 0 ? undefined : Number((sum / rated.length).toPrecision(2));
 }
 
+/** An application that commits in this part of all seconds does not pause by chance. A vacuum alone stays below `idle` commits a second. */
+const steady = {part: 0.7, idle: 0.5};
+
+/** Whether the commits of a steady application have stopped. */
+export function hasSteadyWorkStopped(window: RecentLoad, usual: UsualLoad): boolean {
+  const {samples, writingSamples, commits} = usual.tally.server;
+  const idle = Math.min(steady.idle, commits / samples / 10);
+  return isKnown(usual) && writingSamples >= steady.part * samples && (commitsIn(window) ?? 1) <= idle;
+}
+
 /** A flood has this many statements in a second, and this many times as many as usual. */
 const flooding = {perSecond: 100, times: 5};
 /** The commits are those of this many samples. */

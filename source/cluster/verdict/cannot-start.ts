@@ -3,21 +3,26 @@ import type {GroupSituation} from '../analysis/situation.ts';
 import type {RuleFinding, Verdict} from '../assessment.ts';
 import {cannotStart} from '../findings/cause-table.ts';
 
-/** A change of the primary does not end without help while it needs a node that cannot start. The verdict then names that reason, and no time. */
+/** A change does not end without help while it needs a node that cannot start. The verdict then names that reason, and no time. */
 export function withFailedStart(
   verdict: Verdict,
   situations: readonly GroupSituation[],
   findings: readonly RuleFinding[],
 ): Verdict {
-  if (verdict.writable === true || (verdict.level !== 'changing' && verdict.level !== 'down')) return verdict;
+  if (verdict.level !== 'changing' && verdict.level !== 'down') return verdict;
+  const isAside = verdict.writable === true;
   const down = situations
-    .flatMap(neededNodes)
+    .flatMap(isAside ? joiningNodes : neededNodes)
     .filter(({problem}) => problem?.kind === 'postgres-down' || problem?.kind === 'container-not-running');
   const reasons = findings.filter(({kind, code}) => cannotStart.some(each => each === (kind ?? code)));
   const [reason] = reasons;
   if (reason === undefined || !reasons.some(({node}) => down.some(({name}) => name === node))) return verdict;
   const {countdown: _countdown, resumesInSeconds: _resumes, phrases: _phrases, ...rest} = verdict;
-  return {...rest, level: 'down', summary: reason.title};
+  return {...rest, level: isAside ? 'degraded' : 'down', summary: reason.title};
+}
+
+function joiningNodes({group, change}: GroupSituation): readonly GroupNode[] {
+  return group.nodes.filter(({name}) => change?.kind === 'join' && name === change.to);
 }
 
 function neededNodes({group, election, silence, change}: GroupSituation): readonly GroupNode[] {

@@ -31,6 +31,7 @@ export function harmOf(obstacle: Obstacle, seen: ClientExperience): Harm {
   const {to, sign, countsIf} = obstacle;
   const {outcomes = ''} = seen;
   if (to === 'speed') return 'hindered';
+  if (sign === 'idle') return 'partial';
   if (countsIf === 'quiet' && pauseOf(seen) <= pauseSeconds.short) return 'none';
   if (countsIf === 'missed' && !explainsMissedCommits(obstacle, seen)) return 'none';
   // One commit of a vacuum makes the last rollbacks of a stopped application look recent.

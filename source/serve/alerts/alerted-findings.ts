@@ -26,12 +26,6 @@ export function causeKey(finding: Finding): string {
   return hash('sha256', JSON.stringify([finding.code, finding.node, finding.cause ?? words])).slice(0, 8);
 }
 
-/** How many causes of this finding the recent messages have named. */
-export function namedCauses(troubles: AlertedFindings, {code, node, severity}: Finding): number {
-  const prefix = `${severity} ${code} ${node ?? ''} `;
-  return Object.entries(troubles).filter(([key, {told}]) => told !== undefined && key.startsWith(prefix)).length;
-}
-
 /** Notes which findings have appeared and which have gone. */
 export function trackAlertedFindings(before: AlertedFindings, assessment: Assessment, at: number): AlertedFindings {
   const present = alertableFindings(assessment).map((finding): [string, AlertedFinding] => {

@@ -12,7 +12,7 @@ export type AlertStage = 'well' | 'degraded' | 'unseen' | 'outage';
  * A condition whose duration decides on a message. Every stage is one. `writes`: the stage is `well` or `degraded`. `no-proof`: it is neither. `stuck`:
  * an outage that does not end without help. `failure`: an outage that is not a switchover. `partly-unseen`: some node still answers, so this machine's
  * network is not the cause. `starting`: the cluster has not been well since pgaf started. `upgrade`: one is under way. `upgrade-stalled`: it has
- * stopped writes, or no pgaf works on it.
+ * stopped writes, or no pgaf works on it. `recovery`: `pgaf recover` has begun, and has not ended.
  */
 export type ClusterCondition =
   | AlertStage
@@ -22,6 +22,7 @@ export type ClusterCondition =
   | 'failure'
   | 'partly-unseen'
   | 'starting'
+  | 'recovery'
   | 'upgrade'
   | 'upgrade-stalled';
 

@@ -1,5 +1,6 @@
 import type {AssessedSnapshot} from '../../cluster/assess.ts';
 import type {Finding} from '../../cluster/assessment.ts';
+import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import {duration} from '../../text/duration.ts';
 import type {AlertDraft} from './alert.ts';
@@ -8,11 +9,11 @@ import {
   alertableFindings,
   alertedFindingKey,
   asReported,
-  namedCauses,
   trackAlertedFindings,
   unreported,
 } from './alerted-findings.ts';
 import {conditionsOf, primariesOf, stageOf, upgradeConditions} from './conditions.ts';
+import {withoutIdleClients} from './idle-clients.ts';
 import {followPartition} from './isolation.ts';
 import {type AlertMemory, alarmThread, awaitsRecoveryAlert, warningsThread} from './memory.ts';
 import type {RecordedActions} from './recorded-actions.ts';
@@ -22,7 +23,7 @@ import {choreRule} from './rules/chore-rule.ts';
 import {diskSpaceRule} from './rules/disk-space-rule.ts';
 import {incidentRule} from './rules/incident-rule.ts';
 import {outageRule} from './rules/outage-rule.ts';
-import {followPlanned, isExplainedByPlannedAction, plannedRule} from './rules/planned-rule.ts';
+import {followPlanned, isBeingWorkedOn, plannedRule} from './rules/planned-rule.ts';
 import {repairRule} from './rules/repair-rule.ts';
 import {decideWhileDown, isDownOnPurpose, isRestoring, isUpgrading} from './rules/stop-rule.ts';
 import {unwatchedRule} from './rules/unwatched-rule.ts';
@@ -52,7 +53,7 @@ export function decide(
   own?: string,
   actions: RecordedActions = [],
 ): AlertDecision {
-  const {memory: before, assessed} = withRouterUse(known, seen, at);
+  const {memory: before, assessed} = withRouterUse(known, withoutIdleClients(seen), at);
   // Hosts that wait for their bootstrap have no incident.
   if (assessed.assessment.verdict.isCreated === false && before.primary === null)
     return {memory: hasIncident(before) ? before : {...before, stopped: {}}, drafts: []};
@@ -61,6 +62,7 @@ export function decide(
   const conditions = [
     ...conditionsOf(assessed, stage),
     ...upgradeConditions(assessed),
+    ...(clusterNoteOf(assessed.snapshot).isRecovering ? ['recovery'] : []),
     ...(isStarting ? ['starting'] : []),
   ];
   const since = Object.fromEntries(conditions.map(each => [each, before.since[each] ?? at]));
@@ -140,17 +142,17 @@ function missedRule(memory: AlertMemory, moment: AlertInput): RuleResult | undef
 /** pgaf reports a warning when it has lasted this long, or has appeared this often. */
 const warningMs = 30_000;
 const warningTimes = 3;
-/** A finding whose cause keeps changing has had its alerts. Its third cause has to last this long. */
-const furtherCauseMs = 5 * 60_000;
 
 /** Reports new findings in a cluster whose nodes all work. The message names all warnings, because it replaces the previous message. */
-function warningRule(memory: AlertMemory, {assessed, at, stage}: AlertInput): RuleResult | undefined {
+function warningRule(memory: AlertMemory, moment: AlertInput): RuleResult | undefined {
+  const {assessed, at, stage} = moment;
   const {troubles, hasWarned} = memory;
-  if (stage !== 'well' || hasIncident(memory) || isExplainedByPlannedAction(memory, at)) return undefined;
-  const added = unreported(troubles, assessed.assessment, ({since, times}, finding) => {
-    const named = namedCauses(troubles, finding);
-    return named < 2 ? at - since >= warningMs || times >= warningTimes : at - since >= furtherCauseMs;
-  });
+  if (stage !== 'well' || hasIncident(memory) || isBeingWorkedOn(memory, moment)) return undefined;
+  const added = unreported(
+    troubles,
+    assessed.assessment,
+    ({since, times}) => at - since >= warningMs || times >= warningTimes,
+  );
   const draft = warningDraft(added, assessed);
   if (draft !== undefined)
     return {memory: {...memory, hasWarned: true, troubles: asReported(troubles, 'warning')}, draft};

@@ -9,8 +9,9 @@ type RouterUse = NonNullable<AlertMemory['routerUse']>;
 const hourMs = 3_600_000;
 /** A router counts as used for this long after its last client. */
 const usedMs = 7 * 24 * hourMs;
-/** Short connections can escape the count of clients. So the fault of a router is left out only if a write was committed within this time. */
+/** Short connections can escape the count of clients. So a router is left out only if a write was committed within this time, or has another obstacle. */
 const writingSeconds = 60;
+const routerCodes: readonly string[] = ['router-down', 'router-disagrees', 'pool-stopped', 'no-router'];
 /** A pool that serves nobody for this long, while nothing commits, is an outage. */
 const stalledSeconds = 8;
 
@@ -61,10 +62,11 @@ function withoutUnused(use: RouterUse, seen: AssessedSnapshot): AssessedSnapshot
   );
   if (faulty.length === 0) return seen;
   const isWriting = (secondsSinceCommit(seen) ?? writingSeconds) < writingSeconds;
+  const isExplained = seen.assessment.findings.some(({stops, code}) => stops === 'all' && !routerCodes.includes(code));
   const hosts = seen.snapshot.hosts.map(host => {
     const {router: _router, routing: _routing, ...rest} = host;
     const hasOtherFault = host.node !== undefined && current(host.postgres) === undefined;
-    return faulty.some(each => each.host === host.name) && (isWriting || hasOtherFault) ? rest : host;
+    return faulty.some(each => each.host === host.name) && (isWriting || isExplained || hasOtherFault) ? rest : host;
   });
   const snapshot = {...seen.snapshot, hosts};
   return withoutClientText({...seen, snapshot, assessment: assess(snapshot, seen.now)});

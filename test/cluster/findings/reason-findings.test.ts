@@ -29,6 +29,19 @@ const looping = (lastWords: readonly string[], mounts: readonly string[] = []): 
 const findingsOf = (second: HostSnapshot, reading: Partial<MonitorReading> = {}) =>
   assess(cluster({hosts: [host(1), second, host(3)], reading}), now).findings;
 
+test('a node with an empty volume gets the mount before the reclone, whatever its log says', () => {
+  const identity = sample({nodeId: undefined, systemIdentifier: undefined, role: 'stopped'} as const);
+  const second = {...looping(['violates unique constraint "node_formationid_nodename_key"']), identity};
+  const nodes = [monitorNode(1), monitorNode(2, {reportAgeSeconds: 40, health: 'bad'}), monitorNode(3)];
+  const assessment = assess(cluster({nodes, hosts: [host(1), second, host(3)]}), now);
+  const [first, ...others] = assessment.findings.filter(({node}) => node === 'pg_node2');
+  expect(first).toMatchObject({code: 'R31', title: 'the data of pg_node2 is not there: its volume is empty'});
+  expect(first?.remedy).toMatch(/mount it.*:container restart pg_node2.*:reclone pg_node2/);
+  expect(first?.moves?.map(({use}) => use)).not.toContain('now');
+  expect(others.map(({code}) => code)).not.toContain('R16');
+  expect(assessment.nodes[1]?.identified).toBe(true);
+});
+
 test('a container that runs again after one restart is not said to be restarting', () => {
   const second = host(2, {
     containers: sample([container('pg_node2', {restarts: 1, startedAt: serverTime - 5000})]),

@@ -283,3 +283,15 @@ test.each([
     expect(loads.slice(60).filter(({slowdown}) => slowdown !== undefined).length > 10, `seed ${seed}`).toBe(isSlow);
   }
 });
+
+test('the stop of a steady application is noted, and not learned as usual', () => {
+  const last = watched(1, [{...steady, to: 40}], 160).loads.at(-1);
+  expect(last?.stoppedSince).toBeGreaterThan(35_000);
+  expect(last?.stoppedSince).toBeLessThan(45_000);
+  expect(last?.usualCommits).toBeGreaterThan(7);
+});
+
+test('the pauses of an application that works in bursts are no stop', () => {
+  const bursts = [20, 60, 100].map(from => ({...steady, from, to: from + 5}));
+  expect(watched(1, bursts, 140).loads.filter(({stoppedSince}) => stoppedSince !== undefined)).toEqual([]);
+});

@@ -60,7 +60,7 @@ export const containerTroubles: readonly Trouble[] = [
       await onHost(lab, standby.host, 'sh', '-c', `${script} && ! cmp -s ${file} ${file}.kept`);
       await composeUp(lab, standby.host);
     },
-    codes: ['not-identified', 'R12'],
+    codes: ['R31', 'not-identified', 'R12'],
     about: ({standby}) => standby,
     known: 15,
     repair: async ({lab, standby}) => {

@@ -2,7 +2,7 @@ import {typedWord} from '../../../text/quoting.ts';
 import type {FindingCode} from '../../codes/finding-code.ts';
 import {divergedFix} from '../../fixes/diverged-fix.ts';
 import {containerWord, execCommand} from '../../fixes/exec-command.ts';
-import {advice, asConditional, type Fix, fixAction, fixCommand} from '../../fixes/fix.ts';
+import {advice, asConditional, type Fix, fixAction, fixCommand, inspectionCommand} from '../../fixes/fix.ts';
 import {portOptions} from '../../fixes/psql-command.ts';
 import type {Evidence, NodeEvidence} from '../evidence.ts';
 
@@ -144,5 +144,5 @@ export function reasonIn(
 }
 
 export function wrongDataFix(node: NodeEvidence): Fix {
-  return advice`See which volume its container uses, ${fixCommand(node.host?.name, `docker inspect ${containerWord(node)}`)}. If it is the wrong one, correct the Compose file. Delete no data before you know to which cluster it belongs`;
+  return advice`See which volume its container uses, ${inspectionCommand(node.host?.name, `docker inspect ${containerWord(node)}`)}. If it is the wrong one, correct the Compose file. Delete no data before you know to which cluster it belongs`;
 }

@@ -70,15 +70,19 @@ export function isNode(identity: NodeIdentity, row: MonitorNode): boolean {
   );
 }
 
+/** A running pg_autoctl reports once a second. */
+const silentSeconds = 10;
+
 /**
  * Whether a container has no keeper state and runs no PostgreSQL. Such a container cannot be another working node, so a guessed match is safe. Its
- * data has to belong to the same cluster as the guessed row.
+ * data has to belong to the same cluster as the guessed row. Without any data, that node has to be silent.
  */
 function isStoppedRemainder(host: HostSnapshot, row: MonitorNode | undefined): boolean {
   const identity = latest(host.identity)?.value;
   if (identity === undefined || identity.nodeId !== undefined || identity.role !== 'stopped') return false;
   const {systemIdentifier: system} = identity;
-  return system !== undefined && (row?.systemIdentifier === undefined || row.systemIdentifier === system);
+  if (system === undefined) return row?.systemIdentifier !== undefined && row.reportAgeSeconds > silentSeconds;
+  return row?.systemIdentifier === undefined || row.systemIdentifier === system;
 }
 
 /**

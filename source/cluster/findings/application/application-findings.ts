@@ -18,7 +18,7 @@ import {outcomeFindings} from './outcome-findings.ts';
 import {readOnlyFindings} from './read-only-findings.ts';
 import {sequenceFindings} from './sequence-findings.ts';
 import {slowWriteFindings} from './slow-write-findings.ts';
-import {trafficFindings} from './traffic-findings.ts';
+import {pauseFindings, rollbackFindings} from './traffic-findings.ts';
 import {wraparoundFindings} from './wraparound-findings.ts';
 
 /** Reports problems that keep the application from writing, now or soon, although every machine runs. */
@@ -58,7 +58,8 @@ function ofPrimary(
           ...probeFindings(evidence, served),
           ...connectFindings(evidence, served, commits),
           ...outcomeFindings(served, standbys, seen, evidence),
-          ...trafficFindings(served, commits),
+          ...rollbackFindings(served, commits),
+          ...pauseFindings(evidence, served, seen),
         ]
       : [];
   return [

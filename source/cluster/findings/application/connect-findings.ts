@@ -63,7 +63,7 @@ function addressFindings(
     {
       code: 'address-closed',
       node: node.name,
-      ...obstructs('sessions', 'foreign', isOfNode && quietSeconds !== undefined ? {assumed} : {}),
+      ...obstructs('sessions', 'foreign', quietSeconds === undefined ? {} : {assumed}),
       title: `${isOfNode ? `the primary ${node.name}` : `the router on ${first.host}`} is no longer reachable from this machine`,
       evidence: [
         `${closed.map(({address, port}) => `${address}:${port}`).join(', ')}: ${first.error}, although SSH and the servers work`,

@@ -6,6 +6,7 @@ import {
   formatErrorCount,
   isDeadlock,
   isExpected,
+  isRecoveryConflict,
   isRepeated,
   isStillOccurring,
   type LoggedError,
@@ -43,7 +44,7 @@ const faultKinds: Partial<Record<ServerFault, FindingKind>> = {
 
 /**
  * Reports the errors in a node's log that have no rule of their own: the worst fault of the server, or else the most frequent unusual error. `commits`
- * is absent for a standby, where only faults of the server count.
+ * is absent for a standby.
  */
 export function errorFindings(
   evidence: Evidence,
@@ -57,11 +58,19 @@ export function errorFindings(
     // No statement of the application has failed, and `damaged-node` reports it.
     if (error.text.startsWith(failedBaseBackup)) return [];
     if (fault !== undefined) return [faultFinding(served, situation, error, fault, commits)];
-    return commits !== undefined && isUnusual(served, situation, error, commits)
-      ? [unusualFinding(evidence, served, error)]
+    return isOfClient(served, error, commits) && isUnusual(served, situation, error, commits ?? noCommits)
+      ? [unusualFinding(evidence, served, error, commits !== undefined)]
       : [];
   });
   return found.toSorted((one, other) => weight(other) - weight(one)).slice(0, 1);
+}
+
+const noCommits: CommitActivity = {rolledBack: {inARow: 0, fraction: 0}};
+
+/** A standby also logs the errors of its own replication, and of pg_autoctl. */
+function isOfClient({node}: NodeClients, {text, statement}: LoggedError, commits: CommitActivity | undefined): boolean {
+  const isOfStatement = statement !== undefined && !/\bpg_\w*(?:wal|replication|slot)/.test(statement);
+  return commits !== undefined || (node.postgres?.inRecovery === true && (isOfStatement || isRecoveryConflict(text)));
 }
 
 /** An error that stops writes comes before one that stops reads, and a fault of the server before an error of a client. */
@@ -98,7 +107,7 @@ function faultFinding(
   };
 }
 
-function unusualFinding(evidence: Evidence, served: NodeClients, error: LoggedError): RuleFinding {
+function unusualFinding(evidence: Evidence, served: NodeClients, error: LoggedError, isPrimary: boolean): RuleFinding {
   const {node} = served;
   const beganAt = (node.host?.seldom?.at ?? evidence.now) - 1000 * error.firstAgoSeconds;
   const change = commandBefore(
@@ -115,7 +124,7 @@ function unusualFinding(evidence: Evidence, served: NodeClients, error: LoggedEr
     ...(isDeadlock(error) && {kind: 'deadlocks'}),
     node: node.name,
     cause: error.shape,
-    ...failure(node, error, true, formatSince(change?.command)),
+    ...failure(node, error, isPrimary, formatSince(change?.command)),
     evidence: [...(ran === undefined ? [] : [ran]), ...errorEvidence(node.name, error)],
     remedy: clientFix(error, served, change?.command),
   };
@@ -135,7 +144,7 @@ function isUnusual(served: NodeClients, {group}: GroupSituation, error: LoggedEr
   const usual = counts.length === 0 ? undefined : Math.max(...counts);
   if (usual !== undefined && perMinute(error) > usual * muchMore) return true;
   // An application may retry after a deadlock, but each one has held up its transactions for a second.
-  if (!isExpected(error) || isDeadlock(error))
+  if (!isExpected(error) || isDeadlock(error) || isRecoveryConflict(error.text))
     return usual === undefined || (error.isOfWrite && nothingCommits(commits));
   return (
     error.isOfWrite &&

@@ -3,6 +3,7 @@ import {counted} from '../../../text/words.ts';
 import type {Evidence} from '../../analysis/evidence.ts';
 import {formatLoggedMessage, type NodeClients, recentMessages} from '../../application/node-clients.ts';
 import type {Obstacle} from '../../application/obstacle.ts';
+import {withOwnAddress} from '../../application/routed-clients.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import type {FindingKind} from '../../codes/finding-kind.ts';
 import {advice, asConditional, type Fix, fixAction, pgafCommand} from '../../fixes/fix.ts';
@@ -44,7 +45,7 @@ export function outcomeFindings(
   const struggle = firstHarmful(
     [
       ...standbys.flatMap(failing),
-      ...waiting(primary),
+      ...waiting(primary, {snapshot, now}),
       ...queued(snapshot, now),
       ...refused(primary),
       ...unanswered(snapshot),
@@ -83,7 +84,7 @@ function failing(standby: NodeClients): readonly Struggle[] {
 }
 
 /** Waits for a lock of any kind. Without a usual rate, one waiting client may be all that this database ever does. */
-function waiting({node}: NodeClients): readonly Struggle[] {
+function waiting({node}: NodeClients, moment: Pick<Evidence, 'snapshot' | 'now'>): readonly Struggle[] {
   return (node.postgres?.activity?.busyGroups ?? []).flatMap((group): readonly Struggle[] | Struggle => {
     const {holder, count, seconds, kind, event = 'a lock'} = group;
     if (holder === undefined || kind !== 'client' || seconds < longWaitSeconds || holder.isCommitting) return [];
@@ -99,7 +100,7 @@ function waiting({node}: NodeClients): readonly Struggle[] {
       lockHolder: holder.pid,
       words: `${clientName(group)} waits for a lock of ${isIdle(holder) ? 'an idle' : 'a'} session of ${clientName(holder)}`,
       evidence: [
-        `session ${holder.pid} of ${formatClient(holder)} has held up ${counted(count, 'session')} for ${duration(seconds)} (${event})`,
+        `session ${holder.pid} of ${formatClient(withOwnAddress(moment, holder, seconds))} has held up ${counted(count, 'session')} for ${duration(seconds)} (${event})`,
       ],
       remedy:
         cancelFix(node.name, lockQueueOf(node.postgres, holder.pid)) ??

@@ -3,6 +3,7 @@ import {size} from '../../../text/size.ts';
 import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import type {GroupSituation} from '../../analysis/situation.ts';
 import {obstructs} from '../../application/obstacle.ts';
+import {withOwnAddress} from '../../application/routed-clients.ts';
 import {inPresentRole} from '../../application/since-role-change.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {afterMs, beforeMs, changesOn, commandBehind, formatSince, mayAffect} from '../../causes/changes.ts';
@@ -36,7 +37,10 @@ export function slowdownFindings(evidence: Evidence, situation: GroupSituation):
     if (isPrimary && hangs && slowdown.wait !== 'pool' && !works) return [];
     // TCP also resends what goes to a machine that is off.
     const isOneAway = evidence.snapshot.hosts.some(host => host !== node.host && problemOf(host.link) !== undefined);
-    const cause = slowCause(load, isOneAway ? {...slowdown, resentPart: 0} : slowdown, {
+    const statements = load.statements.map(each =>
+      withOwnAddress(evidence, each, (evidence.now - slowdown.since) / 1000),
+    );
+    const cause = slowCause({...load, statements}, isOneAway ? {...slowdown, resentPart: 0} : slowdown, {
       processor: consumersOnHost(node.host, 'processor', evidence.now),
       disk: consumersOnHost(node.host, 'disk', evidence.now),
     });

@@ -3,6 +3,7 @@ import type {NodeEvidence} from '../../analysis/evidence.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import {advice, type Fix, fixCommand, inspectionCommand} from '../../fixes/fix.ts';
+import {raiseContainerLimit} from '../../fixes/resource-fixes.ts';
 import type {ResourceLimit} from '../../readings/containers/container-checks.ts';
 import type {MachineResource} from '../../readings/machine/resource-consumers.ts';
 
@@ -39,15 +40,15 @@ const resources: Readonly<Record<ResourceLimit['resource'], Resource>> = {
     resource: 'memory',
     isBytes: true,
     effect: 'the kernel kills a process at the limit, and PostgreSQL then ends every session',
-    remedy: () =>
-      'End the sessions that nobody needs: :sessions. Then raise mem_limit in the Compose file, or lower work_mem',
+    remedy: node =>
+      advice`End the sessions that nobody needs: :sessions. Or lower work_mem. ${raiseContainerLimit(node, 'memory')}`,
   },
   'shared-memory': {
     of: 'container',
     what: '/dev/shm',
     isBytes: true,
     effect: 'parallel queries fail at the limit',
-    remedy: () => 'Raise shm_size in the Compose file, and create the container again',
+    remedy: node => raiseContainerLimit(node, 'shared-memory'),
   },
   'open-files': {
     of: 'machine',

@@ -2,7 +2,7 @@ import type {Evidence, NodeEvidence} from '../../analysis/evidence.ts';
 import {wrongDataFix} from '../../analysis/nodes/log-reasons.ts';
 import type {RuleFinding} from '../../assessment.ts';
 import {execCommand} from '../../fixes/exec-command.ts';
-import {advice, fixCommand} from '../../fixes/fix.ts';
+import {advice, inspectionCommand} from '../../fixes/fix.ts';
 import {latest} from '../../sample.ts';
 import type {NodeIdentity} from '../../snapshot.ts';
 
@@ -59,7 +59,7 @@ export function identityFindings(evidence: Evidence): readonly RuleFinding[] {
         node: node.name,
         title: `pgaf cannot tell to which node container ${place} belongs`,
         evidence: [why(identity, node), ...proposal(node)],
-        remedy: advice`pgaf does not change this container. Look at its state, ${fixCommand(node.host.name, `${execCommand(node)} pg_autoctl show file --state --contents`)}`,
+        remedy: advice`pgaf does not change this container. Look at its state, ${inspectionCommand(node.host.name, `${execCommand(node)} pg_autoctl show file --state --contents`)}`,
       },
     ];
   });

@@ -8,8 +8,9 @@ import {startFailureAmong} from '../../causes/start-failure.ts';
 import type {FindingCode} from '../../codes/finding-code.ts';
 import {containerWord} from '../../fixes/exec-command.ts';
 import type {Fix} from '../../fixes/fix.ts';
-import {advice, asConditional, fixAction} from '../../fixes/fix.ts';
+import {advice, asConditional, fixAction, inspectionCommand} from '../../fixes/fix.ts';
 import {askAdministrator} from '../../fixes/resource-fixes.ts';
+import {current} from '../../sample.ts';
 import {disableLine, formatFilePosition} from '../../setup/flaw.ts';
 import {serverOf} from '../../setup/flaws.ts';
 import {reportLine} from '../../verdict/node-facts.ts';
@@ -19,19 +20,20 @@ import {stoppedFix} from '../hosts/container-findings.ts';
 const ofDamagedWal =
   /according to history file|could not locate (?:a valid|required) checkpoint|WAL contains references to invalid pages/;
 
-/** Reports why a node does not start or follow, as far as its log says it. */
+/** Reports why a node does not start or follow, by the state of its volume, or else by its log. */
 export function reasonFindings(evidence: Evidence, situations: readonly GroupSituation[]): readonly RuleFinding[] {
   return evidence.nodes.flatMap((node): readonly RuleFinding[] => {
     if (node.copyError !== undefined) return [failedCopy(node, node.copyError)];
-    const errors = errorsOf(evidence, node);
-    if (errors === undefined) return [];
     const situation = situations.find(({group}) => group.nodes.some(({name}) => name === node.name));
     const primary = situation?.group.primary?.name;
+    const failure = {kind: 'start-failure', severity: primary === node.name ? 'critical' : 'warning'} as const;
+    if (hasEmptyVolume(node)) return [{...failure, ...emptyVolume(node)}];
+    const errors = errorsOf(evidence, node);
+    if (errors === undefined) return [];
     const isDown = node.problem?.kind === 'postgres-down' || node.problem?.kind === 'container-not-running';
     const [fatal, ...more] = isDown ? startFailureAmong(errors.lines) : [];
     // Errors that were logged before the fatal one are not why the server is down.
     const known = reasonIn(fatal === undefined ? errors.lines : errors.lines.slice(-1), primary === node.name);
-    const failure = {kind: 'start-failure', severity: primary === node.name ? 'critical' : 'warning'} as const;
     if (known !== undefined) {
       const {reason, found, line} = known;
       return [
@@ -61,6 +63,27 @@ export function reasonFindings(evidence: Evidence, situations: readonly GroupSit
       },
     ];
   });
+}
+
+/** Whether a registered node has neither PGDATA nor the state of pg_autoctl. One that is being copied has that state. */
+function hasEmptyVolume({host, row, identified, postgres, container}: NodeEvidence): boolean {
+  const identity = current(host?.identity);
+  if (identity === undefined || container === undefined || postgres !== undefined || !identified) return false;
+  const isEmpty = identity.nodeId === undefined && identity.systemIdentifier === undefined;
+  return isEmpty && row !== undefined && row.assignedState !== 'dropped';
+}
+
+function emptyVolume(node: NodeEvidence): Omit<RuleFinding, 'severity'> {
+  const {name, host} = node;
+  const mounts = `docker inspect -f '{{range .Mounts}}{{println .Source}}{{end}}' ${containerWord(node)}`;
+  const [restart, reclone] = [fixAction('container-restart', name), fixAction('reclone', name)];
+  return {
+    code: 'R31',
+    node: name,
+    title: `the data of ${name} is not there: its volume is empty`,
+    evidence: [`${containerWord(node)} on ${host?.name} has no PGDATA and no state of pg_autoctl`, ...reportLine(node)],
+    remedy: advice`If its disk is not mounted, mount it, then: ${asConditional(restart)}. See which volume the container uses, ${inspectionCommand(host?.name, mounts)}. Only if the data is gone for good: ${asConditional(reclone)}`,
+  };
 }
 
 function failedCopy(node: NodeEvidence, error: string): RuleFinding {

@@ -27,7 +27,7 @@ import {
   remainingLabel,
 } from '../wording.ts';
 import {secondsOf, unreportedOutages, withOutagesReported, withoutSum} from '../write-gap.ts';
-import {formatPlannedWork, isExplainedByPlannedAction} from './planned-rule.ts';
+import {formatPlannedWork, isBeingWorkedOn} from './planned-rule.ts';
 
 /** How many seconds a condition has to last before pgaf reports it. */
 const usual = {outage: 2, failure: 2, stuck: 5, partlyUnseen: 5, unseen: 20};
@@ -60,7 +60,7 @@ export function incidentRule(memory: AlertMemory, moment: AlertInput): RuleResul
   const {stage, lasted} = moment;
   const isConnecting = lasted('starting', 0) && !lasted('starting', startingSeconds);
   if (isConnecting && stage !== 'outage' && !isRecovering(incident, stage)) return undefined;
-  const isPlanned = isExplainedByPlannedAction(memory, moment.at);
+  const isPlanned = isBeingWorkedOn(memory, moment);
   const seconds = isPlanned ? duringAction : usual;
   if (stage === 'outage' || stage === 'unseen') {
     if (isMildOutage(incident) && assumesPartition(memory, moment)) return undefined;
@@ -182,10 +182,7 @@ function whileDown(
   const split = unreportedSplit(memory, moment);
   if (split.length > 0 && moment.stage === 'outage') return worsened(memory, 'outage', moment, split);
   const causes =
-    moment.stage === 'outage' &&
-    incident.stage === 'outage' &&
-    mayUpdate &&
-    !isExplainedByPlannedAction(memory, moment.at)
+    moment.stage === 'outage' && incident.stage === 'outage' && mayUpdate && !isBeingWorkedOn(memory, moment)
       ? newCauses(memory, incident, moment)
       : [];
   if (causes.length > 0) return worsened(memory, 'outage', moment, causes);

@@ -70,6 +70,14 @@ export function isExplainedByPlannedAction({planned}: AlertMemory, at: number): 
   return planned !== undefined && !planned.hasFailed && at - planned.beganAt < excusedMs;
 }
 
+/** A recovery has no monitor on which it could hold the lock. After this many seconds it counts as interrupted. */
+const recoverySeconds = 600;
+
+/** Whether a planned action or a recovery explains it. */
+export function isBeingWorkedOn(memory: AlertMemory, {at, lasted}: AlertInput): boolean {
+  return isExplainedByPlannedAction(memory, at) || (lasted('recovery', 0) && !lasted('recovery', recoverySeconds));
+}
+
 /** Sends one message after a planned action, with its outcome from the audit log. If the action has caused an incident, only a failure is news. */
 export function plannedRule(memory: AlertMemory, moment: AlertInput): RuleResult | undefined {
   const {planned, incident, gap} = memory;

@@ -87,12 +87,12 @@ test('a failed write probe explains every finding of its node, and no fix can st
   expect(findings.flatMap(({moves = []}) => moves).filter(({use}) => use === 'now')).toEqual([]);
 });
 
-test('an old primary that cannot be demoted on its read-only disk leaves the cluster degraded, not changing', () => {
+test('an old primary that can neither be demoted nor join on its read-only disk leaves the cluster degraded, not changing', () => {
   const hosts = [seeing([3]), probed(down(2), {writeError: 'Read-only file system'}), host(3)];
   const levelOf = (old: Parameters<typeof monitorNode>[1]) => {
     const nodes = [monitorNode(1), monitorNode(2, {health: 'bad', stateAgeSeconds: 20, ...old}), monitorNode(3)];
     return assess(cluster({nodes, hosts}), now).verdict.level;
   };
   expect(levelOf({reportedState: 'primary', assignedState: 'demoted'})).toBe('degraded');
-  expect(levelOf({reportedState: 'demoted', assignedState: 'catchingup'})).toBe('changing');
+  expect(levelOf({reportedState: 'demoted', assignedState: 'catchingup'})).toBe('degraded');
 });
