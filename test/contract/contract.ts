@@ -10,7 +10,7 @@ import {normalise} from './normalise.ts';
 import {expectRecorded} from './recorded.ts';
 import {shapeText} from './shape.ts';
 import {secondsOf, storyOf} from './story.ts';
-import {calls, duringMaintenance, type Line, looks, mistakes, refusals, settings, withoutPrimary} from './texts.ts';
+import {calls, duringMaintenance, type Line, looks, refusals, settings, withoutPrimary} from './texts.ts';
 
 /**
  * The behaviour that the console relies on, tested on both the real and the embedded cluster so that they cannot drift apart. Each test begins and ends
@@ -90,25 +90,9 @@ export function contract(open: () => Promise<Cluster>): void {
       expectRecorded(cluster, 'looks', await allOf(looks));
     });
 
-    test('events as a table and as JSON', async () => {
-      const text = await access.inContainer('pg_monitor', argvOf('show events --count 3'));
-      const [columns = '', head = '', ...rows] = normalise(text.stdout).split('\n');
-      const json = await access.inContainer('pg_monitor', argvOf('show events --count 3 --json'));
-      const parsed: unknown = JSON.parse(json.stdout);
-      expect(rows.filter(row => row !== '')).toHaveLength(3);
-      expect(parsed).toHaveLength(3);
-      expectRecorded(cluster, 'events', `${columns}\n${head}\n${rows[0]?.split(' | ').length}\n${shapeText(parsed)}`);
-    });
-
     test('for a refused command', async () => {
       expectRecorded(cluster, 'refusals', await allOf(refusals));
       expect(isAtRest(await access.nodes())).toBe(true);
-    });
-
-    test('for an unknown command', async () => {
-      const texts = (await allOf(mistakes)).split(/^(?=\$ )/m);
-      const heads = texts.map(text => `${text.split('\n').slice(0, 4).join('\n')}\n`);
-      expectRecorded(cluster, 'mistakes', heads.join('\n'));
     });
   });
 
@@ -130,10 +114,8 @@ export function contract(open: () => Promise<Cluster>): void {
     });
 
     test('and the refusals of the monitor’s functions', async () => {
-      const sql = (statement: string, ...options: string[]) =>
-        psql('pg_monitor', statement, ['-X', '-A', '-p', '6000', '-d', 'pg_auto_failover', ...options]);
       let text = '';
-      for (const call of calls) text += await sql(`SELECT pgautofailover.${call}`, '-t', '-v', 'ON_ERROR_STOP=1');
+      for (const call of calls) text += await callMonitor(call);
       expectRecorded(cluster, 'monitor-functions', text);
     });
 
@@ -229,14 +211,13 @@ export function contract(open: () => Promise<Cluster>): void {
     });
 
     test('settings', async context => {
-      let said = '';
       const text = await story(context, async () => {
-        for (const command of settings) {
-          said += await autoctl('pg_node1', command);
+        for (const call of settings) {
+          expect(await callMonitor(call)).toContain('exit status 0');
           await rest();
         }
       });
-      expectRecorded(cluster, 'settings', `${said}${text}`);
+      expectRecorded(cluster, 'settings', text);
     });
 
     test('configuration that is read again, and PostgreSQL of a standby that is restarted', async () => {
@@ -272,7 +253,6 @@ export function contract(open: () => Promise<Cluster>): void {
         await cluster.fault('stop pg_monitor');
         said += await autoctl('pg_node1', 'show state');
         said += await autoctl('pg_node1', 'perform failover');
-        said += await autoctl('pg_node1', 'status');
         await cluster.fault('start pg_monitor');
         await rest();
       });
@@ -325,6 +305,11 @@ export function contract(open: () => Promise<Cluster>): void {
       expectRecorded(cluster, 'power-primary', `${said}${text}`);
     });
   });
+
+  function callMonitor(call: string): Promise<string> {
+    const options = ['-X', '-A', '-p', '6000', '-d', 'pg_auto_failover', '-t', '-v', 'ON_ERROR_STOP=1'];
+    return psql('pg_monitor', `SELECT pgautofailover.${call}`, options);
+  }
 
   async function psql(container: string, statement: string, options: readonly string[]): Promise<string> {
     const {exitCode, stdout, stderr} = await access.inContainer(container, ['psql', ...options, '-c', statement]);

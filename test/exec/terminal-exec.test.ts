@@ -233,8 +233,8 @@ describe('the prompt of pg_autoctl', () => {
     await shows(autoctlPrompt);
     terminal.type('perform failover\r');
     await shows(/pg_autoctl perform failover is refused: pgaf is in read-only mode\r\n[\s\S]*pg_autoctl> \x1b\[\d+G$/);
-    terminal.type('version\r');
-    await shows(/pg_autoctl version[\s\S]*pg_autoctl> \x1b\[\d+G$/);
+    terminal.type('show state\r');
+    await shows(/Assigned State[\s\S]*pg_autoctl> \x1b\[\d+G$/);
     terminal.type('\r', '~', '.');
     await end;
   });

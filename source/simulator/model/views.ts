@@ -89,8 +89,6 @@ export function keeperView(node: DataNode): KeeperView {
     group: node.group.number,
     currentRole: state?.role ?? 'init',
     assignedRole: state?.assigned ?? 'init',
-    lastMonitorContact: state?.lastMonitorContact ?? 0,
-    lastSecondaryContact: state?.lastSecondaryContact ?? 0,
     running: keeper.running,
     postgresRunning: postgres.running,
     timeline: postgres.branch.timeline,

@@ -156,8 +156,6 @@ export type KeeperView = {
   group: number;
   currentRole: ReplicationState;
   assignedRole: ReplicationState;
-  lastMonitorContact: number;
-  lastSecondaryContact: number;
   running: boolean;
   postgresRunning: boolean;
   timeline: number;

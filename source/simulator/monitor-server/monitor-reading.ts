@@ -73,7 +73,7 @@ function eventJson(row: EventRow): Record<string, unknown> {
 }
 
 /** Formats a time as PostgreSQL's JSON does: `2026-11-24T14:39:43.279+00:00`. */
-export function isoText(at: number): string {
+function isoText(at: number): string {
   return `${new Date(at).toISOString().slice(0, -1)}+00:00`;
 }
 

@@ -1,6 +1,5 @@
-/** The version of the simulated PostgreSQL, as `show server_version` prints it and as a number. */
+/** The version of the simulated PostgreSQL, as `show server_version` prints it. */
 export const serverVersion = '15.10 (Debian 15.10-1.pgdg110+1)';
-export const serverVersionNumber = 150_010;
 
 /** Parses the settings in libpq's `options` parameter: `-c name=value …`. */
 export function startupOptions(text = ''): Map<string, string> {

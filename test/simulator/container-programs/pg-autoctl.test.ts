@@ -2,7 +2,7 @@ import {beforeEach, describe, expect, test, vi} from 'vitest';
 import {containerRole} from '../../../source/init/container-role.ts';
 import {credentialsOfContainer} from '../../../source/monitor/connection/credentials.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
-import {accepted, advanceUntil, isSettled, settledWorld, states} from '../settled-world.ts';
+import {advanceUntil, isSettled, settledWorld, states} from '../settled-world.ts';
 import {containerHost} from './container-host.ts';
 import {type ProgramRunOptions, type RunningProgram, run, start, turns} from './run-program.ts';
 
@@ -121,33 +121,6 @@ describe('simulated `pg_autoctl enable maintenance`', () => {
   });
 });
 
-describe('simulated `pg_autoctl set`: settings', () => {
-  test('are applied, and printed', async () => {
-    const inside = {container: 'pg_node1'};
-    const set = await finish(command('set node candidate-priority 65 --name pg_node2', inside));
-    expect(set).toMatchObject({status: 0, out: '65\n'});
-    expect(set.error).toContain('Waiting for the settings to have been applied to the monitor and primary node');
-    expect(set.error).toContain('to primary after it applied replication properties change');
-    expect((await autoctl('get node candidate-priority --name pg_node2 --json')).out).toBe(
-      '{\n    "name": "pg_node2",\n    "candidate-priority": 65\n}\n',
-    );
-    const standbys = await finish(command('set formation number-sync-standbys 0', inside));
-    expect(standbys).toMatchObject({status: 0, out: '0\n'});
-    expect(standbys.error).toContain("primary node has now set synchronous_standby_names = 'ANY 1 (");
-    expect((await autoctl('get formation number-sync-standbys')).out).toBe('0\n');
-    advanceUntil(world, () => isSettled(world), 30);
-    expect((await finish(command('set node replication-quorum false --name pg_node3'))).out).toBe('false\n');
-  });
-
-  test('that are invalid are refused', async () => {
-    expect(await autoctl('set node candidate-priority 101 --name pg_node2')).toMatchObject({status: 1, out: ''});
-    const refused = await autoctl('set formation number-sync-standbys 9', {container: 'pg_node1'});
-    expect(refused.status).toBe(6);
-    expect(refused.error).toContain('Monitor DETAIL:  At least 10 standby nodes are required');
-    expect(refused.error).toContain('Failed to set "number-sync-standbys" to "9".');
-  });
-});
-
 describe('simulated `pg_autoctl drop node`', () => {
   test('by name from the monitor waits until it is gone', async () => {
     const dropped = await finish(command('drop node --name pg_node3'));
@@ -169,13 +142,13 @@ describe('simulated `pg_autoctl drop node`', () => {
   test('of another node is for the monitor only', async () => {
     const refused = await autoctl('drop node --name pg_node3', {container: 'pg_node1'});
     expect(refused.status).toBe(1);
-    expect(refused.error).toContain('please use this command from the monitor itself');
+    expect(refused.error).toContain('only on the monitor');
     expect(world.monitor.nodes()).toHaveLength(3);
   });
 });
 
 describe('simulated `pg_autoctl show`', () => {
-  test('state as a table and as JSON', async () => {
+  test('state as a table', async () => {
     const {out} = await autoctl('show state');
     const lines = out.split('\n');
     expect(lines[0]).toBe(
@@ -184,38 +157,19 @@ describe('simulated `pg_autoctl show`', () => {
     expect(lines[2]).toMatch(
       /^pg_node1 \| {5}1 \| 10\.0\.0\.11:5432 \| {3}3: 3\/[0-9A-F]+ \| {3}read-write \| +primary \| +primary$/,
     );
-    const rows: unknown = JSON.parse((await autoctl('show state --json', {container: 'pg_node2'})).out);
-    expect(rows).toMatchObject([{nodename: 'pg_node1', health: 1, current_group_state: 'primary'}, {}, {}]);
     world.faults.powerOff('vm2');
     world.advance(30_000);
     expect((await autoctl('show state')).out).toMatch(/pg_node2 .* read-only ! \|/);
   });
 
-  test('what a node knows itself, without the monitor', async () => {
+  test('without the monitor, the state file but not the state', async () => {
     world.docker.stop(world.monitor.host, world.monitor.container);
     world.advance(2000);
-    const local: unknown = JSON.parse((await autoctl('show state --local --json', {container: 'pg_node2'})).out);
-    expect(local).toMatchObject({nodename: 'pg_node2', current_group_state: 'secondary', conntype: 'read-only'});
+    const file = await autoctl('show file --state --contents --json', {container: 'pg_node2'});
+    expect(JSON.parse(file.out)).toEqual({current_role: 'secondary', assigned_role: 'secondary'});
     const failed = await finish(command('show state', {container: 'pg_node2'}));
     expect(failed).toMatchObject({status: 6, out: ''});
     expect(failed.error).toContain('port 6000 failed: Connection refused');
-  });
-
-  test('events, settings, standby names', async () => {
-    accepted(world, {call: 'start_maintenance', nodeId: 2});
-    const events: unknown = JSON.parse((await autoctl('show events --count 2 --json')).out);
-    expect(events).toMatchObject([
-      {},
-      {description: expect.any(String), eventtime: expect.stringMatching(/^2026-01-15T/)},
-    ]);
-    expect((await autoctl('show events --count 3')).out.trim().split('\n')).toHaveLength(5);
-    expect((await autoctl('show events --json --group 0')).status).toBe(6);
-    expect((await autoctl('show settings')).out).toContain(
-      "'ANY 1 (pgautofailover_standby_2, pgautofailover_standby_3)'",
-    );
-    expect((await autoctl('show standby-names')).out).toBe(
-      "'ANY 1 (pgautofailover_standby_2, pgautofailover_standby_3)'\n",
-    );
   });
 
   test('to the console what container it is, and where the monitor is', async () => {
@@ -238,28 +192,12 @@ describe('simulated `pg_autoctl show`', () => {
   });
 });
 
-describe('simulated `pg_autoctl status`', () => {
-  test('lists the services of its container', async () => {
-    const inside = {container: 'pg_node1'};
-    expect((await autoctl('status', inside)).status).toBe(0);
-    expect(JSON.parse((await autoctl('status --json', inside)).out)).toMatchObject({
-      postgres: {in_recovery: false, postmaster: {status: 'ready'}},
-      pg_autoctl: {services: [{name: 'postgres'}, {name: 'node-active'}]},
-    });
-    world.faults.killKeeper('pg_node1');
-    world.advance(1000);
-    expect(await autoctl('status', inside)).toMatchObject({
-      status: 3,
-      error: expect.stringContaining('Postgres is running at "/var/lib/postgres/pgaf" with pid'),
-    });
-  });
-});
-
 test('the simulated pg_autoctl refuses an unknown command, and changes nothing', async () => {
   for (const words of [
     'stop',
     'do fsm assign',
     'nonsense',
+    'perform switchover --help',
     'set node metadata',
     'drop monitor',
     'constructor',
@@ -267,9 +205,7 @@ test('the simulated pg_autoctl refuses an unknown command, and changes nothing',
   ]) {
     const {status, error} = await autoctl(words);
     expect(status).toBe(1);
-    expect(error).not.toBe('');
+    expect(error).toContain('knows only: show state, ');
   }
-  expect((await autoctl('--version')).out).toMatch(/^pg_autoctl version 2\.0\n/);
-  expect((await autoctl('show state --nope')).error).toMatch(/^state: unrecognized option '--nope'\n/);
   expect(isSettled(world)).toBe(true);
 });

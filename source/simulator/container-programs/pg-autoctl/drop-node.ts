@@ -1,47 +1,22 @@
 import type {MonitorRow} from '../../monitor-functions/tables.ts';
-import {type AutoctlCommand, exitCode, targetNode, waitOf} from './autoctl-command.ts';
+import {type AutoctlCommand, exitCode, waitOf} from './autoctl-command.ts';
 import {followStates} from './follow-states.ts';
 import {callMonitor, monitorReached} from './monitor-link.ts';
 
-/** `pg_autoctl drop node`: drops this node. On the monitor, drops the node given by --name, or by --hostname and --pgport. */
+/** Simulates `pg_autoctl drop node --name NAME` on the monitor. */
 export async function dropNode(command: AutoctlCommand): Promise<number> {
-  const {options} = command.line;
-  const byName = options.has('name');
-  const byAddress = options.has('hostname') || options.has('pgport');
-  const remote = command.container.role === 'monitor' || options.has('monitor');
-  const target = 'pg_autoctl drop node target can either be specified using [ --formation --name ]';
-  if (byName && byAddress) {
-    await command.log('FATAL', `${target}, or using [ --hostname and --pgport ], but not both.`);
+  const {options, formation} = command;
+  const {world, container} = command.place;
+  const name = options.value('name');
+  if (name === undefined || container !== world.monitor.container) {
+    await command.log('FATAL', 'The simulated pg_autoctl drops a node only on the monitor, and with --name');
     return exitCode.badArguments;
-  }
-  if (remote && !byName && !byAddress) {
-    await command.log('FATAL', `${target}, or using [ --hostname and --pgport ], please use either one.`);
-    return exitCode.badArguments;
-  }
-  if (!remote && (byName || byAddress)) {
-    const only = 'Only dropping the local node is supported';
-    const given = byName ? '[ --formation --name ]' : '[ --hostname --pgport ]';
-    await command.log('FATAL', `${only}, ${given} are not supported when --pgdata is used.`);
-    await command.log('INFO', 'To drop another node, please use this command from the monitor itself.');
-    return exitCode.badArguments;
-  }
-  if (!remote && options.has('destroy')) {
-    const how = 'remove the container and its volume';
-    await command.log('FATAL', `The simulated cluster destroys no data from inside: ${how}`);
-    return exitCode.internal;
   }
   if (!(await monitorReached(command))) return exitCode.monitor;
-  const {formation} = command;
-  const port = Number(options.get('pgport') ?? 5432);
-  const words = byName
-    ? `name "${options.get('name')}" in formation "${formation}"`
-    : `hostname "${options.get('hostname')}" and port ${port} in formation "${formation}"`;
-  if (remote) await command.log('INFO', `Removing node with ${words} from the monitor`);
-  const row = byAddress ? nodeAt(command, options.get('hostname') ?? '', port) : targetNode(command);
+  const which = `"${name}" in formation "${formation}"`;
+  await command.log('INFO', `Removing node with name ${which} from the monitor`);
+  const row = world.monitor.nodes(formation).find(each => each.nodename === name);
   if (row === undefined) {
-    const which = byName
-      ? `"${options.get('name')}" in formation "${formation}"`
-      : `${options.get('hostname')}:${port}`;
     await command.log('ERROR', 'Failed to find the node to remove on the monitor');
     await command.log('ERROR', `Failed to remove node ${which} from the monitor: could not parse monitor's result.`);
     return exitCode.monitor;
@@ -51,14 +26,10 @@ export async function dropNode(command: AutoctlCommand): Promise<number> {
     await command.log('FATAL', `Failed to remove node ${row.nodeid} from the monitor, see above for details`);
     return exitCode.monitor;
   }
-  return waitUntilGone(command, row, remote);
+  return waitUntilGone(command, row);
 }
 
-function nodeAt({place}: AutoctlCommand, host: string, port: number): MonitorRow | undefined {
-  return place.world.monitor.nodes().find(row => row.nodehost === host && row.nodeport === port);
-}
-
-async function waitUntilGone(command: AutoctlCommand, row: MonitorRow, remote: boolean): Promise<number> {
+async function waitUntilGone(command: AutoctlCommand, row: MonitorRow): Promise<number> {
   const {world} = command.place;
   const node = `node with id ${row.nodeid} in group ${row.groupid}`;
   const isGone = () => !world.monitor.nodes().some(each => each.nodeid === row.nodeid);
@@ -80,16 +51,6 @@ async function waitUntilGone(command: AutoctlCommand, row: MonitorRow, remote: b
     await command.log(
       'INFO',
       `Node with id ${row.nodeid} in group ${row.groupid} has been successfully dropped from the monitor`,
-    );
-  }
-  if (!remote) {
-    await command.log(
-      'WARN',
-      'pg_autoctl drop node keeps your data and setup safe, you can still run Postgres or re-join a pg_auto_failover cluster later',
-    );
-    await command.log(
-      'WARN',
-      'HINT: to completely remove your local Postgres instance and setup, consider `pg_autoctl drop node --destroy`',
     );
   }
   return exitCode.ok;

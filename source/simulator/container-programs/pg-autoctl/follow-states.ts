@@ -16,11 +16,8 @@ export type StateChange = {
   assigned: string;
 };
 
-/**
- * How state changes are printed. `table`: as rows on standard output. `log`: the monitor's messages as log lines. `{of: nodeId}`: the changes as log
- * lines.
- */
-export type StateChangeFormat = 'table' | 'table with groups' | 'log' | {of: number};
+/** How state changes are printed: as the rows of a table on standard output, or with `{of: nodeId}` as log lines. */
+export type StateChangeFormat = 'table' | 'table with groups' | {of: number};
 
 type FollowEnd = 'reached' | 'timeout' | 'lost' | 'aborted';
 
@@ -31,17 +28,16 @@ type StateFollower = {
   close(): void;
 };
 
-type Announcement = {change: StateChange | undefined; text: string};
-
 /** Listens to the monitor's notifications from now on, as pg_autoctl does before it calls a function. */
 export function followStates(command: AutoctlCommand, group: number, print: StateChangeFormat): StateFollower {
   const {world} = command.place;
-  const waiting: Announcement[] = [];
+  const waiting: StateChange[] = [];
   let lost = false;
   const wake = new WakeUp();
   const unlisten = world.listen(happening => {
-    const announcement = announcementOf(happening, command.formation, group);
-    if (announcement !== undefined) waiting.push(announcement);
+    const isState = happening.kind === 'notification' && happening.channel === 'state';
+    const change = isState ? parseState(happening.payload) : undefined;
+    if (change?.formation === command.formation && change.group === group) waiting.push(change);
     else if (isLoss(happening, world.monitor)) lost = true;
     else return;
     wake.ring();
@@ -57,9 +53,9 @@ export function followStates(command: AutoctlCommand, group: number, print: Stat
       });
       try {
         for (;;) {
-          for (let announcement = waiting.shift(); announcement !== undefined; announcement = waiting.shift()) {
-            await printAnnouncement(command, announcement, print);
-            if (announcement.change !== undefined && reached(announcement.change)) return 'reached';
+          for (let change = waiting.shift(); change !== undefined; change = waiting.shift()) {
+            await printChange(command, change, print);
+            if (reached(change)) return 'reached';
           }
           if (command.signal.aborted) return 'aborted';
           if (lost) {
@@ -75,13 +71,6 @@ export function followStates(command: AutoctlCommand, group: number, print: Stat
     },
     close: unlisten,
   };
-}
-
-function announcementOf(happening: SimulationEvent, formation: string, group: number): Announcement | undefined {
-  if (happening.kind !== 'notification') return undefined;
-  if (happening.channel === 'log') return {change: undefined, text: happening.payload};
-  const change = parseState(happening.payload);
-  return change?.formation === formation && change.group === group ? {change, text: happening.payload} : undefined;
 }
 
 function parseState(payload: string): StateChange | undefined {
@@ -118,16 +107,7 @@ async function printHead(command: AutoctlCommand, group: number): Promise<void> 
   await command.print(`${widths.map(size => '-'.repeat(size)).join('-+-')}\n`);
 }
 
-async function printAnnouncement(
-  command: AutoctlCommand,
-  {change, text}: Announcement,
-  print: StateChangeFormat,
-): Promise<void> {
-  if (print === 'log') {
-    if (change === undefined) await command.log('INFO', text);
-    return;
-  }
-  if (change === undefined) return;
+async function printChange(command: AutoctlCommand, change: StateChange, print: StateChangeFormat): Promise<void> {
   const where = `${change.host}:${change.port}`;
   if (typeof print === 'object') {
     const own = change.nodeId === print.of;

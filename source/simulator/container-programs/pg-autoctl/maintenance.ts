@@ -14,7 +14,7 @@ export async function enableMaintenance(command: AutoctlCommand): Promise<number
     await command.log('INFO', 'This node is already in the "maintenance" state.');
     return exitCode.ok;
   }
-  if (row.reportedstate === 'primary' && !command.line.options.has('allow-failover')) {
+  if (row.reportedstate === 'primary' && !command.options.has('allow-failover')) {
     await command.log('WARN', 'Enabling maintenance on a primary causes a failover');
     await command.log('FATAL', 'Please use --allow-failover to allow the command proceed');
     return exitCode.badArguments;

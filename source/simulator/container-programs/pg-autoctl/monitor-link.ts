@@ -11,10 +11,10 @@ const plainErrors: readonly string[] = [sqlState.undefinedObject, sqlState.objec
 
 /** Whether the command's container can reach the monitor. Logs pg_autoctl's error when it cannot. */
 export async function monitorReached(command: AutoctlCommand): Promise<boolean> {
-  const {place, line, signal} = command;
+  const {place, signal} = command;
   const {world, host} = place;
   const {monitor} = world;
-  const uri = line.options.get('monitor') ?? monitorUri(world);
+  const uri = monitorUri(world);
   const open = host === monitor.host || world.path(host, monitor.host).state === 'open';
   if (open && monitor.answers()) return true;
   await command.log('WARN', `Failed to connect to "${uri}", retrying until the server is ready`);
@@ -44,26 +44,6 @@ async function monitorRecovered({place, log, signal}: AutoctlCommand, uri: strin
   await log('INFO', `Successfully connected to "${uri}" after 2 attempts in ${milliseconds} ms.`);
   return true;
 }
-
-/** Asks the monitor for the synchronous_standby_names of a group. Logs an error when the query crashes the monitor. */
-export async function askStandbyNames(
-  {place, formation, log}: AutoctlCommand,
-  group: number,
-): Promise<string | undefined> {
-  const names = place.world.monitor.synchronousStandbyNames(formation, group);
-  if (names !== undefined) return names;
-  const gone = 'server closed the connection unexpectedly';
-  await log('ERROR', `Monitor ${gone}`);
-  await log('ERROR', 'Monitor \tThis probably means the server terminated abnormally');
-  await log('ERROR', 'Monitor \tbefore or while processing the request.');
-  await log('ERROR', 'SQL query: select pgautofailover.synchronous_standby_names($1, $2)');
-  await log('ERROR', `SQL params: '${formation}', '${group}'`);
-  return undefined;
-}
-
-/** The error of pg_autoctl when it cannot get synchronous_standby_names. The real message has the double space too. */
-export const noStandbyNames =
-  'Failed to get the synchronous_standby_names setting value  from the monitor, see above for details';
 
 /** Calls a function of the monitor, and logs its notices and its refusal as pg_autoctl does. */
 export async function callMonitor(command: AutoctlCommand, call: MonitorCall): Promise<MonitorAnswer> {

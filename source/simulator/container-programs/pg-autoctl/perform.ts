@@ -1,4 +1,4 @@
-import {type AutoctlCommand, exitCode, groupOf, targetNode, waitOf} from './autoctl-command.ts';
+import {type AutoctlCommand, exitCode, waitOf} from './autoctl-command.ts';
 import {callAndFollow, type FollowedCall} from './call-and-follow.ts';
 import {monitorReached} from './monitor-link.ts';
 
@@ -9,12 +9,12 @@ export async function performFailover(command: AutoctlCommand): Promise<number> 
     return exitCode.monitor;
   }
   const {formation, place} = command;
-  const given = groupOf(command);
+  const given = command.options.value('group');
   if (given === undefined && place.world.monitor.nodes(formation).length === 0) {
     await command.log('FATAL', `The monitor currently has no Postgres nodes registered in formation "${formation}"`);
     return exitCode.badState;
   }
-  const group = given ?? 0;
+  const group = Number(given ?? 0);
   return perform(command, {
     group,
     call: {call: 'perform_failover', formation, group},
@@ -27,9 +27,9 @@ export async function performFailover(command: AutoctlCommand): Promise<number> 
   });
 }
 
-/** `pg_autoctl perform promotion`: promotes the named node, or this one. Version 2.0 exits with 0 even when the monitor refuses. */
+/** `pg_autoctl perform promotion`: promotes the named node. Version 2.0 exits with 0 even when the monitor refuses. */
 export async function performPromotion(command: AutoctlCommand): Promise<number> {
-  const name = command.line.options.get('name') ?? targetNode(command)?.nodename;
+  const name = command.options.value('name');
   if (name === undefined) {
     await command.log('FATAL', 'Please use --name to target a specific node');
     return exitCode.badArguments;

@@ -6,7 +6,6 @@ import type {ProgramContainer} from './program.ts';
 export const autoctlFiles = {
   config: `${home}/.config/pg_autoctl${dataDirectory}/pg_autoctl.cfg`,
   state: `${home}/.local/share/pg_autoctl${dataDirectory}/pg_autoctl.state`,
-  init: `${home}/.local/share/pg_autoctl${dataDirectory}/pg_autoctl.init`,
   pid: `/tmp/pg_autoctl${dataDirectory}/pg_autoctl.pid`,
 };
 
