@@ -57,7 +57,7 @@ export function contract(open: () => Promise<Cluster>): void {
       `$ ${container}: pg_autoctl ${command}\n`,
       `exit status ${exitCode}\n`,
       ...(stdout === '' ? [] : [`--- standard output\n${changesOf(node, normalise(stdout))}`]),
-      ...(stderr === '' ? [] : [`--- standard error\n${messagesOf(node, normalise(stderr))}`]),
+      ...(stderr === '' ? [] : [`--- standard error\n${normalise(stderr)}`]),
     ];
     return `${parts.join('')}\n`;
   }
@@ -230,21 +230,14 @@ export function contract(open: () => Promise<Cluster>): void {
     });
 
     test('a node that is dropped: its container starts again, and it joins as it was', async context => {
-      let [said, text] = ['', ''];
-      const drop = async () => {
-        said = await autoctl('pg_monitor', 'drop node --name pg_node2', 'pg_node2');
+      const text = await story(context, async () => {
+        expect(await autoctl('pg_monitor', 'drop node --name pg_node2 --wait 0')).toContain('exit status 0');
         await rest();
-      };
-      text = await story(context, drop);
-      // The container may register again before the command checks. The command then waits a minute in vain, which is not the recorded case.
-      if (said.includes('Failed to wait until the node has been dropped')) text = await story(context, drop);
+      });
       // A last health check of a node that was just restarted may still be under way, which is not the recorded case.
       const late =
         /^.* to catchingup after it became unhealthy\.\n|^ *catchingup\/dropped New state is reported .*\n/gm;
-      const dropped = text.replaceAll(late, '');
-      // Timing decides whether the command gets the notification before it checks for itself.
-      const heard = said.replaceAll(/^.*New state for this node .*: \w+ ➜ dropped\n/gm, '');
-      expectRecorded(cluster, 'dropped', `${heard}${dropped}`);
+      expectRecorded(cluster, 'dropped', text.replaceAll(late, ''));
     });
 
     test('a monitor that stops and starts', async context => {
@@ -332,14 +325,6 @@ function changesOf(node: string | undefined, text: string): string {
   if (node === undefined) return text;
   const lines = text.split('\n').filter(line => !line.startsWith('HH:MM:SS | ') || line.includes(`| ${node} |`));
   return lines.filter((line, index) => line === '' || line !== lines[index - 1]).join('\n');
-}
-
-function messagesOf(node: string | undefined, text: string): string {
-  if (node === undefined) return text;
-  return text
-    .split('\n')
-    .filter(line => !/ New state for /.test(line) || line.includes(`"${node}"`))
-    .join('\n');
 }
 
 /** Removes the table of state changes, because its length at the timeout is random. */

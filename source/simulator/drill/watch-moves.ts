@@ -14,10 +14,7 @@ export function watchMoves(world: World, moved: DrillMoveListener): World {
   const watchedDocker: DockerCommands = {
     start: (host, name) => runAndReport(`docker start ${name}`, each => each.start(host, name)),
     stop: (host, name) => runAndReport(`docker stop ${name}`, each => each.stop(host, name)),
-    kill: (host, name) => runAndReport(`docker kill ${name}`, each => each.kill(host, name)),
     restart: (host, name) => runAndReport(`docker restart ${name}`, each => each.restart(host, name)),
-    pause: (host, name) => runAndReport(`docker pause ${name}`, each => each.pause(host, name)),
-    unpause: (host, name) => runAndReport(`docker unpause ${name}`, each => each.unpause(host, name)),
     updateRestartPolicy: docker.updateRestartPolicy,
     emptyData: (host, name) => runAndReport(`empty PGDATA of ${name}`, each => each.emptyData(host, name)),
     createAgain: (host, name, ended) =>

@@ -7,7 +7,6 @@ type ContainerLine = {
   at: number;
   host: string;
   container: string;
-  stream: 'stdout' | 'stderr';
   text: string;
 };
 
@@ -19,7 +18,7 @@ export type DockerEvent = {
   container: string;
   containerId: string;
   image: string;
-  action: 'create' | 'start' | 'kill' | 'die' | 'stop' | 'restart' | 'pause' | 'unpause' | 'destroy' | 'update';
+  action: 'create' | 'start' | 'kill' | 'die' | 'stop' | 'restart' | 'destroy' | 'update';
   exitCode?: number;
 };
 

@@ -18,7 +18,6 @@ export function serveSessions(connection: Connection, run: RunSession, track: (r
     open += 1;
     const session = accept();
     const over = new AbortController();
-    const killed = new AbortController();
     let ended = false;
     const end = () => {
       if (ended) return;
@@ -43,18 +42,9 @@ export function serveSessions(connection: Connection, run: RunSession, track: (r
       window?.resize(info.cols, info.rows);
       answer(acceptChange);
     });
-    session.on('env', (acceptVariable, _reject, info) => {
-      if (/^(LANG|LC_\w+|TERM)$/.test(info.key)) environment[info.key] = info.val;
-      answer(acceptVariable);
+    session.on('exec', (acceptExec, _reject, {command}) => {
+      track(runIn(acceptExec(), {command, environment, window, over: over.signal}, run));
     });
-    session.on('signal', (acceptSignal, _reject, info) => {
-      if (/^(HUP|INT|KILL|QUIT|TERM)$/.test(info.name)) killed.abort(info.name);
-      answer(acceptSignal);
-    });
-    const start = (command: string, channel: ServerChannel) => {
-      track(runIn(channel, {command, environment, window, over: over.signal, killed: killed.signal}, run));
-    };
-    session.on('exec', (acceptExec, _reject, info) => start(info.command, acceptExec()));
   });
 }
 
@@ -65,13 +55,11 @@ async function runIn(
     environment,
     window,
     over,
-    killed,
   }: {
     command: string;
     environment: Record<string, string>;
     window: Window | undefined;
     over: AbortSignal;
-    killed: AbortSignal;
   },
   run: RunSession,
 ): Promise<void> {
@@ -88,7 +76,7 @@ async function runIn(
       stdout: output.stdout,
       stderr: output.stderr,
       ...(window === undefined ? {} : {terminal: window}),
-      signal: AbortSignal.any([over, killed]),
+      signal: over,
     });
   } catch (error) {
     // An exception in a simulated program ends only that program, not the host.
@@ -99,8 +87,7 @@ async function runIn(
   channel.unpipe(stdin);
   stdin.destroy();
   if (!over.aborted) {
-    if (killed.aborted) channel.exit(String(killed.reason), false, '');
-    else channel.exit(status);
+    channel.exit(status);
     channel.end();
   }
   // Discard further input from the client, so that the channel can close.

@@ -1,7 +1,6 @@
 import {logged} from '../monitor-functions/election.ts';
 import {type MonitorRow, nodeText} from '../monitor-functions/tables.ts';
 import {routeBetween} from './machines/network.ts';
-import {whenThawed} from './machines/pause.ts';
 import type {DataNode, Simulation} from './simulation.ts';
 
 /** The time until a connection to a dead machine in the same network fails with "no route to host". */
@@ -11,10 +10,6 @@ const unreachableAfter = 3100;
 export function beginRound(simulation: Simulation): void {
   const {monitor, engine} = simulation;
   if (!monitor.answers) return;
-  if (monitor.container?.state === 'paused') {
-    whenThawed(monitor.container, () => beginRound(simulation));
-    return;
-  }
   const pause = monitor.database.setting('health_check_period');
   const rows = monitor.database.nodes;
   let pending = rows.length;

@@ -27,20 +27,19 @@ export function recallLine(
   at: number,
   line: {pid: number; level: AutoctlLevel; message: string},
 ): void {
-  container.lines.push({at, stream: 'stderr', text: lineText(at, line)});
+  container.lines.push({at, text: lineText(at, line)});
 }
 
 /** Writes a text to a container's log as it is, without pg_autoctl's prefix. */
 export function writeLine(simulation: Simulation, container: ContainerState, text: string): void {
   const at = simulation.engine.now();
-  container.lines.push({at, stream: 'stderr', text});
+  container.lines.push({at, text});
   if (container.lines.length > keptLines * 1.25) container.lines.splice(0, container.lines.length - keptLines);
   simulation.engine.emit({
     kind: 'line',
     at,
     host: container.host.name,
     container: container.name,
-    stream: 'stderr',
     text,
   });
 }

@@ -66,9 +66,7 @@ export type ContainerState = {
   /** Changes whenever the container starts or stops. Work that was scheduled under an earlier value is skipped. */
   life: number;
   backOff: number;
-  /** The work that became due while the container was paused. */
-  held: (() => void)[];
-  lines: {at: number; stream: 'stdout' | 'stderr'; text: string}[];
+  lines: {at: number; text: string}[];
   command: readonly string[];
   environment: readonly string[];
   labels: Readonly<Record<string, string>>;

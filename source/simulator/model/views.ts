@@ -90,8 +90,6 @@ export function keeperView(node: DataNode): KeeperView {
     currentRole: state?.role ?? 'init',
     assignedRole: state?.assigned ?? 'init',
     running: keeper.running,
-    postgresRunning: postgres.running,
-    timeline: postgres.branch.timeline,
     lsn: Math.floor(postgres.lsn),
   };
 }

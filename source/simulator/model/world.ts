@@ -58,7 +58,7 @@ export type World = {
   /** The container events that Docker on a host has kept since it started, oldest first. The limit is 256 events across all hosts. */
   dockerEvents(host: string): readonly DockerEvent[];
   /** The lines a container has written, oldest first (the last 2,000). */
-  lines(host: string, container: string): readonly {at: number; stream: 'stdout' | 'stderr'; text: string}[];
+  lines(host: string, container: string): readonly {at: number; text: string}[];
   monitor: MonitorView;
   /** The state of PostgreSQL as psql inside the container sees it, or psql's error text. */
   postgres(host: string, container: string): {ok: true; value: PostgresView} | {ok: false; error: string};
@@ -157,8 +157,6 @@ export type KeeperView = {
   currentRole: ReplicationState;
   assignedRole: ReplicationState;
   running: boolean;
-  postgresRunning: boolean;
-  timeline: number;
   lsn: number;
 };
 
@@ -173,12 +171,9 @@ export type Supervisor = {
 /** The Docker operations on a simulated host. Each returns undefined on success, or else the error text that docker prints. */
 export type DockerCommands = {
   start(host: string, container: string): string | undefined;
-  /** Stops a container with SIGTERM, and SIGKILL after 10 s. It takes no simulated time unless PostgreSQL needs longer to shut down. */
+  /** Stops a container with SIGTERM. It takes no simulated time unless PostgreSQL needs longer to shut down. */
   stop(host: string, container: string): string | undefined;
-  kill(host: string, container: string): string | undefined;
   restart(host: string, container: string): string | undefined;
-  pause(host: string, container: string): string | undefined;
-  unpause(host: string, container: string): string | undefined;
   updateRestartPolicy(host: string, container: string, policy: ContainerView['restartPolicy']): string | undefined;
   /** Creates and starts a container, as `compose up -d` does. An existing one is started. */
   create(host: string, container: NewContainer): string | undefined;

@@ -1,7 +1,7 @@
 import {failure, type StatementResult} from '../sql/table.ts';
 import {statementsIn} from '../sql/tokens.ts';
 import type {MonitorSession} from './monitor-session.ts';
-import {BodyReader, dataRows, errorMessage, int16, int32, message, noticeMessage, rowDescription} from './wire.ts';
+import {BodyReader, dataRows, errorMessage, int32, message, noticeMessage, rowDescription} from './wire.ts';
 
 /** The part of PostgreSQL's protocol that comes after the startup: simple and extended queries, notifications. */
 export type QueryProtocol = {
@@ -18,7 +18,7 @@ export function createProtocol(session: MonitorSession, write: (bytes: Buffer) =
   const statements = new Map<string, string>();
   const portals = new Map<string, Portal>();
   /** After an error, all messages are skipped until the next Sync. */
-  let skipping = false;
+  let skipping: boolean = false;
 
   const ready = () => write(message('Z', Buffer.from('I')));
 
@@ -59,13 +59,12 @@ export function createProtocol(session: MonitorSession, write: (bytes: Buffer) =
   const bind = (reader: BodyReader) => {
     const portal = reader.text();
     const name = reader.text();
-    const formats = Array.from({length: reader.int16()}, () => reader.int16());
+    // Skip the formats of the parameters, which are all text.
+    for (let left = reader.int16(); left > 0; left -= 1) reader.int16();
     const parameters = Array.from({length: reader.int16()}, () => reader.value());
     const statement = statements.get(name);
     if (statement === undefined) {
       fail(failure('26000', `prepared statement "${name}" does not exist`));
-    } else if (formats.includes(1)) {
-      fail(failure('0A000', 'the simulated cluster takes no binary parameters'));
     } else {
       portals.set(portal, {statement, parameters});
       write(message('2'));
@@ -79,14 +78,6 @@ export function createProtocol(session: MonitorSession, write: (bytes: Buffer) =
     else fail(result);
   };
 
-  const describe = (reader: BodyReader) => {
-    const kind = reader.byte();
-    const name = reader.text();
-    // The simulator does not know a statement's parameters or columns before it runs, so it describes none.
-    if (kind === 'S') write(Buffer.concat([message('t', int16(0)), message('n')]));
-    else withPortal(name, ({table}) => write(table === undefined ? message('n') : rowDescription(table)));
-  };
-
   const extended = (type: string, reader: BodyReader) => {
     switch (type) {
       case 'P':
@@ -97,15 +88,13 @@ export function createProtocol(session: MonitorSession, write: (bytes: Buffer) =
         bind(reader);
         break;
       case 'D':
-        describe(reader);
+        // The letter P comes first, because pg describes only portals.
+        withPortal(reader.text().slice(1), ({table}) =>
+          write(table === undefined ? message('n') : rowDescription(table)),
+        );
         break;
       case 'E':
         withPortal(reader.text(), complete);
-        break;
-      case 'C':
-        if (reader.byte() === 'S') statements.delete(reader.text());
-        else portals.delete(reader.text());
-        write(message('3'));
         break;
       case 'H':
         break;

@@ -12,7 +12,6 @@ import {BodyReader, ClientReader, errorMessage, int32, message, noticeMessage} f
 const mostUnread = 32 * 1024 * 1024;
 
 const sslRequest = 80_877_103;
-const gssRequest = 80_877_104;
 const cancelRequest = 80_877_102;
 const database = 'pg_auto_failover';
 
@@ -76,7 +75,7 @@ export function serveMonitor(world: World, stream: Duplex): void {
 
   const start = (body: Buffer) => {
     const code = body.readInt32BE(0);
-    if (code === sslRequest || code === gssRequest) {
+    if (code === sslRequest) {
       write(Buffer.from('N'));
       return;
     }

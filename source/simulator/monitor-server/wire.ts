@@ -51,11 +51,6 @@ export class BodyReader {
     return this.#body.readInt32BE(this.#at - 4);
   }
 
-  byte(): string {
-    this.#at += 1;
-    return String.fromCharCode(this.#body.readUInt8(this.#at - 1));
-  }
-
   text(): string {
     const end = this.#body.indexOf(0, this.#at);
     if (end < 0) throw new RangeError('a text without its end');
@@ -79,7 +74,7 @@ export function message(type: string, ...parts: readonly (string | Buffer)[]): B
   return Buffer.concat([Buffer.from(type), int32(body.length + 4), body]);
 }
 
-export function int16(value: number): Buffer {
+function int16(value: number): Buffer {
   const buffer = Buffer.alloc(2);
   buffer.writeInt16BE(value);
   return buffer;

@@ -56,23 +56,6 @@ describe('a terminal on a simulated host', () => {
     await closed;
     await until(() => world.listening() === 1);
   });
-
-  test('a signal ends the program, and the session says which', async () => {
-    const world = watchedWorld();
-    const connection = await client(await serve(world, 'vm1'));
-    const opened = Promise.withResolvers<ClientChannel>();
-    connection.exec('docker events', (error, channel) =>
-      error === undefined ? opened.resolve(channel) : opened.reject(error),
-    );
-    const channel = await opened.promise;
-    channel.resume();
-    channel.stderr.resume();
-    await until(() => world.listening() === 2);
-    const exit = once(channel, 'exit');
-    channel.signal('TERM');
-    expect((await exit)[1]).toBe('SIGTERM');
-    await until(() => world.listening() === 1);
-  });
 });
 
 describe('a client of a simulated host that does not read', () => {

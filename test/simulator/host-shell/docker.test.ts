@@ -52,7 +52,6 @@ describe("the simulated docker fails with Docker's errors, which the console kno
     ['exec nobody psql', 'container-missing', 1],
     ['exec pg_node2 psql', 'container-not-running', 1],
     ['start nobody', 'container-missing', 1],
-    ['kill pg_node2', 'container-not-running', 1],
   ] as const)('docker %s', async (line, kind, status) => {
     const world = watchedWorld();
     world.faults.kill('pg_node2');

@@ -27,9 +27,6 @@ export const exitCode = {
   internal: 12,
 } as const;
 
-/** How long a command waits without the --wait option. */
-const standardWaitSeconds = 60;
-
 let lastPid = 100;
 
 export function createCommand(
@@ -58,9 +55,4 @@ export function createCommand(
       );
     },
   };
-}
-
-/** The value of --wait, in milliseconds. */
-export function waitOf({options}: AutoctlCommand): number {
-  return Number(options.value('wait') ?? standardWaitSeconds) * 1000;
 }

@@ -1,9 +1,7 @@
-import type {MonitorRow} from '../../monitor-functions/tables.ts';
-import {type AutoctlCommand, exitCode, waitOf} from './autoctl-command.ts';
-import {followStates} from './follow-states.ts';
+import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 import {callMonitor, monitorReached} from './monitor-link.ts';
 
-/** Simulates `pg_autoctl drop node --name NAME` on the monitor. */
+/** Simulates `pg_autoctl drop node --name NAME --wait 0` on the monitor. */
 export async function dropNode(command: AutoctlCommand): Promise<number> {
   const {options, formation} = command;
   const {world, container} = command.place;
@@ -25,33 +23,6 @@ export async function dropNode(command: AutoctlCommand): Promise<number> {
   if (!(await callMonitor(command, call)).ok) {
     await command.log('FATAL', `Failed to remove node ${row.nodeid} from the monitor, see above for details`);
     return exitCode.monitor;
-  }
-  return waitUntilGone(command, row);
-}
-
-async function waitUntilGone(command: AutoctlCommand, row: MonitorRow): Promise<number> {
-  const {world} = command.place;
-  const node = `node with id ${row.nodeid} in group ${row.groupid}`;
-  const isGone = () => !world.monitor.nodes().some(each => each.nodeid === row.nodeid);
-  const wait = waitOf(command);
-  if (wait > 0 && !isGone()) {
-    const orFor = `or for ${wait / 1000}s, whichever comes first`;
-    await command.log('INFO', `Waiting until the ${node} has been dropped from the monitor, ${orFor}`);
-    const follower = followStates(command, row.groupid, {of: row.nodeid});
-    try {
-      const end = await follower.until(({nodeId, reported}) => nodeId === row.nodeid && reported === 'dropped', wait);
-      if (end === 'aborted') return exitCode.internal;
-      if (end !== 'reached') {
-        await command.log('ERROR', 'Failed to wait until the node has been dropped');
-        return exitCode.internal;
-      }
-    } finally {
-      follower.close();
-    }
-    await command.log(
-      'INFO',
-      `Node with id ${row.nodeid} in group ${row.groupid} has been successfully dropped from the monitor`,
-    );
   }
   return exitCode.ok;
 }

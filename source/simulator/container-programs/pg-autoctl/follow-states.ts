@@ -1,4 +1,5 @@
 import {WakeUp} from '../../../scheduling/wake-up.ts';
+import {parseJson, record} from '../../../text/json.ts';
 import type {SimulationEvent} from '../../engine/simulation-event.ts';
 import {hostTime} from '../../model/machines/host-clock.ts';
 import type {AutoctlCommand} from './autoctl-command.ts';
@@ -16,8 +17,8 @@ export type StateChange = {
   assigned: string;
 };
 
-/** How state changes are printed: as the rows of a table on standard output, or with `{of: nodeId}` as log lines. */
-export type StateChangeFormat = 'table' | 'table with groups' | {of: number};
+/** Whether the table of state changes names each node with its group. */
+export type StateChangeFormat = 'table' | 'table with groups';
 
 type FollowEnd = 'reached' | 'timeout' | 'lost' | 'aborted';
 
@@ -45,7 +46,7 @@ export function followStates(command: AutoctlCommand, group: number, print: Stat
 
   return {
     async until(reached, milliseconds) {
-      if (print === 'table' || print === 'table with groups') await printHead(command, group);
+      await printHead(command, group);
       let over = false;
       const cancel = world.schedule(milliseconds, () => {
         over = true;
@@ -73,18 +74,16 @@ export function followStates(command: AutoctlCommand, group: number, print: Stat
   };
 }
 
-function parseState(payload: string): StateChange | undefined {
-  const value: unknown = JSON.parse(payload);
-  if (typeof value !== 'object' || value === null) return undefined;
-  const fields = new Map<string, unknown>(Object.entries(value));
-  const text = (name: string) => String(fields.get(name) ?? '');
+function parseState(payload: string): StateChange {
+  const fields = record(parseJson(payload));
+  const text = (name: string) => String(fields[name] ?? '');
   return {
     formation: text('formation'),
-    group: Number(fields.get('groupId')),
-    nodeId: Number(fields.get('nodeId')),
+    group: Number(fields.groupId),
+    nodeId: Number(fields.nodeId),
     name: text('name'),
     host: text('host'),
-    port: Number(fields.get('port')),
+    port: Number(fields.port),
     reported: text('reportedState'),
     assigned: text('goalState'),
   };
@@ -109,14 +108,6 @@ async function printHead(command: AutoctlCommand, group: number): Promise<void> 
 
 async function printChange(command: AutoctlCommand, change: StateChange, print: StateChangeFormat): Promise<void> {
   const where = `${change.host}:${change.port}`;
-  if (typeof print === 'object') {
-    const own = change.nodeId === print.of;
-    const node = own
-      ? `for this node (node ${change.nodeId}, "${change.name}")`
-      : `for node ${change.nodeId} "${change.name}"`;
-    await command.log('INFO', `New state ${node} (${where}): ${change.reported} ➜ ${change.assigned}`);
-    return;
-  }
   const {world, host} = command.place;
   const time = new Date(hostTime(world, host)).toISOString().slice(11, 19);
   const node = print === 'table with groups' ? `${change.group}/${change.nodeId}` : String(change.nodeId);

@@ -1,4 +1,4 @@
-import {type AutoctlCommand, exitCode, waitOf} from './autoctl-command.ts';
+import {type AutoctlCommand, exitCode} from './autoctl-command.ts';
 import {callAndFollow, type FollowedCall} from './call-and-follow.ts';
 import {monitorReached} from './monitor-link.ts';
 
@@ -50,7 +50,7 @@ function perform(
   about: Pick<FollowedCall, 'group' | 'call' | 'print' | 'refused' | 'refusedStatus'>,
 ): Promise<number> {
   const where = `formation "${command.formation}" and group ${about.group}`;
-  const wait = waitOf(command);
+  const wait = Number(command.options.value('wait') ?? 60) * 1000;
   const until = `${wait / 1000} secs for a notification with state "primary" in ${where}`;
   return callAndFollow(command, {
     ...about,

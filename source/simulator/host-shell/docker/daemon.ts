@@ -15,27 +15,14 @@ export class DockerFailure extends Error {
 
 /** Resolves when the host's Docker daemon is not frozen, or when the signal aborts. */
 export async function daemonAnswers(world: World, host: string, signal: AbortSignal): Promise<void> {
-  await reached(world, () => world.host(host)?.frozen.dockerd !== true, signal);
-}
-
-/** Resolves when the container is not paused, or when the signal aborts. Programs in a paused container do not run. */
-export async function containerMoves(world: World, host: string, name: string, signal: AbortSignal): Promise<void> {
-  await reached(world, () => !isPaused(world, host, name), signal);
-}
-
-export function isPaused(world: World, host: string, name: string): boolean {
-  return world.containers(host).find(each => each.name === name)?.state === 'paused';
-}
-
-/** Resolves as soon as `isSo` returns true, or when the signal aborts. */
-async function reached(world: World, isSo: () => boolean, signal: AbortSignal): Promise<void> {
+  const isSo = () => world.host(host)?.frozen.dockerd !== true;
   if (signal.aborted || isSo()) return;
   const end = Promise.withResolvers<void>();
   const check = () => {
     if (signal.aborted || isSo()) end.resolve();
   };
   const unlisten = world.listen(({kind}) => {
-    if (kind === 'docker' || kind === 'host') check();
+    if (kind === 'host') check();
   });
   signal.addEventListener('abort', check);
   await end.promise;

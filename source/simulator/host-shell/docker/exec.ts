@@ -5,7 +5,7 @@ import type {ContainerView} from '../../model/world.ts';
 import {nowhere, terminalBytes} from '../../shell/output.ts';
 import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
-import {containerMoves, containerOf, DockerFailure, daemonAnswers} from './daemon.ts';
+import {containerOf, DockerFailure, daemonAnswers} from './daemon.ts';
 
 export const execOptions = {
   valued: ['user', 'env', 'detach-keys'],
@@ -103,13 +103,8 @@ function userOf(text: string | undefined): ContainerUser | undefined {
   return known ?? {id: Number(name), name: undefined};
 }
 
-function refuseWhenNotRunning({id, name, state}: ContainerView): void {
+function refuseWhenNotRunning({id, state}: ContainerView): void {
   if (state === 'running') return;
-  if (state === 'paused') {
-    throw new DockerFailure(
-      `Error response from daemon: Container ${name} is paused, unpause the container before exec`,
-    );
-  }
   if (state === 'restarting') {
     throw new DockerFailure(
       `Error response from daemon: Container ${id} is restarting, wait until the container is running`,
@@ -163,15 +158,13 @@ function emptyInput() {
 }
 
 function containerStream(
-  {world, host, container}: ProgramContainer,
+  {world, host}: ProgramContainer,
   signal: AbortSignal,
   pass: (chunk: Buffer) => Buffer,
 ): Transform {
   return new Transform({
     transform(chunk: Buffer, _encoding, done) {
-      void daemonAnswers(world, host, signal)
-        .then(() => containerMoves(world, host, container, signal))
-        .then(() => done(null, pass(chunk)));
+      void daemonAnswers(world, host, signal).then(() => done(null, pass(chunk)));
     },
   });
 }

@@ -53,7 +53,7 @@ async function inspect(
 
 /** The JSON of `docker inspect` for a container. Values that Go templates see as nil are null. */
 function inspection(container: ContainerView, {world, host}: ProgramHost) {
-  const {id, name, image, state, command, environment, restartPolicy, port, labels, volume, startsAsRoot} = container;
+  const {id, name, image, state, command, environment, restartPolicy, labels, volume, startsAsRoot} = container;
   const [path = '', ...args] = command;
   const created = dockerTime(hostTime(world, host) - 9 * 86_400_000);
   return {
@@ -63,14 +63,9 @@ function inspection(container: ContainerView, {world, host}: ProgramHost) {
     Args: args,
     State: {
       Status: state,
-      Running: state === 'running' || state === 'paused' || state === 'restarting',
-      Paused: state === 'paused',
-      Restarting: state === 'restarting',
+      Running: state === 'running' || state === 'restarting',
       OOMKilled: container.outOfMemory,
-      Dead: state === 'dead',
-      Pid: container.pid,
       ExitCode: container.exitCode ?? 0,
-      Error: '',
       StartedAt: dockerTime(container.startedAt),
       FinishedAt: dockerTime(container.finishedAt),
       Health: container.health === undefined ? null : {Status: container.health, FailingStreak: 0, Log: []},
@@ -78,16 +73,10 @@ function inspection(container: ContainerView, {world, host}: ProgramHost) {
     Image: imageId(image),
     Name: `/${name}`,
     RestartCount: container.restarts,
-    Driver: 'overlay2',
-    Platform: 'linux',
     HostConfig: {
       NetworkMode: 'host',
       RestartPolicy: {Name: restartPolicy, MaximumRetryCount: 0},
-      AutoRemove: false,
-      Privileged: false,
-      LogConfig: {Type: 'json-file', Config: {}},
       PortBindings: {},
-      Binds: [`${volume}:/var/lib/postgres:rw`],
     },
     Mounts: [
       {
@@ -95,22 +84,13 @@ function inspection(container: ContainerView, {world, host}: ProgramHost) {
         Name: volume,
         Source: `/var/lib/docker/volumes/${volume}/_data`,
         Destination: homeDirectory,
-        Driver: 'local',
-        Mode: 'rw',
-        RW: true,
       },
     ],
     Config: {
-      Hostname: host,
       User: startsAsRoot ? '' : 'postgres',
-      Tty: false,
-      OpenStdin: false,
       Env: environment,
       Cmd: command,
       Image: image,
-      WorkingDir: '',
-      Entrypoint: null,
-      ExposedPorts: {[`${port}/tcp`]: {}},
       Labels: labels,
     },
     NetworkSettings: {Networks: {host: {NetworkID: '', IPAddress: '', Gateway: ''}}, Ports: {}, IPAddress: ''},

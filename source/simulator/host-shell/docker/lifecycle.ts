@@ -13,8 +13,6 @@ type Step = {
     container: ContainerView,
     options: ShellOptions,
   ) => string | undefined;
-  /** The error message for a container that does not exist. */
-  missing?: (name: string) => string;
   /** The command waits until this function returns true for the container. */
   until?: (now: ContainerView | undefined, before: ContainerView) => boolean;
 };
@@ -23,12 +21,7 @@ const hasEnded = (now: ContainerView | undefined) =>
   now === undefined || now.state === 'exited' || now.state === 'created';
 
 const steps: Readonly<Record<string, Step>> = {
-  start: {
-    act: (docker, {host}, {name, state}) =>
-      state === 'paused'
-        ? 'Error response from daemon: cannot start a paused container, try unpause instead'
-        : docker.start(host, name),
-  },
+  start: {act: (docker, {host}, {name}) => docker.start(host, name)},
   stop: {
     act: (docker, {host}, {name}) => docker.stop(host, name),
     until: hasEnded,
@@ -37,23 +30,10 @@ const steps: Readonly<Record<string, Step>> = {
     act: (docker, {host}, {name}) => docker.restart(host, name),
     until: (now, before) => now === undefined || (now.state === 'running' && now.startedAt !== before.startedAt),
   },
-  kill: {
-    act(docker, {host}, {name, id, state}) {
-      if (state !== 'running' && state !== 'paused') {
-        return `Error response from daemon: Cannot kill container: ${name}: Container ${id} is not running`;
-      }
-      return docker.kill(host, name);
-    },
-    missing: name => `Error response from daemon: Cannot kill container: ${name}: No such container: ${name}`,
-    until: hasEnded,
-  },
-  pause: {act: (docker, {host}, {name}) => docker.pause(host, name)},
-  unpause: {act: (docker, {host}, {name}) => docker.unpause(host, name)},
   rm: {
     act(docker, {host}, {name, id, state}, options) {
-      if (!options.has('force') && (state === 'running' || state === 'restarting' || state === 'paused')) {
-        const first = state === 'paused' ? 'Unpause and then stop' : 'Stop';
-        return `Error response from daemon: You cannot remove a ${state} container ${id}. ${first} the container before attempting removal or force remove`;
+      if (!options.has('force') && (state === 'running' || state === 'restarting')) {
+        return `Error response from daemon: You cannot remove a ${state} container ${id}. Stop the container before attempting removal or force remove`;
       }
       return docker.remove(host, name, options.has('volumes'));
     },
@@ -113,7 +93,7 @@ async function one(
 ): Promise<string | undefined> {
   const {world, host} = place;
   const before = findContainer(world, host, name);
-  if (before === undefined) return step.missing?.(name) ?? `Error response from daemon: No such container: ${name}`;
+  if (before === undefined) return `Error response from daemon: No such container: ${name}`;
   const wake = new WakeUp();
   const unlisten = world.listen(happening => {
     if (happening.kind === 'docker' && happening.host === host) wake.ring();

@@ -6,7 +6,7 @@ import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
 import {containerOf, DockerFailure, daemonAnswers, dockerTime, findContainer, parseTime} from './daemon.ts';
 
-type Line = {at: number; stream: 'stdout' | 'stderr'; text: string};
+type Line = {at: number; text: string};
 
 /** The number of log lines that `docker logs` writes at once. */
 const batch = 200;
@@ -38,7 +38,7 @@ export async function dockerLogs(
   const until = bound('until') ?? Number.POSITIVE_INFINITY;
 
   const wake = new WakeUp();
-  let ended = container.state !== 'running' && container.state !== 'paused';
+  let ended = container.state !== 'running';
   const unlisten = world.listen(happening => {
     if (happening.kind === 'host') wake.ring();
     if (happening.kind !== 'line' && happening.kind !== 'docker') return;
@@ -58,7 +58,9 @@ export async function dockerLogs(
       first = false;
       const lines = known.slice(begin, begin + batch);
       last = lines.at(-1) ?? last;
-      await printLines(process, lines, {timestamps: options.has('timestamps'), skew, until: until - skew});
+      const stamp = (at: number) => (options.has('timestamps') ? `${dockerTime(at + skew)} ` : '');
+      const wanted = lines.filter(({at}) => at + skew <= until);
+      await outputOf(process).error(wanted.map(({at, text}) => `${stamp(at)}${text}\n`).join(''));
       if (begin + batch < known.length) continue;
       if (!options.has('follow') || isLast || findContainer(world, host, container.id) === undefined) return 0;
       await wake.wait(signal);
@@ -77,25 +79,4 @@ function beginning(lines: readonly Line[], tail: string | undefined, since: numb
 /** The index after the last printed line; 0 when that line is no longer kept. */
 function after(lines: readonly Line[], last: Line | undefined): number {
   return last === undefined ? 0 : lines.lastIndexOf(last) + 1;
-}
-
-async function printLines(
-  process: SimulatedProcess,
-  lines: readonly Line[],
-  {timestamps, skew, until}: {timestamps: boolean; skew: number; until: number},
-): Promise<void> {
-  const output = outputOf(process);
-  let text = '';
-  let stream: Line['stream'] = 'stdout';
-  const flush = () => (stream === 'stdout' ? output.out(text) : output.error(text));
-  for (const line of lines) {
-    if (line.at > until) continue;
-    if (line.stream !== stream) {
-      await flush();
-      text = '';
-      stream = line.stream;
-    }
-    text += `${timestamps ? `${dockerTime(line.at + skew)} ` : ''}${line.text}\n`;
-  }
-  await flush();
 }

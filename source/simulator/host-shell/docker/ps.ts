@@ -16,7 +16,7 @@ export async function dockerPs(
 ): Promise<number> {
   const rows = world
     .containers(host)
-    .filter(({state}) => options.has('all') || ['running', 'paused', 'restarting'].includes(state))
+    .filter(({state}) => options.has('all') || ['running', 'restarting'].includes(state))
     .filter(each => options.values('filter').every(filter => matches(each, filter)))
     .sort((left, right) => (right.startedAt ?? 0) - (left.startedAt ?? 0))
     .map(each => templateData(each, hostTime(world, host), options.has('no-trunc')));
@@ -46,8 +46,6 @@ function statusOf({state, exitCode = 0, startedAt, finishedAt}: ContainerView, n
   switch (state) {
     case 'running':
       return `Up ${up}`;
-    case 'paused':
-      return `Up ${up} (Paused)`;
     case 'restarting':
       return `Restarting (${exitCode}) ${down} ago`;
     case 'exited':

@@ -1,7 +1,6 @@
 import {canTakeWrites, type ReplicationState} from '../../../cluster/replication-state.ts';
 import {nodeActive} from '../../monitor-functions/node-active.ts';
 import {roundTrip, routeBetween} from '../machines/network.ts';
-import {whenThawed} from '../machines/pause.ts';
 import {bestSyncState, startPostgres, stopPostgres} from '../postgres/postgres.ts';
 import {settle, streamsOf} from '../postgres/wal.ts';
 import {type DataNode, isDiskFull, type KeeperFile, nextPid, type Simulation} from '../simulation.ts';
@@ -69,22 +68,18 @@ function schedule(simulation: Simulation, node: DataNode, milliseconds: number, 
   const {life} = node.container;
   node.keeper.next = simulation.engine.after(milliseconds, () => {
     node.keeper.next = undefined;
-    whenThawed(node.container, () => {
-      if (node.container.life === life && node.keeper.running) round(simulation, node, ended);
-    });
+    if (node.container.life === life && node.keeper.running) round(simulation, node, ended);
   });
 }
 
 function later(simulation: Simulation, node: DataNode, milliseconds: number, then: () => void): void {
   const {life} = node.container;
   node.keeper.busy = true;
-  simulation.engine.after(milliseconds, () =>
-    whenThawed(node.container, () => {
-      if (node.container.life !== life || !node.keeper.running) return;
-      node.keeper.busy = false;
-      then();
-    }),
-  );
+  simulation.engine.after(milliseconds, () => {
+    if (node.container.life !== life || !node.keeper.running) return;
+    node.keeper.busy = false;
+    then();
+  });
 }
 
 /** One round of keeper_node_active_loop (service_keeper.c). */

@@ -13,8 +13,6 @@ const firstBackOff = 100;
 const longestBackOff = 60_000;
 /** After a container has run this long, Docker resets its restart delay. */
 const settledAfter = 10_000;
-/** How long `docker stop` waits before it kills. */
-const stopTimeout = 10_000;
 
 /** Starts a container; its processes start a moment later. `restarts` counts only Docker's automatic restarts, and a manual start resets it. */
 export function startContainer(simulation: Simulation, container: ContainerState, restarts = 0): void {
@@ -59,17 +57,6 @@ export function stopContainer(
     emit(simulation, container, 'stop');
     return;
   }
-  if (container.state === 'paused') {
-    // A paused container cannot handle SIGTERM, so Docker kills it after the stop timeout.
-    engine.after(stopTimeout, () => {
-      if (container.state !== 'paused') return;
-      killContainer(simulation, container);
-      container.stoppedByHand = byHand;
-      emit(simulation, container, 'stop');
-      then?.();
-    });
-    return;
-  }
   if (container.state !== 'running') return;
   container.stoppedByHand = byHand;
   container.life += 1;
@@ -89,8 +76,7 @@ export function stopContainer(
 
 /** Simulates `docker kill`: all processes of the container end at once. */
 export function killContainer(simulation: Simulation, container: ContainerState): void {
-  if (container.state !== 'running' && container.state !== 'paused') return;
-  container.held = [];
+  if (container.state !== 'running') return;
   container.stoppedByHand = true;
   container.life += 1;
   emit(simulation, container, 'kill');
@@ -101,13 +87,12 @@ export function killContainer(simulation: Simulation, container: ContainerState)
 /** Ends a container's processes on a power cut, without log lines or Docker events. */
 export function losePower(simulation: Simulation, container: ContainerState): void {
   container.life += 1;
-  container.held = [];
   endInside(simulation, container, crashPostgres);
 }
 
 /** After a reboot, Docker starts the container again if its restart policy says so. */
 export function afterBoot(simulation: Simulation, container: ContainerState): void {
-  const ran = ['running', 'restarting', 'paused'].includes(container.state);
+  const ran = ['running', 'restarting'].includes(container.state);
   const wanted =
     container.restartPolicy === 'always' || (container.restartPolicy === 'unless-stopped' && !container.stoppedByHand);
   if (!ran && !(container.restartPolicy === 'always')) return;

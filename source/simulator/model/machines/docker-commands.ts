@@ -1,14 +1,11 @@
 import {createNode} from '../keeper/node-start.ts';
 import {newPostgres} from '../postgres/postgres.ts';
-import {reviewStreams} from '../postgres/streaming.ts';
 import type {ContainerState, Simulation} from '../simulation.ts';
 import type {DockerCommands} from '../world.ts';
 import {hostNamed} from '../world-faults.ts';
 import {emit, killContainer, nodeOf, startContainer, stopContainer} from './container.ts';
 import {removeOverlay} from './container-files.ts';
-import {settleAll} from './host-power.ts';
 import {newContainer, newNode} from './new-container.ts';
-import {thaw} from './pause.ts';
 
 /** Creates the Docker operations for the hosts of a simulation. */
 export function createDocker(simulation: Simulation): DockerCommands {
@@ -28,39 +25,14 @@ export function createDocker(simulation: Simulation): DockerCommands {
       return undefined;
     }),
     stop,
-    kill: withContainer(container => {
-      if (container.state !== 'running' && container.state !== 'paused') {
-        return `Error response from daemon: cannot kill container: ${container.name}: container ${container.id} is not running`;
-      }
-      killContainer(simulation, container);
-      return undefined;
-    }),
     restart: withContainer(container => {
-      if (container.state !== 'running' && container.state !== 'paused') startContainer(simulation, container);
+      if (container.state !== 'running') startContainer(simulation, container);
       else {
         stopContainer(simulation, container, false, () => {
           startContainer(simulation, container);
           emit(simulation, container, 'restart');
         });
       }
-      return undefined;
-    }),
-    pause: withContainer(container => {
-      const {id, state} = container;
-      if (state === 'paused') return `Error response from daemon: Container ${id} is already paused`;
-      if (state !== 'running') return `Error response from daemon: Container ${id} is not running`;
-      settleAll(simulation);
-      container.state = 'paused';
-      reviewStreams(simulation);
-      emit(simulation, container, 'pause');
-      return undefined;
-    }),
-    unpause: withContainer(container => {
-      if (container.state !== 'paused') return `Error response from daemon: Container ${container.id} is not paused`;
-      settleAll(simulation);
-      thaw(container);
-      reviewStreams(simulation);
-      emit(simulation, container, 'unpause');
       return undefined;
     }),
     updateRestartPolicy(host, name, policy) {

@@ -1,27 +1,14 @@
-import type {ContainerState, SimulatedHost, Simulation} from '../simulation.ts';
+import type {SimulatedHost, Simulation} from '../simulation.ts';
 
 /** `unreachable`: the host is off, so a connection fails after 3 s. `lost`: packets are dropped without an error. */
 type Route = 'open' | 'unreachable' | 'lost';
 
 /** One end of a connection: a host, or a container on a host. */
-type End = SimulatedHost | {host: SimulatedHost; container: ContainerState | undefined};
+type End = SimulatedHost | {host: SimulatedHost};
 
 /** Whether packets get from one end to the other and back. An undefined end is the outside, where the console and the application are. */
 export function routeBetween(simulation: Simulation, one: End | undefined, other: End | undefined): Route {
-  const route = routeOfHosts(simulation, hostOf(one), hostOf(other));
-  // A frozen process never answers, which looks like lost packets.
-  return route === 'open' && (isFrozen(one) || isFrozen(other)) ? 'lost' : route;
-}
-
-function hostOf(end: End | undefined): SimulatedHost | undefined {
-  return end !== undefined && 'host' in end ? end.host : end;
-}
-
-function isFrozen(end: End | undefined): boolean {
-  return end !== undefined && 'container' in end && end.container?.state === 'paused';
-}
-
-function routeOfHosts(simulation: Simulation, from: SimulatedHost | undefined, to: SimulatedHost | undefined): Route {
+  const [from, to] = [hostOf(one), hostOf(other)];
   if (from === to) return from === undefined || from.powered ? 'open' : 'unreachable';
   if (from?.powered === false || to?.powered === false) return 'unreachable';
   const {partitions} = simulation;
@@ -29,6 +16,10 @@ function routeOfHosts(simulation: Simulation, from: SimulatedHost | undefined, t
   if (from !== undefined && partitions.has(from.name)) return 'lost';
   if (to !== undefined && partitions.has(to.name)) return 'lost';
   return from !== undefined && to !== undefined && partitions.has(pairOf(from.name, to.name)) ? 'lost' : 'open';
+}
+
+function hostOf(end: End | undefined): SimulatedHost | undefined {
+  return end !== undefined && 'host' in end ? end.host : end;
 }
 
 /** The round-trip time between two hosts, in milliseconds. */

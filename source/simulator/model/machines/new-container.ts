@@ -42,7 +42,6 @@ export function newContainer(host: SimulatedHost, settings: NewContainer): Conta
     pid: 0,
     life: 0,
     backOff: 0,
-    held: [],
     lines: [],
     startsAsRoot,
     command: settings.entrypoint ?? (startsAsRoot ? ['gosu', 'postgres', ...command, ...pgdataWords] : command),
