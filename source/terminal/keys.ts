@@ -12,11 +12,10 @@ type KeyInput = {
   setRawMode?: (raw: boolean) => unknown;
 };
 
-/** The timeouts of the key decoder: for a lone ESC, for an unfinished sequence, and for an unfinished paste. */
+/** The timeouts of the key decoder in milliseconds: for a lone ESC, for an unfinished sequence, and for an unfinished paste. */
+const patience = {escape: 25, sequence: 1000, paste: 5000};
+
 type KeyTiming = {
-  readonly escapeMs?: number;
-  readonly sequenceMs?: number;
-  readonly pasteMs?: number;
   /** The timer: runs a function once after a delay, and returns a function that cancels it. */
   readonly after?: Timer['after'];
 };
@@ -30,8 +29,7 @@ export function readKeys(
   listener: (event: KeyEvent) => void,
   timing: KeyTiming & KeyDecoderOptions = {},
 ): (keepRaw?: boolean) => void {
-  const {escapeMs = 25, sequenceMs = 1000, pasteMs = 5000, after = machineTimer.after} = timing;
-  const patience = {escape: escapeMs, sequence: sequenceMs, paste: pasteMs};
+  const {after = machineTimer.after} = timing;
   const decoder = new KeyDecoder(timing);
   let cancel: (() => void) | undefined;
   let stopped = false;

@@ -3,7 +3,6 @@ const accidents: readonly (readonly [RegExp, string])[] = [
   [/^\d\d:\d\d:\d\d \d+ +(?=[A-Z]+ )/gm, 'HH:MM:SS PID '],
   [/^\d\d:\d\d:\d\d$/gm, 'HH:MM:SS'],
   [/\b\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(\.\d+)?(\+00(:00)?|Z)/g, 'TIMESTAMP'],
-  [/\b[A-Z][a-z]{2} [A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d \d{4}\b/g, 'CTIME'],
   [/\b10\.\d+\.\d+\.1([123])\b/g, 'ADDRESS$1'],
   [/\b[0-9A-F]{1,8}\\?\/[0-9A-F]{5,8}\b/g, 'LSN'],
   [/\b\d+(?=: LSN)/g, 'TLI'],
@@ -11,23 +10,14 @@ const accidents: readonly (readonly [RegExp, string])[] = [
   // The timeouts for a dead monitor depend on who created the cluster.
   [/&?(keepalives_\w+|tcp_user_timeout)=\d+/g, ''],
   [/\?&/g, '?'],
-  // So does the directory of pg_ctl, which pgaf's start script replaces with that of its wrappers.
-  [/(?<="pg_ctl": ")[^"]*(?=pg_ctl")/g, ''],
   [/\bpid \d+/g, 'pid N'],
-  [/"pid": \d+/g, '"pid": N'],
-  [/"semId": \d+/g, '"semId": N'],
-  [/(?<="(?:timeline|reported_tli)": )\d+/g, 'N'],
   [/\b\d{18,20}\b/g, 'SYSTEM'],
   [/\b15\.\d+( \(Debian [^)]*\))?/g, '15.x'],
-  [/\b1500\d\d\b/g, '1500xx'],
-  [/(?<=15\.x) on [^"\n]*?-bit/g, ''],
   [/\b\d+(?= healthy)/g, 'N'],
   [/\d+ nodes?(?= reported their LSN)/g, 'N nodes'],
   [/\d+ attempts in \d+ ms/g, 'N attempts in N ms'],
   // pg_autoctl sends uninitialized memory as the parameters of this query.
   [/(?<=get_nodes\(\$1, \$2\) ORDER BY node_id\n.*SQL params: 'default', )'[^'\n]*'/g, "''"],
-  // The time is 0 until the first contact.
-  [/(?<=(?:Last Secondary Contact: +|"last_secondary_contact": "))(?:CTIME|0)/g, 'CTIME'],
   [/postgresql:(?=\/\/)/g, 'postgres:'],
   [/(?<=input syntax for type integer: )"[^"\n]*"/g, '""'],
   [/(?<=unnamed portal parameter \$2 = )'[^'\n]*'/g, "''"],

@@ -77,16 +77,15 @@ export function hasNoStandby(situation: Situation, reading: MonitorReading, prim
   return check('primary', false, fault, fix, {fault, remedy: fix});
 }
 
-/** R07: an election waits forever for a quorum node that does not report, except for the node `except`. */
+/** R07: an election waits forever for a quorum node that does not report. */
 export function quorumReports(
   situation: Situation,
   reading: MonitorReading,
   primary: MonitorNode | undefined,
-  except?: MonitorNode,
 ): readonly Check[] {
   const age = monitorAge(situation);
   return standbysOf(reading, primary)
-    .filter(node => node.replicationQuorum && node !== except)
+    .filter(node => node.replicationQuorum)
     .map(node => quorumNode(node, age, locateServer(situation, node.name)?.inspected));
 }
 

@@ -1,7 +1,7 @@
 import type {Container} from '../../cluster/snapshot.ts';
 import {good, type Outcome} from '../../outcome/outcome.ts';
 import type {HostConnection} from '../../ssh/host-connection.ts';
-import {parseJson} from '../../text/json.ts';
+import {parseJson, record} from '../../text/json.ts';
 import {dockerOutput} from '../docker-problem.ts';
 
 /** A Docker event of a container. `at` is in milliseconds since 1970, by the clock of the container's host. */
@@ -17,8 +17,8 @@ export type ContainerEvent = {
 
 /** Parses a line of `docker events --format '{{json .}}'`; undefined if it is not a container event. Podman has other names for the fields. */
 export function parseContainerEvent(line: string): ContainerEvent | undefined {
-  const event = fieldsOf(parseJson(line));
-  const attributes = fieldsOf(fieldsOf(event.Actor).Attributes ?? event.Attributes);
+  const event = record(parseJson(line));
+  const attributes = record(record(event.Actor).Attributes ?? event.Attributes);
   const container = attributes.name ?? event.Name;
   const action = event.Action ?? event.Status ?? event.status;
   const at = timeOf(event);
@@ -43,10 +43,6 @@ function timeOf({timeNano, time, Time}: Readonly<Record<string, unknown>>): numb
   if (typeof time === 'number') return time * 1000;
   const parsed = typeof Time === 'string' ? Date.parse(Time) : Number.NaN;
   return Number.isNaN(parsed) ? undefined : parsed;
-}
-
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? Object.fromEntries(Object.entries(value)) : {};
 }
 
 /** The last start and the last exit of a container, from `docker inspect`. Used when Docker has forgotten the events. */

@@ -71,18 +71,6 @@ export class TunnelSocket extends Duplex {
   setKeepAlive(): this {
     return this;
   }
-
-  setTimeout(): this {
-    return this;
-  }
-
-  ref(): this {
-    return this;
-  }
-
-  unref(): this {
-    return this;
-  }
 }
 
 /** The SSH stream could not be opened. `outcome.problem` is the problem that the ssh adapter reported. */

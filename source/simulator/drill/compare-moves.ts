@@ -1,6 +1,7 @@
 import type {World} from '../model/world.ts';
 import {playScenario} from '../scenarios/play-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
+import {totalsOf} from './record-drill.ts';
 import type {DrillMove} from './score.ts';
 
 /** The simulated milliseconds after a move at which its consequences are compared. A failover takes less time than this. */
@@ -43,9 +44,5 @@ function play(world: World, scenario: Scenario, moves: readonly DrillMove[], end
   for (const move of moves) world.schedule(move.at, () => move.again?.(world));
   world.advance(end);
   stop();
-  const {groups} = world.truth();
-  return {
-    lostWrites: groups.reduce((sum, group) => sum + group.lostWrites, 0),
-    secondsWithoutWrites: groups.reduce((sum, group) => sum + group.secondsWithoutWrites, 0),
-  };
+  return totalsOf(world.truth());
 }

@@ -33,7 +33,7 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
   const moves: DrillMove[] = [];
   const samples: TruthSample[] = [];
   const refusedSteps: string[] = [];
-  const counted = totals(world.truth());
+  const counted = totalsOf(world.truth());
   const isRepeating = scenario.steps.some(step => step.every !== undefined);
   const nodes = world.monitor.nodes().map(row => row.nodename);
   let lastFault = Math.max(0, ...scenario.steps.map(lastTimeOf));
@@ -47,7 +47,7 @@ export function recordDrill(world: World, scenario: Scenario, healthy: () => voi
 
   function sample(): void {
     cancelSample = world.schedule(sampleMs, sample);
-    const now = totals(world.truth());
+    const now = totalsOf(world.truth());
     samples.push({
       at: since(),
       writesPossible: now.writesPossible,
@@ -111,7 +111,7 @@ function lastTimeOf({at, every, times}: Scenario['steps'][number]): number {
   return (at + every * ((times ?? Number.POSITIVE_INFINITY) - 1)) * 1000;
 }
 
-function totals({groups}: GroundTruth): Omit<TruthSample, 'at'> {
+export function totalsOf({groups}: GroundTruth): Omit<TruthSample, 'at'> {
   return {
     writesPossible: groups.every(group => group.writesPossible),
     redundant: groups.every(group => group.redundant),

@@ -1,4 +1,3 @@
-import {synchronousStandbyNames} from '../../cluster/analysis/replication/standby-names.ts';
 import {parseLsn} from '../../cluster/lsn.ts';
 import {logErrorsIn} from '../../cluster/readings/containers/log-errors.ts';
 import {withTrend} from '../../cluster/readings/disk/disk-trend.ts';
@@ -8,15 +7,17 @@ import {withCommitStall} from '../../cluster/readings/postgres/commit-stall.ts';
 import {withWork} from '../../cluster/readings/postgres/work-rates.ts';
 import {withPollInterval} from '../../cluster/readings/timing/poll-interval.ts';
 import {current, failed, latest, type Sample} from '../../cluster/sample.ts';
-import type {ClusterEvent, MonitorMessage, MonitorNode, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
+import type {ClusterEvent, MonitorMessage, MonitorReading} from '../../cluster/servers/monitor-reading.ts';
 import type {PostgresReading} from '../../cluster/servers/postgres-reading.ts';
 import type {SetupReading} from '../../cluster/setup/setup-reading.ts';
 import type {Container, DiskReading, HostSnapshot, Snapshot} from '../../cluster/snapshot.ts';
 import {isInLoop} from '../../docker/containers/restart-loop.ts';
+import {parseReading} from '../../monitor/reading.ts';
 import type {Problem} from '../../outcome/outcome.ts';
 import {infrequentMark, parseInfrequent} from '../../postgres/infrequent-reading.ts';
 import {parseSetup} from '../../postgres/setup/parse-setup.ts';
-import {type EventRow, lsnText, type MonitorRow} from '../monitor-functions/tables.ts';
+import {type EventRow, lsnText} from '../monitor-functions/tables.ts';
+import {monitorReading} from '../monitor-server/monitor-reading.ts';
 import {identityOf} from './identity.ts';
 import {diskReading} from './machines/disk-reading.ts';
 import {machineReading} from './machines/machine-load.ts';
@@ -72,11 +73,14 @@ export function createObserver(world: World, options: ObserverOptions = {}): Obs
       for (const host of hosts) last.set(host.name, host);
       const source = `monitor ${world.monitor.host}:${world.monitor.port}`;
       const problem = monitorProblem(world, linkOf);
-      monitor =
+      const read =
         problem === undefined
-          ? {value: readMonitor(world), at: world.now(), source}
-          : failed(monitor, problem, world.now(), source);
-      if (problem === undefined) {
+          ? parseReading(monitorReading(world, 'default', world.monitor.lastEventId()), 'default')
+          : ({ok: false, problem} as const);
+      monitor = read.ok
+        ? {value: read.value.reading, at: world.now(), source}
+        : failed(monitor, read.problem, world.now(), source);
+      if (read.ok) {
         const fresh = world.monitor.events(events.at(-1)?.id ?? 0).map(eventOf);
         if (fresh.length > 0) events = [...events, ...fresh].slice(-kept);
       }
@@ -269,72 +273,6 @@ function monitorProblem(world: World, linkOf: (host: HostView) => Problem | unde
   return world.monitor.answers()
     ? undefined
     : {kind: 'monitor-refused', message: `connection to ${world.monitor.host}:${world.monitor.port} refused`};
-}
-
-function readMonitor(world: World): MonitorReading {
-  const {monitor} = world;
-  const now = world.now();
-  const settings = monitor.settings();
-  const setting = (name: string) => settings[name] ?? 0;
-  const formation = monitor.formations()[0];
-  const numberSyncStandbys = formation?.number_sync_standbys ?? 0;
-  const nodes = monitor.nodes('default').map(row => nodeOfRow(row, now));
-  return {
-    version: monitor.version,
-    serverTime: now,
-    uptimeSeconds: (now - monitor.startedAt()) / 1000,
-    formation: {
-      name: formation?.formationid ?? 'default',
-      kind: formation?.kind ?? 'pgsql',
-      databaseName: formation?.dbname ?? 'postgres',
-      numberSyncStandbys,
-    },
-    synchronousStandbyNames: synchronousStandbyNames(
-      nodes.filter(node => node.group === 0),
-      numberSyncStandbys,
-    ),
-    settings: {
-      healthCheckPeriod: setting('health_check_period'),
-      healthCheckTimeout: setting('health_check_timeout'),
-      healthCheckMaxRetries: setting('health_check_max_retries'),
-      healthCheckRetryDelay: setting('health_check_retry_delay'),
-      nodeConsideredUnhealthyTimeout: setting('node_considered_unhealthy_timeout'),
-      primaryDemoteTimeout: setting('primary_demote_timeout'),
-      startupGracePeriod: setting('startup_grace_period'),
-      enableSyncWalLogThreshold: setting('enable_sync_wal_log_threshold'),
-      promoteWalLogThreshold: setting('promote_wal_log_threshold'),
-      isAskedForLease: true,
-    },
-    nodes,
-    electionGuard: 'current',
-    connections: {used: 1, allowed: 97},
-    eventTable: {rows: monitor.lastEventId(), bytes: Math.ceil(monitor.lastEventId() / 30) * 8192},
-  };
-}
-
-function nodeOfRow(row: MonitorRow, now: number): MonitorNode {
-  return {
-    id: row.nodeid,
-    name: row.nodename,
-    host: row.nodehost,
-    port: row.nodeport,
-    group: row.groupid,
-    reportedState: row.reportedstate,
-    assignedState: row.goalstate,
-    postgresRunning: row.reportedpgisrunning,
-    replicationState: row.reportedrepstate,
-    timeline: row.reportedtli,
-    lsn: parseLsn(lsnText(row.reportedlsn)),
-    reportLacksLsn: row.walreporttime < row.reporttime,
-    health: row.health === 1 ? 'good' : row.health === 0 ? 'bad' : 'unknown',
-    candidatePriority: row.candidatepriority,
-    replicationQuorum: row.replicationquorum,
-    systemIdentifier: row.sysidentifier ?? undefined,
-    nodeCluster: row.nodecluster,
-    reportAgeSeconds: (now - row.reporttime) / 1000,
-    healthAgeSeconds: (now - row.healthchecktime) / 1000,
-    stateAgeSeconds: (now - row.statechangetime) / 1000,
-  };
 }
 
 function eventOf(row: EventRow): ClusterEvent {

@@ -4,6 +4,7 @@ import {logged, priorityIncrement} from './election.ts';
 import {othersOf} from './find-nodes.ts';
 import {canInitiateFailover, isCurrent} from './node-predicates.ts';
 import {proceedGroup} from './rules.ts';
+import {unknownNode} from './settings-functions.ts';
 import {lsnText, type MonitorRow, nodeText} from './tables.ts';
 
 /** Simulates the monitor's `perform_failover`. With three or more nodes, it only checks that there is a primary. */
@@ -41,10 +42,7 @@ export function promoteNode(
   notify: NoticeSender,
 ): MonitorFunctionOutcome {
   const row = database.nodes.find(each => each.formationid === formation && each.nodename === node);
-  if (row === undefined) {
-    const message = `node "${node}" is not registered in formation "${formation}"`;
-    return refusal(message, {code: sqlState.undefinedObject});
-  }
+  if (row === undefined) return unknownNode(formation, node);
   if (isCurrent(row, 'single', 'primary')) {
     const message = `cannot perform promotion: node ${node} in formation ${formation} is already a primary.`;
     notify({severity: 'NOTICE', message});

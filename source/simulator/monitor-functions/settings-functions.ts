@@ -128,7 +128,7 @@ function find(database: MonitorDatabase, formation: string, node: string): Monit
   return database.nodes.find(row => row.formationid === formation && row.nodename === node);
 }
 
-function unknownNode(formation: string, node: string): MonitorFunctionOutcome {
+export function unknownNode(formation: string, node: string): MonitorFunctionOutcome {
   const message = `node "${node}" is not registered in formation "${formation}"`;
   return refusal(message, {code: sqlState.undefinedObject});
 }

@@ -12,13 +12,7 @@ export const systemLookup: AddressLookup = shared(name => dns.lookup(name, {all:
  */
 export function shared(lookup: AddressLookup): AddressLookup {
   const pending = new Map<string, ReturnType<AddressLookup>>();
-  return name => {
-    const before = pending.get(name);
-    if (before !== undefined) return before;
-    const answer = lookup(name).finally(() => pending.delete(name));
-    pending.set(name, answer);
-    return answer;
-  };
+  return name => pending.getOrInsertComputed(name, () => lookup(name).finally(() => pending.delete(name)));
 }
 
 /** How long one address is tried before the next one is tried as well (RFC 8305). */

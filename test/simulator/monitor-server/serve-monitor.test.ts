@@ -3,11 +3,9 @@ import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {current, problemOf} from '../../../source/cluster/sample.ts';
 import {connectMonitor} from '../../../source/monitor/connection/connect.ts';
 import {type MonitorUpdate, type MonitorWatch, watchMonitor} from '../../../source/monitor/monitor.ts';
-import {parseReading} from '../../../source/monitor/reading.ts';
 import {monitorStatements} from '../../../source/monitor/statements.ts';
 import {readingOf} from '../../../source/simulator/model/observer.ts';
 import type {World} from '../../../source/simulator/model/world.ts';
-import {monitorReading} from '../../../source/simulator/monitor-server/monitor-reading.ts';
 import {advanceUntil, isSettled, settledWorld, states} from '../settled-world.ts';
 import {connectedClient, monitorOptions} from './monitor-place.ts';
 
@@ -79,19 +77,6 @@ describe('the console on the simulated monitor', () => {
     world.docker.start(world.monitor.host, world.monitor.container);
     world.advance(5000);
     await vi.waitFor(() => expect(current(last()?.reading)).toBeDefined(), soon);
-  });
-
-  test('agrees with the model in every reading of a day with faults', () => {
-    for (const fault of ['pg_node1', 'pg_node2'] as const) {
-      world.faults.kill(fault);
-      for (let step = 0; step < 40; step += 1) {
-        world.advance(977);
-        const raw: unknown = JSON.parse(JSON.stringify(monitorReading(world, 'default', -1)));
-        const parsed = parseReading(raw, 'default');
-        expect(parsed.ok ? parsed.value.reading : parsed.problem).toEqual(current(readingOf(world).monitor));
-      }
-      world.faults.start(fault);
-    }
   });
 });
 

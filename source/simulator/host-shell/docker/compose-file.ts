@@ -1,5 +1,5 @@
 import {parse} from 'yaml';
-import {text as textOf} from '../../../text/json.ts';
+import {record, text as textOf} from '../../../text/json.ts';
 import type {NewContainer} from '../../model/world.ts';
 
 /** Parses a Compose file into the containers of its services. Their commands and environments tell monitors from data nodes. */
@@ -74,8 +74,4 @@ function environmentOf(value: unknown): Map<string, string> {
     ? value.map(each => /^([^=]*)=?(.*)$/s.exec(String(each))?.slice(1, 3) ?? [])
     : Object.entries(record(value)).map(([name, each]) => [name, String(each)]);
   return new Map(pairs.map(([name = '', each = '']) => [name, each]));
-}
-
-function record(value: unknown): Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? {...value} : {};
 }
