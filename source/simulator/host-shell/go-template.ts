@@ -154,14 +154,7 @@ function isTrue(value: unknown): boolean {
   return typeof value !== 'object' || elements(value).length > 0;
 }
 
-/** Formats a value as Go prints it. */
+/** Formats a text, a number or a boolean as Go prints it. */
 function shown(value: unknown): string {
-  if (value === undefined || value === null) return '<no value>';
-  if (Array.isArray(value)) return `[${value.map(each => shown(each)).join(' ')}]`;
-  if (typeof value === 'object') {
-    return `map[${Object.entries(value)
-      .map(([name, each]) => `${name}:${shown(each)}`)
-      .join(' ')}]`;
-  }
-  return String(value);
+  return String(value ?? '<no value>');
 }

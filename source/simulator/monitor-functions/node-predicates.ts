@@ -15,7 +15,7 @@ export function belongsToPrimary(state: ReplicationState): boolean {
 
 /** Whether a failover can start from a primary in this state (CanInitiateFailover). */
 export function canInitiateFailover(state: ReplicationState): boolean {
-  return state === 'single' || state === 'primary' || state === 'join_primary';
+  return state === 'single' || state === 'primary';
 }
 
 /** Whether a node is in a stable writable state, or between `primary` and `apply_settings` (IsInPrimaryState). */

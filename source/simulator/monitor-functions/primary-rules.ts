@@ -21,8 +21,6 @@ export function proceedPrimary(database: MonitorDatabase, primary: MonitorRow): 
   }
   if (isCurrent(primary, 'primary', 'wait_primary', 'apply_settings')) {
     proceedSettled(database, primary, countStandbys(database, others), to);
-  } else if (isCurrent(primary, 'join_primary')) {
-    to('primary', '');
   }
 }
 

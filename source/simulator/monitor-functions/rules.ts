@@ -94,7 +94,7 @@ function proceedStandby(
   const node = nodeText(active);
   const to = (state: ReplicationState, message: string) => assign(database, active, state, message);
   if (isCurrent(active, 'report_lsn') && isHealthy(database, primary)) {
-    if (isCurrent(primary, 'wait_primary', 'join_primary')) {
+    if (isCurrent(primary, 'wait_primary')) {
       const converged = `converged to ${primary?.reportedstate} and has been marked healthy.`;
       return to('secondary', `${node} to secondary after ${text(primary)} ${converged}`);
     }
@@ -109,7 +109,7 @@ function proceedStandby(
   if (isCurrent(active, 'wait_standby')) return proceedJoining(database, active, primary);
   if (
     isCurrent(active, 'catchingup') &&
-    isCurrent(primary, 'wait_primary', 'join_primary', 'primary') &&
+    isCurrent(primary, 'wait_primary', 'primary') &&
     isHealthy(database, active) &&
     active.reportedtli === primary?.reportedtli &&
     isWithin(active, primary, database.setting('enable_sync_wal_log_threshold'))
@@ -153,7 +153,7 @@ function proceedStandby(
 
 function proceedJoining(database: MonitorDatabase, active: MonitorRow, primary: MonitorRow | undefined): boolean {
   const node = nodeText(active);
-  if (isCurrent(primary, 'wait_primary', 'join_primary')) {
+  if (isCurrent(primary, 'wait_primary')) {
     const message = `${node} to catchingup after ${text(primary)} converged to ${primary?.reportedstate}.`;
     return assign(database, active, 'catchingup', message);
   } else if (primary !== undefined && isCurrent(primary, 'primary') && active.replicationquorum) {
@@ -209,13 +209,13 @@ function proceedFollowers(
 ): boolean {
   const node = nodeText(active);
   if (primary === undefined) return false;
-  const opening = primary.reportedstate === 'wait_primary' || primary.reportedstate === 'join_primary';
+  const opening = primary.reportedstate === 'wait_primary';
   if (isCurrent(active, 'demoted') && isHealthy(database, primary)) {
     const after = `${node} to catchingup after it converged to demotion and ${text(primary)} converged to`;
     if (opening && primary.goalstate === 'primary') {
       return assign(database, active, 'catchingup', `${after} primary.`);
     }
-    if (isCurrent(primary, 'join_primary', 'wait_primary', 'primary')) {
+    if (isCurrent(primary, 'wait_primary', 'primary')) {
       return assign(database, active, 'catchingup', `${after} ${primary.reportedstate}.`);
     }
   }

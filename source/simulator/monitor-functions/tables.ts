@@ -29,24 +29,9 @@ export type MonitorRow = {
 };
 
 /** A row of `pgautofailover.event`; ids increase and have gaps. */
-export type EventRow = {
-  eventid: number;
-  eventtime: number;
-  formationid: string;
-  nodeid: number;
-  groupid: number;
-  nodename: string;
-  nodehost: string;
-  nodeport: number;
-  reportedstate: ReplicationState;
-  goalstate: ReplicationState;
-  reportedrepstate: string;
-  reportedtli: number;
-  reportedlsn: number;
-  candidatepriority: number;
-  replicationquorum: boolean;
-  description: string;
-};
+export type EventRow = {eventid: number; eventtime: number; description: string} & Omit<MonitorRow, OnlyOfNode>;
+
+type OnlyOfNode = 'sysidentifier' | 'reportedpgisrunning' | 'health' | 'nodecluster' | `${string}time`;
 
 /** A row of `pgautofailover.formation`. */
 export type FormationRow = {

@@ -27,11 +27,6 @@ function withCarriageReturns(text: string): string {
   return text.replaceAll(/\r?\n/g, '\r\n');
 }
 
-/** Converts the line ends in a piece of output for a terminal. It works on bytes, because a character may be cut between two pieces. */
-export function terminalBytes(chunk: Buffer): Buffer {
-  return Buffer.from(withCarriageReturns(chunk.toString('latin1')), 'latin1');
-}
-
 /** Runs a program, and returns what it has printed on its standard output. */
 export async function capturedOutput(
   process: SimulatedProcess,

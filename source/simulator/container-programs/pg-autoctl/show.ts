@@ -37,7 +37,7 @@ const stateColumns = {
 
 /** The "Connection" column of `show state` for a node in this state (nodestate_utils.c). */
 function connection(state: ReplicationState): string {
-  if (['single', 'wait_primary', 'primary', 'join_primary', 'apply_settings', 'prepare_maintenance'].includes(state)) {
+  if (['single', 'wait_primary', 'primary', 'apply_settings', 'prepare_maintenance'].includes(state)) {
     return 'read-write';
   }
   return readOnlyStates.includes(state) ? 'read-only' : 'none';

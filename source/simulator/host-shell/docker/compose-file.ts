@@ -29,8 +29,7 @@ function containerOf(
   const port = Number(given ?? (monitor ? 6000 : 5432));
   const policy = textOf(settings.restart);
   const image = textOf(settings.image);
-  const formation =
-    after('--formation') ?? environment.get('PG_AUTOCTL_FORMATION') ?? environment.get('PGAF_FORMATION');
+  const formation = after('--formation') ?? environment.get('PGAF_FORMATION');
   return {
     name,
     ...(image === undefined ? {} : {image}),
@@ -42,7 +41,7 @@ function containerOf(
       ? {kind: 'monitor'}
       : {
           kind: 'node',
-          nodeName: after('--name') ?? environment.get('PG_AUTOCTL_NODE_NAME') ?? name,
+          nodeName: after('--name') ?? name,
           ...(formation === undefined ? {} : {formation}),
           command: startsWithScript !== undefined || words.includes('create') ? 'create' : 'run',
         },
@@ -70,8 +69,5 @@ function argvOf(command: unknown): string[] {
 }
 
 function environmentOf(value: unknown): Map<string, string> {
-  const pairs = Array.isArray(value)
-    ? value.map(each => /^([^=]*)=?(.*)$/s.exec(String(each))?.slice(1, 3) ?? [])
-    : Object.entries(record(value)).map(([name, each]) => [name, String(each)]);
-  return new Map(pairs.map(([name = '', each = '']) => [name, each]));
+  return new Map(Object.entries(record(value)).map(([name, each]) => [name, String(each)]));
 }

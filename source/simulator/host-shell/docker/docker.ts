@@ -46,7 +46,7 @@ const commands = new Map<string, DockerCommand>(
 );
 
 const usualOptions: OptionTable = {
-  valued: ['filter', 'format', 'type', 'since', 'until', 'tail', 'timeout', 'time', 'signal', 'restart'],
+  valued: ['filter', 'format', 'since', 'until', 'tail', 'timeout', 'time', 'signal', 'restart'],
   short: {a: 'all', q: 'quiet', f: 'force', t: 'timeout'},
 };
 const ownOptions: Readonly<Record<string, OptionTable>> = {exec: execOptions, run: runOptions, compose: composeOptions};

@@ -2,7 +2,7 @@ import {PassThrough, type Readable, Transform, type Writable} from 'node:stream'
 import {homeDirectory, userId} from '../../model/machines/paths.ts';
 import type {ContainerUser, ProgramContainer, SimulatedProcess} from '../../model/machines/program.ts';
 import type {ContainerView} from '../../model/world.ts';
-import {nowhere, terminalBytes} from '../../shell/output.ts';
+import {nowhere} from '../../shell/output.ts';
 import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
 import {containerOf, DockerFailure, daemonAnswers} from './daemon.ts';
@@ -50,10 +50,8 @@ export async function dockerExec(
   }
   const signal = AbortSignal.any([process.signal, died.signal]);
   const window = process.terminal;
-  // If the SSH session has a terminal but the program does not, translate the program's output for that terminal.
-  const translate = window !== undefined && !terminal;
-  const stdout = throughDaemon(where, process.stdout, signal, translate);
-  const stderr = terminal ? stdout : throughDaemon(where, process.stderr, signal, translate);
+  const stdout = throughDaemon(where, process.stdout, signal);
+  const stderr = terminal ? stdout : throughDaemon(where, process.stderr, signal);
   const stdin = options.has('interactive') ? intoContainer(where, process.stdin, signal) : emptyInput();
   try {
     const status = await program(
@@ -133,14 +131,14 @@ function environmentOf(
 }
 
 /** Passes a program's output through the Docker daemon, which holds it back while frozen. */
-function throughDaemon(where: ProgramContainer, target: Writable, signal: AbortSignal, translate: boolean): Transform {
-  const stream = containerStream(where, signal, translate ? terminalBytes : chunk => chunk);
+function throughDaemon(where: ProgramContainer, target: Writable, signal: AbortSignal): Transform {
+  const stream = containerStream(where, signal);
   stream.pipe(target, {end: false});
   return stream;
 }
 
 function intoContainer(where: ProgramContainer, source: Readable, signal: AbortSignal) {
-  const stream = containerStream(where, signal, chunk => chunk);
+  const stream = containerStream(where, signal);
   source.pipe(stream);
   return {
     stream,
@@ -157,14 +155,10 @@ function emptyInput() {
   return {stream, leave: () => void stream.destroy()};
 }
 
-function containerStream(
-  {world, host}: ProgramContainer,
-  signal: AbortSignal,
-  pass: (chunk: Buffer) => Buffer,
-): Transform {
+function containerStream({world, host}: ProgramContainer, signal: AbortSignal): Transform {
   return new Transform({
     transform(chunk: Buffer, _encoding, done) {
-      void daemonAnswers(world, host, signal).then(() => done(null, pass(chunk)));
+      void daemonAnswers(world, host, signal).then(() => done(null, chunk));
     },
   });
 }

@@ -7,7 +7,7 @@ import {parseTemplate} from '../go-template.ts';
 import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
 import {dockerTime, findContainer} from './daemon.ts';
-import {imageId, inspectImages} from './image.ts';
+import {imageId} from './image.ts';
 
 /** Simulates `docker inspect` for containers, with or without a template. */
 export function dockerInspect(process: SimulatedProcess, place: ProgramHost, options: ShellOptions): Promise<number> {
@@ -30,9 +30,8 @@ async function inspect(
   complaint: string,
 ): Promise<number> {
   const {world, host} = place;
-  if (options.value('type') === 'image') return inspectImages(process, place, options);
   const format = options.value('format');
-  const template = format === undefined || format === 'json' ? undefined : parseTemplate(format);
+  const template = format === undefined ? undefined : parseTemplate(format);
   const found: object[] = [];
   const missing: string[] = [];
   for (const name of options.words) {
@@ -42,7 +41,7 @@ async function inspect(
   }
   const text =
     template === undefined
-      ? `${JSON.stringify(found.map(withoutNull), undefined, format === 'json' ? undefined : 4)}\n`
+      ? `${JSON.stringify(found, undefined, 4)}\n`
       : // Docker prints a newline even when the template has no output.
         found.map(each => `${template(each)}\n`).join('') || '\n';
   await outputOf(process).out(text);
@@ -95,10 +94,4 @@ function inspection(container: ContainerView, {world, host}: ProgramHost) {
     },
     NetworkSettings: {Networks: {host: {NetworkID: '', IPAddress: '', Gateway: ''}}, Ports: {}, IPAddress: ''},
   };
-}
-
-function withoutNull(each: object): object {
-  return JSON.parse(
-    JSON.stringify(each, (key, value: unknown) => (key === 'Health' && value === null ? undefined : value)),
-  );
 }

@@ -54,34 +54,23 @@ const steps: Readonly<Record<string, Step>> = {
 export const lifecycle = Object.fromEntries(
   Object.entries(steps).map(([name, step]) => [
     name,
-    (process: SimulatedProcess, place: ProgramHost, options: ShellOptions) => each(name, step, process, place, options),
+    (process: SimulatedProcess, place: ProgramHost, options: ShellOptions) => each(step, process, place, options),
   ]),
 );
 
-async function each(
-  command: string,
-  step: Step,
-  process: SimulatedProcess,
-  place: ProgramHost,
-  options: ShellOptions,
-): Promise<number> {
-  const {words} = options;
-  const failed: string[] = [];
-  for (const name of words) {
+async function each(step: Step, process: SimulatedProcess, place: ProgramHost, options: ShellOptions): Promise<number> {
+  let status = 0;
+  for (const name of options.words) {
     const complaint = await one(step, process, place, options, name);
     if (process.signal.aborted) return 130;
     if (complaint === undefined) {
       await outputOf(process).out(`${name}\n`);
     } else {
-      failed.push(name);
+      status = 1;
       await outputOf(process).error(`${complaint}\n`);
     }
   }
-  if (failed.length === 0) return 0;
-  if (command === 'start') {
-    await outputOf(process).error(`Error: failed to start containers: ${failed.join(', ')}\n`);
-  }
-  return 1;
+  return status;
 }
 
 async function one(

@@ -4,7 +4,7 @@ import type {SimulatedProcess} from '../../model/machines/program.ts';
 import {outputOf} from '../../shell/output.ts';
 import type {ShellOptions} from '../options.ts';
 import type {ProgramHost} from '../program-host.ts';
-import {containerOf, DockerFailure, daemonAnswers, dockerTime, findContainer, parseTime} from './daemon.ts';
+import {containerOf, daemonAnswers, dockerTime, findContainer, parseTime} from './daemon.ts';
 
 type Line = {at: number; text: string};
 
@@ -25,15 +25,7 @@ export async function dockerLogs(
   const [name = ''] = options.words;
   const container = containerOf(world, host, name);
   const skew = clockSkewOf(world, host);
-  const bound = (option: string) => {
-    const text = options.value(option);
-    if (text === undefined) return undefined;
-    const time = parseTime(text, world.now() + skew);
-    if (time === undefined) {
-      throw new DockerFailure(`invalid value for "${option}": failed to parse value as time or duration: "${text}"`);
-    }
-    return time;
-  };
+  const bound = (option: string) => parseTime(options.value(option) ?? '', world.now() + skew);
   const since = bound('since') ?? Number.NEGATIVE_INFINITY;
   const until = bound('until') ?? Number.POSITIVE_INFINITY;
 

@@ -235,7 +235,6 @@ const running: readonly ReplicationState[] = [
   'single',
   'primary',
   'wait_primary',
-  'join_primary',
   'apply_settings',
   'prepare_promotion',
   'stop_replication',

@@ -22,20 +22,9 @@ export function removeOverlay(files: SimulatedFiles, container: string): void {
 /** The text files that can be read in a container, by their paths. */
 export function containerFiles(place: ProgramContainer): Map<string, string> {
   const {world, host, container} = place;
-  const view = world.containers(host).find(each => each.name === container);
   const postgres = world.postgres(host, container);
-  const runs = view?.role === 'monitor' ? world.monitor.answers() : postgres.ok;
-  const files = new Map<string, string>([
-    [`${dataDirectory}/PG_VERSION`, '15\n'],
-    [autoctlFiles.config, configText(place)],
-  ]);
-  if (runs) {
-    const port = String(view?.port ?? 5432);
-    const pid = ['23', dataDirectory, '0', port, '/var/run/postgresql', '*', '', 'ready'];
-    files.set(`${dataDirectory}/postmaster.pid`, `${pid.join('\n')}\n`);
-  }
+  const files = new Map([[autoctlFiles.config, configText(place)]]);
   if (postgres.ok) {
-    if (postgres.value.inRecovery) files.set(`${dataDirectory}/standby.signal`, '');
     files.set(
       `${dataDirectory}/postgresql-auto-failover.conf`,
       `# Settings by pg_auto_failover\nport = ${postgres.value.port}\nsynchronous_commit = on\n` +

@@ -8,15 +8,15 @@ const keptBranches = 40;
 const firstLsn = 0x155_a068;
 
 /** The first WAL branch of a new cluster. */
-export function firstBranch(lsn = firstLsn): TimelineBranch {
+export function firstBranch(): TimelineBranch {
   return {
     id: 1,
     timeline: 1,
     parent: undefined,
-    fork: lsn,
+    fork: firstLsn,
     forkTransactions: 0,
     gaps: [],
-    acknowledged: lsn,
+    acknowledged: firstLsn,
   };
 }
 
