@@ -36,7 +36,11 @@ export function openContext(
   const store = createConsoleStore(snapshot, assess(snapshot, now()), now(), kinds, bindings);
   const drawing: StateUpdates<ConsoleState> = stateUpdatesOf(store);
   const {set} = drawing;
-  const docker = dockerByHost(cluster);
+  const docker = new Map(dockerByHost(cluster));
+  // The collector may follow a changed configuration.
+  collector.subscribe(() => {
+    for (const host of cluster.hosts) docker.set(host.name, host.docker);
+  });
   const situation = () => situationOf(store.getState(), docker, operatorName(environment.operator));
   const screens = navigation({store, set, now, closeLog});
   const {observe, stop} = observing({collector, store, set, situation, now, environment});

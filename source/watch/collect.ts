@@ -5,7 +5,7 @@ import {clusterNoteOf} from '../cluster/readings/notes/cluster-note.ts';
 import {current, latest, problemOf, type Sample} from '../cluster/sample.ts';
 import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
-import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {followRecovery} from '../config/follow-recovery.ts';
 import {stateFolder} from '../config/state-files.ts';
 import {lockFormation} from '../monitor/formation-lock.ts';
@@ -33,11 +33,14 @@ import {watchArchive} from './watch-archive.ts';
 import {watchBackups} from './watch-backups.ts';
 import {watchLogin} from './watch-login.ts';
 import {watchPorts} from './watch-ports.ts';
+import {isWatchedAlike} from './watched-alike.ts';
 
 const maximumEvents = 2000;
 const maximumMessages = 500;
 /** The time between two looks at who gets the messages about the cluster. */
 const alertingEveryMs = 5000;
+/** A login includes the user's answer about a new host key. */
+const loginMs = 600_000;
 
 /** Starts all pollers of a cluster. */
 export function collect(cluster: ClusterConfiguration, environment: CollectorEnvironment): Collector {
@@ -62,7 +65,8 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     pendingNotification ??= setImmediate(notify);
   };
   const delays = noteDelays(environment.now, environment.round);
-  const changeHost = (place: number, more: Partial<HostSnapshot>) => {
+  const changeHost = (name: string, more: Partial<HostSnapshot>) => {
+    const place = snapshot.hosts.findIndex(host => host.name === name);
     const before = snapshot.hosts[place];
     if (before === undefined) return;
     // A new list of sessions is urgent, because sessions are read only while the user is waiting for them.
@@ -99,7 +103,7 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     resentElsewhere: (own: string) => peerRetransmissions(snapshot.hosts, own, environment.now()),
   };
   const probePlan = probePlanner(() => snapshot, environment);
-  const hosts = cluster.hosts.map((configuration, place) =>
+  const startHost = (configuration: HostConfiguration, place: number) =>
     watchHost(
       configuration,
       {
@@ -111,9 +115,12 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
         cluster: {name: cluster.name, folder: cluster.bootstrap.folder},
       },
       monitorFirst,
-      {seen: () => snapshot.hosts[place], change: more => changeHost(place, more)},
-    ),
-  );
+      {
+        seen: () => snapshot.hosts.find(({name}) => name === configuration.name),
+        change: more => changeHost(configuration.name, more),
+      },
+    );
+  const hosts = cluster.hosts.map(startHost);
   const startMonitor = () => {
     const monitorHost = hosts.find(host => host.configuration.monitor !== undefined);
     const options = monitorHost && monitorOptions(monitorHost, hosts, cluster, environment);
@@ -157,6 +164,16 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     return {options, refusals, monitor};
   };
   let {options, refusals, monitor} = startMonitor();
+  /** Another monitor must not show the reading of the former one. */
+  const restartMonitor = (isSame: boolean) => {
+    refusals?.close();
+    void monitor?.close();
+    change({...(!isSame && {monitor: undefined}), events: [], monitorMessages: []}, true);
+    ({options, refusals, monitor} = startMonitor());
+    if (options === undefined) change({monitor: withoutMonitor(environment.now())});
+  };
+  const hasSameMonitor = () =>
+    hosts.find(host => host.configuration.monitor !== undefined)?.connection === options?.host;
   let noteSerial = 0;
   // This listener comes first, so that no other one sees the note together with the lost monitor.
   listeners.add(() => {
@@ -164,12 +181,9 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
     if (note.serial === noteSerial) return;
     noteSerial = note.serial;
     followRecovery(cluster, note);
-    if (hosts.find(host => host.configuration.monitor !== undefined)?.connection === options?.host) return;
-    refusals?.close();
-    void monitor?.close();
+    if (hasSameMonitor()) return;
     for (const host of hosts) host.followMonitor();
-    change({monitor: undefined, events: [], monitorMessages: []}, true);
-    ({options, refusals, monitor} = startMonitor());
+    restartMonitor(false);
   });
   if (options === undefined) {
     monitorFirst.monitorSpoke();
@@ -202,14 +216,17 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   const logins =
     cluster.application && watchLogin(cluster.application.url.environment, environment, login => change({login}));
 
-  const addresses = addressesOf(cluster);
-  if (addresses.length > 0) snapshot = {...snapshot, closedAddresses: null};
-  const knocks =
-    addresses.length === 0
+  const startKnocks = () => {
+    const addresses = addressesOf(cluster);
+    const {closedAddresses: _, ...others} = snapshot;
+    snapshot = addresses.length === 0 ? others : {...others, closedAddresses: null};
+    return addresses.length === 0
       ? undefined
       : watchAddresses(addresses, {folder, now: environment.now}, closedAddresses => {
           if (!isDeepStrictEqual(closedAddresses, snapshot.closedAddresses)) change({closedAddresses});
         });
+  };
+  let knocks = startKnocks();
 
   const ports = watchPorts(
     hosts,
@@ -235,7 +252,29 @@ export function collect(cluster: ClusterConfiguration, environment: CollectorEnv
   };
   const keepLock = lockHolder(nextReading);
 
+  async function follow({formation, bootstrap, hosts: wanted}: ClusterConfiguration): Promise<void> {
+    const kept = hosts.filter(host => wanted.some(each => isWatchedAlike(host.configuration, each)));
+    const keptAs = (name: string) => kept.find(host => host.configuration.name === name);
+    const gone = hosts.filter(host => !kept.includes(host));
+    for (const host of gone) host.stop();
+    // A recovery changes the entries in place, so they are not shared with the caller.
+    const entries = wanted.map(each => keptAs(each.name)?.configuration ?? structuredClone(each));
+    Object.assign(cluster, {formation, bootstrap, hosts: entries});
+    const seen = firstSnapshot(cluster, environment.readOnly, ownAddresses()).hosts.map(
+      unread => snapshot.hosts.find(({name}) => name === unread.name && keptAs(name)) ?? unread,
+    );
+    change({cluster: {...snapshot.cluster, formation}, hosts: seen, closedPorts: undefined}, true);
+    hosts.splice(0, hosts.length, ...entries.map((each, place) => keptAs(each.name) ?? startHost(each, place)));
+    restartMonitor(hasSameMonitor() && formation === options?.formation);
+    knocks?.close();
+    knocks = startKnocks();
+    await Promise.all(gone.map(host => host.connection.close()));
+    await until(() => snapshot.hosts.every(({link}) => link !== undefined), loginMs, listeners, over.promise);
+    await until(() => isSettled(snapshot) && isIdentified(snapshot), answerMs, listeners, over.promise);
+  }
+
   return {
+    follow,
     startedAt: environment.now(),
     snapshot: withTime,
     host: name => hosts.find(host => host.configuration.name === name)?.connection,

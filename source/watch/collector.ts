@@ -2,6 +2,7 @@ import type {ChartHistory} from '../cluster/charts/history.ts';
 import type {ClusterTime} from '../cluster/cluster-clock.ts';
 import type {LocalBackups} from '../cluster/readings/backups/backup-readings.ts';
 import type {AlertingSetup, Snapshot} from '../cluster/snapshot.ts';
+import type {ClusterConfiguration} from '../config/configuration.ts';
 import type {LoginMemory} from '../monitor/connection/login-memory.ts';
 import type {LockAttempt} from '../monitor/hold-lock.ts';
 import type {Outcome} from '../outcome/outcome.ts';
@@ -28,6 +29,11 @@ export type Collector = {
   settled(deadlineMs: number, isEnough?: (snapshot: Snapshot) => boolean): Promise<void>;
   /** Resolves when all sources have answered, and each node's container has reported which node it is. pgaf changes nothing before that. */
   identified(deadlineMs: number): Promise<void>;
+  /**
+   * Takes the hosts of a changed configuration into the one that it was started with, and resolves when they are read. Unchanged hosts keep their
+   * connections. Absent in a replay.
+   */
+  follow?(changed: ClusterConfiguration): Promise<void>;
   /** Retries now the connections that are waiting for their back-off. `asking` includes those that would ask the user again. */
   retryNow(asking: boolean): void;
   /** Reads the monitor, the containers and the backups at once. */

@@ -21,9 +21,8 @@ export function watchPorts(
   {now, once}: {now(): number; once?: boolean | undefined},
   listener: (closed: readonly ClosedPort[]) => void,
 ): {tryOnce(): Promise<void>; close(): void} {
-  const configured = new Map(
-    vms.map(({configuration: {name, clusterAddress, ssh}}) => [name, clusterAddress ?? ssh.address]),
-  );
+  const configured = () =>
+    new Map(vms.map(({configuration: {name, clusterAddress, ssh}}) => [name, clusterAddress ?? ssh.address]));
   // While a node is unwell, its own probes tell a partition from a closed port. Then only the ports that were closed before are tried.
   const isCalm = () => probePlans(snapshot()).size === 0;
   const wasClosed = ({host, port}: Pick<ClosedPort, 'host' | 'port'>, from?: string) =>
@@ -33,7 +32,7 @@ export function watchPorts(
     now,
     firstMs: once === true ? Number.POSITIVE_INFINITY : restMs.first,
     async read(signal) {
-      const all = watchedPorts(snapshot(), configured);
+      const all = watchedPorts(snapshot(), configured());
       const testers = vms.flatMap(({connection}) => {
         const address = all.find(({host}) => host === connection.name)?.address;
         return address === undefined ? [] : {connection, address};

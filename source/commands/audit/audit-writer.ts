@@ -24,12 +24,11 @@ export function auditWriter(
   share: AuditReplicator;
 } {
   const operator = thisOperator(environment);
-  const users = new Map(cluster.hosts.map(({name, ssh}) => [name, ssh.user]));
   const place = {
     operator,
     cluster: cluster.name,
     formation: cluster.formation,
-    userOn: (host: string) => users.get(host),
+    userOn: (host: string) => cluster.hosts.find(({name}) => name === host)?.ssh.user,
   };
   const file = auditFileOf(cluster, environment);
   return {

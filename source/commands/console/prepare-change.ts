@@ -1,11 +1,12 @@
 import type {Action} from '../../actions/action.ts';
 import type {ChangeRequest} from '../../bootstrap/files/change-request.ts';
 import {clusterNoteOf} from '../../cluster/readings/notes/cluster-note.ts';
-import type {ClusterConfiguration, HostConfiguration} from '../../config/configuration.ts';
+import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {followRecovery} from '../../config/follow-recovery.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {AuditReader} from '../../triage/sources/read-history.ts';
+import {isWatchedAlike} from '../../watch/watched-alike.ts';
 import {bootstrapContextFor} from '../bootstrap/bootstrap-context.ts';
 import {type ChangeEnvironment, proposeChange} from '../bootstrap/propose-change.ts';
 import type {printSetting} from '../connect-application.ts';
@@ -36,39 +37,24 @@ export async function prepareChange(
   return proposed.ok ? good(proposed.value.action) : proposed;
 }
 
+/** The cluster as its file describes it now. If that has other hosts, the console connects to them. */
 export async function presentConfiguration(
-  {cluster: opened, collector}: Pick<PreparationContext, 'cluster' | 'collector'>,
-  {readAgain}: ChangeProgram,
+  {cluster: opened, collector, signal}: Pick<PreparationContext, 'cluster' | 'collector' | 'signal'>,
+  {readAgain}: Pick<ChangeProgram, 'readAgain'>,
 ): Promise<Outcome<ClusterConfiguration>> {
   const read = (await readAgain?.()) ?? good(opened);
   if (!read.ok) return read;
+  // A user who has left may have started an action, whose connections must stay.
+  if (signal.aborted) return bad('cancelled', 'it was cancelled');
   followRecovery(read.value, clusterNoteOf(collector.snapshot()));
-  if (watchedBy(read.value) !== watchedBy(opened))
-    return bad(
-      'configuration',
-      'the routers, the watchers or the hosts in the configuration have changed since this console was opened',
-      {
-        remedy: 'quit with q, start pgaf again, and repeat this',
-      },
-    );
+  if (!hasSameHosts(read.value, opened)) await collector.follow?.(read.value);
   return read.value.readOnly && !opened.readOnly ? bad('configuration', 'the configuration says readOnly now') : read;
 }
 
-/** The settings that the console's connections and pollers depend on, as one text. */
-function watchedBy({formation, hosts}: ClusterConfiguration): string {
-  const place = (of: HostConfiguration['node' | 'monitor']) => [of?.pattern ?? of?.container, of?.port];
-  return JSON.stringify([
-    formation,
-    hosts.map(({name, ssh, docker, node, monitor, router, watcher}) => [
-      name,
-      ssh.address,
-      ssh.port,
-      ssh.user,
-      docker,
-      place(node),
-      place(monitor),
-      router,
-      watcher,
-    ]),
-  ]);
+function hasSameHosts({formation, hosts}: ClusterConfiguration, other: ClusterConfiguration): boolean {
+  return (
+    formation === other.formation &&
+    hosts.length === other.hosts.length &&
+    hosts.every((host, place) => isWatchedAlike(host, other.hosts[place]))
+  );
 }

@@ -63,7 +63,6 @@ export function openLogs(context: LogContext): LogOpener {
         rename(of, container, name);
   });
   const nodes = () => store.getState().assessment.nodes;
-  const monitorHost = cluster.hosts.find(({monitor}) => monitor !== undefined);
 
   function selectedTarget(): LogTarget | undefined {
     const target = targetOfRow(selectedServer(), store.getState().assessment);
@@ -98,6 +97,7 @@ export function openLogs(context: LogContext): LogOpener {
 
   /** Starts to read the logs of containers, in place of the open log. Returns false if a host is not in the configuration. */
   function follow(targets: readonly LogTarget[], last: {lines: number}, around?: number): boolean {
+    const monitorHost = cluster.hosts.find(({monitor}) => monitor !== undefined);
     const clocks = targets.length > 1 ? differingClocks(store.getState().snapshot) : new Map<string, number>();
     const offsetOf = (name: string) => (isCorrected ? (clocks.get(name) ?? 0) : 0);
     const found = targets.flatMap((target): readonly LogContainer[] => {

@@ -2,6 +2,7 @@ import {current} from '../../cluster/sample.ts';
 import {dockerOn} from '../../docker/container-command.ts';
 import {bad, good, type ProblemKind} from '../../outcome/outcome.ts';
 import type {ProbeAnswer, ProbeOptions} from '../../postgres/write-probe.ts';
+import type {HostConnection} from '../../ssh/host-connection.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
 import type {ConsoleState} from '../store.ts';
@@ -22,7 +23,7 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
   const begin = open;
   let isWanted = false;
   let wasActing = false;
-  let running: {node: string; container: string; close(): void} | undefined;
+  let running: {node: string; container: string; connection: HostConnection; close(): void} | undefined;
 
   function heard(node: string, answer: ProbeAnswer): void {
     const {probe} = store.getState();
@@ -64,11 +65,11 @@ export function probing(context: ProbeContext): {command: PromptCommand | undefi
     if (target === undefined || connection === undefined) return;
     const {name, container, owner, port} = target;
     // Compare the container too, because a node's container may be replaced by one with another name.
-    if (name === running?.node && container === running.container) return;
+    if (name === running?.node && container === running.container && connection === running.connection) return;
     end();
     const prefix = dockerOn(docker, target.host);
     const options = {host: connection, docker: prefix, container, owner, port, clock};
-    running = {node: name, container, ...begin(options, answer => heard(name, answer))};
+    running = {node: name, container, connection, ...begin(options, answer => heard(name, answer))};
   }
 
   const unsubscribe = store.subscribe((state, before) => {
