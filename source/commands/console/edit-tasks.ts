@@ -9,6 +9,7 @@ import {sizedHost} from '../../console/disk/disk-usage.ts';
 import {readParameters} from '../../console/parameters/read-parameters.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {typedWord} from '../../text/quoting.ts';
+import {answerMs} from '../../watch/settled.ts';
 import {importAfterEdit} from '../import/edit-first.ts';
 import {proposeImport} from '../import/propose-import.ts';
 import type {ChangeProgram} from './prepare-change.ts';
@@ -107,7 +108,7 @@ export const copyToStaging: EditTask = async ([database = '', name = ''], prepar
 };
 
 export const setParameter: EditTask = async ([name = '', text = '', when], preparing, program) => {
-  const nodes = await readParameters(preparing.collector, preparing.situation().assessment, {});
+  const nodes = await readParameters(preparing.collector, preparing.situation().assessment, {}, answerMs);
   const values = nodes.flatMap(({parameters}) => parameters.find(each => each.name === name)?.value ?? []);
   const old = values.length === 0 ? '' : ` (now ${[...new Set(values)].map(typedWord).join(', ')})`;
   const edits = [{path: ['parameters', name], value: String(Number(text)) === text ? Number(text) : text}];
@@ -119,7 +120,7 @@ export const setParameter: EditTask = async ([name = '', text = '', when], prepa
 export const unsetParameter: EditTask = async ([name = '', when], preparing, program) => {
   const {cluster, collector, situation} = preparing;
   if (!Object.hasOwn(cluster.bootstrap.parameters, name))
-    return resetParameter(name, await readParameters(collector, situation().assessment, {}));
+    return resetParameter(name, await readParameters(collector, situation().assessment, {}, answerMs));
   const edits = [{path: ['parameters', name], value: undefined}];
   return editAction(
     {title: `Reset of ${name}`, what: `remove ${name}`, edits, rolling: when === 'now'},
