@@ -39,24 +39,33 @@ export function extensionEdits(
 
 const layout = {lineWidth: 0, flowCollectionPadding: false};
 
-/** A user's file with these edits, and with its comments. Undefined if the cluster has no `bootstrap`, or an edit would reach another place by an anchor. */
-export function withEdits(text: string, cluster: string, edits: readonly BootstrapEdit[]): string | undefined {
+/**
+ * A user's file with these edits, and with its comments. With `host`, the paths begin at that host. Undefined if the cluster has no such part, or an
+ * edit would reach another place by an anchor.
+ */
+export function withEdits(
+  text: string,
+  cluster: string,
+  edits: readonly BootstrapEdit[],
+  host?: string,
+): string | undefined {
   const document = parseDocument(text);
-  const bootstrap = clusterIn(document, cluster)?.get('bootstrap');
-  if (!isMap(bootstrap)) return undefined;
+  const section = clusterIn(document, cluster)?.get(host === undefined ? 'bootstrap' : 'hosts');
+  const part = isSeq(section) ? section.items.filter(isMap).find(each => String(each.get('name')) === host) : section;
+  if (!isMap(part) || (isSeq(section) && section.anchor)) return undefined;
   const before = document.toString(layout);
   for (const {path, value} of edits) {
-    const nodes = [bootstrap, ...path.map((_, depth) => bootstrap.getIn(path.slice(0, depth + 1), true))];
+    const nodes = [part, ...path.map((_, depth) => part.getIn(path.slice(0, depth + 1), true))];
     if (nodes.some(node => isAlias(node) || (isNode(node) && node.anchor) || (isMap(node) && node.has('<<'))))
       return undefined;
     const present = nodes.at(-1);
-    if (value === undefined) bootstrap.deleteIn(path);
+    if (value === undefined) part.deleteIn(path);
     else if (Array.isArray(value)) {
       // A new list of databases or extensions has an entry on each line.
       const list = isSeq(present) ? present : document.createNode([], {flow: typeof value[0] === 'string'});
       for (const each of value.slice(list.items.length)) list.add(document.createNode(each, {flow: true}));
-      bootstrap.setIn(path, list);
-    } else bootstrap.setIn(path, typeof value === 'object' ? document.createNode(value, {flow: true}) : value);
+      part.setIn(path, list);
+    } else part.setIn(path, typeof value === 'object' ? document.createNode(value, {flow: true}) : value);
   }
   return inOwnLayout(document.toString(layout), before, text);
 }

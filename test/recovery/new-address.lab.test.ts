@@ -49,10 +49,9 @@ test('a survivor replaces a lost VM by an empty one with a new address and a new
   const unasked = 'ssh -o BatchMode=yes -o StrictHostKeyChecking=accept-new';
   await typed(`${commandIn(await advice(), 'ssh').replace('ssh', unasked)} true`, survivor.host);
   await output(`echo '${await onSurvivor(commandIn(await advice(), 'grep'))}' >>.ssh/authorized_keys`, lost.host);
-  console.log(await onSurvivor(`${pgaf} replace-node ${lost.name} --yes 2>&1`));
-  const early = await typed(`${pgaf} promote ${lost.name} --dry-run 2>&1`, lost.host);
-  expect(early.stdout).toContain('would not follow');
-  await onSurvivor(`${pgaf} apply --rolling --yes`);
+  const result = await onSurvivor(`${pgaf} replace-node ${lost.name} --yes 2>&1`);
+  console.log(result);
+  expect(result.replaceAll(/\s+/g, ' ')).toContain(`needs ${addressNow()} before a failover`);
 
   const withNewAddress = startWriters(cluster());
   try {

@@ -120,6 +120,23 @@ describe('the plan of the routers', () => {
     );
   });
 
+  test('replace-node recreates the routers only if the node has another address', () => {
+    const saidWith = (address: string) => {
+      const before = withSettings({authentication: 'scram-sha-256', database, router});
+      const nodes = before.nodes.map(node => (node.host === 'vm2' ? {...node, address} : node));
+      const cluster = withRequiredHbaEntries({...before, nodes}, routed, undefined, {
+        verb: 'replace-node',
+        node: 'pg_node2',
+      });
+      return planSentences(
+        routerSteps(cluster, nodes[0], {surveys: routed, monitor: undefined, docker: new Map()}, fresh),
+        hosts,
+      );
+    };
+    expect(saidWith('10.0.0.12')).toEqual([]);
+    expect(saidWith('10.0.0.22')).toContain('Recreate the router on every host. That closes its connections.');
+  });
+
   test('refuses to remove an address that the routers admit, until --remove-access', () => {
     const moved = {database: {...database, from: ['10.0.6.0/24']}};
     const checked = (choices = {}) => accessChecks(described(moved, routed, choices));

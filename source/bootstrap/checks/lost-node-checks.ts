@@ -30,7 +30,8 @@ export function lostNodeChecks(
   return replace === undefined ? unasked : [...unasked, ...replacementCheck(cluster, surveys, monitor, replace)];
 }
 
-const nobodyThere: readonly ProblemKind[] = ['name-unknown', 'timeout', 'unreachable'];
+/** The problems of an address at which no machine answers. */
+export const nobodyThere: readonly ProblemKind[] = ['name-unknown', 'timeout', 'unreachable'];
 
 function replacementCheck(
   cluster: DesiredCluster,
@@ -53,7 +54,7 @@ function replacementCheck(
     return [passedCheck(node.host, id, title, 'it is no longer registered: it joins')];
   const problem = surveys.flatMap(survey => (survey.host === node.host && problemOn(survey)) || [])[0];
   if (problem !== undefined) {
-    const fix = `if the new VM has another address, write it into \`address\` and \`clusterAddress\` of ${node.host}; \`pgaf config check\` names the file`;
+    const fix = `if the new VM has another address, the console's \`:replace-node\` asks for it. Or write it into \`address\` and \`clusterAddress\` of ${node.host}; \`pgaf config check\` names the file`;
     // A VM that answers at all has its own failed check, which says how to get in.
     return nobodyThere.includes(problem.kind)
       ? [failedCheck(node.host, id, title, `${replace} needs a VM at the address of ${node.host}`, fix)]

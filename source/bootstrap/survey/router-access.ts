@@ -44,6 +44,7 @@ export function routerAccess(
       removesAccess(choices) ||
       choices.isRecovering === true ||
       choices.verb === 'change-passwords' ||
+      choices.verb === 'replace-node' ||
       (choices.isUpgrading === true && surveys.some(each => getsMonitor(cluster, each))),
   };
 }

@@ -1,5 +1,6 @@
 import type {Action} from '../../actions/action.ts';
 import {inspectWithProgress} from '../../bootstrap/apply/inspect-hosts.ts';
+import {withNewAddressNote} from '../../bootstrap/changes/new-address.ts';
 import {resuming} from '../../bootstrap/changes/noted-work.ts';
 import type {PasswordChangeContext} from '../../bootstrap/changes/requested-changes.ts';
 import type {ConfirmedBootstrap} from '../../bootstrap/changes/run-bootstrap.ts';
@@ -44,7 +45,7 @@ export async function proposeChange(
   const whole = {...unconnected, adapters: (environment.adaptersOn ?? adaptersOn)(configuration, collector)};
   const request = auditedRequest(choices);
   const own = await actionWithoutPlan(whole, preparing, environment);
-  if (own !== undefined) return good({action: {...own, request}});
+  if (own !== undefined) return good({action: {...withNewAddressNote(own, whole), request}});
   const work = resuming(survivingMembers(whole));
   const found = await inspectWithProgress(work, preparing);
   if (!found.ok) return found;
@@ -52,7 +53,8 @@ export async function proposeChange(
   await offerNewerFile(configuration, found.value, warn);
   const bootstrap = proposeBootstrap(work, found.value, situation());
   const backupAsks = environment.skipsFirstBackup ? undefined : preparing.ask;
-  return good({action: {...wholeBootstrap(bootstrap, {...confirmation, warn, backupAsks}), request}, bootstrap});
+  const action = wholeBootstrap(bootstrap, {...confirmation, warn, backupAsks});
+  return good({action: {...withNewAddressNote(action, whole), request}, bootstrap});
 }
 
 /** The action of a request that does not begin with the plan of the configuration; undefined for any other. */

@@ -23,7 +23,12 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
       const prepare: PreparedCommand['prepare'] = async (words, preparing) => {
         const read = readWords([verb, ...words], {usage: entry.usage, options: everyOption}, entry.options);
         const request = read.ok ? requestOfVerb(verb, read.value.operands, read.value.flags, ':') : read;
-        return request.ok ? change(request.value, preparing) : request;
+        if (!request.ok) return request;
+        const found =
+          request.value.verb === 'replace-node'
+            ? await (await import('./new-vm-address.ts')).findNewVm(request.value.node, preparing, program)
+            : request;
+        return found.ok ? change(request.value, preparing) : found;
       };
       return {usage: entry.usage, help: entry.help, prepare};
     });

@@ -20,6 +20,8 @@ export type PreparationContext = StepTools & {
   cluster: ClusterConfiguration;
   collector: Collector;
   ask: SshPrompter;
+  /** Asks for a line of text. The answer is undefined if the user dismisses the question. Absent in a shell. */
+  askText?(title: string, ...lines: readonly string[]): Promise<string | undefined>;
   situation(): Situation;
   warn(line: string): void;
 };

@@ -4,6 +4,7 @@ import {bad, errorText, good} from '../../outcome/outcome.ts';
 import {fewNames} from '../../text/words.ts';
 import type {ConsoleContext} from '../console-context.ts';
 import type {PromptCommand} from '../prompt/prompt.ts';
+import {textQuestions} from '../questions/question.ts';
 import {nameOf, type PreparedCommand} from './prepared-command.ts';
 
 export type PreparedKeys = {
@@ -21,6 +22,7 @@ type ActionStarter = {start(action: Action, forced: boolean): void; showsUnseen(
 export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: ActionStarter): PreparedKeys {
   const {store, set, screen, cluster, collector, ask, situation, notify, environment} = context;
   const {prepared = []} = environment;
+  const askText = textQuestions(set);
   let leaving = new AbortController();
 
   async function prepare(command: PreparedCommand, words: readonly string[], forced = false): Promise<void> {
@@ -46,7 +48,7 @@ export function preparedKeys(context: ConsoleContext, {start, showsUnseen}: Acti
       if (text !== undefined) note(text);
     };
     const action = await command
-      .prepare(words, {cluster, collector, ask, situation, note, transferred, warn, signal: own.signal})
+      .prepare(words, {cluster, collector, ask, askText, situation, note, transferred, warn, signal: own.signal})
       .catch((error: unknown) => bad('internal', `an error in pgaf: ${errorText(error)}`));
     unsubscribe();
     if (own.signal.aborted) return;

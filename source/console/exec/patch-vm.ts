@@ -5,6 +5,7 @@ import {findContainer} from '../../exec/find-container.ts';
 import {handOver} from '../../exec/hand-over.ts';
 import {bad, good, type Outcome, problemLine} from '../../outcome/outcome.ts';
 import {safeLine} from '../../text/safe-line.ts';
+import {textQuestions} from '../questions/question.ts';
 import type {ScreenControls} from '../screen-record.ts';
 
 /** Starts the planned outage of the selected row's VM, with a shell there. */
@@ -29,14 +30,7 @@ function patchOfSelected(controls: ScreenControls): Outcome<Action> {
     return bad('not-connected', `pgaf cannot open a shell on ${found.value.host}`);
   const name = safeLine(host.name);
 
-  const ask = (title: string, ...lines: readonly string[]) =>
-    new Promise<string | undefined>(resolve => {
-      const answer = (typed: string | undefined) => {
-        set({question: undefined}, true);
-        resolve(typed);
-      };
-      set({question: {title, lines, kind: 'text', typed: '', answer}}, true);
-    });
+  const ask = textQuestions(set);
 
   const patch = async (): Promise<Outcome<AfterPatch>> => {
     // Keys that are meant for another screen must not reach a shell.

@@ -21,6 +21,18 @@ export function answerByKey(question: SshPrompt, event: KeyEvent, type: (typed: 
   else type({...question, typed: typeInto(question.typed, event)});
 }
 
+/** Returns a function that asks the user for a line of text. */
+export function textQuestions(set: (more: {question: SshPrompt | undefined}, urgent: boolean) => void) {
+  return (title: string, ...lines: readonly string[]) =>
+    new Promise<string | undefined>(resolve => {
+      const answer = (typed: string | undefined) => {
+        set({question: undefined}, true);
+        resolve(typed);
+      };
+      set({question: {title, lines, kind: 'text', typed: '', answer}}, true);
+    });
+}
+
 /** Shows SSH prompts as questions in the console. Calls `show` with undefined after the answer. The SSH adapter asks one question at a time. */
 export function askThroughStore(show: (question: SshPrompt | undefined) => void): SshPrompter {
   const ask = (question: Pick<SshPrompt, 'title' | 'lines' | 'kind'>): Promise<string | undefined> => {

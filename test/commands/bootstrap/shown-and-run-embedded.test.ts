@@ -4,10 +4,12 @@ import {afterAll, assert, beforeAll, describe, expect, test, vi} from 'vitest';
 import type {Action, Check} from '../../../source/actions/action.ts';
 import {checkWithFix} from '../../../source/actions/checks/check.ts';
 import {type ActionRun, openAction, withCommands} from '../../../source/actions/run/action-run.ts';
+import {withNewAddressNote} from '../../../source/bootstrap/changes/new-address.ts';
 import {serverSurveyQuery} from '../../../source/bootstrap/survey/server.ts';
 import {emptyNote} from '../../../source/cluster/readings/notes/cluster-note.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import type {HostSnapshot} from '../../../source/cluster/snapshot.ts';
+import {bootstrapContextFor} from '../../../source/commands/bootstrap/bootstrap-context.ts';
 import {changeCommand} from '../../../source/commands/bootstrap/change-command.ts';
 import {requestOfVerb} from '../../../source/commands/bootstrap/verb-request.ts';
 import {isChangeVerb} from '../../../source/commands/command-line/change-verbs.ts';
@@ -340,7 +342,24 @@ test('replace-node runs what it shows', async () => {
   await remove('vm2', 'pg_node2');
   const row = () => current(collector.snapshot().monitor)?.nodes.find(({name}) => name === 'pg_node2');
   await see(() => expect(row()?.reportAgeSeconds).toBeGreaterThan(60));
-  expect((await shownAndRun('replace-node pg_node2')).ran).toEqual(['drop', 'bootstrap']);
+  const {ran, outcome} = await shownAndRun('replace-node pg_node2');
+  expect(ran).toEqual(['drop', 'bootstrap']);
+  expect(outcome.message).not.toContain('own router');
+});
+
+test('replace-node at another address says in its plan and its result what the application needs', async () => {
+  const row = current(collector.snapshot().monitor)?.nodes.find(({name}) => name === 'pg_node2');
+  const hosts = created.hosts.map(host => (host.name === 'vm2' ? {...host, clusterAddress: '127.0.0.22'} : host));
+  const dialog = await inConsole('replace-node pg_node2', {...created, hosts});
+  const note = `own router or URL has ${row?.host} for pg_node2, and needs 127.0.0.22`;
+  expect(dialog.plan.later?.join()).toContain(note);
+  const work = await bootstrapContextFor({...created, hosts}, {verb: 'replace-node', node: 'pg_node2'}, tools.warn);
+  assert(work.ok);
+  const done = {...dialog.action, conduct: async () => ({kind: 'done', message: 'joined'}) as const};
+  const action = withNewAddressNote(done, {...work.value, adapters: adaptersOn(created, collector)});
+  expect((await partsOf({...dialog, action}, created)).outcome.message).toContain(
+    `joined\nStill to do: the application's ${note}`,
+  );
 });
 
 test('rebuild-monitor runs what it shows', async () => {

@@ -1,3 +1,5 @@
+import {readFileSync, writeFileSync} from 'node:fs';
+import {createServer} from 'node:net';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {checkWithFix} from '../../../source/actions/checks/check.ts';
 import {postgresOf} from '../../../source/actions/checks/cluster-facts.ts';
@@ -6,7 +8,9 @@ import type {ActionRun} from '../../../source/actions/run/action-run.ts';
 import {hostFactsScript} from '../../../source/bootstrap/survey/host/facts.ts';
 import {current} from '../../../source/cluster/sample.ts';
 import {preparedCommands} from '../../../source/commands/console/prepared-commands.ts';
+import {writeAccess} from '../../../source/commands/demo/demo-access.ts';
 import type {ClusterConfiguration} from '../../../source/config/configuration.ts';
+import {loadConfiguredCluster} from '../../../source/config/load-cluster.ts';
 import {startConsole} from '../../../source/console/console.ts';
 import {bad, good} from '../../../source/outcome/outcome.ts';
 import {actionProposal} from '../../../source/screens/action/confirmation-layout.ts';
@@ -62,7 +66,7 @@ async function consoleOn(name: string, readOnly = false, adaptersOn = adaptersWi
     return state().action?.outcome;
   }
 
-  return {cluster, file, records, state, press, type, confirm};
+  return {cluster, file, program, records, state, press, type, confirm};
 }
 
 test('B creates a cluster on three bare machines and continues while its screen is left; :teardown deletes it', async () => {
@@ -206,10 +210,55 @@ test('the plan follows the file as it is now, and says where the image comes fro
   expect(await planWith({image: 'citusdata/pg_auto_failover:here'})).toMatch(
     /vm1: copy citusdata\/pg_auto_failover:here from this machine/,
   );
-  expect(await planWith({hosts: first.hosts.slice(1)})).toContain('hosts in the configuration have changed');
-  // The console would keep showing the old ports to the application.
+});
+
+test('the console follows edited hosts, and then runs and records a plan on them', async () => {
+  const {file, state, records, type, confirm} = await consoleOn('bare');
+  const first = structuredClone(file.now);
+  const links = () => state().snapshot.hosts.map(({name, link}) => [name, current(link)?.connectedAt]);
+  const [vm1, vm2, vm3] = links();
+  file.now = {...first, hosts: first.hosts.filter(({name}) => name !== 'vm2')};
+  expect(await type('bootstrap')).not.toContain('vm2');
+  expect(links()).toEqual([vm1, vm3]);
   const router = {container: 'orders_router', port: 5100, readPort: 5101};
-  expect(await planWith({hosts: first.hosts.map(host => ({...host, router}))})).toContain(
-    'the routers, the watchers or the hosts',
-  );
+  file.now = {...first, hosts: first.hosts.map(host => (host.name === 'vm2' ? {...host, router} : host))};
+  await type('bootstrap');
+  expect(state().snapshot.hosts[1]?.router).toEqual(router);
+  file.now = first;
+  expect(await type('bootstrap')).toContain('Start pg_node2 on vm2');
+  expect(links()).toEqual([vm1, ['vm2', expect.toSatisfy(at => at > Number(vm2?.[1]))], vm3]);
+  expect(await confirm()).toEqual({kind: 'done', message: '3 nodes and their monitor are up'});
+  expect(records.at(-1)?.outcome?.kind).toBe('done');
+});
+
+test('replace-node asks for the address of a silent VM, and writes it once it has logged in there', async () => {
+  const {cluster, state, press, program} = await consoleOn('bare');
+  const {address, port, knownHostsFiles} = cluster.configuration.hosts[1]?.ssh ?? expect.unreachable();
+  const silent = createServer(socket => socket.resume().on('error', () => undefined)).listen(port, '127.0.0.99');
+  onTestFinished(() => void silent.close());
+  const {file} = writeAccess(cluster.folder, cluster.configuration, new URL(import.meta.url));
+  const textWith = (now: string) => `address: ${now} # rack 2\n        clusterAddress: ${now}\n`;
+  const old = readFileSync(file, 'utf8').replace(`address: ${address}\n`, textWith('127.0.0.99'));
+  writeFileSync(file, old);
+  for (const each of knownHostsFiles) writeFileSync(each, '');
+  Object.assign(program, {file, readAgain: (text?: string) => loadConfiguredCluster({config: file}, text)});
+  async function answer(question: string, typed: string): Promise<void> {
+    await see(() => expect(state().question?.lines.join(' ')).toContain(question));
+    press(...typed, 'enter');
+  }
+
+  press(':', ...'replace-node pg_node2', 'enter');
+  await answer('Enter alone keeps 127.0.0.99', '127.0.0.11');
+  await answer('that is the address of vm1', '10.0.0.0/8');
+  await answer('expected the address of one machine', address);
+  await answer('host key of vm2', 'no');
+  await see(() => expect(state().notice?.text).toContain('host key'));
+  expect(readFileSync(file, 'utf8')).toBe(old);
+
+  press(':', ...'replace-node pg_node2', 'enter');
+  await answer('Enter alone keeps 127.0.0.99', address);
+  await answer('host key of vm2', 'yes');
+  await see(() => expect(state().action?.phase).toBe('confirm'));
+  expect(readFileSync(file, 'utf8')).toBe(old.replace(textWith('127.0.0.99'), textWith(address)));
+  expect(current(state().snapshot.hosts[1]?.containers)).toEqual([]);
 });
