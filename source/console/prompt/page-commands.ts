@@ -10,15 +10,20 @@ export type PageCommands = {commands: readonly PromptCommand[]; close(): void};
 /** The prompt commands for the pages of the program. Without these, `:connect` still shows the addresses. */
 export function pageCommands(context: ConsoleContext): PageCommands {
   const closing = new AbortController();
-  const {cluster, collector, ask, copy} = context;
-  const addresses = () => connectPage(context);
-  const {pages = [{usage: 'connect', help: 'show how an application connects', run: addresses}]} = context.environment;
+  const {collector, ask, copy, environment} = context;
+  /** A database may have been added since the console was opened. */
+  const presentCluster = async () => {
+    const read = await environment.readAgain?.();
+    return read?.ok === true ? {...context.cluster, bootstrap: read.value.bootstrap} : context.cluster;
+  };
+  const addresses = async () => connectPage({...context, cluster: await presentCluster()});
+  const {pages = [{usage: 'connect', help: 'show how an application connects', run: addresses}]} = environment;
   const commands = pages.map((page): PromptCommand => {
     const name = nameOf(page);
     let typed: readonly string[] = [];
     const read = () =>
-      page
-        .run(typed, {cluster, collector, ask, copy, addresses, signal: closing.signal})
+      presentCluster()
+        .then(cluster => page.run(typed, {cluster, collector, ask, copy, addresses, signal: closing.signal}))
         .catch((error: unknown) => bad('internal', `an error in pgaf: ${errorText(error)}`));
     const show = hostPage({...context, ask: read, later: `:${name} shows it`});
     return {
