@@ -235,7 +235,9 @@ function alerting({snapshot, assessment, now}: SafetyInput): Answer {
   if (failing !== undefined) return gap(failing.title);
   if (item === undefined || item.state.text === 'not read') return notRead;
   const {state, brief} = item;
-  const flaw = workingWatchers(snapshot.hosts).find(({lead}) => lead !== undefined)?.lead?.flaw;
+  const {flaw, deliveries} = workingWatchers(snapshot.hosts).find(({lead}) => lead !== undefined)?.lead ?? {};
+  const retrying = deliveries?.find(({isRetrying}) => isRetrying);
+  if (retrying !== undefined) return gap(`the last alert has not reached ${retrying.name}`);
   if (brief === 'on' && flaw !== undefined) return gap(`an alert may be missed: ${flaw}`);
   if (brief === 'on') return good(`alerts go to ${state.text}`);
   if (snapshot.hasNoReceiver === true) return gap('nobody gets an alert: no receiver is configured', 'edit');

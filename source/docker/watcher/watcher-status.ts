@@ -79,7 +79,9 @@ const statusSchema = z.object({
       failingReceivers: z.array(z.object({name: z.string(), why: z.string()})),
       isUntested: z.boolean().optional(),
       problems: z.array(z.object({topic: z.string(), text: z.string()})).optional(),
-      deliveries: z.array(z.object({name: z.string(), at: z.number().nullable()})).optional(),
+      deliveries: z
+        .array(z.object({name: z.string(), at: z.number().nullable(), isRetrying: z.boolean().optional()}))
+        .optional(),
       outages: z.object({from: z.number(), until: z.number(), records: z.array(outageSchema)}).optional(),
     })
     .optional(),

@@ -247,6 +247,7 @@ export function openAlerter(subject: AlertedCluster, file: string, environment: 
         return {
           name: receiverName(receiver),
           at: at === undefined ? null : Math.round(at + environment.now() - steady()),
+          ...(lane.failingSeconds() > 0 && {isRetrying: true}),
         };
       }),
     }),

@@ -118,6 +118,12 @@ describe('a row of Safety', () => {
       /^gap/,
     ],
     ['alerts', 'without a receiver', {hasNoReceiver: true}, /^gap: nobody gets an alert/],
+    [
+      'alerts',
+      'in the first minute of a failing receiver',
+      leader({deliveries: [{name: 'ntfy', at: null, isRetrying: true}]}),
+      /^gap: the last alert has not reached ntfy/,
+    ],
     ['alerts', 'with a leading watcher', leader({}), /^good: alerts go to ntfy from/],
     [
       'alerts',

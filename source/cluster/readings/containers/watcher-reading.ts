@@ -41,8 +41,8 @@ export type LeaderStatus = {
   isUntested?: boolean | undefined;
   /** Its scheduled work that has failed, such as a backup. Absent in the status of an older watcher. */
   problems?: readonly {topic: string; text: string}[] | undefined;
-  /** When each receiver last accepted an alert from this leader. Absent in the status of an older watcher. */
-  deliveries?: readonly {name: string; at: number | null}[] | undefined;
+  /** When each receiver last accepted an alert from this leader, and whether the last attempt failed. Absent in the status of an older watcher. */
+  deliveries?: readonly {name: string; at: number | null; isRetrying?: boolean | undefined}[] | undefined;
   /** The outages that it has recorded. Absent in the status of an older watcher. */
   outages?: PublishedOutages | undefined;
 };
