@@ -259,3 +259,14 @@ test('a request ends the pause after a failed backup', async () => {
   await vi.advanceTimersByTimeAsync(hour + 10_000);
   expect([done, told.at(-1)]).toEqual([['15T13:00 take', 'delete'], '15T13:00 backup works']);
 });
+
+test('a requested backup that fails is not reported as working', async () => {
+  let requests = 1;
+  const {told} = start([lastNight()], () => ({
+    take: async () => bad('command-failed', 'the disk is full'),
+    isRequested: async () => requests-- > 0,
+  }));
+  await vi.advanceTimersByTimeAsync(hour);
+  expect(told.join()).toContain('the disk is full');
+  expect(told.join()).not.toContain('backup works');
+});

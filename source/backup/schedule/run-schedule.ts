@@ -61,6 +61,8 @@ export async function runSchedule<Backup extends ScheduledBackup>(work: Schedule
   const pauses = {backup: noPause, trial: noPause};
   /** The backup that was just taken or tried. Older ones are deleted only after its test restore, if one is due. */
   let fresh: string | undefined;
+  /** A person's request holds until a backup has succeeded. */
+  let isRequested = false;
 
   const attempt = async <T>(
     topic: Topic,
@@ -102,8 +104,10 @@ export async function runSchedule<Backup extends ScheduledBackup>(work: Schedule
     const [newest] = backups;
     const usual = backupDueAt(newest, work.nextBackup);
     const scheduled = usual !== never && isSuperseded(newest, work, now) ? Math.min(usual, now) : usual;
-    const isRequested = fresh === undefined && (await work.isRequested?.()) === true;
-    if (isRequested) pauses.backup = pauses.trial = noPause;
+    if (fresh === undefined && (await work.isRequested?.()) === true) {
+      isRequested = true;
+      pauses.backup = pauses.trial = noPause;
+    }
     const isExtra = scheduled > now && (isRequested || needsExtra(newest, work, now));
     const backupDue = isExtra ? now : scheduled;
     const testRestoreDue = testRestoreDueAt(backups, work.nextTestRestore, now);
@@ -120,6 +124,7 @@ export async function runSchedule<Backup extends ScheduledBackup>(work: Schedule
         );
       const taken = await attempt('backup', () => work.take(isExtra));
       if (taken.ok) fresh = taken.value.name;
+      if (taken.ok) isRequested = false;
     } else if (testRestoreAt <= now && newest !== undefined) {
       if ((await attempt('trial', () => work.tryOut(newest))).ok) fresh = newest.name;
     } else if (fresh !== undefined) {
