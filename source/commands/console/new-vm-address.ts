@@ -29,7 +29,9 @@ export async function findNewVm(
   const {cluster, monitor} = collector.snapshot();
   if (cluster.readOnly || serves(nodeOf(current(monitor), host.node?.container ?? ''))) return good(undefined);
 
-  let problem = problemOf(link());
+  // A connection to a VM that was just lost still looks open.
+  const tried = await collector.host(host.name)?.run(['true'], {deadlineMs: 5000, signal});
+  let problem = problemOf(link()) ?? (tried?.ok === false ? tried.problem : undefined);
   while (problem !== undefined && nobodyThere.includes(problem.kind) && !signal.aborted) {
     const asked = await askForAddresses(host, problem, preparing);
     if (!asked.ok) return asked;

@@ -24,6 +24,8 @@ export async function withNeighbours(
   const hosts = surveys.flatMap(({host, unreachable}) => (unreachable === undefined && connectionOf(host)) || []);
   const addresses = [...namedAddresses(registered), ...namedAddresses(configured)];
   const reach = async (target: DesiredContainer) => {
+    // No rule of a firewall helps a VM that does not answer at all.
+    if (hosts.every(({name}) => name !== target.host)) return [];
     const mayListen = registered.settings.network === 'host' && isUnknownToAll(target, surveys, monitor);
     return [...(await blockedHosts(target, hosts, mayListen))].map(([from, how]) => ({...target, from, how}));
   };
