@@ -27,7 +27,8 @@ export function databaseRows(input: DatabasesInput): readonly DatabaseRow[] {
   const sizes = latest(host?.tableSizes);
   const sized = sizes?.value.databases;
   const {access = [], databases = []} = current(host?.nodeSetup)?.server ?? {};
-  const sessions = current(host?.seldom)?.clients?.sessions;
+  const seldom = current(host?.seldom);
+  const sessions = seldom && (seldom.clients?.sessions ?? []);
   // The setup has the database postgres only if that has tables.
   const found = [...(sized ?? []).filter(({name}) => name !== 'postgres'), ...databases];
   return [...new Set([...configured, ...found].map(({name}) => name))].map(name => {
@@ -40,7 +41,7 @@ export function databaseRows(input: DatabasesInput): readonly DatabaseRow[] {
     const admitted = rules.filter(({method}) => method !== 'reject').map(({address}) => address);
     return {
       name,
-      bytes: bytes ?? (sizes !== undefined && sizes.at >= at ? 'missing' : undefined),
+      bytes: bytes ?? (entry !== undefined && sizes !== undefined && sizes.at >= at ? 'missing' : undefined),
       isConfigured: entry !== undefined,
       owner: entry?.user ?? owner,
       reader: entry?.reader,

@@ -38,7 +38,7 @@ function patchOfSelected(controls: ScreenControls): Outcome<Action> {
       return good('stay');
     await handover.lend(async lent => {
       await lent.write(
-        `${name} is out of service. To patch it: sudo apt update && sudo apt upgrade\r\nType exit to continue.\r\n`,
+        `${name} is out of service. To patch it:\r\n  sudo apt update && sudo apt upgrade\r\nType exit to continue.\r\n`,
       );
       return handOver(lent, async (size, signal) => {
         const terminal = {type: handover.type, size};

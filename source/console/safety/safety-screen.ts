@@ -37,7 +37,7 @@ export const safetyScreen: ScreenRecord<'safety'> = {
       keys: ['b'],
       title: 'show what happens if a VM or the data is lost, with backups, alerts, routers and updates',
       short: 'safety',
-      screens: [...screensWithNode, 'triage', 'disk', 'map'],
+      screens: [...screensWithNode, 'triage', 'disk', 'map', 'databases', 'parameters'],
       group: 'look',
       run: opens({name: 'safety', row: 0}),
     },
