@@ -14,7 +14,7 @@ export type LocalCommandResult = {exitCode: number | null; stdout: string; stder
 export type CommandOptions = {
   timeout?: number;
   input?: string;
-  env?: Readonly<Record<string, string>>;
+  env?: Readonly<Record<string, string | undefined>>;
   hear?: (line: string) => void;
 };
 

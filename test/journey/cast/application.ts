@@ -47,12 +47,18 @@ export function startWriter(way: string, driver: 'node' | 'psql', url: string): 
   };
 }
 
+/** Starts the application's router from the files that pgaf has written last. */
+export async function restartRouter(): Promise<void> {
+  const start = 'DOCKER_BUILDKIT=0 docker compose up -d --force-recreate';
+  await output(`cd orders-router && echo 'FROM pgaf-router:13' >Dockerfile && ${start}`);
+}
+
 /** Starts the router that `pgaf connect node` generates, and a writer with that setting. */
 export async function startRoutedWriter(setting?: string): Promise<void> {
   const routed = setting ?? (await printed('connect node'));
   // The laptop reaches no mirror. The lab has built this image from the same Dockerfile.
   await loadRouterImage(lab, ['laptop']);
-  await output("cd orders-router && echo 'FROM pgaf-router:13' >Dockerfile && DOCKER_BUILDKIT=0 docker compose up -d");
+  await restartRouter();
   startWriter('router', 'node', routed);
   await nextCommit();
 }

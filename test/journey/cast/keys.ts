@@ -16,13 +16,14 @@ export async function pressOn({name}: LabServer, key: string): Promise<Robot> {
 }
 
 /** Confirms the dialog once, and expects the action to succeed. Returns the screen. */
-export async function confirmAction(): Promise<string> {
+export async function confirmAction(meanwhile?: () => Promise<void>): Promise<string> {
   const robot = theConsole();
   await readDialog(robot);
   // The dialog shows its checks live, so the prompt appears when the previous change has ended.
   await robot.waitFor('and press enter to start it', 15_000);
   await confirm(robot, /Type (\S+) and press enter/.exec(robot.screen())?.[1] ?? '');
-  await robot.waitFor(/✔ done after|✖ (failed|refused)/, 5 * minutes);
+  await meanwhile?.();
+  await robot.waitFor(/✔ done after|✖ (failed|refused)/, 10 * minutes);
   const result = robot.screen();
   expect(result).toContain('✔ done after');
   return result;
