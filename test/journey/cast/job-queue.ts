@@ -12,6 +12,8 @@ import {lab, minutes} from './person.ts';
 const program = `
 const {run} = await import('graphile-worker');
 process.stdin.on('end', () => process.exit()).resume();
+// It does not catch every error of a connection that a switchover ends.
+process.on('unhandledRejection', error => console.error(error));
 const runner = await run({connectionString: process.argv[1], taskList: {note: id => console.log('ran', id)}});
 for (let id = 0; ; id += 1) {
   await runner.addJob('note', id).then(() => console.log('added', id), () => undefined);

@@ -64,11 +64,11 @@ async function changeParameter(): Promise<void> {
   await answer(
     ['SET BY', '/max_connections\r'],
     ['a change needs a restart', '\r'],
-    ['Which value', '160\r'],
+    ['Which value', '170\r'],
     ['When?', 'now\r'],
   );
   await confirmAction();
-  for (const node of lab.nodes) expect(await ask(node, 'show max_connections')).toBe('160');
+  for (const node of lab.nodes) expect(await ask(node, 'show max_connections')).toBe('170');
   expect(await containers()).toEqual(before);
 }
 
