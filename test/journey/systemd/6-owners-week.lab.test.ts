@@ -88,7 +88,7 @@ async function replace(lost: LabServer): Promise<void> {
   await lab.fault('replace', lost.host);
   await power('on', lost);
   const address = lab.hosts().find(({name}) => name === lost.host)?.address;
-  await theConsole().waitFor(`${lost.name} silent for`);
+  await theConsole().waitFor(new RegExp(`${lost.name} +→ catchingup`));
   await pressOn(lost, ':');
   await answer(
     ['type what you want', `replace-node ${lost.name}\r`],
