@@ -3,11 +3,12 @@ import type {Snapshot} from '../../source/cluster/snapshot.ts';
 import {bad, good} from '../../source/outcome/outcome.ts';
 import {orderFor, suffixOf, type UndoChoice, type UndoComparison} from '../../source/undo/revert/choices.ts';
 import {undoAction} from '../../source/undo/revert/undo-action.ts';
+import {refreshed} from '../actions/primary/steered-switchover.ts';
 import {forcedRefusal, steered} from '../actions/run/stepwise.ts';
 import {cluster, situationOf} from '../actions/situation.ts';
 import {clusterOf} from '../bootstrap/fixtures.ts';
 import {accident, moment, preview} from '../screens/fixtures/undo.ts';
-import {snapshot} from '../snapshots/snapshot.ts';
+import {at, snapshot} from '../snapshots/snapshot.ts';
 
 const gigabyte = 1024 ** 3;
 const previewed = (more: Partial<typeof preview>) => ({
@@ -53,6 +54,6 @@ test('an undo that has left a difference is not done', async () => {
   const run = steered(
     undoAction({...orderOf('usual'), work: async () => good({isComplete: false, message: '3 rows'})}),
   );
-  await run.after(31);
+  await run.after(31, refreshed(snapshot(), at + 30_000));
   expect((await run.ended).outcome).toMatchObject({kind: 'failed', message: expect.stringContaining('3 rows')});
 });

@@ -60,11 +60,12 @@ describe('the menu', () => {
     expect(state().action?.action.kind.id).toBe('switchover');
   });
 
-  test('a typed command runs as typed, and up recalls it', () => {
+  test('a typed command runs as typed, and up recalls it', async () => {
     const {press, type, started, state} = withCommands();
     press(':');
     type('audit');
     press('enter', ':', 'up');
+    await setImmediate();
     expect([started, state().prompt?.typed]).toEqual([['audit'], 'audit']);
   });
 
@@ -87,11 +88,12 @@ describe('the menu', () => {
     expect(started).toEqual(['restore night-2']);
   });
 
-  test('a typed answer takes the place of the choices, and the options after it stay', () => {
+  test('a typed answer takes the place of the choices, and the options after it stay', async () => {
     const {press, type, started} = withCommands();
     press('c', 'down', 'enter');
     type('rails');
     press('enter');
+    await setImmediate();
     expect(started).toEqual(['connect rails --reader']);
   });
 

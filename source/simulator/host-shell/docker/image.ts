@@ -62,8 +62,19 @@ export async function dockerPull(
   options: ShellOptions,
 ): Promise<number> {
   const [name = ''] = options.words;
-  requireKnown(name);
-  const [repository, tag] = knownImage.split(':');
+  const {registry, repository, tag} = partsOf(name);
+  const [known = '', knownTag = ''] = knownImage.split(':');
+  if (registry !== 'docker.io') throw new DockerFailure(`Error response from daemon: ${unreachable(registry)}`);
+  if (repository !== known) {
+    throw new DockerFailure(
+      `Error response from daemon: pull access denied for ${repository}, repository does not exist or may require 'docker login': denied: requested access to the resource is denied`,
+    );
+  }
+  if (tag !== knownTag) {
+    throw new DockerFailure(
+      `Error response from daemon: manifest for ${repository}:${tag} not found: manifest unknown: manifest unknown`,
+    );
+  }
   const {out} = outputOf(process);
   await out(`${tag}: Pulling from ${repository}\n`);
   const isNew = !isThere(place);
@@ -86,13 +97,34 @@ export async function inspectManifest(
   _place: ProgramHost,
   options: ShellOptions,
 ): Promise<number> {
-  const name = options.words.at(-1) ?? '';
-  requireKnown(name);
+  const {registry, repository, tag} = partsOf(options.words.at(-1) ?? '');
+  const [known = '', knownTag = ''] = knownImage.split(':');
+  const transport = 'failed to configure transport: error pinging v2 registry';
+  if (registry !== 'docker.io') throw new DockerFailure(`${transport}: ${unreachable(registry)}`);
+  if (repository !== known)
+    throw new DockerFailure(
+      'errors:\ndenied: requested access to the resource is denied\nunauthorized: authentication required\n',
+    );
+  const name = `${registry}/${repository}:${tag}`;
+  if (tag !== knownTag) throw new DockerFailure(`no such manifest: ${name}`);
   const answer = {Ref: name, Descriptor: {platform: {architecture: 'amd64', os: 'linux'}}};
   await outputOf(process).out(`${JSON.stringify(answer, undefined, '\t')}\n`);
   return 0;
 }
 
-function requireKnown(name: string): void {
-  if (name.replace(/^docker\.io\//, '') !== knownImage) throw new DockerFailure(`no such manifest: ${name}`);
+function partsOf(name: string): {registry: string; repository: string; tag: string} {
+  const [, registry = 'docker.io', repository = '', tag = 'latest'] =
+    /^(?:([^/]*[.:][^/]*|localhost)\/)?([^:@]+)(?::([^@]+))?/.exec(name) ?? [];
+  return {registry, repository, tag};
+}
+
+/** The error for an unreachable registry. The simulated hosts can reach only Docker Hub. */
+function unreachable(registry: string): string {
+  const [name = ''] = registry.split(':');
+  const isNumber = /^[\d.]+$/.test(name) || name === 'localhost';
+  const place = registry.includes(':') ? registry : `${registry}:443`;
+  const why = isNumber
+    ? ` ${place.replace('localhost', '127.0.0.1')}: connect: connection refused`
+    : `: lookup ${name}: no such host`;
+  return `Get "https://${registry}/v2/": dial tcp${why}`;
 }
