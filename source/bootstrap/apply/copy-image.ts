@@ -19,7 +19,7 @@ export type ImageSource = {
   save(image: string, signal: AbortSignal): Promise<Outcome<ImageOutput>>;
 };
 
-type ImageTarget = {host: HostConnection; docker: readonly string[]};
+type ImageTarget = {host: Pick<HostConnection, 'name' | 'run' | 'session'>; docker: readonly string[]};
 
 const startDeadlineMs = 30_000;
 /** An image has about 500 MB. A transfer that takes longer than this is stuck. */

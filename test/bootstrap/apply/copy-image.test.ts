@@ -12,11 +12,11 @@ function hostWith(name: string, script: string) {
   const session = async ([program = '', ...words]: readonly string[]) => {
     const child = spawn(program, words);
     const {stdin, stdout, stderr} = child;
-    const ended = once(child, 'close').then(([exitCode]) => ({exitCode}));
-    return good({stdin, stdout, stderr, ended, close: () => child.kill()});
+    const ended = once(child, 'close').then(([exitCode, signal]) => ({exitCode, signal}));
+    return good({stdin, stdout, stderr, ended, resize: () => undefined, close: () => child.kill()});
   };
-  const host = {name, session, run: async () => good({stdout: '3000000'})};
-  return {host, docker: ['sh', '-c', script, 'docker']} as unknown as Parameters<typeof imageOn>[0];
+  const host = {name, session, run: async () => good({exitCode: 0, signal: null, stdout: '3000000', stderr: ''})};
+  return {host, docker: ['sh', '-c', script, 'docker']};
 }
 
 async function copy(save: string) {

@@ -1,6 +1,5 @@
 import {spawn} from 'node:child_process';
 import {availableParallelism} from 'node:os';
-import {setTimeout as sleep} from 'node:timers/promises';
 import {beforeAll, expect, onTestFinished, test} from 'vitest';
 import {median} from '../../bench/statistics.ts';
 import type {LabServer} from '../../lab/lab.ts';
@@ -97,8 +96,8 @@ test("10 pauses of the primary's VM for 5 s stop no primary", {timeout: 20 * min
       const rule = `INPUT -d ${link} ! -i lo -j DROP`;
       const pause = `iptables -I ${rule}; kill -STOP -1; sleep 5; kill -CONT -1; iptables -D ${rule}`;
       expect(await lab.exec(primary.host, ['sh', '-ec', pause])).toMatchObject({exitCode: 0});
-      // Longer than the lease.
-      await sleep(8000);
+      // The application still writes when the lease would have ended.
+      await nextCommit('router', Date.now() + 8000);
     });
 });
 
@@ -110,5 +109,7 @@ test('10 minutes of saturated CPU stop no primary', {timeout: 20 * minutes}, asy
   onTestFinished(() => {
     for (const loop of loops) loop.stdin.end();
   });
-  await expectNoFailover(() => sleep(10 * minutes));
+  await expectNoFailover(async () => {
+    for (let minute = 0; minute < 10; minute += 1) await nextCommit('router', Date.now() + minutes);
+  });
 });
