@@ -3,7 +3,8 @@ import {mayHaveNotes} from '../cluster/readings/containers/start-script-revision
 import {isTimeout} from '../cluster/readings/timing/delays.ts';
 import {current, problemOf, type Sample} from '../cluster/sample.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
-import {withinMs} from '../scheduling/timer.ts';
+import {untilAborted, withinMs} from '../scheduling/timer.ts';
+import type {ClusterReadings, Collector} from './collector.ts';
 
 /**
  * How long a command waits for sources that are still being read. Each source has a shorter deadline of its own, which detects a dead host. This
@@ -74,6 +75,29 @@ export function lateHosts(snapshot: Snapshot): readonly string[] {
       (hasTimedOut(containers) || (monitor !== undefined && hasTimedOut(snapshot.monitor))),
   );
   return [...new Set([...unreadHosts(snapshot), ...timedOut.map(({name}) => name)])];
+}
+
+/** Resolves when the snapshot `holds`, or after `answerMs`. */
+export function untilSeen(
+  {snapshot, subscribe}: ClusterReadings,
+  holds: (snapshot: Snapshot) => boolean,
+  signal?: AbortSignal,
+): Promise<void> {
+  const {promise, resolve} = Promise.withResolvers<void>();
+  const check = () => {
+    if (holds(snapshot())) resolve();
+  };
+  const unsubscribe = subscribe(check);
+  check();
+  return withinMs(signal ? untilAborted(promise, signal) : promise, answerMs).then(unsubscribe);
+}
+
+/** Reads the monitor again if its last read has failed. Resolves with its answer or its refusal; a timeout is neither. */
+export function rereadMonitor(collector: ClusterReadings & Pick<Collector, 'refresh'>): Promise<void> {
+  const before = collector.snapshot().monitor;
+  if (current(before) !== undefined) return Promise.resolve();
+  collector.refresh();
+  return untilSeen(collector, ({monitor}) => monitor !== before && !hasTimedOut(monitor));
 }
 
 function hasTimedOut(sample: Sample<unknown> | undefined): boolean {

@@ -1,8 +1,8 @@
-import {expect, test} from 'vitest';
+import {expect, test, vi} from 'vitest';
 import {failed} from '../../source/cluster/sample.ts';
 import type {HostSnapshot} from '../../source/cluster/snapshot.ts';
 import {dockerSilent} from '../../source/docker/docker-problem.ts';
-import {lateHosts} from '../../source/watch/settled.ts';
+import {lateHosts, rereadMonitor} from '../../source/watch/settled.ts';
 import {at, host, snapshot} from '../snapshots/snapshot.ts';
 
 const timeout = {kind: 'timeout', message: 'no answer'} as const;
@@ -20,4 +20,28 @@ test.each([
   ['the monitor is down', withMonitor('monitor-refused'), []],
 ])('a command waits only for a host that may still answer: %s', (_, seen, hosts) => {
   expect(lateHosts(seen)).toEqual(hosts);
+});
+
+test.each([
+  ['a reading', snapshot()],
+  ['a refusal', withMonitor('monitor-refused')],
+])('a monitor whose last read has failed is read again, until %s', async (_, last) => {
+  const answers = [withMonitor('monitor-refused'), withMonitor('timeout'), last];
+  const listeners = new Set<(urgent: boolean) => void>();
+  const subscribe = (listener: (urgent: boolean) => void) => {
+    listeners.add(listener);
+    return () => void listeners.delete(listener);
+  };
+  const collector = {snapshot: () => answers[0] ?? last, subscribe, refresh: vi.fn()};
+  const ended = vi.fn();
+  const reading = rereadMonitor(collector).then(ended);
+  expect(collector.refresh).toHaveBeenCalledOnce();
+  while (answers.length > 1) {
+    await new Promise(setImmediate);
+    expect(ended).not.toHaveBeenCalled();
+    answers.shift();
+    for (const listener of listeners) listener(true);
+  }
+  await reading;
+  expect(listeners.size).toBe(0);
 });

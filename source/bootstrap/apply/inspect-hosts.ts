@@ -53,6 +53,7 @@ export type TaskAdapters = {
   snapshot(): Pick<Snapshot, 'monitor' | 'hosts'>;
   /** Wakes the watchers that wait to retry, because a step may have created their container. */
   refresh(): void;
+  rereadMonitor?(): Promise<void>;
   /** The Docker of the machine that pgaf runs on. */
   ownDocker: LocalDocker;
   /** The newest backup of the cluster on this machine. */
@@ -88,6 +89,8 @@ export async function inspectHosts({
   const before = current(adapters.snapshot().monitor);
   const {cluster: surveyed, surveys} = await surveyAll(configured, configuration, before, choices, adapters);
   const cluster = withArchive(surveyed, archive, {surveys, rolling, now: adapters.now()});
+  // One failed read of a monitor that has just answered the survey would give the plan of a cluster without it.
+  if (surveys.some(({servers}) => servers.has(cluster.monitor.container))) await adapters.rereadMonitor?.();
   const {monitor, hosts} = adapters.snapshot();
   const facts = {surveys, monitor: current(monitor), hosts};
   const docker = dockerByHost(configuration);

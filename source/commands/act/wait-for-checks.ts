@@ -1,9 +1,8 @@
 import type {Situation} from '../../actions/action.ts';
 import {waitUntilChecksPass} from '../../actions/run/wait-for-checks.ts';
-import {untilAborted, withinMs} from '../../scheduling/timer.ts';
 import {safeLine} from '../../text/safe-line.ts';
 import type {Collector} from '../../watch/collector.ts';
-import {answerMs, lateHosts} from '../../watch/settled.ts';
+import {lateHosts, untilSeen} from '../../watch/settled.ts';
 import type {CommandIo} from '../io/command-io.ts';
 import {watchWithClock} from './follow-action.ts';
 
@@ -28,12 +27,8 @@ function sayWaiting(what: string, io: CommandIo): void {
 
 /** A plan without the answers of a host would lack the ids and ports of its containers, and be refused when they arrive. */
 export async function waitForLateHosts(collector: Collector, io: CommandIo): Promise<void> {
-  const late = () => lateHosts(collector.snapshot());
-  if (late().length === 0 || io.signal.aborted) return;
-  sayWaiting(`${late().join(', ')} to answer`, io);
-  const {promise, resolve} = Promise.withResolvers<void>();
-  const unsubscribe = collector.subscribe(() => {
-    if (late().length === 0) resolve();
-  });
-  await withinMs(untilAborted(promise, io.signal), answerMs).finally(unsubscribe);
+  const late = lateHosts(collector.snapshot());
+  if (late.length === 0 || io.signal.aborted) return;
+  sayWaiting(`${late.join(', ')} to answer`, io);
+  await untilSeen(collector, seen => lateHosts(seen).length === 0, io.signal);
 }

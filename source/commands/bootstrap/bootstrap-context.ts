@@ -22,6 +22,7 @@ import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import type {SshPrompter} from '../../ssh/ask.ts';
 import {askNobody} from '../../ssh/ask.ts';
 import type {Collector} from '../../watch/collector.ts';
+import {rereadMonitor} from '../../watch/settled.ts';
 import {configurationStatus, usageStatus} from '../command-line/exit-status.ts';
 import {readNewPassword} from './new-password.ts';
 
@@ -141,12 +142,14 @@ async function backupToRestore(
 /** The adapters of a bootstrap that works over the connections of a collector. */
 export function adaptersOn(
   configuration: ClusterConfiguration,
-  {host, snapshot, refresh}: Pick<Collector, 'host' | 'snapshot' | 'refresh'>,
+  collector: Pick<Collector, 'host' | 'snapshot' | 'subscribe' | 'refresh'>,
 ): TaskAdapters {
+  const {host, snapshot, refresh} = collector;
   return {
     host,
     snapshot,
     refresh,
+    rereadMonitor: () => rereadMonitor(collector),
     ownDocker: localDocker(process.env),
     lastBackup: () => newestAnywhere(configuration, host),
     random: randomBytes,
