@@ -10,7 +10,12 @@ import {clusterOf, orders} from '../fixtures.ts';
 import {adaptersWithout} from '../work-adapters.ts';
 
 const configuration = clusterOf({});
-const adapters = adaptersWithout(configuration, {host: () => undefined, snapshot, refresh() {}});
+const adapters = adaptersWithout(configuration, {
+  host: () => undefined,
+  snapshot,
+  subscribe: () => () => {},
+  refresh() {},
+});
 const stepsOf = (...planned: readonly BootstrapStep[]) => actionSteps(orders, planned, {configuration, adapters});
 const argvIn = (container: string) => ['docker', 'exec', '-i', container, 'psql'];
 const start: BootstrapStep = {

@@ -96,7 +96,12 @@ test.each<[string, Snapshot, DesiredCluster, readonly BootstrapStep[]]>([
 
 test('a setting does not run if its checks fail right before its step', async () => {
   const configuration = clusterOf({});
-  const adapters = adaptersWithout(configuration, {host: () => undefined, snapshot, refresh() {}});
+  const adapters = adaptersWithout(configuration, {
+    host: () => undefined,
+    snapshot,
+    subscribe: () => () => {},
+    refresh() {},
+  });
   const steps = actionSteps(orders, settingsFor(cluster({numberSyncStandbys: 0})), {configuration, adapters});
   const run = steered(stepwise(steps), cluster(bothResting));
   await run.after(1);

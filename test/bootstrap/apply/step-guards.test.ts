@@ -28,7 +28,12 @@ async function restarted(identity: string, proofOf: (docker: readonly string[]) 
     proof: proofOf(docker.docker),
   };
   const configuration = clusterOf({});
-  const adapters = adaptersWithout(configuration, {host: () => host, snapshot, refresh() {}});
+  const adapters = adaptersWithout(configuration, {
+    host: () => host,
+    snapshot,
+    subscribe: () => () => {},
+    refresh() {},
+  });
   const [restart] = actionSteps(orders, [step], {configuration, adapters});
   if (restart?.kind !== 'command') throw new Error('the plan does not begin with the restart');
   const lines: string[] = [];

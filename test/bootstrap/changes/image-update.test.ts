@@ -24,7 +24,7 @@ async function stepsAfterPull(pulled: string, images: readonly string[]): Promis
   const run = async (argv: readonly string[]) =>
     good({exitCode: 0, signal: null, stderr: '', stdout: argv.includes('inspect') ? pulled : 'PostgreSQL 15.1\n'});
   const host = (name: string) => ({...openLocalHost(name), run});
-  const adapters = adaptersWithout(configuration, {host, snapshot, refresh() {}});
+  const adapters = adaptersWithout(configuration, {host, snapshot, subscribe: () => () => {}, refresh() {}});
   const surveys = hosts.map((name, index) => ({...madeHost(name), image: parseImageIdentity(images[index] ?? '')}));
   const fresh = makeSecrets(randomBytes);
   const planned = checksAndPlan(
