@@ -50,6 +50,7 @@ export function watchCluster(
   let snapshotOf: (() => Snapshot) | undefined;
   let timer: NodeJS.Timeout | undefined;
   let isWell = true;
+  let isHealthy = true;
   let quietSeconds = 0;
   /** The second in which the current polling round began. Undefined while the cluster is not idle. */
   let round: number | undefined;
@@ -63,6 +64,7 @@ export function watchCluster(
       const assessment = assess(snapshot, now);
       const assessed = {snapshot, assessment, now};
       isWell = stageOf(assessed) === 'well';
+      isHealthy = assessment.verdict.level === 'healthy';
       const wasResting = round !== undefined;
       if (!isWell || snapshot.hosts.some(host => loadOf(host, now)?.isSuspect)) wake();
       // An idle cluster may look unhealthy only because its readings are old. Wait for the new readings of the next second.
@@ -88,7 +90,8 @@ export function watchCluster(
     collector = collect(named.value, {
       ...adapters,
       readOnly: cluster.readOnly,
-      wantsHolder: () => !isWell,
+      // A change reaches the nodes in turn, and their difference meanwhile is no news.
+      wantsHolder: () => !isHealthy,
       round: () => round,
       ...(lastBackup && {lastBackup: doubt => lastBackup(cluster, doubt)}),
     });
