@@ -7,6 +7,8 @@ import type {HostConfiguration} from '../../config/configuration.ts';
 import type {PreparationContext} from '../../console/actions/prepared-command.ts';
 import {bad, good, type Outcome, type Problem} from '../../outcome/outcome.ts';
 import {untilAborted} from '../../scheduling/timer.ts';
+import {knownHostsName} from '../../ssh/host-keys/known-hosts.ts';
+import {removeKnownHost} from '../../ssh/host-keys/known-hosts-files.ts';
 import {answerMs} from '../../watch/settled.ts';
 import {draftEdit, type FileEdits} from './draft-edit.ts';
 import {type ChangeProgram, presentConfiguration} from './prepare-change.ts';
@@ -32,6 +34,7 @@ export async function findNewVm(
   // A connection to a VM that was just lost still looks open.
   const tried = await collector.host(host.name)?.run(['true'], {deadlineMs: 5000, signal});
   let problem = problemOf(link()) ?? (tried?.ok === false ? tried.problem : undefined);
+  if (problem?.kind === 'host-key-changed') return replaceHostKey(host, problem, preparing);
   while (problem !== undefined && nobodyThere.includes(problem.kind) && !signal.aborted) {
     const asked = await askForAddresses(host, problem, preparing);
     if (!asked.ok) return asked;
@@ -52,6 +55,27 @@ export async function findNewVm(
     if (problem === undefined) return bad('configuration', `${file} has just been edited, or cannot be written`);
     if (!nobodyThere.includes(problem.kind)) return {ok: false, problem};
   }
+  return good(undefined);
+}
+
+/** A new VM at the old address has another host key. The old one is removed on request, and the usual question then shows the new one. */
+async function replaceHostKey(
+  {name, ssh}: HostConfiguration,
+  problem: Problem,
+  {askText, collector, signal}: PreparationContext,
+): Promise<Outcome<undefined>> {
+  const question = 'Type yes to remove the old key from known_hosts.';
+  const warning = 'A new VM has a new key. If you have not replaced it, somebody may intercept the connection.';
+  const typed = await askText?.(`The new VM of ${name}`, problem.message, warning, question);
+  if (typed?.trim().toLowerCase() !== 'yes') return {ok: false, problem};
+  const removed = await removeKnownHost(ssh.knownHostsFiles, knownHostsName(ssh.address, ssh.port, ssh.hostKeyAlias));
+  if (!removed.ok) return removed;
+  const connection = collector.host(name);
+  const before = connection?.link();
+  const {promise, resolve} = Promise.withResolvers<void>();
+  const unsubscribe = connection?.subscribe(() => connection.link() !== before && resolve());
+  connection?.retryNow();
+  await untilAborted(promise, signal).finally(unsubscribe);
   return good(undefined);
 }
 

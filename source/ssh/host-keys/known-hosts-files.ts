@@ -1,5 +1,8 @@
+import {execFile} from 'node:child_process';
+import {existsSync} from 'node:fs';
 import {appendFile, mkdir, open, readFile} from 'node:fs/promises';
 import path from 'node:path';
+import {promisify} from 'node:util';
 import {legacyHookDecode} from '@exodus/bytes/encoding-lite.js';
 import {bad, errorText, good, isMissing, type Outcome} from '../../outcome/outcome.ts';
 import {type KnownHostLine, knownHostsLine, parseKnownHosts} from './known-hosts.ts';
@@ -46,7 +49,11 @@ function linesOf(file: string, text: string): readonly KnownHostLine[] {
 
 /** The file that a newly trusted key is added to: the first that is the user's own. */
 export function fileForNewKeys(files: readonly string[]): string | undefined {
-  return files.find(file => !file.startsWith('/etc/') && file !== '/dev/null');
+  return files.find(isOwn);
+}
+
+function isOwn(file: string): boolean {
+  return !file.startsWith('/etc/') && file !== '/dev/null';
 }
 
 /** Adds a host key to a known_hosts file. Creates the file (0600) and its folder (0700) if they are missing. */
@@ -58,6 +65,17 @@ export async function addKnownHost(file: string, name: string, key: Buffer): Pro
     return good(undefined);
   } catch (error) {
     return bad('configuration', `the host key could not be added to ${file}`, {detail: errorText(error)});
+  }
+}
+
+/** Removes the keys of a host from the user's known_hosts files. ssh-keygen keeps the former file as FILE.old. */
+export async function removeKnownHost(files: readonly string[], name: string): Promise<Outcome<void>> {
+  try {
+    for (const file of files.filter(isOwn).filter(existsSync))
+      await promisify(execFile)('ssh-keygen', ['-f', file, '-R', name]);
+    return good(undefined);
+  } catch (error) {
+    return bad('configuration', `the host key of ${name} could not be removed`, {detail: errorText(error)});
   }
 }
 
