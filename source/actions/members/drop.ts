@@ -104,8 +104,8 @@ function lostForGood(situation: Situation, node: MonitorNode, place: ServerLocat
       `${node.name} has not reported for ${lostSeconds} s`,
       silence(situation, node),
       {
-        fault: `${silence(situation, node)}: --lost is only for nodes that have been silent for ${lostSeconds} s`,
-        remedy: `to remove it now: :drop ${typedWord(node.name)}`,
+        fault: `${silence(situation, node)}: it counts as lost after ${lostSeconds} s`,
+        remedy: away ? 'wait until then' : `to remove it now: :drop ${typedWord(node.name)}`,
       },
     ),
     check(

@@ -4,7 +4,15 @@ import {firstWalParameters} from '../checks/wal-sizes.ts';
 import {home} from '../files/compose-file.ts';
 import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
 import {firstParameterStatements} from '../files/first-parameters.ts';
-import {accessIn, hbaLines, linesIn, loopbackChange, trustedLoopbackIn, writeHba} from '../files/pg-hba.ts';
+import {
+  accessIn,
+  hbaLines,
+  isRouterLine,
+  linesIn,
+  loopbackChange,
+  trustedLoopbackIn,
+  writeHba,
+} from '../files/pg-hba.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
@@ -90,8 +98,13 @@ export function hbaSteps(cluster: DesiredCluster, container: DesiredContainer, f
   const isConfigured = (line: string) =>
     accessIn(line) !== undefined || cluster.settings.hba.some(each => each.trim() === line);
   const added = before.length === 0 ? [] : lines.filter(line => isConfigured(line) && !before.includes(line));
+  const addressIn = (line: string) => line.split(' ')[3];
+  const removal = (line: string) =>
+    isBetweenServers(line) && lines.every(each => addressIn(each) !== addressIn(line))
+      ? `remove the cluster's rules for ${addressIn(line)}`
+      : `remove \`${line}\``;
   const losses = [
-    ...before.filter(line => !lines.includes(line) && !wideHealthCheck.test(line)).map(line => `remove \`${line}\``),
+    ...new Set(before.filter(line => !lines.includes(line) && !wideHealthCheck.test(line)).map(removal)),
     ...added.map(line => `add \`${line}\``),
     ...lockOutSentences(before, lines, networks),
     ...(isOpen || before.some(line => wideHealthCheck.test(line))
@@ -196,6 +209,10 @@ function fedIn(
   argv: readonly string[],
 ): readonly string[] {
   return dockerExec(dockerOn(docker, host), container, argv, {interactive: true});
+}
+
+function isBetweenServers(line: string): boolean {
+  return isRouterLine(line) || /^\S+ \S+ (autoctl_node|pgautofailover_\w+) /.test(line);
 }
 
 const wideHealthCheck = /^host all pgautofailover_monitor \S+ trust$/;
