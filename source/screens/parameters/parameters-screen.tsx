@@ -26,15 +26,14 @@ export function ParametersScreen({screen}: {screen: ScreenByName<'parameters'>})
   const all = parameterRows(nodesRead({drift}));
   const {rows, row} = shownParameters({drift}, screen);
   const {shown} = rowsAround(rows, row === undefined ? 0 : rows.indexOf(row), space);
-  const counts = [
-    screen.filter?.text ? `${rows.length} of ${all.length} match ${screen.filter.text}` : '',
-    `differing: ${all.filter(({differs}) => differs).length}`,
-    `waiting for a restart: ${all.filter(({isPending}) => isPending).length}`,
-  ];
+  const [differing, pending] = [all.filter(({differs}) => differs), all.filter(({isPending}) => isPending)];
+  const counts = screen.filter?.text
+    ? `${rows.length} of ${all.length} match ${screen.filter.text}`
+    : `differing: ${differing.length}, waiting for a restart: ${pending.length}`;
   const unread = drift === undefined ? 'reading the parameters' : drift.ok ? 'no node answers' : drift.problem.message;
   return (
     <>
-      <Rule title="PARAMETERS" note={all.length === 0 ? '' : counts.filter(Boolean).join(', ')} />
+      <Rule title="PARAMETERS" note={all.length === 0 ? '' : counts} />
       <Area rows={space + 1}>
         <Table
           ref={setRowLookup}
