@@ -1,14 +1,14 @@
 import {newestAnywhere} from '../backup/tasks/every-backup.ts';
-import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
 import type {KnownBackup} from '../cluster/readings/backups/backup-readings.ts';
 import {latest} from '../cluster/sample.ts';
-import type {ClusterConfiguration} from '../config/configuration.ts';
+import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
 import {applicationRouter, routerFolder} from '../connect/application-router.ts';
 import {type ConnectionDetails, connectionDetailsOf} from '../connect/connection-details.ts';
 import {connectionDocument} from '../connect/connection-document.ts';
 import {connectionLines} from '../connect/connection-text.ts';
 import {findConnection} from '../connect/find-connection.ts';
 import {frameworkNamed, frameworks} from '../connect/frameworks.ts';
+import {namedLogin} from '../connect/named-login.ts';
 import {openRuleNotes} from '../connect/open-rule-notes.ts';
 import type {Problem} from '../outcome/outcome.ts';
 import {jsonText} from '../text/json.ts';
@@ -32,6 +32,7 @@ export async function connectCommand(
     showPassword,
     readOnly,
     database,
+    login,
     router = false,
     pool = false,
     all = false,
@@ -49,22 +50,23 @@ export async function connectCommand(
     showPassword: boolean;
     readOnly: boolean;
     database?: string | undefined;
+    login?: string | undefined;
   },
   io: CommandIo,
 ): Promise<number> {
   if (tunnel && (all || json || router || pool))
     return reportProblem(
-      wrongUsage('--tunnel takes only a framework, --database and --reader').problem,
+      wrongUsage('--tunnel takes only a framework, --database, --login and --reader').problem,
       usageStatus,
       io,
     );
-  const lacksReader = reader ? readerProblem(configuration, database) : undefined;
-  if (lacksReader !== undefined) return reportProblem(lacksReader, configurationStatus, io);
+  const named = namedLogin(configuration.bootstrap, {database, login, reader});
+  if (!named.ok) return reportProblem(named.problem, configurationStatus, io);
   const wantsMore = all || json || router || pool || showPassword || tunnel;
   let framework = typed === undefined ? undefined : frameworkNamed(typed);
   if (typed !== undefined && framework === undefined) return reportProblem(unknownFramework(typed), usageStatus, io);
   if (framework !== undefined && (all || json)) {
-    const message = 'a framework takes only --database, --reader, --router, --pool and --tunnel';
+    const message = 'a framework takes only --database, --login, --reader, --router, --pool and --tunnel';
     return reportProblem(wrongUsage(message, `type pgaf connect ${framework.name}`).problem, usageStatus, io);
   }
   // A script gets everything, because nobody could answer.
@@ -75,7 +77,7 @@ export async function connectCommand(
   const collector = collect(configuration, {now: Date.now, random: Math.random, ask: io.ask, readOnly});
   try {
     await collector.settled(answerMs);
-    const handover = await currentHandover(configuration, collector, database, reader);
+    const handover = await currentHandover(configuration, collector, database, named.value);
     if (handover.problem !== undefined && (tunnel || framework !== undefined || router || pool))
       return reportProblem(handover.problem, unreachableStatus, io);
     if (tunnel) return await runTunnel({configuration, collector, handover}, framework, io);
@@ -103,16 +105,6 @@ export async function connectCommand(
   }
 }
 
-function describedDatabase({bootstrap}: ClusterConfiguration, database: string | undefined) {
-  return databasesOf(bootstrap).find(({name}) => name === (database ?? name));
-}
-
-export function readerProblem(configuration: ClusterConfiguration, database: string | undefined): Problem | undefined {
-  if (describedDatabase(configuration, database)?.reader !== undefined) return undefined;
-  const fix = 'add one in the console: u, then A. Or add `reader: NAME` to the database, and type `pgaf apply`';
-  return {kind: 'configuration', message: 'this database has no read-only login', remedy: fix};
-}
-
 export function unknownFramework(typed: string): Problem {
   const fix = `type one of ${frameworks.map(({name}) => name).join(', ')}`;
   return {kind: 'configuration', message: `pgaf has no setting for ${typed}`, remedy: fix};
@@ -122,11 +114,11 @@ export async function currentHandover(
   configuration: ClusterConfiguration,
   collector: Collector,
   named: string | undefined,
-  isReader: boolean,
+  login: ApplicationDatabase | undefined,
 ): Promise<ConnectionDetails> {
-  const database = isReader ? describedDatabase(configuration, named)?.name : named;
-  const facts = await findConnection(configuration, collector.snapshot(), collector.host, database, isReader);
-  return connectionDetailsOf(configuration, facts, database, isReader);
+  const database = login?.name ?? named;
+  const facts = await findConnection(configuration, collector.snapshot(), collector.host, database, login);
+  return connectionDetailsOf(configuration, facts, database, login);
 }
 
 /** The connection details as text. Most come from the hosts and the monitor, so the lines are cleaned of terminal control characters. */

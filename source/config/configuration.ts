@@ -130,6 +130,10 @@ export type ApplicationDatabase = {
   user: string;
   /** The addresses from which the application connects, in the notation of pg_hba.conf. */
   from: readonly string[];
+  /** Further users with the rights of the owner. */
+  logins?: readonly string[];
+  /** Set if `user` is one of these: the owner. */
+  actsFor?: string;
   /** A further user, who may only read. */
   reader?: string;
   /** Set if `user` is that reader: the owner, whose tables it reads. */

@@ -5,7 +5,7 @@ import {
   type DatabaseAddress,
   targetSessionAttributes,
 } from '../bootstrap/files/application.ts';
-import {loginsOf} from '../bootstrap/files/desired-cluster.ts';
+import {databasesOf} from '../bootstrap/files/desired-cluster.ts';
 import {systemFolder} from '../config/bootstrap-settings.ts';
 import type {ApplicationDatabase, ClusterConfiguration} from '../config/configuration.ts';
 import type {Problem} from '../outcome/outcome.ts';
@@ -53,12 +53,10 @@ export function connectionDetailsOf(
   configuration: ClusterConfiguration,
   facts: ConnectionFacts,
   database?: string,
-  isReader = false,
+  login?: ApplicationDatabase,
 ): ConnectionDetails {
   const {hosts, bootstrap} = configuration;
-  const described = loginsOf(bootstrap).find(
-    ({name, readsFor}) => name === (database ?? name) && (readsFor !== undefined) === isReader,
-  );
+  const described = login ?? databasesOf(bootstrap).find(({name}) => name === (database ?? name));
   const uri = parseFormationUri(facts.formationUri ?? '');
   const registered = registeredNodes(facts.monitor, uri);
   const withFile = facts.hosts.filter(({application}) => application !== undefined && fits(application, registered));

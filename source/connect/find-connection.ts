@@ -1,11 +1,11 @@
-import {applicationFileName, isApplicationFile, readerPrefix} from '../bootstrap/files/application.ts';
+import {applicationFileName, applicationFileOf, isApplicationFile} from '../bootstrap/files/application.ts';
 import {surveyFolder} from '../bootstrap/survey/host/folder.ts';
 import {type HiddenFile, readHostFile} from '../bootstrap/survey/host/read-host-file.ts';
 import {containerOfRouter} from '../cluster/analysis/routers.ts';
 import {latest, problemOf} from '../cluster/sample.ts';
 import type {MonitorReading} from '../cluster/servers/monitor-reading.ts';
 import type {HostSnapshot, Snapshot} from '../cluster/snapshot.ts';
-import type {ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
+import type {ApplicationDatabase, ClusterConfiguration, HostConfiguration} from '../config/configuration.ts';
 import {dockerExec} from '../docker/container-command.ts';
 import {readFormationUri} from '../monitor/connection/formation-uri.ts';
 import type {Problem} from '../outcome/outcome.ts';
@@ -53,20 +53,20 @@ export type HostFacts = {
 /** As long as `answerMs` of source/watch, for a busy host. A host that is known to be unreachable is not asked. */
 const deadlineMs = 15_000;
 
-/** Asks all hosts in parallel how to connect, and changes nothing. `database` selects the application; the default is the first one. */
+/** Asks all hosts in parallel how to connect, and changes nothing. `database` selects the application; the default is the first one. `login` is one other than its owner. */
 export async function findConnection(
   configuration: ClusterConfiguration,
   {hosts, monitor}: Pick<Snapshot, 'hosts' | 'monitor'>,
   connectionTo: (host: string) => HostConnection | undefined,
   database?: string,
-  isReader = false,
+  login?: ApplicationDatabase,
 ): Promise<ConnectionFacts> {
   const found = configuration.hosts.map((host): HostFacts | Promise<HostFacts> => {
     const unreachable = problemOf(hosts.find(({name}) => name === host.name)?.link);
     const connection = unreachable === undefined ? connectionTo(host.name) : undefined;
     return connection === undefined
       ? {host: host.name, unreachable, application: undefined, hidden: undefined, storage: undefined}
-      : hostFacts(configuration, host, connection, database, isReader);
+      : hostFacts(configuration, host, connection, database, login);
   });
   const [facts, formationUri] = await Promise.all([
     Promise.all(found),
@@ -95,7 +95,7 @@ async function hostFacts(
   {name, docker, node}: HostConfiguration,
   connection: HostConnection,
   database: string | undefined,
-  isReader: boolean,
+  login: ApplicationDatabase | undefined,
 ): Promise<HostFacts> {
   // A file that could not be read in time must not count as missing.
   let unanswered: Problem | undefined;
@@ -109,8 +109,8 @@ async function hostFacts(
     node && run([...docker, 'container', 'inspect', '--format', storageFormat, node.container]),
     node && connection.run(dockerExec(docker, node.container, ['sh', '-c', certificateScript]), {deadlineMs}),
   ]);
-  const usual = isReader ? `${readerPrefix}${database}.env` : applicationFileName;
-  const isWanted = (each: string) => isApplicationFile(each) && each.startsWith(readerPrefix) === isReader;
+  const usual = login === undefined ? applicationFileName : applicationFileOf(bootstrap, login);
+  const isWanted = (each: string) => login === undefined && isApplicationFile(each) && each.startsWith('application');
   const names = folder === undefined ? [] : [...new Set([usual, ...folder.names.filter(isWanted)])];
   const files = await Promise.all(
     names.map(async each => {

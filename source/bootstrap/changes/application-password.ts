@@ -27,7 +27,7 @@ type Random = (bytes: number) => Buffer;
 
 /** Changes the password of one application's user, and nothing else. */
 export function applicationPasswordChange(cluster: DesiredCluster, next: NewPassword, random: Random): Action {
-  const databases = databasesOf(cluster.settings).filter(({user}) => user === next.user);
+  const databases = loginsOf(cluster.settings).filter(({user}) => user === next.user);
   return bootstrapAction(
     {
       id: 'bootstrap-application-password',
@@ -125,9 +125,10 @@ export function lockOutWarning(databases: readonly ApplicationDatabase[], fix?: 
 /** Says what the applications of these databases must be given after their passwords have changed, and how. */
 export function formatConnectionHint({settings}: DesiredCluster, databases: readonly ApplicationDatabase[]): string {
   const isOne = databasesOf(settings).length === 1;
-  const commands = databases.map(
-    ({name, readsFor}) =>
-      `pgaf connect --show-password${isOne ? '' : ` --database ${name}`}${readsFor ? ' --reader' : ''}`,
+  const commands = databases.map(({name, user, actsFor, readsFor}) =>
+    actsFor
+      ? `pgaf connect --show-password --login ${user}`
+      : `pgaf connect --show-password${isOne ? '' : ` --database ${name}`}${readsFor ? ' --reader' : ''}`,
   );
   const files = databases.map(database => applicationFileOf(settings, database));
   return [

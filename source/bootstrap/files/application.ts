@@ -9,16 +9,16 @@ import type {FreshSecrets} from './secrets.ts';
 /** The file on each host with the connection settings of the application, its password included; only its owner may read it. */
 export const applicationFileName = 'application.env';
 
-export const readerPrefix = 'reader-';
-
-/** The name of the connection settings file of a database. Each entry of `databases` has its own file. */
-export function applicationFileOf({database}: BootstrapSettings, {name, readsFor}: ApplicationDatabase): string {
-  if (readsFor !== undefined) return `${readerPrefix}${name}.env`;
+/** The name of the connection settings file of a login. */
+export function applicationFileOf({database}: BootstrapSettings, login: ApplicationDatabase): string {
+  const {name, user, actsFor, readsFor} = login;
+  if (actsFor !== undefined) return `login-${user}.env`;
+  if (readsFor !== undefined) return `reader-${name}.env`;
   return name === database?.name ? applicationFileName : `application-${name}.env`;
 }
 
 export function isApplicationFile(name: string): boolean {
-  return /^(application(-\w+)?|reader-\w+)\.env$/.test(name);
+  return /^(application(-\w+)?|(login|reader)-\w+)\.env$/.test(name);
 }
 
 /**
@@ -108,7 +108,9 @@ export function clusterUrl(
  * Creates the user, unless it exists, and the database. A database that belongs to a superuser, as pg_autoctl creates it, is given to the user. psql
  * reads this from its input, because it contains the verifier.
  */
-export function databaseScript({name, user, readsFor}: ApplicationDatabase, verifier: string, locale: string): string {
+export function databaseScript(login: ApplicationDatabase, verifier: string, locale: string): string {
+  const {name, user, actsFor, readsFor} = login;
+  if (actsFor !== undefined) return memberScript(user, actsFor, verifier);
   if (readsFor !== undefined) return readerScript({name, user, owner: readsFor}, verifier);
   const database = literal(name);
   // template0 is used because template1 of an older cluster has the encoding SQL_ASCII.
@@ -124,9 +126,15 @@ export function databaseScript({name, user, readsFor}: ApplicationDatabase, veri
   ].join('\n');
 }
 
-function createUser(user: string, verifier: string): string {
-  const create = `create role "${user}" login password ${literal(verifier)}`;
-  return `select ${literal(create)} where not exists (select from pg_roles where rolname = ${literal(user)}) \\gexec`;
+function createUser(user: string, verifier: string, ...more: readonly string[]): string {
+  const create = [`create role "${user}" login password ${literal(verifier)}`, ...more].map(literal).join(', ');
+  return `select ${create} where not exists (select from pg_roles where rolname = ${literal(user)}) \\gexec`;
+}
+
+/** Makes a user a member of the owner. A new one also acts as the owner in its sessions, so that every login can use the tables that it creates. */
+function memberScript(user: string, owner: string, verifier: string): string {
+  const created = createUser(user, verifier, `alter role "${user}" set role = "${owner}"`);
+  return ['begin;', created, `grant "${owner}" to "${user}";`, 'commit;', ''].join('\n');
 }
 
 /**

@@ -8,7 +8,7 @@ export type ChangeRequest =
   | {verb: 'restore'; backup: string; at?: string | undefined; keepPassword?: boolean}
   | {verb: 'change-passwords'; keepPassword?: boolean}
   /** `source` is `new`, `ask`, or a file. It is never shown or stored, because it might be the password. */
-  | {verb: 'change-application-password'; source: string; database?: string | undefined}
+  | {verb: 'change-application-password'; source: string; database?: string | undefined; login?: string | undefined}
   | {verb: 'enable-tls' | 'move-monitor' | 'rebuild-monitor'; rolling?: boolean}
   | {verb: 'add-node'; node: string; rolling?: boolean}
   | {verb: 'replace-node'; node: string}

@@ -85,12 +85,17 @@ export function clientAddressesOf(settings: BootstrapSettings): readonly string[
   return [...databasesOf(settings).flatMap(({from}) => from), ...(settings.router?.from ?? [])];
 }
 
-/** The logins whose passwords pgaf keeps: the owner of each database, and then the readers. */
+/** The logins whose passwords pgaf keeps: the owner of each database, and then the others. */
 export function loginsOf(settings: BootstrapSettings): readonly ApplicationDatabase[] {
-  const readers = databasesOf(settings).flatMap(({name, user, from, reader}) =>
-    reader === undefined ? [] : {name, user: reader, from, readsFor: user},
-  );
-  return [...databasesOf(settings), ...readers];
+  const others = databasesOf(settings).flatMap(({name, user, from, logins = [], reader}) => [
+    ...logins.map(login => ({name, user: login, from, actsFor: user})),
+    ...(reader === undefined ? [] : [{name, user: reader, from, readsFor: user}]),
+  ]);
+  return [...databasesOf(settings), ...others];
+}
+
+export function isOwner({actsFor, readsFor}: ApplicationDatabase): boolean {
+  return actsFor === undefined && readsFor === undefined;
 }
 
 export type DesiredContainer = {

@@ -8,7 +8,7 @@ import {
   applicationValue,
   newPasswordOf,
 } from '../files/application.ts';
-import {type DesiredCluster, type DesiredNode, folderOn, hostsOf, loginsOf} from '../files/desired-cluster.ts';
+import {type DesiredCluster, type DesiredNode, folderOn, hostsOf, isOwner, loginsOf} from '../files/desired-cluster.ts';
 import {accessIn, linesIn} from '../files/pg-hba.ts';
 import type {FreshSecrets} from '../files/secrets.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
@@ -42,15 +42,15 @@ export function databaseSteps(
       steps.push(...files.steps);
     }
     const owner = server?.databases.get(database.name);
-    // A role may exist before it becomes the reader of this database. Its line in pg_hba.conf shows that it is one.
+    // A role may exist before it becomes a further login of this database. Its line in pg_hba.conf shows that it is one.
     const isAdmitted = linesIn(server?.hba ?? '')
       .map(accessIn)
       .some(each => each?.name === database.name && each.user === database.user);
-    if (hasUser && owner !== undefined && !owner.isSuperuser && (database.readsFor === undefined || isAdmitted))
+    if (hasUser && owner !== undefined && !owner.isSuperuser && (isOwner(database) || isAdmitted))
       exists.push(
-        database.readsFor
-          ? `reader ${database.user} of ${database.name}`
-          : `database ${database.name} of ${owner.owner}`,
+        isOwner(database)
+          ? `database ${database.name} of ${owner.owner}`
+          : `${database.readsFor ? 'reader' : 'login'} ${database.user} of ${database.name}`,
       );
     else {
       const argv = psqlIn(dockerOn(found.docker, primary.host), primary, 'postgres');

@@ -150,6 +150,8 @@ function sentenceOf(first: BootstrapStep, steps: readonly BootstrapStep[], allHo
     case 'guard':
       return `Install the election guard on ${first.container}; nothing restarts.`;
     case 'database':
+      if (first.database.actsFor !== undefined)
+        return `Let the user ${first.database.user} act as ${first.database.actsFor}, the owner of ${first.database.name}.`;
       if (first.database.readsFor !== undefined)
         return `Let the user ${first.database.user} read the database ${first.database.name}.`;
       return `Create the user ${first.database.user} and the database ${first.database.name}.`;

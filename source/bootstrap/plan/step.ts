@@ -136,6 +136,8 @@ export function titleOf(step: BootstrapStep): string {
     case 'guard':
       return `${step.host}: install the election guard on ${step.container}`;
     case 'database':
+      if (step.database.actsFor !== undefined)
+        return `${step.host}: let the user ${step.database.user} act as ${step.database.actsFor}`;
       if (step.database.readsFor !== undefined)
         return `${step.host}: let the user ${step.database.user} read the database ${step.database.name}`;
       return `${step.host}: create the user ${step.database.user} and the database ${step.database.name}${step.later ? '; nothing restarts' : ''}`;

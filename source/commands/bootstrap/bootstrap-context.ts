@@ -68,11 +68,7 @@ export async function bootstrapContextFor(
   }
   const password =
     request.verb === 'change-application-password'
-      ? await readNewPassword(
-          cluster.settings,
-          {source: request.source, database: request.database},
-          makeSecrets(randomBytes).applicationPassword,
-        )
+      ? await readNewPassword(cluster.settings, request, makeSecrets(randomBytes).applicationPassword)
       : good(undefined);
   if (!password.ok) return unfit(password.problem, usageStatus);
   const backup =

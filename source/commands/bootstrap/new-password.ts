@@ -3,6 +3,7 @@ import {applicationValue, passwordFault} from '../../bootstrap/files/application
 import {databasesOf} from '../../bootstrap/files/desired-cluster.ts';
 import type {BootstrapSettings} from '../../config/configuration.ts';
 import {readTextFile} from '../../config/read-text-file.ts';
+import {namedLogin} from '../../connect/named-login.ts';
 import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import {type LineDialog, openControllingTerminal} from '../../terminal/line-dialog.ts';
 
@@ -12,11 +13,13 @@ import {type LineDialog, openControllingTerminal} from '../../terminal/line-dial
  */
 export async function readNewPassword(
   settings: BootstrapSettings,
-  {source, database}: {source: string; database: string | undefined},
+  {source, database, login}: {source: string; database?: string | undefined; login?: string | undefined},
   random: string,
   open: () => LineDialog | undefined = openControllingTerminal,
 ): Promise<Outcome<NewPassword>> {
-  const user = chooseUser(settings, database);
+  const named = namedLogin(settings, {database, login});
+  if (!named.ok) return named;
+  const user = named.value === undefined ? chooseUser(settings, database) : good(named.value.user);
   if (!user.ok) return user;
   const password = source === 'new' ? good(random) : await (source === 'ask' ? ask(user.value, open) : read(source));
   if (!password.ok) return password;

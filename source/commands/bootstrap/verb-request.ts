@@ -7,7 +7,7 @@ import {wrongUsage} from '../command-line/options.ts';
 /** The options that only some verbs take. */
 export type VerbFlags = Partial<
   Record<'rolling' | 'changeAddresses' | 'removeAccess' | 'keepPassword' | 'vmIsOff', boolean> &
-    Record<'database' | 'at', string | undefined>
+    Record<'database' | 'login' | 'at', string | undefined>
 >;
 
 /** The request of a command line. `before` is what the user types before the verb. */
@@ -33,7 +33,7 @@ export function requestOfVerb(
     case 'change-passwords':
       return good({verb, keepPassword});
     case 'change-application-password':
-      return good({verb, source: operand, database: flags.database});
+      return good({verb, source: operand, database: flags.database, login: flags.login});
     case 'enable-tls':
     case 'move-monitor':
     case 'rebuild-monitor':

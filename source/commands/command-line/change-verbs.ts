@@ -64,9 +64,12 @@ export const changeVerbs = {
     ['pgaf change-passwords --keep-password', "only the cluster's own"],
   ),
   'change-application-password': verb(
-    'change-application-password SOURCE [--database NAME]',
+    'change-application-password SOURCE [--database NAME] [--login NAME]',
     'change only the password of the application; SOURCE is new, ask, or a file that has it',
-    {database: text('NAME', 'the database of that application, if there are several')},
+    {
+      database: text('NAME', 'the database of that application, if there are several'),
+      login: text('NAME', 'a login other than the owner'),
+    },
     ['pgaf change-application-password new', 'pgaf chooses one'],
     ['pgaf change-application-password ask', 'you type it'],
   ),

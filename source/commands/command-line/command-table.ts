@@ -175,10 +175,11 @@ export const commands = {
   },
   connect: {
     usage:
-      'connect [FRAMEWORK] [--database NAME] [--reader] [--all] [--show-password] [--router] [--pool] [--tunnel] [--json]',
+      'connect [FRAMEWORK] [--database NAME] [--login NAME] [--reader] [--all] [--show-password] [--router] [--pool] [--tunnel] [--json]',
     help: 'print the one setting, with its password, that an application needs to connect',
     options: {
       database: text('NAME', 'the database of an application other than the first'),
+      login: text('NAME', 'a login other than the owner'),
       reader: toggle("the database's read-only login, instead of the application's"),
       tunnel: toggle('open a port on this machine that leads to the primary over SSH, until ctrl-C'),
       all: toggle('show every URL, the variables, and where the data is'),

@@ -1,17 +1,16 @@
 import {frameworkNamed} from '../../connect/frameworks.ts';
+import {type LoginOptions, namedLogin} from '../../connect/named-login.ts';
 import type {PageContext} from '../../console/prompt/page-command.ts';
 import type {PromptAnswer} from '../../console/prompt/prompt.ts';
 import {good} from '../../outcome/outcome.ts';
-import {currentHandover, readerProblem, unknownFramework} from '../connect.ts';
+import {currentHandover, unknownFramework} from '../connect.ts';
 import {printSetting} from '../connect-application.ts';
 import {startTunnel} from '../connect-tunnel.ts';
 import type {ChangeProgram} from './prepare-change.ts';
 import {captureOutput} from './printed-page.ts';
 
-type ConnectRequest = {
+type ConnectRequest = LoginOptions & {
   framework: string | undefined;
-  database?: string | undefined;
-  reader: boolean;
   pool?: boolean;
   tunnel: boolean;
 };
@@ -28,12 +27,12 @@ export async function connectionPage(
     tunnel.closing = undefined;
     return good({text: 'the tunnel is closed'});
   }
-  const {framework: typed = 'psql', database, reader} = request;
+  const {framework: typed = 'psql', database} = request;
   const framework = frameworkNamed(typed);
   if (framework === undefined) return {ok: false, problem: unknownFramework(typed)};
-  const problem = reader ? readerProblem(configuration, database) : undefined;
-  if (problem !== undefined) return {ok: false, problem};
-  const handover = await currentHandover(configuration, collector, database, reader);
+  const named = namedLogin(configuration.bootstrap, request);
+  if (!named.ok) return named;
+  const handover = await currentHandover(configuration, collector, database, named.value);
   if (handover.problem !== undefined) return {ok: false, problem: handover.problem};
   const closing = new AbortController();
   const output = captureOutput({ask, signal: AbortSignal.any([signal, closing.signal])});

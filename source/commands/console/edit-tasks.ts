@@ -49,9 +49,7 @@ function notConfigured(name: string): Outcome<never> {
 function newDatabase([name = '', user = '', ...from]: Words, preparing: PreparationContext): Outcome<EditRequest> {
   const present = configured(preparing, name);
   if (present !== undefined)
-    return bad('configuration', `${name} has the login ${present.user}, and pgaf keeps one that writes per database`, {
-      remedy: 'add a read-only login, or a database for the other application',
-    });
+    return bad('configuration', `${name} has the login ${present.user} already`, {remedy: 'choose another name'});
   const edit = newDatabaseEdit(preparing.cluster.bootstrap, {name, user, from});
   const what = `add the database ${name}, for ${user} from ${from.join(', ')}`;
   return good({title: `Database ${name}`, what, edits: [edit], rolling: renewsRouters(preparing, from)});
@@ -61,7 +59,16 @@ export const addDatabase = editing(([name = '', address = ''], preparing) =>
   newDatabase([name, name, address], preparing),
 );
 
-export const addLogin = editing(newDatabase);
+/** The first login of a database is its owner. All logins of a database have the same addresses. */
+export const addLogin = editing(([name = '', user = '', address = ''], preparing) => {
+  const database = configured(preparing, name);
+  if (database === undefined) return newDatabase([name, user, address], preparing);
+  const path = databasePath(preparing.cluster.bootstrap, name);
+  const login = {path: [...path, 'logins'], value: [...(database.logins ?? []), user]};
+  const from = database.from.includes(address) ? [] : [{path: [...path, 'from'], value: [...database.from, address]}];
+  const what = `add the login ${user} to ${name}${from.length === 0 ? '' : `, and ${address} to its addresses`}`;
+  return good({title: `Login ${user}`, what, edits: [login, ...from], rolling: renewsRouters(preparing, [address])});
+});
 
 export const addReader = editing(([name = '', user], preparing) => {
   const database = configured(preparing, name);

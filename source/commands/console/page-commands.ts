@@ -14,17 +14,11 @@ export function pageCommands(program: ChangeProgram): readonly PageCommand[] {
   const tunnel: {closing?: AbortController | undefined} = {};
   return [
     {
-      usage: 'connect [FRAMEWORK] [--database NAME] [--reader] [--pool] [--tunnel] [--all]',
+      usage: 'connect [FRAMEWORK] [--database NAME] [--login NAME] [--reader] [--pool] [--tunnel] [--all]',
       help: 'show what a client needs to connect; a setting is also copied to the clipboard',
       async run(words, context) {
-        const {database, reader, tunnel: tunnelOption, all, pool} = commands.connect.options;
-        const read = readWords(['connect', ...words], commands.connect, {
-          database,
-          reader,
-          tunnel: tunnelOption,
-          all,
-          pool,
-        });
+        const {showPassword: _password, router: _router, json: _json, ...allowed} = commands.connect.options;
+        const read = readWords(['connect', ...words], commands.connect, allowed);
         if (!read.ok) return read;
         if (words.length === 0 || read.value.flags.all) return context.addresses();
         const {connectionPage} = await import('./connection-page.ts');

@@ -57,7 +57,7 @@ export function preparedCommands(program: ChangeProgram): readonly PreparedComma
   return [
     ...verbs,
     edit('databases add NEW ADDRESS', 'create a database, and a login that owns it', 'addDatabase'),
-    edit('databases login DATABASE LOGIN ADDRESS', 'name a database in the configuration, with a login', 'addLogin'),
+    edit('databases login DATABASE LOGIN FROM', 'create a login that reads and writes a database', 'addLogin'),
     edit('databases reader DATABASE READER', 'create a login that reads the tables of a database', 'addReader'),
     edit('databases address DATABASE ADDRESS', "admit a database's logins from a further address", 'addAddress'),
     edit('databases extension DATABASE EXTENSION', 'install an extension, and create it', 'addExtension'),

@@ -117,10 +117,15 @@ export function bootstrapSchema() {
     })
     .superRefine(({database: first, databases = []}, context) => {
       const all = [first, ...databases];
+      const users = all.flatMap(each => [each?.user, each?.reader, ...(each?.logins ?? [])]);
       for (const [index, each] of all.entries()) {
-        if (each?.reader === undefined || all.every(other => other?.user !== each.reader)) continue;
-        const path = index === 0 ? ['database', 'reader'] : ['databases', index - 1, 'reader'];
-        context.addIssue({code: 'custom', path, message: 'expected a user that owns no database'});
+        const path = index === 0 ? ['database'] : ['databases', index - 1];
+        const refuse = (key: string, message: string) =>
+          context.addIssue({code: 'custom', path: [...path, key], message});
+        if (each?.reader !== undefined && all.some(other => other?.user === each.reader))
+          refuse('reader', 'expected a user that owns no database');
+        const taken = each?.logins?.find(login => users.indexOf(login) < users.lastIndexOf(login));
+        if (taken !== undefined) refuse('logins', `expected a name that no other login has, and not ${taken}`);
       }
       for (const [index, {name}] of databases.entries()) {
         if (![first, ...databases.slice(0, index)].some(each => each?.name === name)) continue;
@@ -155,6 +160,10 @@ function database() {
   return z.strictObject({
     name: name().describe('Name of the database.'),
     user: role().describe('Its owner; the application connects as this user.'),
+    logins: z
+      .array(role())
+      .exactOptional()
+      .describe("Further users with the owner's rights and passwords of their own: `pgaf connect --login NAME`."),
     reader: role()
       .exactOptional()
       .describe("A further user that may only read the owner's tables, also future ones: `pgaf connect --reader`."),

@@ -12,6 +12,7 @@ export type DatabaseRow = {
   bytes: number | 'missing' | undefined;
   isConfigured: boolean;
   owner: string | undefined;
+  logins: readonly string[];
   reader: string | undefined;
   from: readonly string[];
   extensions: readonly string[] | undefined;
@@ -44,6 +45,7 @@ export function databaseRows(input: DatabasesInput): readonly DatabaseRow[] {
       bytes: bytes ?? (entry !== undefined && sizes !== undefined && sizes.at >= at ? 'missing' : undefined),
       isConfigured: entry !== undefined,
       owner: entry?.user ?? owner,
+      logins: entry?.logins ?? [],
       reader: entry?.reader,
       from: entry?.from ?? [...new Set(admitted)],
       extensions,

@@ -1,6 +1,6 @@
 import {hidden} from '../keys/hint.ts';
 import {type ScreenByName, screensWithNode} from '../screen.ts';
-import {opens, type ScreenControls, type ScreenKey, type ScreenRecord, taskKey, within} from '../screen-record.ts';
+import {opens, type ScreenControls, type ScreenRecord, taskKey, within} from '../screen-record.ts';
 import {databaseRows, selectedDatabase} from './database-rows.ts';
 
 declare module '../screen.ts' {
@@ -11,17 +11,12 @@ declare module '../screen.ts' {
 
 const additions = ['add', 'login', 'reader', 'address', 'extension'].map(word => `databases ${word}`);
 
+const connections = ['connect', 'connect --reader', 'connect --login', 'connect --tunnel'];
+const password = 'change-application-password';
+
 function optionOf({store}: ScreenControls, screen: ScreenByName<'databases'>): readonly string[] {
   const row = selectedDatabase(store.getState(), screen);
   return row === undefined ? [] : ['--database', row.name];
-}
-
-/** The key of a command that takes the selected database as an option. */
-function optionKey(...[id, key, short, title, command]: Parameters<typeof taskKey>): ScreenKey<'databases'> {
-  return {
-    ...taskKey(id, key, short, title, command),
-    run: (controls, screen) => controls.startTask(command, optionOf(controls, screen)),
-  };
 }
 
 /** What an owner adds and hands out. */
@@ -45,8 +40,7 @@ export const databasesScreen: ScreenRecord<'databases'> = {
       keys: ['c', 'enter'],
       title: 'connect an application or this laptop to the database',
       short: 'connect',
-      run: (controls, screen) =>
-        controls.openPrompt(['connect', 'connect --reader', 'connect --tunnel'], optionOf(controls, screen)),
+      run: (controls, screen) => controls.openPrompt(connections, optionOf(controls, screen)),
     },
     {
       id: 'databases:add',
@@ -56,8 +50,18 @@ export const databasesScreen: ScreenRecord<'databases'> = {
       group: 'change',
       run: ({openPrompt}) => openPrompt(additions),
     },
-    optionKey('databases:password', 'P', 'password', 'change the password of its login', 'change-application-password'),
-    optionKey('databases:import', 'I', 'import', 'import into the database', 'import'),
+    {
+      ...taskKey('databases:password', 'P', 'password', 'change the password of one of its logins', password),
+      run(controls, screen) {
+        const {logins = [], reader} = selectedDatabase(controls.store.getState(), screen) ?? {};
+        const isOnlyLogin = logins.length === 0 && reader === undefined;
+        controls.startTask(isOnlyLogin ? password : `${password} --login`, optionOf(controls, screen));
+      },
+    },
+    {
+      ...taskKey('databases:import', 'I', 'import', 'import into the database', 'import'),
+      run: (controls, screen) => controls.startTask('import', optionOf(controls, screen)),
+    },
     taskKey('databases:export', 'E', 'export', 'dump the database into a file on this machine', 'databases export'),
     taskKey('databases:copy', 'C', 'copy', 'copy the database for staging', 'databases copy'),
   ],

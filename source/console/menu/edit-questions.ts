@@ -20,6 +20,7 @@ export function editQuestion(placeholder: string, state: ConsoleState, subject =
   const screen = topScreen(state);
   const [databases, parameters] = [databaseRows(state), parameterRows(nodesRead(state))];
   const parameter = parameters.find(({name}) => name === subject);
+  const configured = databases.find(({name, isConfigured}) => isConfigured && name === subject);
   const question = (title: string, ...answers: readonly (string | undefined)[]): ArgumentQuestion => ({
     title,
     choices: [...new Set(answers)].flatMap(answer => (answer === undefined ? [] : [[typedWord(answer)] as const])),
@@ -33,17 +34,23 @@ export function editQuestion(placeholder: string, state: ConsoleState, subject =
     case 'NEW':
       return question('What is the new database called? Its login gets the same name');
     case 'LOGIN':
-      return question('What is the login called?', subject);
+      return question('What is the login called?', configured === undefined ? subject : `${subject}_worker`);
+    case 'USER': {
+      const selected = screen.name === 'databases' ? selectedDatabase(state, screen) : undefined;
+      const rows = selected === undefined ? databases.filter(({isConfigured}) => isConfigured) : [selected];
+      return question('Which login?', ...rows.flatMap(({owner, logins, reader}) => [owner, ...logins, reader]));
+    }
     case 'READER':
       return question('What is the read-only login called?', `${subject}_reader`);
     case 'COPY':
       return question('What is the copy called? It gets a login of that name', `${subject}_staging`);
     case 'EXPORT':
       return question('Into which new file?', `${subject}-${new Date(state.now).toISOString().slice(0, 10)}.dump`);
+    case 'FROM':
     case 'ADDRESS': {
-      const own = databases.find(({name, isConfigured}) => isConfigured && name === subject)?.from ?? [];
+      const own = configured?.from ?? [];
       const usual = [...databases.flatMap(({isConfigured, from}) => (isConfigured ? from : [])), 'samenet'];
-      const choices = [...new Set(usual).difference(new Set(own))].map(
+      const choices = [...(placeholder === 'FROM' ? own : []), ...new Set(usual).difference(new Set(own))].map(
         address => [address, address === 'samenet' ? "the VMs' private network" : ''] as const,
       );
       return {title: 'From which address or network? Such as 10.0.5.7 or 10.0.5.0/24', choices};

@@ -61,6 +61,7 @@ export const taskSections: readonly TaskSection[] = [
     title: 'CONNECT',
     tasks: [
       task('Connect a report or dashboard, read-only', 'connect FRAMEWORK --reader'),
+      task('Connect with another login', 'connect FRAMEWORK --login USER'),
       task('Connect this laptop: open or close a tunnel', 'connect --tunnel'),
       task('Connect in another way: all addresses', 'connect --all'),
     ],
@@ -69,11 +70,12 @@ export const taskSections: readonly TaskSection[] = [
     title: 'DATABASES AND PARAMETERS',
     tasks: [
       inConsole('Add a database with its login', 'databases add NEW ADDRESS'),
-      inConsole('Add a login to a database that has none', 'databases login DATABASE LOGIN ADDRESS'),
+      inConsole('Add a login that can write', 'databases login DATABASE LOGIN FROM'),
       inConsole('Add a read-only login', 'databases reader DATABASE READER'),
       inConsole('Allow a further address', 'databases address DATABASE ADDRESS'),
       inConsole('Add an extension', 'databases extension DATABASE EXTENSION'),
       task("Change the application's password", 'change-application-password SOURCE'),
+      task('Change the password of another login', 'change-application-password SOURCE --login USER'),
       task('Import or migrate an existing database', 'import DUMP'),
       inConsole('Export a database', 'databases export DATABASE EXPORT'),
       inConsole('Copy a database for staging', 'databases copy DATABASE COPY'),

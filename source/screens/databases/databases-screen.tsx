@@ -48,7 +48,8 @@ export function DatabasesScreen({screen}: {screen: ScreenByName<'databases'>}): 
 
 const texts = {
   DATABASE: ({name, isConfigured}: DatabaseRow) => (isConfigured ? name : `${name} *`),
-  LOGINS: ({owner = '?', reader}: DatabaseRow) => (reader === undefined ? owner : `${owner}, ${reader} (reads)`),
+  LOGINS: ({owner = '?', logins, reader}: DatabaseRow) =>
+    [owner, ...logins, ...(reader ? [`${reader} (reads)`] : [])].join(', '),
   FROM: ({from}: DatabaseRow) => from.join(', ') || '–',
   EXTENSIONS: ({extensions}: DatabaseRow) => (extensions === undefined ? '?' : extensions.join(', ') || '–'),
 };

@@ -275,6 +275,7 @@ describe('a key of Databases or Parameters', () => {
 
   test.each([
     ['databases add wiki 10.0.5.7', /Create the user wiki/, '- {name: wiki, user: wiki, from: [10.0.5.7]}'],
+    ['databases login orders jobs 10.0.5.7', /Let the user jobs act as/, '10.0.5.7], logins: [jobs]}'],
     ['databases reader orders board', /Let the user board read/, '[127.0.0.0/8], reader: board}'],
     ['databases address orders 10.0.5.7', /add `.* 10.0.5.7/, '[127.0.0.0/8, 10.0.5.7]'],
     ['parameters set work_mem 64MB later', /\(now 4MB\).*set work_mem to 64MB/s, 'work_mem: 64MB'],
@@ -320,6 +321,7 @@ describe('a key of Databases or Parameters', () => {
     ['parameters set fsync off later', /needs its own value/],
     ['parameters reset work_mem later', /neither the configuration nor ALTER SYSTEM/],
     ['databases add Wiki samenet', /a plain name in lower case/],
+    ['databases login orders orders samenet', /no other login has/],
     ['databases add orders samenet', /has the login orders/],
   ])(':%s says what is wrong', async (line, message) => {
     expect(await prepared(line)).toMatch(message);

@@ -55,6 +55,11 @@ describe('the bootstrap section', () => {
     ["somebody else's user", {database: {name: 'shop', user: 'pgautofailover_monitor'}}, /a plain name/],
     ['the database of everybody', {database: {name: 'postgres', user: 'shopper'}}, /a plain name/],
     ['a reader that PostgreSQL reserves', {database: {name: 'shop', user: 'shop', reader: 'public'}}, /not reserve/],
+    [
+      'a login that is also the reader',
+      {database: {name: 'a', user: 'a', reader: 'b', logins: ['b']}},
+      /no other login/,
+    ],
     ['a user that PostgreSQL reserves', {databases: [{name: 'none', user: 'none'}]}, /user.*not reserve/],
     ['a unit in small letters', {parameters: {work_mem: '16mb'}}, /such as 16MB/],
     ['a unit of Docker', {parameters: {shared_buffers: '1G'}}, /such as 16MB/],

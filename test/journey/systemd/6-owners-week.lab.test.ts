@@ -55,6 +55,10 @@ async function addApplication(): Promise<void> {
   await openDatabases('shop');
   await answer(['DATABASES', 'A'], ['Add a database', `${down}${down}\r`], ['login called', '\r']);
   await confirmAction();
+
+  await openDatabases('shop');
+  await answer(['DATABASES', 'A'], ['Add a database', `${down}\r`], ['login called', '\r'], ['which address', '\r']);
+  await confirmAction();
 }
 
 async function changeParameter(): Promise<void> {
@@ -95,6 +99,7 @@ async function replace(lost: LabServer): Promise<void> {
     ['address of the new VM', `${address}\r`],
     ['Unknown host key', 'yes\r'],
   );
+  await theConsole().waitFor(new RegExp(`${lost.name} silent for ([6-9]\\d s|1\\d\\d s|\\d+ min)`), 2 * minutes);
   await confirmAction();
 }
 
@@ -112,9 +117,10 @@ function day(title: string, play: (roles: Roles) => Promise<void>): void {
   });
 }
 
-day('a second application gets a database, its data and a read-only login', addApplication);
+day('a second application gets a database, its data and two more logins', addApplication);
 
-day('the read-only login has a setting', async () => {
+day('each login has a setting', async () => {
+  expect(await settingOf('shop', `${down}${down}\r`, `psql\r${down}`)).toMatch(/shop_worker@.*\/shop\?/);
   expect(await settingOf('shop', `${down}\r`, 'psql')).toMatch(/shop_reader@.*\/shop\?/);
 });
 

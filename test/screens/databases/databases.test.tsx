@@ -15,7 +15,7 @@ const server = {
   databases: [],
 };
 const bootstrap = {
-  database: {name: 'shop', user: 'shop', reader: 'dashboard', from: ['10.0.5.0/24']},
+  database: {name: 'shop', user: 'shop', logins: ['worker'], reader: 'dashboard', from: ['10.0.5.0/24']},
   databases: [{name: 'blog', user: 'blog', from: ['samenet']}],
 };
 
@@ -48,6 +48,9 @@ test.each([
 test.each([
   ['A enter w i k i enter enter', 'databases add wiki 10.0.5.0/24'],
   ['G A down enter w enter down enter', 'databases login Old Wiki w samenet'],
+  ['A down enter enter enter', 'databases login shop shop_worker 10.0.5.0/24'],
+  ['c down down enter p s q l enter down enter', 'connect --database shop psql --login worker'],
+  ['P enter down down enter', 'change-application-password --database shop new --login dashboard'],
   ['j A down down enter enter', 'databases reader blog blog_reader'],
   ['A down down down enter : : 1 enter', 'databases address shop ::1'],
   ['A down down down down enter enter', 'databases extension shop pg_trgm'],
