@@ -6,7 +6,7 @@ import type {ClusterConfiguration} from '../../config/configuration.ts';
 import {dockerExec} from '../../docker/container-command.ts';
 import {dockerOutput} from '../../docker/docker-problem.ts';
 import {backupRequestFile} from '../../docker/watcher/watcher-volume.ts';
-import {bad, good} from '../../outcome/outcome.ts';
+import {bad, good, type Outcome} from '../../outcome/outcome.ts';
 import type {Collector} from '../../watch/collector.ts';
 import {backupAction} from './backup-action.ts';
 
@@ -19,13 +19,23 @@ export function retryBackup(
   {snapshot, host}: Pick<Collector, 'snapshot' | 'host'>,
 ): Action {
   const watchers = () => workingWatchers(snapshot().hosts);
+  const leader = () => watchers().find(({lead}) => lead !== undefined);
+  const newestBefore = leader()?.backup?.at ?? 0;
+  // The watcher also tries again by itself, perhaps while the dialog is open.
+  function success(): Outcome<string> | undefined {
+    const own = leader();
+    const isNewer = (own?.backup?.at ?? 0) > newestBefore || cluster.backup?.archive !== undefined;
+    const isMadeUp = own !== undefined && isNewer && failedBackup(snapshot().hosts) === undefined;
+    return isMadeUp ? good(`the watcher on ${own.host} has taken a backup`) : undefined;
+  }
   const meaning = ['the leading watcher takes the backup on the VMs now; writes continue'];
   const action = backupAction(
     cluster,
     {heading: 'Retry of the backup', title: 'take a backup on the VMs', meaning},
     async ({signal}) => {
-      const leader = watchers().find(({lead}) => lead !== undefined);
-      const {name = '', docker = [], watcher} = cluster.hosts.find(each => each.name === leader?.host) ?? {};
+      const already = success();
+      if (already !== undefined) return already;
+      const {name = '', docker = [], watcher} = cluster.hosts.find(each => each.name === leader()?.host) ?? {};
       const ran =
         watcher &&
         (await host(name)?.run(dockerExec(docker, watcher, ['touch', backupRequestFile]), {
@@ -36,11 +46,9 @@ export function retryBackup(
       if (!asked.ok) return asked;
       for (let idle = 0; idle < patienceSeconds && !signal.aborted;) {
         await delay(1000);
-        const own = watchers().find(each => each.host === name);
-        const isNewer = (own?.backup?.at ?? 0) > (leader?.backup?.at ?? 0) || cluster.backup?.archive !== undefined;
-        if (own?.lead !== undefined && isNewer && failedBackup(snapshot().hosts) === undefined)
-          return good(`the watcher on ${name} has taken a backup`);
-        idle = own?.backupWork === 'takes' ? 0 : idle + 1;
+        const taken = success();
+        if (taken !== undefined) return taken;
+        idle = leader()?.backupWork === 'takes' ? 0 : idle + 1;
       }
       return bad('command-failed', failedBackup(snapshot().hosts) ?? 'no watcher has reported a new backup');
     },
