@@ -30,7 +30,7 @@ import {imageSteps} from './image-steps.ts';
 import {type CreatedNode, leaveMonitorSteps, registeringSteps} from './monitor-rebuild.ts';
 import {type ContainerRecreation, renewalsOf} from './renewals.ts';
 import {routerSteps} from './router-steps.ts';
-import {folderSteps, formationSteps, hbaSteps, type PlanPart, parameterSteps} from './server-steps.ts';
+import {folderSteps, formationSteps, hbaSteps, type PlanPart, parameterSteps, serverSurveyOf} from './server-steps.ts';
 import {safePriorities, settingSteps} from './setting-steps.ts';
 import type {BootstrapStep, StepDependency} from './step.ts';
 
@@ -163,6 +163,9 @@ export function planBootstrap(
   steps.push(...registeringSteps(cluster, monitor, withoutMonitor, dockerAt));
   const others = cluster.nodes.filter(node => node !== primary);
   const isCreated = (node: DesiredNode) => withoutMonitor.some(each => each.node === node);
+  // The standbys get new rules first, so that a failover locks out no client whom the primary has admitted.
+  const standbys = others.filter(node => !isCreated(node) && serverSurveyOf(found, node) !== undefined);
+  for (const node of standbys) add(hbaSteps(cluster, node, found));
   if (primary !== undefined) {
     if (!isCreated(primary)) {
       start(primary, 'primary');
@@ -179,7 +182,7 @@ export function planBootstrap(
   for (const node of others) {
     if (!isCreated(node)) {
       start(node, 'node');
-      add(hbaSteps(cluster, node, found));
+      if (!standbys.includes(node)) add(hbaSteps(cluster, node, found));
     }
     add(parameterSteps(cluster, node, found));
   }

@@ -118,9 +118,25 @@ describe('a file without `bootstrap:`', () => {
 describe('a plan', () => {
   test('shows what it removes and resets, with the old value', () => {
     const text = textOf(changed({hba: [], parameters: {}, memory: '8g'}), made(everything));
-    expect(text).toContain('On pg_node1, pg_node2, pg_node3: remove `host all reader 10.9.0.0/16 md5`.');
+    expect(text).toContain('On pg_node2, pg_node3, pg_node1: remove `host all reader 10.9.0.0/16 md5`.');
     expect(text).toContain('reset work_mem (was 64MB)');
     expect(text).toContain('mem_limit (was 4g)');
+  });
+
+  test('gives a new rule to the standbys before the primary', () => {
+    const wider = changed({database: {...shop, from: [...shop.from, '10.7.0.0/16']}});
+    expect(textOf(wider, made(everything))).toContain(
+      'On pg_node2, pg_node3, pg_node1: add `hostssl "shop" "shopper" 10.7',
+    );
+  });
+
+  test('says once that the rules for a former VM go', () => {
+    const nodes = everything.nodes.flatMap((node, index) =>
+      index === 1 ? [node, {...node, address: '10.0.0.99'}] : node,
+    );
+    const text = textOf(everything, made({...everything, nodes}));
+    expect(text).toContain("remove the cluster's rules for 10.0.0.99/32");
+    expect(text).not.toContain('remove `');
   });
 
   test('removes the access of an address that has left the configuration, but not as a part of another command', () => {
