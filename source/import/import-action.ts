@@ -7,6 +7,7 @@ import {primaryStep} from '../backup/primary-step.ts';
 import {orProblem, withPsql} from '../exec/psql-session.ts';
 import {good} from '../outcome/outcome.ts';
 import {duration} from '../text/duration.ts';
+import {typedWord} from '../text/quoting.ts';
 import {size} from '../text/size.ts';
 import {counted, fewNames} from '../text/words.ts';
 import type {Collector} from '../watch/collector.ts';
@@ -183,6 +184,6 @@ function formatResult({rows, tables, isOldKept, fault}: CopyResult, prepared: Pr
     ...(application.owns
       ? []
       : [`${target.user} owns no table, as before. For migrations: \`pgaf psql NODE --write\`.`]),
-    ...(fault === undefined ? ['Next: `pgaf connect`.'] : []),
+    ...(fault === undefined ? [`Next: \`pgaf connect --database ${typedWord(target.name)}\`.`] : []),
   ].join('\n');
 }

@@ -1,4 +1,5 @@
 import type {ReactNode} from 'react';
+import type {AccessRule} from '../../cluster/setup/access-rules.ts';
 import {type DatabaseRow, databaseRows, selectedDatabase} from '../../console/databases/database-rows.ts';
 import type {ScreenByName} from '../../console/screen.ts';
 import type {Column} from '../../terminal/columns.ts';
@@ -21,7 +22,9 @@ export function DatabasesScreen({screen}: {screen: ScreenByName<'databases'>}): 
   }));
   const [width, height] = [useColumns(), useRows()];
   const {setRowLookup} = useLayoutCallbacks();
-  const [rows, row] = [databaseRows(input), selectedDatabase(input, screen)];
+  const isUnread = input.configuredDatabases === undefined;
+  const rows = databaseRows(input).map(each => ({...each, isConfigured: each.isConfigured || isUnread}));
+  const row = selectedDatabase(input, screen);
   const index = rows.findIndex(({name}) => name === row?.name);
   const {shown, hidden} = rowsAround(rows, index, Math.max(1, Math.floor(height / 2) - 2));
   const legend = rows.every(({isConfigured}) => isConfigured) ? [] : ['* not in pgaf.yaml'];
@@ -66,13 +69,17 @@ function columnsFor(rows: readonly DatabaseRow[], width: number): readonly Colum
   return [
     column('DATABASE', 0.2, 0),
     {header: 'SIZE', width: 7, gap: 1, align: 'right', cell: sizeOf},
-    ...[column('LOGINS', 0.29), column('FROM', 0.2), column('EXTENSIONS', 1)],
+    ...[column('LOGINS', width < 100 ? 0.29 : 0.4), column('FROM', 0.2), column('EXTENSIONS', 1)],
   ];
 }
 
 function Details({row, most}: {row: DatabaseRow; most: number}): ReactNode {
-  const rules = row.rules.map(({users, address, type, method}) =>
-    [users.join(', '), address, type === 'hostssl' ? `${method}, with TLS` : method].map(text => ({text})),
+  const cellsOf = ({users, type, method}: AccessRule) => [
+    users.join(', '),
+    type === 'hostssl' ? `${method}, with TLS` : method,
+  ];
+  const rules = [...Map.groupBy(row.rules, rule => cellsOf(rule).join()).values()].map(same =>
+    [...same.slice(0, 1).flatMap(cellsOf), same.map(({address}) => address).join(', ')].map(text => ({text})),
   );
   return (
     <Stack top={1}>
@@ -80,7 +87,7 @@ function Details({row, most}: {row: DatabaseRow; most: number}): ReactNode {
       <Stack left={1} right={1}>
         {row.bytes === 'missing' && <Paragraph tone="warning">! The cluster lacks it. :apply creates it.</Paragraph>}
         <Paragraph limit={2}>{`Sessions: ${(row.clients ?? ['not read']).join(', ') || 'none'}`}</Paragraph>
-        {rules.length > 0 && <TextTable header={['ROLE', 'FROM', 'PG_HBA.CONF']} rows={rules.slice(0, most)} />}
+        {rules.length > 0 && <TextTable header={['ROLE', 'PG_HBA.CONF', 'FROM']} rows={rules.slice(0, most)} />}
       </Stack>
       <Stack top={1}>
         <Tables most={most} database={row.name} />

@@ -15,7 +15,7 @@ const server = {
   databases: [],
 };
 const bootstrap = {
-  database: {name: 'shop', user: 'shop', logins: ['worker'], reader: 'dashboard', from: ['10.0.5.0/24']},
+  database: {name: 'shop', user: 'shop', logins: ['job'], reader: 'bi', from: ['10.0.5.0/24']},
   databases: [{name: 'blog', user: 'blog', from: ['samenet']}],
 };
 
@@ -29,7 +29,7 @@ async function opened(size = {columns: 80, rows: 24}) {
   const cluster = withCommands({bootstrap, snapshot: {...seen, hosts}});
   const window = showRunning(cluster.running, size);
   cluster.press('u');
-  await window.shows('dashboard');
+  await window.shows('postgis');
   return {...cluster, window};
 }
 
@@ -39,7 +39,7 @@ test.each([
 ])('Databases marks what the file or the cluster lacks, at $columns columns', async size => {
   const {window, wanted} = await opened(size);
   await window.shows(
-    /▶shop +2\d.* GB +shop, dashboard \(reads\) +10.0.5.0\/24 +pg_trgm, postgis *\n blog +missing .*\n Old Wiki \* .* ann +– +–\n\n/,
+    /▶shop +2\d.* GB +shop, job, bi \(reads\) +10.0.5.0\/24 +pg_trgm, postgis *\n blog +missing .*\n Old Wiki \* .* ann +– +–\n\n/,
   );
   await window.shows(/26 of shop from 10.0.5.17[\s\S]*scram-sha-256, with TLS[\s\S]*shop.orders/);
   expect(wanted).toContain('sizes on vm1');
@@ -49,8 +49,8 @@ test.each([
   ['A enter w i k i enter enter', 'databases add wiki 10.0.5.0/24'],
   ['G A down enter w enter down enter', 'databases login Old Wiki w samenet'],
   ['A down enter enter enter', 'databases login shop shop_worker 10.0.5.0/24'],
-  ['c down down enter p s q l enter down enter', 'connect --database shop psql --login worker'],
-  ['P enter down down enter', 'change-application-password --database shop new --login dashboard'],
+  ['c down down enter p s q l enter down enter', 'connect --database shop psql --login job'],
+  ['P enter down down enter', 'change-application-password --database shop new --login bi'],
   ['j A down down enter enter', 'databases reader blog blog_reader'],
   ['A down down down enter : : 1 enter', 'databases address shop ::1'],
   ['A down down down down enter enter', 'databases extension shop pg_trgm'],
