@@ -11,7 +11,7 @@ export function recreateFix(hosts: readonly HostSnapshot[], host: HostSnapshot):
   const sibling = hosts
     .flatMap(({node, containers}) => current(containers)?.filter(({name}) => name === node?.container) ?? [])
     .find(({compose}) => compose !== undefined);
-  const known = [host.node, host.monitor, host.router].map(each => each?.container);
+  const known = [...[host.node, host.monitor, host.router].map(each => each?.container), host.watcher];
   // A second container on the same volume would destroy the data. One without a network is no server.
   const other = current(host.containers)?.find(
     ({name, image, making}) => image === sibling?.image && !known.includes(name) && making?.network !== 'none',
