@@ -3,6 +3,7 @@ import {chmodSync, readFileSync, writeFileSync} from 'node:fs';
 import path from 'node:path';
 import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest';
 import {current} from '../../../source/cluster/sample.ts';
+import {removeKnownHost} from '../../../source/ssh/host-keys/known-hosts-files.ts';
 import type {HostSettings} from '../../../source/ssh/host-settings.ts';
 import {firstResult, open, problemOfConnecting} from '../hosts.ts';
 import {startServer} from '../ssh-server.ts';
@@ -27,6 +28,12 @@ describe.skipIf(!ready)('host keys are checked as ssh_config says', () => {
     ...sshd.settings,
     knownHostsFiles: [knownHosts],
     ...more,
+  });
+
+  test('the key of a replaced VM leaves known_hosts, and the other keys stay', async () => {
+    writeFileSync(knownHosts, ['[10.0.0.2]:2222', '10.0.0.3'].map(name => `${name} ${otherKey.trim()}\n`).join(''));
+    expect((await removeKnownHost([`${knownHosts}-missing`, knownHosts], '[10.0.0.2]:2222')).ok).toBe(true);
+    expect(readFileSync(knownHosts, 'utf8')).toBe(`10.0.0.3 ${otherKey.trim()}\n`);
   });
   const line = (key: string) => `[127.0.0.1]:${sshd.port} ${key}\n`;
 
