@@ -16,7 +16,7 @@ import {
 } from '../../source/bootstrap/files/archive-files.ts';
 import {archivePushScript} from '../../source/bootstrap/files/archive-push-script.ts';
 import {chooseMoment} from '../../source/bootstrap/plan/archive-restore.ts';
-import {archiveSteps, withArchive} from '../../source/bootstrap/plan/archive-steps.ts';
+import {archiveSteps, withArchive} from '../../source/bootstrap/plan/steps/archive-steps.ts';
 import {archiveSchema} from '../../source/config/schema/archive-schema.ts';
 import {good} from '../../source/outcome/outcome.ts';
 import {bareServer, hosts, madeHost, orders} from '../bootstrap/fixtures.ts';

@@ -8,7 +8,7 @@ import {readStanzas, readWindow} from '../../source/backup/archive/stanza.ts';
 import {testRestoreResult} from '../../source/backup/check/read-data.ts';
 import {testRestoreScript} from '../../source/backup/check/run-test-restore.ts';
 import {cipherLine} from '../../source/bootstrap/files/archive-files.ts';
-import {sharedFolderTestScript} from '../../source/bootstrap/plan/archive-steps.ts';
+import {sharedFolderTestScript} from '../../source/bootstrap/plan/steps/archive-steps.ts';
 import {damageOf} from '../../source/cluster/analysis/nodes/damage.ts';
 import {valueOrThrow} from '../../source/exec/psql-session.ts';
 import {good} from '../../source/outcome/outcome.ts';

@@ -41,13 +41,13 @@ const confirmed: Readonly<Record<string, RegExp>> = {
   'actions/settings/set-sync-standbys.ts': /^(set_formation_|start_maintenance$)/,
   'actions/primary/switchover.ts': /^perform_failover$/,
   'bootstrap/files/start-script.ts': /^update_node_metadata$/,
-  'bootstrap/plan/failover-steps.ts': /^$/,
+  'bootstrap/plan/steps/failover-steps.ts': /^$/,
   'bootstrap/plan/monitor-rebuild.ts': /^remove_node$/,
-  'bootstrap/plan/setting-steps.ts': /^$|^set_/,
+  'bootstrap/plan/steps/setting-steps.ts': /^$|^set_/,
   'monitor/free-primary.ts': /^(set_node_candidate_priority)?$/,
   'upgrade/continue-upgrade.ts': /^remove_node$/,
   'upgrade/scripts/new-monitor.ts': /^create_formation$/,
-  'bootstrap/plan/server-steps.ts': /^create_formation$/,
+  'bootstrap/plan/steps/server-steps.ts': /^create_formation$/,
 };
 
 /** Views of PostgreSQL that cost nothing to read: they show what the server has in memory. pg_stat_activity reads pg_database too. */

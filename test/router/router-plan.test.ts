@@ -11,8 +11,8 @@ import {routerFiles, routerLogin} from '../../source/bootstrap/files/router/rout
 import {planBootstrap} from '../../source/bootstrap/plan/plan.ts';
 import {planSentences} from '../../source/bootstrap/plan/plan-sentences.ts';
 import {bootstrapPlanLines} from '../../source/bootstrap/plan/plan-text.ts';
-import {routerSteps} from '../../source/bootstrap/plan/router-steps.ts';
 import {titleOf, withoutSecrets} from '../../source/bootstrap/plan/step.ts';
+import {routerSteps} from '../../source/bootstrap/plan/steps/router-steps.ts';
 import type {HostSurvey, RouterSurvey} from '../../source/bootstrap/survey/host/facts.ts';
 import {readBack} from '../../source/bootstrap/survey/read-back.ts';
 import {withRequiredHbaEntries} from '../../source/bootstrap/survey/required-hba-entries.ts';

@@ -11,9 +11,9 @@ import type {HostConnection} from '../../ssh/host-connection.ts';
 import {isStanzaOf} from '../files/archive-files.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import {type ChosenRecoveryTarget, chooseMoment, type RecoveryTarget} from '../plan/archive-restore.ts';
-import {readSettingsLines, seeingArchive, settingsInput} from '../plan/archive-steps.ts';
 import {restoringContainer} from '../plan/restore.ts';
 import type {RestoreStep} from '../plan/step.ts';
+import {readSettingsLines, seeingArchive, settingsInput} from '../plan/steps/archive-steps.ts';
 import {passwordStatements, unansweredProblem} from './restore-backup.ts';
 
 const deadlineMs = 180_000;

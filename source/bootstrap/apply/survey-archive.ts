@@ -7,7 +7,7 @@ import type {HostCheck} from '../checks/host-check.ts';
 import {archiveSettingsName, stanzaIn} from '../files/archive-files.ts';
 import type {DesiredCluster} from '../files/desired-cluster.ts';
 import type {ChosenRecoveryTarget, RecoveryTarget} from '../plan/archive-restore.ts';
-import {movesArchive} from '../plan/archive-steps.ts';
+import {movesArchive} from '../plan/steps/archive-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {findMoment, readWindows} from './restore-archive.ts';
 

@@ -17,7 +17,7 @@ import {
 } from '../files/desired-cluster.ts';
 import {scramVerifier} from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
-import {applicationFiles} from '../plan/application-steps.ts';
+import {applicationFiles} from '../plan/steps/application-steps.ts';
 import {bootstrapAction} from './bootstrap-action.ts';
 
 /** The new password of one application's user. */

@@ -8,7 +8,7 @@ import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desir
 import {monitorAddress} from '../files/monitor-address.ts';
 import {onlyEncrypted, writeHba} from '../files/pg-hba.ts';
 import {writeCommand} from '../files/write-file.ts';
-import {applicationFileSteps} from '../plan/application-steps.ts';
+import {applicationFileSteps} from '../plan/steps/application-steps.ts';
 import {asEncryptedNow, encryptingLess, encryptionNow, serverHas, sslOf} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {primaryIn} from './application-password.ts';

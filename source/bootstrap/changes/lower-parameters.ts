@@ -6,7 +6,7 @@ import {setPriority} from '../../actions/settings/set-priority.ts';
 import {wouldStart} from '../../actions/setup/setup-guards.ts';
 import {dockerExec, dockerOn} from '../../docker/container-command.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import {parameterSteps} from '../plan/server-steps.ts';
+import {parameterSteps} from '../plan/steps/server-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {loweredParameters} from '../survey/lowered-parameters.ts';
 import {primaryIn} from './application-password.ts';

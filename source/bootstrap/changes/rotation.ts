@@ -22,8 +22,8 @@ import {
   secretsFileName,
 } from '../files/secrets.ts';
 import {writeCommand} from '../files/write-file.ts';
-import {keptPassword} from '../plan/application-steps.ts';
-import {routerPasswordSteps} from '../plan/router-steps.ts';
+import {keptPassword} from '../plan/steps/application-steps.ts';
+import {routerPasswordSteps} from '../plan/steps/router-steps.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {
   formatConnectionHint,

@@ -22,14 +22,14 @@ import {withMonitorNumber} from '../survey/monitor-number.ts';
 import {neverStarted} from '../survey/never-started.ts';
 import {asRegistered, type OtherAddress, otherAddressLine} from '../survey/registered-addresses.ts';
 import {withRequiredHbaEntries} from '../survey/required-hba-entries.ts';
-import {archiveChecks} from './archive-steps.ts';
-import {withPreloads} from './extension-steps.ts';
 import {foreignCheck, foreignContainers, foreignPlan} from './foreign-cluster.ts';
 import {nodesWithoutMonitor} from './monitor-rebuild.ts';
 import {type BootstrapPlan, planBootstrap} from './plan.ts';
 import {downNodeChecks, rebuildChecks} from './rebuild-checks.ts';
 import type {BootstrapStep} from './step.ts';
 import {serverParts} from './step-text.ts';
+import {archiveChecks} from './steps/archive-steps.ts';
+import {withPreloads} from './steps/extension-steps.ts';
 
 /** The facts about an existing cluster from which a bootstrap is checked and planned. */
 type Facts = {

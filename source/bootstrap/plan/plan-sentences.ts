@@ -1,9 +1,9 @@
 import {posix} from 'node:path';
 import {fewNames} from '../../text/words.ts';
-import {createExtensionText} from './extension-steps.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {type BootstrapStep, formatRestored} from './step.ts';
 import {serverParts, unknownValue} from './step-text.ts';
+import {createExtensionText} from './steps/extension-steps.ts';
 
 /** Summarizes a plan in about ten sentences, for the user who has to confirm it. `bootstrapPlanLines` lists the files and commands. */
 export function planSentences(

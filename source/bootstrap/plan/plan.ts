@@ -19,20 +19,27 @@ import {asEncryptedNow} from '../survey/encryption.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {isMember} from '../survey/membership.ts';
 import {neverStarted} from '../survey/never-started.ts';
-import {databaseSteps} from './application-steps.ts';
-import {archiveSteps} from './archive-steps.ts';
 import {followPrimarySteps, moveNodeSteps, reachMonitorSteps} from './changes-in-place.ts';
 import {driftOf, strayRemovals} from './drift.ts';
-import {extensionSteps} from './extension-steps.ts';
-import {failoverSteps, guardSteps} from './failover-steps.ts';
-import {firewallSteps} from './firewall-steps.ts';
-import {imageSteps} from './image-steps.ts';
 import {type CreatedNode, leaveMonitorSteps, registeringSteps} from './monitor-rebuild.ts';
 import {type ContainerRecreation, renewalsOf} from './renewals.ts';
-import {routerSteps} from './router-steps.ts';
-import {folderSteps, formationSteps, hbaSteps, type PlanPart, parameterSteps, serverSurveyOf} from './server-steps.ts';
-import {safePriorities, settingSteps} from './setting-steps.ts';
 import type {BootstrapStep, StepDependency} from './step.ts';
+import {databaseSteps} from './steps/application-steps.ts';
+import {archiveSteps} from './steps/archive-steps.ts';
+import {extensionSteps} from './steps/extension-steps.ts';
+import {failoverSteps, guardSteps} from './steps/failover-steps.ts';
+import {firewallSteps} from './steps/firewall-steps.ts';
+import {imageSteps} from './steps/image-steps.ts';
+import {routerSteps} from './steps/router-steps.ts';
+import {
+  folderSteps,
+  formationSteps,
+  hbaSteps,
+  type PlanPart,
+  parameterSteps,
+  serverSurveyOf,
+} from './steps/server-steps.ts';
+import {safePriorities, settingSteps} from './steps/setting-steps.ts';
 
 /** A bootstrap plan lists what already exists, and the steps in order. Without steps, the cluster matches the configuration. */
 export type BootstrapPlan = {

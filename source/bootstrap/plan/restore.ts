@@ -17,12 +17,12 @@ import {projectName} from '../files/compose-project.ts';
 import {type DesiredCluster, type DesiredNode, folderOn} from '../files/desired-cluster.ts';
 import type {HostSurvey} from '../survey/host/facts.ts';
 import {isMember} from '../survey/membership.ts';
-import {keptPassword} from './application-steps.ts';
 import type {ChosenRecoveryTarget, RecoveryTarget} from './archive-restore.ts';
-import {seeingArchive} from './archive-steps.ts';
 import type {BootstrapPlan} from './plan.ts';
 import {archiveRestoreScript, copyVariable, disabledFile, restoreScript} from './restore-script.ts';
 import type {BootstrapStep} from './step.ts';
+import {keptPassword} from './steps/application-steps.ts';
+import {seeingArchive} from './steps/archive-steps.ts';
 
 /** The facts that are needed to plan the restore of a backup. */
 type RestoreFacts = {

@@ -14,7 +14,7 @@ import {fewNames} from '../../text/words.ts';
 import type {BootstrapContext} from '../apply/inspect-hosts.ts';
 import {formatFirewallFix} from '../checks/port-checks.ts';
 import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import {type FirewallStep, firewallSteps} from '../plan/firewall-steps.ts';
+import {type FirewallStep, firewallSteps} from '../plan/steps/firewall-steps.ts';
 import {type FirewallSurvey, stillClosed} from '../survey/firewall-rules.ts';
 import {blockedHosts, type ProbingHost} from '../survey/host/blocked-ports.ts';
 import {hostFactsScript, parseHostFacts} from '../survey/host/facts.ts';

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {failoverSteps} from '../../../source/bootstrap/plan/failover-steps.ts';
 import {planSentences} from '../../../source/bootstrap/plan/plan-sentences.ts';
+import {failoverSteps} from '../../../source/bootstrap/plan/steps/failover-steps.ts';
 import {currentTimeouts} from '../../../source/bootstrap/survey/current-timeouts.ts';
 import type {HostSurvey} from '../../../source/bootstrap/survey/host/facts.ts';
 import {failoverPresets, type NodeTimeouts} from '../../../source/cluster/analysis/failover/timeouts.ts';

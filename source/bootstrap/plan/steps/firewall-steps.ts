@@ -1,6 +1,6 @@
-import type {DesiredCluster} from '../files/desired-cluster.ts';
-import {type FirewallSurvey, missingRules} from '../survey/firewall-rules.ts';
-import type {BootstrapStep} from './step.ts';
+import type {DesiredCluster} from '../../files/desired-cluster.ts';
+import {type FirewallSurvey, missingRules} from '../../survey/firewall-rules.ts';
+import type {BootstrapStep} from '../step.ts';
 
 export type FirewallStep = BootstrapStep & {kind: 'firewall'};
 

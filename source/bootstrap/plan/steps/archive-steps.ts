@@ -1,6 +1,6 @@
-import type {TemporaryContainerOptions} from '../../docker/container-command.ts';
-import {dockerOn, dockerRun} from '../../docker/container-command.ts';
-import {failedCheck, type HostCheck} from '../checks/host-check.ts';
+import type {TemporaryContainerOptions} from '../../../docker/container-command.ts';
+import {dockerOn, dockerRun} from '../../../docker/container-command.ts';
+import {failedCheck, type HostCheck} from '../../checks/host-check.ts';
 import {
   archiveFiles,
   archiveFolderName,
@@ -14,14 +14,14 @@ import {
   keysHashIn,
   newStanza,
   stanzaIn,
-} from '../files/archive-files.ts';
-import {home} from '../files/compose-file.ts';
-import {projectName} from '../files/compose-project.ts';
-import {type DesiredCluster, folderOn} from '../files/desired-cluster.ts';
-import {mountedFileCommand} from '../files/password-file.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
+} from '../../files/archive-files.ts';
+import {home} from '../../files/compose-file.ts';
+import {projectName} from '../../files/compose-project.ts';
+import {type DesiredCluster, folderOn} from '../../files/desired-cluster.ts';
+import {mountedFileCommand} from '../../files/password-file.ts';
+import type {HostSurvey} from '../../survey/host/facts.ts';
+import type {BootstrapStep} from '../step.ts';
 import type {PlanPart, SurveyedServers} from './server-steps.ts';
-import type {BootstrapStep} from './step.ts';
 
 /** Adds the archive and its parameters. The parameters wait while running containers lack the mount, because archiving would fail there. */
 export function withArchive(

@@ -1,19 +1,26 @@
-import type {ApplicationDatabase} from '../../config/configuration.ts';
-import {dockerOn} from '../../docker/container-command.ts';
-import {psqlIn} from '../../postgres/psql-command.ts';
+import type {ApplicationDatabase} from '../../../config/configuration.ts';
+import {dockerOn} from '../../../docker/container-command.ts';
+import {psqlIn} from '../../../postgres/psql-command.ts';
 import {
   applicationFile,
   applicationFileOf,
   applicationPassword,
   applicationValue,
   newPasswordOf,
-} from '../files/application.ts';
-import {type DesiredCluster, type DesiredNode, folderOn, hostsOf, isOwner, loginsOf} from '../files/desired-cluster.ts';
-import {accessIn, linesIn} from '../files/pg-hba.ts';
-import type {FreshSecrets} from '../files/secrets.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
+} from '../../files/application.ts';
+import {
+  type DesiredCluster,
+  type DesiredNode,
+  folderOn,
+  hostsOf,
+  isOwner,
+  loginsOf,
+} from '../../files/desired-cluster.ts';
+import {accessIn, linesIn} from '../../files/pg-hba.ts';
+import type {FreshSecrets} from '../../files/secrets.ts';
+import type {HostSurvey} from '../../survey/host/facts.ts';
+import type {BootstrapStep} from '../step.ts';
 import {isCreatedByPlan, type PlanPart, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
-import type {BootstrapStep} from './step.ts';
 
 type ApplicationFileStep = BootstrapStep & {kind: 'application'};
 

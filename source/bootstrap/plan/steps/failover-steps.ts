@@ -5,18 +5,18 @@ import {
   type NodeTimeouts,
   outageSeconds,
   timeoutsProblem,
-} from '../../cluster/analysis/failover/timeouts.ts';
-import {guardDefect, isGuarded} from '../../cluster/analysis/monitor/guard-state.ts';
-import {defaultMonitorSettings} from '../../cluster/servers/monitor-reading.ts';
-import {choiceOf} from '../../config/schema/failover-schema.ts';
-import {dockerExec, dockerOn} from '../../docker/container-command.ts';
-import {installGuardArgv} from '../../monitor/install-guard.ts';
-import {psqlArgv} from '../../postgres/psql-command.ts';
-import type {DesiredCluster, DesiredContainer} from '../files/desired-cluster.ts';
-import {hasDefaultOfNewNode, nodeTimeoutsOf, wantedTimeouts} from '../survey/current-timeouts.ts';
+} from '../../../cluster/analysis/failover/timeouts.ts';
+import {guardDefect, isGuarded} from '../../../cluster/analysis/monitor/guard-state.ts';
+import {defaultMonitorSettings} from '../../../cluster/servers/monitor-reading.ts';
+import {choiceOf} from '../../../config/schema/failover-schema.ts';
+import {dockerExec, dockerOn} from '../../../docker/container-command.ts';
+import {installGuardArgv} from '../../../monitor/install-guard.ts';
+import {psqlArgv} from '../../../postgres/psql-command.ts';
+import type {DesiredCluster, DesiredContainer} from '../../files/desired-cluster.ts';
+import {hasDefaultOfNewNode, nodeTimeoutsOf, wantedTimeouts} from '../../survey/current-timeouts.ts';
+import type {BootstrapStep} from '../step.ts';
+import {unknownValue} from '../step-text.ts';
 import type {PlanPart, SurveyedServers} from './server-steps.ts';
-import type {BootstrapStep} from './step.ts';
-import {unknownValue} from './step-text.ts';
 
 /**
  * Sets the failover timeouts on the nodes and on the monitor. All timeouts take effect with a reload. Without `failover` in the configuration, only a

@@ -1,10 +1,10 @@
-import {imageSource} from '../checks/image-source.ts';
-import {imageNeeds} from '../checks/software-check.ts';
-import {buildWords, dockerfileOf} from '../files/built-image.ts';
-import {type DesiredCluster, hostsOf} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
-import {imageSurveyCommand} from '../survey/image/software.ts';
-import type {BootstrapStep} from './step.ts';
+import {imageSource} from '../../checks/image-source.ts';
+import {imageNeeds} from '../../checks/software-check.ts';
+import {buildWords, dockerfileOf} from '../../files/built-image.ts';
+import {type DesiredCluster, hostsOf} from '../../files/desired-cluster.ts';
+import type {HostSurvey} from '../../survey/host/facts.ts';
+import {imageSurveyCommand} from '../../survey/image/software.ts';
+import type {BootstrapStep} from '../step.ts';
 
 /** The steps that bring the image to the hosts that lack it. It is pulled or built, checked, and then copied to the others. */
 export function imageSteps(

@@ -1,13 +1,13 @@
-import {besideMonitorPriority, usualPriority} from '../../cluster/analysis/failover/candidate-priority.ts';
-import {isOutdatedStartScript} from '../../cluster/readings/containers/start-script-revision.ts';
-import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
-import {psqlIn} from '../../postgres/psql-command.ts';
-import {literal} from '../../text/quoting.ts';
-import type {DesiredCluster, DesiredNode} from '../files/desired-cluster.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
-import {nodeOf} from '../survey/membership.ts';
-import type {BootstrapStep, MonitorSettingChange} from './step.ts';
-import {unknownValue} from './step-text.ts';
+import {besideMonitorPriority, usualPriority} from '../../../cluster/analysis/failover/candidate-priority.ts';
+import {isOutdatedStartScript} from '../../../cluster/readings/containers/start-script-revision.ts';
+import type {MonitorReading} from '../../../cluster/servers/monitor-reading.ts';
+import {psqlIn} from '../../../postgres/psql-command.ts';
+import {literal} from '../../../text/quoting.ts';
+import type {DesiredCluster, DesiredNode} from '../../files/desired-cluster.ts';
+import type {HostSurvey} from '../../survey/host/facts.ts';
+import {nodeOf} from '../../survey/membership.ts';
+import type {BootstrapStep, MonitorSettingChange} from '../step.ts';
+import {unknownValue} from '../step-text.ts';
 
 type Setting = BootstrapStep & {kind: 'setting'};
 

@@ -1,9 +1,9 @@
-import type {MonitorReading} from '../../cluster/servers/monitor-reading.ts';
-import {dockerExec, dockerOn, dockerRun} from '../../docker/container-command.ts';
-import {firstWalParameters} from '../checks/wal-sizes.ts';
-import {home} from '../files/compose-file.ts';
-import type {DesiredCluster, DesiredContainer, DesiredNode} from '../files/desired-cluster.ts';
-import {firstParameterStatements} from '../files/first-parameters.ts';
+import type {MonitorReading} from '../../../cluster/servers/monitor-reading.ts';
+import {dockerExec, dockerOn, dockerRun} from '../../../docker/container-command.ts';
+import {firstWalParameters} from '../../checks/wal-sizes.ts';
+import {home} from '../../files/compose-file.ts';
+import type {DesiredCluster, DesiredContainer, DesiredNode} from '../../files/desired-cluster.ts';
+import {firstParameterStatements} from '../../files/first-parameters.ts';
 import {
   accessIn,
   hbaLines,
@@ -12,23 +12,23 @@ import {
   loopbackChange,
   trustedLoopbackIn,
   writeHba,
-} from '../files/pg-hba.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
-import {loweredParameters} from '../survey/lowered-parameters.ts';
-import {notedText, notesFor, setParametersScript} from '../survey/noted-parameters.ts';
-import {lockOutSentences} from '../survey/removed-access.ts';
-import type {ServerSurvey} from '../survey/server.ts';
-import {parameterLines} from '../survey/validate-parameters.ts';
+} from '../../files/pg-hba.ts';
+import type {HostSurvey} from '../../survey/host/facts.ts';
+import {loweredParameters} from '../../survey/lowered-parameters.ts';
+import {notedText, notesFor, setParametersScript} from '../../survey/noted-parameters.ts';
+import {lockOutSentences} from '../../survey/removed-access.ts';
+import type {ServerSurvey} from '../../survey/server.ts';
+import {parameterLines} from '../../survey/validate-parameters.ts';
 import {
   abandonedParameters,
   alterSystem,
   changedParameters,
   restartForParametersScript,
   restartingParameters,
-} from './server-parameters.ts';
-import type {BootstrapStep} from './step.ts';
-import {serverParts} from './step-text.ts';
-import {budgetChanges, firstBudgetStatements} from './wal-budget.ts';
+} from '../server-parameters.ts';
+import type {BootstrapStep} from '../step.ts';
+import {serverParts} from '../step-text.ts';
+import {budgetChanges, firstBudgetStatements} from '../wal-budget.ts';
 
 /** A part of a plan: what exists already, and the steps for the rest. */
 export type PlanPart = {exists: readonly string[]; steps: readonly BootstrapStep[]};

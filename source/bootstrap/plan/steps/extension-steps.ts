@@ -1,19 +1,19 @@
-import {dockerOn} from '../../docker/container-command.ts';
-import {psqlIn} from '../../postgres/psql-command.ts';
-import {literal} from '../../text/quoting.ts';
-import {type ExtensionRequirement, lacks} from '../checks/extension-needs.ts';
-import {type DesiredCluster, type DesiredNode, databasesOf} from '../files/desired-cluster.ts';
+import {dockerOn} from '../../../docker/container-command.ts';
+import {psqlIn} from '../../../postgres/psql-command.ts';
+import {literal} from '../../../text/quoting.ts';
+import {type ExtensionRequirement, lacks} from '../../checks/extension-needs.ts';
+import {type DesiredCluster, type DesiredNode, databasesOf} from '../../files/desired-cluster.ts';
 import {
   type Extension,
   extensionsOf,
   librariesIn,
   preloadParameter,
   withExtensionParameters,
-} from '../files/extensions.ts';
-import type {HostSurvey} from '../survey/host/facts.ts';
-import {type NodeSurvey, nodeSurveys} from '../survey/node-surveys.ts';
+} from '../../files/extensions.ts';
+import type {HostSurvey} from '../../survey/host/facts.ts';
+import {type NodeSurvey, nodeSurveys} from '../../survey/node-surveys.ts';
+import type {BootstrapStep} from '../step.ts';
 import {isCreatedByPlan, type PlanPart, type SurveyedServers, serverSurveyOf} from './server-steps.ts';
-import type {BootstrapStep} from './step.ts';
 
 /**
  * Adds the parameters of the extensions. No node preloads a library before the container of every node has it: pg_rewind and pg_basebackup copy the
