@@ -20,5 +20,5 @@ test("a retry asks for no further backup if the watcher's own attempt has succee
   const [step] = action.plan(situationOf(seen)).steps;
   assert(step?.kind === 'function');
   const tools = {note() {}, warn() {}, transferred() {}, ask: askNobody, signal: new AbortController().signal};
-  expect(await step.work(tools)).toMatchObject({ok: true});
+  expect(await step.work(tools, [])).toMatchObject({ok: true});
 });

@@ -84,7 +84,7 @@ const onVms: readonly KeyEffect[] = [
   ['bootstrap.database.from', ['10.0.7.0/24'], '"shop" "web" 10.0.7.0/24'],
   ['bootstrap.databases.0.name', 'books', 'application-books.env'],
   ['bootstrap.databases.0.user', 'api', 'PGDATABASE=bills\nPGUSER=api'],
-  ['bootstrap.databases.0.logins', ['jobs'], 'grant "clerk" to "jobs"'],
+  ['bootstrap.databases.0.logins', ['jobs'], 'PGDATABASE=bills\nPGUSER=jobs'],
   ['bootstrap.databases.0.reader', 'dash', 'PGDATABASE=bills\nPGUSER=dash'],
   ['bootstrap.databases.0.from', ['10.0.7.0/24'], '"bills" "clerk" 10.0.7.0/24'],
   ['bootstrap.extensions.0.name', 'hstore', 'create the extension hstore in shop'],

@@ -40,7 +40,7 @@ export function lossSentences(steps: readonly BootstrapStep[]): readonly string[
       : [],
   );
   return [...Map.groupBy(losses, ({loss}) => loss)].map(
-    ([loss, all]) => `On ${fewNames(all.map(({container}) => container))}: ${loss}.`,
+    ([loss, all]) => `On ${fewNames(all.map(({container}) => container).toSorted())}: ${loss}.`,
   );
 }
 

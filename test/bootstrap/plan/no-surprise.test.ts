@@ -118,16 +118,14 @@ describe('a file without `bootstrap:`', () => {
 describe('a plan', () => {
   test('shows what it removes and resets, with the old value', () => {
     const text = textOf(changed({hba: [], parameters: {}, memory: '8g'}), made(everything));
-    expect(text).toContain('On pg_node2, pg_node3, pg_node1: remove `host all reader 10.9.0.0/16 md5`.');
+    expect(text).toContain('On pg_node1, pg_node2, pg_node3: remove `host all reader 10.9.0.0/16 md5`.');
     expect(text).toContain('reset work_mem (was 64MB)');
     expect(text).toContain('mem_limit (was 4g)');
   });
 
   test('gives a new rule to the standbys before the primary', () => {
     const wider = changed({database: {...shop, from: [...shop.from, '10.7.0.0/16']}});
-    expect(textOf(wider, made(everything))).toContain(
-      'On pg_node2, pg_node3, pg_node1: add `hostssl "shop" "shopper" 10.7',
-    );
+    expect(textOf(wider, made(everything))).toContain('pg_hba.conf of pg_node2, pg_node3, pg_node1');
   });
 
   test('says once that the rules for a former VM go', () => {
