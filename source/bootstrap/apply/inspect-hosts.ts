@@ -89,8 +89,9 @@ export async function inspectHosts({
   const before = current(adapters.snapshot().monitor);
   const {cluster: surveyed, surveys} = await surveyAll(configured, configuration, before, choices, adapters);
   const cluster = withArchive(surveyed, archive, {surveys, rolling, now: adapters.now()});
-  // One failed read of a monitor that has just answered the survey would give the plan of a cluster without it.
-  if (surveys.some(({servers}) => servers.has(cluster.monitor.container))) await adapters.rereadMonitor?.();
+  // An earlier failure to read a monitor that runs now would give the plan of a cluster without it.
+  const monitorHost = surveys.find(({host}) => host === cluster.monitor.host);
+  if (monitorHost?.containers.get(cluster.monitor.container)?.state === 'running') await adapters.rereadMonitor?.();
   const {monitor, hosts} = adapters.snapshot();
   const facts = {surveys, monitor: current(monitor), hosts};
   const docker = dockerByHost(configuration);
