@@ -86,7 +86,7 @@ describe('a dead node', () => {
     const early = await operator.act(drop, {node: 'pg_node2', options: ['lost']});
     expect(outcomeOf(early)).toMatchObject({
       kind: 'refused',
-      said: expect.stringContaining('have been silent for 60 s'),
+      said: expect.stringContaining('it counts as lost after 60 s; wait until then'),
     });
     const run = await operator.act(drop, {node: 'pg_node2'});
     expect(outcomeOf(run)).toEqual(done);
