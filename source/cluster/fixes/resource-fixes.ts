@@ -3,8 +3,8 @@ import type {NodeEvidence} from '../analysis/evidence.ts';
 import {type ServerFault, serverFaultOf} from '../application/logged-error.ts';
 import {isCreatedByPgaf} from '../readings/containers/start-script-revision.ts';
 import {latest} from '../sample.ts';
-import {formatPostgresLog} from './exec-command.ts';
-import {advice, type Fix, inspectionCommand, pgafCommand} from './fix.ts';
+import {execCommand, formatPostgresLog} from './exec-command.ts';
+import {advice, type Fix, fixCommand, inspectionCommand, pgafCommand} from './fix.ts';
 
 /** The fix for a server that lacks a resource. Undefined for any other fault. */
 export function resourceFix(fault: ServerFault | undefined, node: NodeEvidence): Fix | undefined {
@@ -19,7 +19,7 @@ export function resourceFix(fault: ServerFault | undefined, node: NodeEvidence):
     case 'memory':
       return advice`Find the statement that needs the memory: ${formatPostgresLog(node)}. Then lower work_mem, or give the machine more memory`;
     case 'open-files':
-      return 'Raise the limit: `ulimits.nofile` in the Compose file of the container. Or lower max_files_per_process';
+      return raiseOpenFiles(node);
     case 'processes':
       return advice`End the sessions that nobody needs: :sessions. See whether the machine has too many processes, ${inspectionCommand(host, 'ps -eLf | wc -l')}`;
     default:
@@ -50,6 +50,18 @@ function raiseParameter({host, container}: NodeEvidence, name: string): Fix {
     ? advice`write \`${name}: ${higher}\` under \`bootstrap.parameters\`, then: ${pgafCommand('apply', '--rolling')}`
     : advice`run \`alter system set ${name} = ${higher}\` on every node, then: :rolling-restart`;
   return advice`To raise ${name}${value === undefined ? '' : ` from ${value}`}, ${steps}. ${restartsNodes}`;
+}
+
+/** A running process can raise its limit up to the hard one. The limit of the machine has a finding of its own. */
+function raiseOpenFiles(node: NodeEvidence): Fix {
+  const {soft = 0, hard = 0} = latest(node.host?.nodeDisk)?.value.openFilesLimit ?? {};
+  const higher = Math.max(65_536, 2 * soft);
+  const what = `To raise the limit of open files${soft === 0 ? '' : ` from ${soft}`}`;
+  const lasting = `write \`ulimits: {nofile: ${higher}}\` into the Compose file, and recreate the container, which ends its sessions`;
+  if (hard <= soft) return `${what}, ${lasting}. Before that, move the primary to another node`;
+  const script = `for pid in $(ls /proc | grep ^[0-9]); do test ! -O /proc/$pid || prlimit --pid $pid --nofile=${Math.min(hard, higher)}:; done`;
+  const raise = fixCommand(node.host?.name, `${execCommand(node)} sh -c '${script}'`);
+  return advice`${what}, which interrupts nothing, ${raise}. To keep it after a restart, ${lasting}`;
 }
 
 const containerLimits = {

@@ -41,6 +41,7 @@ read -r limit <$group/memory.max || read -r limit <$group/memory/memory.limit_in
 read -r peak <$group/memory.peak || read -r peak <$group/memory/memory.max_usage_in_bytes
 sed -n "s/^oom_kill /limit $limit \${peak:-unknown} /p" $group/memory.events $group/memory/memory.oom_control
 ${limitLines}
+read -r postmaster <"$data/postmaster.pid" && sed -n 's/^Max open files */nofile /p' "/proc/$postmaster/limits"
 ${startScriptRevisionLine}
 ${repairsLine}
 ${awaitsReplayLine}
@@ -65,12 +66,14 @@ export function parseChecks(output: string): ContainerChecks {
   const containerMemory = parseLimit(fact('limit'));
   const certificate = parseCertificate(output);
   const limits = parseUse(output);
+  const [soft = 0, hard = 0] = fact('nofile')?.split(/ +/).map(Number) ?? [];
   return {
     ...parseStartScriptRevision(output),
     ...parseRepairs(output),
     ...(fact('awaits') === 'replay' && {awaitsReplay: true}),
     ...parseKeptCommits(output),
     ...(limits.length === 0 ? {} : {limits}),
+    ...(soft > 0 && hard > 0 && {openFilesLimit: {soft, hard}}),
     ...(memory === undefined ? {} : {memory}),
     ...(containerMemory === undefined ? {} : {containerMemory}),
     ...(certificate === undefined ? {} : {certificate}),

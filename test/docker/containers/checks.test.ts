@@ -62,6 +62,14 @@ test('the script reads the certificate that PostgreSQL uses, and only with TLS o
   expect(look('off')).toBeUndefined();
 });
 
+test('the script reads the limit of open files of the process in postmaster.pid', () => {
+  const data = mkdtempSync(join(tmpdir(), 'pgaf-checks-'));
+  onTestFinished(() => rmSync(data, {recursive: true, force: true}));
+  const script = `ulimit -n 200; ulimit -Sn 100; echo $$ >"$data/postmaster.pid"; ${checksScript}`;
+  const {stdout} = spawnSync('sh', ['-c', script], {env: {PATH: process.env.PATH, HOME: data, data}, encoding: 'utf8'});
+  expect(parseChecks(stdout).openFilesLimit).toEqual({soft: 100, hard: 200});
+});
+
 test('an OOM kill is dated by the reading that first showed it', () => {
   const memory = {totalBytes: 1, availableBytes: 1, killed: 3};
   expect(withKills(undefined, memory, 10)).toEqual(memory);

@@ -7,6 +7,8 @@ export type ContainerChecks = {
   containerMemory?: ContainerMemory;
   /** The resources that are at least half used. */
   limits?: readonly ResourceLimit[];
+  /** How many files each process of PostgreSQL may have open, and how far it may raise that. */
+  openFilesLimit?: {soft: number; hard: number};
   /** The TLS certificate that PostgreSQL shows to clients. Absent without TLS. `expiresAt` is in milliseconds since 1970. */
   certificate?: {expiresAt: number; isSelfSigned: boolean};
   /** Whether pg_autoctl's state is on a volume, so that a recreated container still has it (R16). */
