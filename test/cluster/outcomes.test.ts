@@ -276,11 +276,11 @@ describe('an error of the server itself', () => {
     [{openFilesLimit: {soft: 64, hard: 4096}}, /from 64, which interrupts nothing.*prlimit --pid \$pid --nofile=4096:/],
     [{openFilesLimit: {soft: 64, hard: 64}}, /from 64, write `ulimits: {nofile: 65536}`/],
     [{limits: [{resource: 'open-files', used: 990, limit: 1000}]}, /sysctl -w fs.file-max=2000/],
-  ] as const)('for too many open files names the limit that is reached: %j', (checks, remedy) => {
+  ] as const)('for too many open files names the limit that is reached: %j', (checks, expected) => {
     const nodeDisk = sample({filesystems: [], walBytes: 0, logBytes: 0, leftovers: [], ...checks});
     const errors = [loggedError('could not open file "base/5/16400": Too many open files')];
     const {first} = judged({errors, primary: {nodeDisk}});
-    expect(first?.remedy).toMatch(remedy);
+    expect(first?.remedy).toMatch(expected);
   });
 
   test('counts by its SQLSTATE where pgaf does not know its words', () => {
