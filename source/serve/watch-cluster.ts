@@ -90,7 +90,7 @@ export function watchCluster(
     collector = collect(named.value, {
       ...adapters,
       readOnly: cluster.readOnly,
-      // A change reaches the nodes in turn, and their difference meanwhile is no news.
+      // The nodes differ while pgaf changes them one after the other. The lock shows that this is planned, so no warning is sent.
       wantsHolder: () => !isHealthy,
       round: () => round,
       ...(lastBackup && {lastBackup: doubt => lastBackup(cluster, doubt)}),

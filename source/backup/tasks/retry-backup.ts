@@ -21,7 +21,7 @@ export function retryBackup(
   const watchers = () => workingWatchers(snapshot().hosts);
   const leader = () => watchers().find(({lead}) => lead !== undefined);
   const newestBefore = leader()?.backup?.at ?? 0;
-  // The watcher also tries again by itself, perhaps while the dialog is open.
+  // An automatic retry of the watcher can succeed while the dialog is open.
   function success(): Outcome<string> | undefined {
     const own = leader();
     const isNewer = (own?.backup?.at ?? 0) > newestBefore || cluster.backup?.archive !== undefined;
